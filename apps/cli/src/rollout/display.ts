@@ -71,7 +71,7 @@ export class RolloutDisplay {
 function blockOf(rows: readonly StageRow[], { rollout: { status, comparison } }: RolloutProgress): string[] {
   const width = Math.max(...rows.map(({ title }) => title.length));
   const lines = rows.map(({ title, state, detail }) =>
-    `${title.padEnd(width)}  ${state.padEnd(9)}  ${detail}`.trimEnd(),
+    `${title.padEnd(width)}  ${state.padEnd("interrupted".length)}  ${detail}`.trimEnd(),
   );
   // The outcome has the final counts.
   return status === "running" && comparison ? [...lines, "", ...comparisonTable(comparison).split("\n")] : lines;

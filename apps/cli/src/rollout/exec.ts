@@ -1,5 +1,5 @@
 import type { Variables } from "@dister/model";
-import { startTree } from "@dister/supervisor/processes";
+import { type ProcessTree, startTree } from "@dister/supervisor/processes";
 import { TOKEN_VARIABLES } from "../session/connection.ts";
 import { type Io, PASSED_SIGNALS } from "../terminal/io.ts";
 
@@ -14,8 +14,14 @@ export async function execute(
 ): Promise<number> {
   const inherited = Object.entries(io.env).filter(([name]) => passToken || !TOKEN_VARIABLES.includes(name));
   const env = { ...Object.fromEntries(inherited), ...variables };
-  const tree = await startTree(command, { env, stdin: "inherit", graceMs: GRACE_MS });
-  const endListening = io.onSignal((signal) => tree.signal(signal), PASSED_SIGNALS);
-  await tree.exited;
-  return await tree.stop().finally(endListening);
+  let tree: ProcessTree | undefined;
+  // The listener comes first, so that no signal ends this process while the command already runs.
+  const endListening = io.onSignal((signal) => tree?.signal(signal), PASSED_SIGNALS);
+  try {
+    tree = await startTree(command, { env, stdin: "inherit", graceMs: GRACE_MS });
+    await tree.exited;
+    return await tree.stop();
+  } finally {
+    endListening();
+  }
 }

@@ -20,10 +20,10 @@ export interface TreeOptions {
   /** With `ignore`, the tree has its own process group, so Ctrl-C at a terminal reaches only this process. */
   readonly stdin: "inherit" | "ignore";
   /**
-   * `stderr` redirects the standard output of the tree to standard error; `ignore` discards both; `capture` provides both in
+   * `ignore` discards the standard output and standard error of the tree; `capture` provides both in
    * {@link ProcessTree.outputs}. Default: both are inherited.
    */
-  readonly output?: "stderr" | "ignore" | "capture";
+  readonly output?: "ignore" | "capture";
   /** Milliseconds between the first signal of `stop` and SIGKILL. */
   readonly graceMs: number;
 }
@@ -74,7 +74,6 @@ const START_PROBLEMS: Readonly<Record<string, string>> = {
 const [NOT_FOUND, NOT_EXECUTABLE] = [127, 126];
 const OUTPUT_TARGETS = {
   inherit: [1, 2],
-  stderr: [2, 2],
   ignore: ["ignore", "ignore"],
   capture: ["pipe", "pipe"],
 } as const;

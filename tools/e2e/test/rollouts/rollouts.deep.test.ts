@@ -80,7 +80,7 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
       await stage.reaches(`first v${change}`, MACHINES);
       expect(stage.failures, `change ${change}`).toEqual([]);
     }
-    expect(stage.log.match(/^starting with/gm)).toHaveLength(MACHINES * (CHANGES + 1));
+    expect(stage.log.match(/starting with/g)).toHaveLength(MACHINES * (CHANGES + 1));
     console.log(
       `${program.name}: ${stage.loads.map(({ name, answers }) => `${answers.length} by ${name}`).join(", ")}`,
     );
@@ -96,7 +96,7 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
       await stage.reaches("first v0", MACHINES);
       expect(await stage.client.kv.record(stage.key)).toEqual(stored);
       // The other instances start their canaries only after the first canary has passed its check.
-      expect(stage.log.match(new RegExp(`^starting with bad${at}`, "gm"))).toHaveLength(isLate ? MACHINES : 1);
+      expect(stage.log.match(new RegExp(`starting with bad${at}`, "gm"))).toHaveLength(isLate ? MACHINES : 1);
       for (const { name, failures } of stage.loads) {
         const times = failures.splice(0).map(({ atMs }) => atMs);
         const harmMs = Math.round((times.at(-1) ?? 0) - (times[0] ?? 0));

@@ -1,4 +1,4 @@
-// Builds the page into dist/page or the given folder: two scripts, a style sheet, two copied files, their compressed copies,
+// Builds the page into dist/page or the given folder: three scripts, a style sheet, two copied files, their compressed copies,
 // and the licenses of the libraries.
 import { globSync, readFileSync, writeFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
@@ -15,6 +15,7 @@ const [outdir = source("../dist/page")] = process.argv.slice(2);
 const { metafile } = await build({
   entryPoints: {
     main: source("main.tsx"),
+    ticker: source("ticker.ts"),
     page: source("page.css"),
     icon: source("icon.svg"),
     index: source("page.html"),

@@ -1,3 +1,4 @@
+import { shellQuoted } from "@dister/model";
 import type { Change } from "../model/value.ts";
 
 export interface Field {
@@ -18,8 +19,16 @@ export interface Action {
   readonly isDestructive?: boolean;
   readonly fields?: readonly Field[];
   readonly change?: Change;
+  /** The same change as a plain write, which the user can choose instead. Its fields are the first fields of this action. */
+  readonly withoutRollout?: Action;
   warning?(values: readonly string[]): string | undefined;
   command(values: readonly string[]): string;
   /** Resolves to a message, or to a secret that is shown once. */
   run(values: readonly string[]): Promise<string | { readonly secret: string }>;
+}
+
+export const MESSAGE_FIELD: Field = { label: "Message (optional)", isOptional: true };
+
+export function messageOption(message = ""): string {
+  return message && ` --message=${shellQuoted(message)}`;
 }

@@ -25,10 +25,11 @@ const shown: KvRecord = {
   lease: 70_000,
   flags: "5",
 };
+const nobody = { services: [], text: undefined, trialWarning: undefined };
 const earlier: KvRecord = { key: "k", value: "old", createIndex: 3, modifyIndex: 3, version: 1, lease: 20_000 };
 
 test("a key is deleted only if it is still the one that is shown", async () => {
-  await deleteKey(shown).run([]);
+  await deleteKey(shown, nobody).run([]);
   expect(remove.mock.calls).toEqual([["k", { ifModifyIndex: 8 }]]);
 });
 
@@ -45,12 +46,12 @@ test("an edit of bytes has base64, and writes bytes", async () => {
 });
 
 test("a rollback compares the key, and keeps its current lease, not the earlier one", async () => {
-  await rollBack(earlier, shown).run([]);
+  await rollBack(earlier, shown, nobody).run([]);
   expect(set.mock.calls).toEqual([["k", "old", { ifModifyIndex: 8, lease: 70_000 }]]);
 });
 
 test("a new key and the rollback of a deleted key overwrite nothing", async () => {
   await save({ key: "k", text: "old", message: "", base: null });
-  await rollBack(earlier, null).run([]);
+  await rollBack(earlier, null, nobody).run([]);
   expect(set.mock.calls).toEqual(Array(2).fill(["k", "old", { ifAbsent: true }]));
 });

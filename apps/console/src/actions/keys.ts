@@ -2,8 +2,10 @@ import type { KvRecord } from "@dister/client";
 import { commandLine, shellQuoted } from "@dister/model";
 import type { Draft } from "../live/drafts.ts";
 import { client, denied } from "../live/session.ts";
+import type { Subscribers } from "../live/use-subscribers.ts";
 import { editedValue } from "../model/value.ts";
-import type { Action } from "./action.ts";
+import { type Action, MESSAGE_FIELD, messageOption } from "./action.ts";
+import { rollOut } from "./rollouts.ts";
 
 type Content = Pick<KvRecord, "key" | "value" | "flags">;
 
@@ -19,29 +21,41 @@ export function saveCommand({ key, text, message, initial = "", base }: Draft): 
   return `printf %s ${shellQuoted(text)} | ${value === "-" ? "" : "base64 -d | "}${commandLine(put, key, "-")}`;
 }
 
-export function rollBack(earlier: KvRecord, current: KvRecord | null, warning?: string): Action {
-  const { key, version, modifyIndex } = earlier;
-  return {
+/** Says what a write without a rollout does to the services that follow the key. */
+export function writeWarning({ text, trialWarning = "" }: Subscribers): string {
+  const effect = "All instances take the value at once, and nothing undoes it if requests fail.";
+  return text ? `${text} ${effect} ${trialWarning}` : trialWarning;
+}
+
+/** Restores an earlier value. If a service follows the key, the default is a rollout. */
+export function rollBack(earlier: KvRecord, current: KvRecord | null, subscribers: Subscribers): Action {
+  const { key, value, version, modifyIndex } = earlier;
+  const write: Action = {
     verb: "Roll back",
     title: `Roll ${key} back to version ${version}?`,
     effect: "Writes the earlier value as a new version, unless the key changes first.",
     disabledReason: denied("kv:write", key),
-    fields: [{ label: "Message (optional)", isOptional: true }],
-    change: { name: key, before: current?.value, after: earlier.value },
-    warning: () => warning,
+    fields: [MESSAGE_FIELD],
+    change: { name: key, before: current?.value, after: value },
+    warning: () => writeWarning(subscribers),
     command: ([message]) => commandLine(`kv rollback${messageOption(message)}`, key, String(modifyIndex)),
     run: ([message]) => compareAndSet(earlier, current, message).then(() => `Rolled back ${key}`),
   };
+  const rollout = rollOut({ key, value, base: current }, subscribers.services);
+  const warning = () => subscribers.trialWarning;
+  return rollout ? { ...write, ...rollout, title: write.title, warning, withoutRollout: write } : write;
 }
 
-export function deleteKey({ key, modifyIndex }: KvRecord, warning?: string): Action {
+export function deleteKey({ key, modifyIndex }: KvRecord, { text, trialWarning = "" }: Subscribers): Action {
+  const effect =
+    "A deletion has no rollout. Programs under dister run keep running as they are; config() returns to its initial value at once, if it has one.";
   return {
     verb: "Delete",
     title: `Delete ${key}?`,
     effect: "You can roll it back while its history has the value.",
     disabledReason: denied("kv:write", key),
     isDestructive: true,
-    warning: () => warning,
+    warning: () => (text ? `${text} ${effect} ${trialWarning}` : trialWarning),
     command: () => commandLine("kv rm", key),
     run: () => client.kv.delete(key, { ifModifyIndex: modifyIndex }).then(() => `Deleted ${key}`),
   };
@@ -55,8 +69,4 @@ function compareAndSet({ key, value, flags }: Content, current: KvRecord | null,
     ...(flags && { flags }),
     ...(message && { message }),
   });
-}
-
-function messageOption(message = ""): string {
-  return message && ` --message=${shellQuoted(message)}`;
 }

@@ -3,6 +3,7 @@ import { grantedPrefixes } from "@dister/model";
 import { ANONYMOUS, isDisterError, RIGHTS, type Right, type Rule } from "@dister/types";
 import { signal } from "@preact/signals";
 import { missingRight } from "../model/rights.ts";
+import { clock } from "./clock.ts";
 
 const TOKEN_ITEM = "dister-token";
 let token = sessionStorage.getItem(TOKEN_ITEM) ?? "";
@@ -13,14 +14,17 @@ export const CLIENT_NAME = "console";
 export const watchErrorCount = signal(0);
 
 /** `insecure`: over plain HTTP from another machine, only a node with `Insecure` gets as far as the token prompt. Pages show outages themselves. */
-export const client = connect({
-  urls: location.origin,
-  token: () => token,
-  retries: 2,
-  insecure: true,
-  name: CLIENT_NAME,
-  onError: () => watchErrorCount.value++,
-});
+export const client = connect(
+  {
+    urls: location.origin,
+    token: () => token,
+    retries: 2,
+    insecure: true,
+    name: CLIENT_NAME,
+    onError: () => watchErrorCount.value++,
+  },
+  { clock },
+);
 
 export const caller = signal<{ id: string | null; name: string; rules: readonly Rule[] }>();
 export const health = signal<HealthReport>();

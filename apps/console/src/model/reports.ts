@@ -7,7 +7,8 @@ export function shownReports(service: string, { meta }: Pick<Instance, "meta">):
 }
 
 /** What an instance uses, as a label. */
-export function versionText(service: string, { key, version, trial }: ConfigReport): string {
+export function versionText(service: string, { key, version, trial, prepared }: ConfigReport): string {
+  if (prepared?.step === "compare") return "canary";
   if (key === restartKey(service)) return trial === undefined ? "running" : "restarted";
   if (trial !== undefined) return "on trial";
   return version === undefined ? "no version" : `version ${version}`;

@@ -3,6 +3,7 @@ import {
   type ConfigReport,
   configReports,
   currentStage,
+  type EnvironmentChanges,
   type Rollout,
   type RolloutStatus,
   restartKey,
@@ -12,6 +13,9 @@ import {
 const RECENT_MS = 3_600_000;
 
 export interface Participant {
+  /** The id in the stages: `SERVICE/ID` for an instance of another service that follows the same key. */
+  readonly id: string;
+  readonly service: string;
   readonly instance: Instance;
   readonly report: ConfigReport;
 }
@@ -41,25 +45,36 @@ export function isRecent({ status, updatedAt }: Rollout, nowMs: number): boolean
 /** Where a rollout is, or why it has ended, in one line. */
 export function progressText(rollout: Rollout): string {
   const { status, stages, phase, failure } = rollout;
-  if (status === "running") return `Stage ${Math.max(1, currentStage(rollout) + 1)} of ${stages.length}: ${phase}`;
+  const at = Math.max(0, currentStage(rollout));
+  if (status === "running") return `Stage ${at + 1} of ${stages.length} (${stages[at]?.step ?? "switch"}): ${phase}`;
   return [failure?.instance, failure?.reason].filter(Boolean).join(": ");
 }
 
+/** Names the variables of a change, as in `adds A, B; removes C`. */
+export function changesText({ added, changed, removed }: Partial<EnvironmentChanges> = {}): string {
+  return Object.entries({ changes: changed, adds: added, removes: removed })
+    .flatMap(([verb, names]) => (names?.length ? `${verb} ${names.join(", ")}` : []))
+    .join("; ");
+}
+
 /** Returns the instances that follow the key of a rollout: those of each stage, and those that no stage has chosen. */
-export function participants(rollout: Rollout, instances: readonly Instance[]) {
+export function participants(rollout: Rollout, services: readonly Service[]) {
   const key = rollout.key ?? restartKey(rollout.service);
-  const stageById = new Map(rollout.stages.flatMap(({ instances: ids = [] }, at) => ids.map((id) => [id, at])));
-  const all = instances.flatMap((instance): Participant[] => {
-    const report = configReports(instance.meta).find((one) => one.key === key);
-    return report === undefined || instance.state === "absent" ? [] : [{ instance, report }];
-  });
-  const ofStage = (at: number | undefined) => all.filter(({ instance }) => stageById.get(instance.id) === at);
-  return { stages: rollout.stages.map((_, at) => ofStage(at)), others: ofStage(undefined) };
+  const all = services.flatMap(({ name: service, instances }) =>
+    instances.flatMap((instance): Participant[] => {
+      const report = configReports(instance.meta).find((one) => one.key === key);
+      const id = service === rollout.service ? instance.id : `${service}/${instance.id}`;
+      return report === undefined || instance.state === "absent" ? [] : [{ id, service, instance, report }];
+    }),
+  );
+  const chosen = rollout.stages.map(({ instances }) => new Set(instances));
+  const stages = chosen.map((ids) => all.filter(({ id }) => ids.has(id)));
+  return { all, stages, others: all.filter(({ id }) => !chosen.some((ids) => ids.has(id))) };
 }
 
 /** Whether an instance still has the value of a rollout that has not stored it. */
-export function isReturning({ id, status, key }: Rollout, { trial }: ConfigReport): boolean {
-  return trial === id && key !== undefined && status !== "running" && status !== "done";
+export function isReturning({ id, status, key }: Rollout, { trial, prepared }: ConfigReport): boolean {
+  return (trial ?? prepared?.trial) === id && key !== undefined && status !== "running" && status !== "done";
 }
 
 /** Returns the names of the services that can have a rollout, first those with a trial or a refusal. */
@@ -67,6 +82,8 @@ export function rolloutCandidates(services: readonly Service[]): string[] {
   const all = services
     .map(({ name, instances }) => ({ name, reports: instances.flatMap(({ meta }) => configReports(meta)) }))
     .filter(({ reports }) => reports.length > 0);
-  const active = all.filter(({ reports }) => reports.some(({ trial, refused }) => trial ?? refused));
+  const active = all.filter(({ reports }) =>
+    reports.some(({ trial, prepared, refused }) => trial ?? prepared ?? refused),
+  );
   return [...new Set([...active, ...all].map(({ name }) => name))];
 }

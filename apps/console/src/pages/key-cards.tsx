@@ -1,11 +1,11 @@
-import type { FollowerView, KeyHistory, KvRecord } from "@dister/client";
+import type { FollowerView, KeyHistory, KvRecord, Service } from "@dister/client";
 import { bytesText, countText } from "@dister/model";
 import { useMemo, useState } from "preact/hooks";
 import { deleteKey, rollBack } from "../actions/keys.ts";
 import { editKey } from "../live/drafts.ts";
 import { CLIENT_NAME, client, denied } from "../live/session.ts";
 import { RARE_REFRESH_MS, useRead } from "../live/use-read.ts";
-import { useTrialWarning } from "../live/use-trial.ts";
+import { type Subscribers, useSubscribers } from "../live/use-subscribers.ts";
 import { useChanges } from "../live/use-watches.ts";
 import { visible } from "../model/format.ts";
 import { detectFormat } from "../model/formats.ts";
@@ -17,18 +17,18 @@ import { Ago, Badge, Tags } from "../parts/labels.tsx";
 import { Card, Loaded, Notice } from "../parts/layout.tsx";
 import { Table } from "../parts/table.tsx";
 
-export function KeyCards({ name }: { name: string }) {
+export function KeyCards({ name, services }: { name: string; services: readonly Service[] | undefined }) {
   const denial = denied("kv:read", name);
   const history = useRead(() => (denial ? undefined : client.kv.history(name, { consistency: "local" })), [name]);
   useChanges(denial ? [] : [{ key: name }], history.refresh);
-  const warning = useTrialWarning(name);
+  const subscribers = useSubscribers(name, services);
   return (
     <Loaded from={history} denial={denial}>
       {({ current, versions }) => (
         <>
-          <Notice level="warning" text={warning} />
+          <Notice level="warning" text={subscribers.trialWarning} />
           {current ? (
-            <Value record={current} warning={warning} />
+            <Value record={current} subscribers={subscribers} />
           ) : (
             <Card title={name}>
               <p class="empty">This key does not exist.</p>
@@ -39,7 +39,7 @@ export function KeyCards({ name }: { name: string }) {
             {(current ? [current, ...versions] : versions).map((version, at) => (
               <Version
                 key={version.modifyIndex}
-                {...{ version, current, warning }}
+                {...{ version, current, subscribers }}
                 earlier={versions[current ? at : at + 1]}
                 isNewest={at === 0}
               />
@@ -52,7 +52,7 @@ export function KeyCards({ name }: { name: string }) {
   );
 }
 
-function Value({ record, warning }: { record: KvRecord; warning: string | undefined }) {
+function Value({ record, subscribers }: { record: KvRecord; subscribers: Subscribers }) {
   const text = useMemo(() => displayText(record.value), [record]);
   const { key, version, modifyIndex, lease, flags } = record;
   const facts = [
@@ -65,7 +65,7 @@ function Value({ record, warning }: { record: KvRecord; warning: string | undefi
   const tools = (
     <>
       <GuardedButton label="Edit" disabledReason={denied("kv:write", key)} onClick={() => editKey(record)} />
-      <ActionButton action={deleteKey(record, warning)} />
+      <ActionButton action={deleteKey(record, subscribers)} />
     </>
   );
   return (
@@ -125,11 +125,11 @@ interface VersionProps {
   earlier: EarlierVersion | undefined;
   current: KvRecord | null;
   isNewest: boolean;
-  warning: string | undefined;
+  subscribers: Subscribers;
 }
 
 /** A version with its author, its message, and the change that made it. */
-function Version({ version, earlier, current, isNewest, warning }: VersionProps) {
+function Version({ version, earlier, current, isNewest, subscribers }: VersionProps) {
   const { key, value, author, message, modifyIndex } = version;
   const replaced = earlier?.untilIndex === modifyIndex ? earlier : undefined;
   const [isChosen, setChosen] = useState<boolean>();
@@ -152,7 +152,7 @@ function Version({ version, earlier, current, isNewest, warning }: VersionProps)
           <button type="button" aria-expanded={isOpen} onClick={() => setChosen(!isOpen)}>
             {isOpen ? "Hide" : "Show"} {noun}
           </button>
-          {version !== current && <ActionButton action={rollBack(version, current, warning)} />}
+          {version !== current && <ActionButton label="Roll back" action={rollBack(version, current, subscribers)} />}
         </div>
       </div>
       {message && <p>{visible(message)}</p>}

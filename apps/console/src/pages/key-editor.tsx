@@ -1,23 +1,27 @@
+import type { Service } from "@dister/client";
 import { isDisterError, LIMITS } from "@dister/types";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import { save, saveCommand } from "../actions/keys.ts";
-import { changeDraft, type Draft, discardDraft, drafts, isChanged, openDraft } from "../live/drafts.ts";
+import { save, saveCommand, writeWarning } from "../actions/keys.ts";
+import { rollOut, SOAK_FIELD } from "../actions/rollouts.ts";
+import { changeDraft, type Draft, discardDraft, drafts, isChanged, openDraft, restoreDraft } from "../live/drafts.ts";
 import { setQuery } from "../live/route.ts";
 import { client } from "../live/session.ts";
-import { useTrialWarning } from "../live/use-trial.ts";
+import { type Subscribers, useSubscribers } from "../live/use-subscribers.ts";
 import { visible } from "../model/format.ts";
 import { detectFormat, FORMATS, type Format } from "../model/formats.ts";
 import { displayText, editableText, editedValue, isJson } from "../model/value.ts";
-import { reportDone } from "../parts/action-dialog.tsx";
+import { Input, reportDone, SkipRollout } from "../parts/action-dialog.tsx";
 import { Copyable } from "../parts/code.tsx";
 import { Diff, Editor, type EditorLibrary, useEditorLibrary } from "../parts/editor.tsx";
 import { Loaded, Notice } from "../parts/layout.tsx";
 
+type Services = readonly Service[] | undefined;
+
 /** The dialog of the open draft, and a way back to each other one. */
-export function Drafts() {
+export function Drafts({ services }: { services: Services }) {
   useEffect(() => close, []);
   return [...drafts.value].map(([name, draft]) => {
-    if (name === openDraft.value) return <DraftDialog key={name} name={name} draft={draft} />;
+    if (name === openDraft.value) return <DraftDialog key={name} {...{ name, draft, services }} />;
     const resume = (): void => {
       openDraft.value = name;
     };
@@ -45,11 +49,11 @@ function close(): void {
   openDraft.value = undefined;
 }
 
-function DraftDialog({ name, draft }: { name: string; draft: Draft }) {
+function DraftDialog({ name, draft, services }: { name: string; draft: Draft; services: Services }) {
   const dialog = useRef<HTMLDialogElement>(null);
   const library = useEditorLibrary();
   const [isReview, setReview] = useState(false);
-  const trialWarning = useTrialWarning(isReview ? draft.key : name);
+  const { trialWarning, ...subscribers } = useSubscribers(isReview ? draft.key : name, services);
   const step = { name, draft, setReview, onClose: () => dialog.current?.close() };
   useLayoutEffect(() => dialog.current?.showModal(), []);
   return (
@@ -61,7 +65,7 @@ function DraftDialog({ name, draft }: { name: string; draft: Draft }) {
           <>
             {/* It remains, with its cursor and its steps to undo. */}
             <EditStep {...step} library={loaded} isHidden={isReview} />
-            {isReview && <ReviewStep {...step} library={loaded} />}
+            {isReview && <ReviewStep {...step} subscribers={subscribers} library={loaded} />}
           </>
         )}
       </Loaded>
@@ -171,21 +175,36 @@ function Conflict({ draft: { key, initial, base } }: { draft: Draft }) {
   );
 }
 
-function ReviewStep({ name, draft, library, setReview, onClose }: StepProps) {
+function ReviewStep({
+  name,
+  draft,
+  library,
+  setReview,
+  onClose,
+  subscribers,
+}: StepProps & { subscribers: Subscribers }) {
   const { key, text, message, initial = "", base, hasConflict } = draft;
   const [{ isRunning, error }, setProgress] = useState<{ isRunning?: true; error?: string }>({});
   const fault = useMemo(() => library.findFault(text, formatOf(draft)), [text]);
   const value = useMemo(() => editedValue(text, initial), [text]);
+  const [isPlain, setPlain] = useState(false);
+  const [soak, setSoak] = useState(SOAK_FIELD.initial);
+  const offered = rollOut({ key, value, base }, subscribers.services, () => restoreDraft(name, draft));
+  const rollout = isPlain ? undefined : offered;
   const write = async (): Promise<void> => {
     try {
-      await save(draft);
+      await (rollout?.run([message, soak]) ?? save(draft));
     } catch (thrown) {
       if (!isDisterError(thrown, "DISTER_ERR_CONFLICT")) throw thrown;
-      changeDraft(name, { base: (await client.kv.history(key)).current, hasConflict: true });
+      const { current } = await client.kv.history(key);
+      // A rollout also has a conflict if another rollout of the key is running.
+      if (current?.modifyIndex === base?.modifyIndex) throw thrown;
+      changeDraft(name, { base: current, hasConflict: true });
       return setReview(false);
     }
     onClose();
     discardDraft(name);
+    if (rollout) return;
     reportDone(`Saved ${key}`);
     if (name === "") setQuery({ key });
   };
@@ -198,7 +217,8 @@ function ReviewStep({ name, draft, library, setReview, onClose }: StepProps) {
   return (
     <form class="stack" onSubmit={submit}>
       <p class="muted">
-        Nothing is written if the key {base ? `has changed since version ${base.version}` : "exists"}.
+        Nothing is written if the key {base ? `has changed since version ${base.version}` : "exists"}.{" "}
+        {visible(rollout?.effect ?? "")}
       </p>
       <Diff name={key} before={base?.value} after={value} />
       <Notice text={fault?.message} />
@@ -207,27 +227,37 @@ function ReviewStep({ name, draft, library, setReview, onClose }: StepProps) {
           <input type="checkbox" required /> Save it anyway
         </label>
       )}
-      <label>
-        Message (optional)
-        <input
-          ref={focusAtStart}
-          maxLength={LIMITS.keyMessageBytesMax}
-          placeholder="Why you change it"
-          value={message}
-          onInput={({ currentTarget }) => changeDraft(name, { message: currentTarget.value })}
-        />
-      </label>
-      <Copyable label="On the command line" text={saveCommand(draft)} />
+
+      <MessageInput value={message} onChange={(message) => changeDraft(name, { message })} />
+      {rollout && <Input field={SOAK_FIELD} value={soak} onChange={setSoak} />}
+      {offered && <SkipRollout onChange={setPlain} />}
+      <Notice level="warning" text={!rollout && writeWarning(subscribers)} />
+      <Copyable label="On the command line" text={rollout?.command([message, soak]) ?? saveCommand(draft)} />
       <Notice text={error} />
       <div class="row end">
         <button type="button" onClick={() => setReview(false)}>
           Back
         </button>
         <button type="submit" aria-disabled={!!isRunning}>
-          {hasConflict && base ? `Replace version ${base.version}` : "Save"}
+          {rollout?.verb ?? (hasConflict && base ? `Replace version ${base.version}` : "Save")}
         </button>
       </div>
     </form>
+  );
+}
+
+function MessageInput({ value, onChange }: { value: string; onChange: (value: string) => void }) {
+  return (
+    <label>
+      Message (optional)
+      <input
+        ref={focusAtStart}
+        maxLength={LIMITS.keyMessageBytesMax}
+        placeholder="Why you change it"
+        value={value}
+        onInput={({ currentTarget }) => onChange(currentTarget.value)}
+      />
+    </label>
   );
 }
 

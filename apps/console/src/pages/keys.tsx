@@ -20,7 +20,7 @@ import { Table } from "../parts/table.tsx";
 import { KeyCards } from "./key-cards.tsx";
 import { Drafts } from "./key-editor.tsx";
 
-export function KeysPage({ status }: Cluster) {
+export function KeysPage({ status, services }: Cluster) {
   const { prefix = "", after = "", search = "", key } = route.value.query;
   const count = status.data?.keys;
   return (
@@ -29,7 +29,7 @@ export function KeysPage({ status }: Cluster) {
       note={count !== undefined && countText(count, "key")}
       tools={<GuardedButton label="Create key" disabledReason={denied("kv:write")} onClick={() => createKey(prefix)} />}
     >
-      <Drafts />
+      <Drafts services={services.data} />
       <div class={key ? "split keys" : ""}>
         <div class="stack">
           <div class="row">
@@ -39,7 +39,7 @@ export function KeysPage({ status }: Cluster) {
         </div>
         {key && (
           <Detail id={key}>
-            <KeyCards key={key} name={key} />
+            <KeyCards key={key} name={key} services={services.data} />
           </Detail>
         )}
       </div>

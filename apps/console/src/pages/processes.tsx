@@ -1,9 +1,7 @@
-import type { Instance, Service, WatchEvent, Watched } from "@dister/client";
+import type { Instance, Service } from "@dister/client";
 import { instanceProblems, isSupervised, type ProcessReport, processesOf, reportsPrefix } from "@dister/model";
-import { signal } from "@preact/signals";
-import { useMemo } from "preact/hooks";
-import { client, denied } from "../live/session.ts";
-import { useWatches } from "../live/use-watches.ts";
+import { denied } from "../live/session.ts";
+import { useReports } from "../live/use-reports.ts";
 import { visible } from "../model/format.ts";
 import { Ago, Badge } from "../parts/labels.tsx";
 import { Card, Loaded, Notice } from "../parts/layout.tsx";
@@ -32,15 +30,11 @@ interface Row {
 export function Processes({ service: { name, instances } }: { service: Service }) {
   const supervised = instances.filter(isSupervised);
   const denial = denied("kv:read", reportsPrefix(name));
-  const reports = useReports(name, supervised.length > 0 && denial === undefined);
+  const reports = useReports(supervised.length > 0 ? [name] : []);
   if (supervised.length === 0) return null;
   const problems = instanceProblems(name, supervised).slice(0, NOTICES_MAX);
-  const valueAt = (key: string): unknown => {
-    const event = reports?.get(key);
-    return event?.type === "put" ? event.value : undefined;
-  };
   const rows = supervised.flatMap((instance): Row[] => {
-    const processes = processesOf(name, instance, valueAt);
+    const processes = processesOf(name, instance, (key) => reports?.get(key));
     return processes.length === 0 ? [{ instance }] : processes.map((process) => ({ instance, process }));
   });
   return (
@@ -58,7 +52,15 @@ export function Processes({ service: { name, instances } }: { service: Service }
 }
 
 function ProcessTable({ rows }: { rows: readonly Row[] }) {
-  const stateOf = ({ process }: Row) => process && <Badge state={TONES[process.state]} text={process.state} />;
+  const stateOf = ({ instance, process }: Row) =>
+    process ? <Badge state={TONES[process.state]} text={process.state} /> : <Badge state={instance.state} />;
+  const releaseOf = ({ process }: Row) =>
+    process?.release && <span title={visible(process.release)}>{visible(process.release)}</span>;
+  const versionOf = ({ process }: Row) => (
+    <>
+      {visible(process?.version ?? "")} {process?.role && <small class="version trial">{visible(process.role)}</small>}
+    </>
+  );
   const reasonOf = ({ process }: Row) => (
     <span>
       {process?.output && `${visible(process.output)} `}
@@ -74,28 +76,15 @@ function ProcessTable({ rows }: { rows: readonly Row[] }) {
       isWide
       columns={[
         ["Instance", ({ instance }) => visible(instance.id)],
-        ["Health", ({ instance }) => <Badge state={instance.state} />, "state"],
-        ["Process", ({ process }) => process?.number, "tally"],
+        ["Process", ({ process }) => process?.number, "tally optional"],
         ["Pid", ({ process }) => process?.pid, "number optional"],
-        ["Version", ({ process }) => visible(process?.version ?? ""), "short"],
+        ["Version", versionOf, "narrow"],
+        ...(rows.some(releaseOf) ? [["Release", releaseOf, "short"] as const] : []),
         ["State", stateOf, "versions"],
-        ["Started", ({ process }) => <Ago time={process?.startedAt} />, "state optional"],
+        ["Started", ({ process }) => <Ago time={process?.startedAt} />, "versions optional"],
         ["Restarts", ({ process }) => process?.restarts, "tally"],
         ["Last failure", reasonOf, "wrapped optional"],
       ]}
     />
   );
-}
-
-/** Follows the keys with the reports of a service. Returns undefined until they are known. */
-function useReports(service: string, isWanted: boolean) {
-  const { state, follow } = useMemo(() => {
-    const state = signal<{ readonly entries?: ReadonlyMap<string, WatchEvent> }>({});
-    const follow = async (target: Watched, signal: AbortSignal): Promise<void> => {
-      for await (const { entries } of client.watchState(target, { signal })) state.value = { entries };
-    };
-    return { state, follow };
-  }, [service]);
-  useWatches(isWanted ? [{ prefix: reportsPrefix(service) }] : [], follow);
-  return state.value.entries;
 }

@@ -1,4 +1,4 @@
-import type { Instance } from "@dister/client";
+import type { Service } from "@dister/client";
 import {
   type ConfigReport,
   countText,
@@ -8,11 +8,12 @@ import {
   type RolloutStatus,
 } from "@dister/model";
 import { abortRollout } from "../actions/services.ts";
-import { hrefWith } from "../live/route.ts";
+import { dismissRollout, ownRollouts } from "../live/own-rollouts.ts";
 import { hrefOf } from "../model/address.ts";
 import { numberText, visible } from "../model/format.ts";
 import { versionText } from "../model/reports.ts";
 import {
+  changesText,
   isRecent,
   isReturning,
   type Participant,
@@ -22,12 +23,15 @@ import {
   rolloutTitle,
   statusText,
 } from "../model/rollouts.ts";
-import { ActionButton } from "../parts/action-dialog.tsx";
+import { ActionButton, GuardedButton } from "../parts/action-dialog.tsx";
+import { Code } from "../parts/code.tsx";
 import { Ago, Badge, nowMs } from "../parts/labels.tsx";
-import { Card } from "../parts/layout.tsx";
+import { Card, Notice } from "../parts/layout.tsx";
+import { Comparison } from "./comparison.tsx";
 
 /** Of one stage. */
 const INSTANCES_SHOWN_MAX = 8;
+const STEP_TITLES = { prepare: "Prepare", compare: "Compare", switch: "Switch" };
 const OTHERS_TITLES: Partial<Record<RolloutStatus, string>> = { running: "Not chosen yet", done: "In no stage" };
 
 /** A line for each rollout that runs, or has just ended without its change. */
@@ -51,26 +55,56 @@ export function RolloutLines({ rollouts }: { rollouts: readonly Rollout[] }) {
   );
 }
 
-function Status({ rollout }: { rollout: Rollout }) {
+/** A notice on every page for each rollout that this tab runs, or that has failed in this tab. */
+export function OwnRollouts() {
+  return ownRollouts.value.map((own, at) => (
+    <div key={at} role="status" class={`notice ${own.error ? "critical" : "trial"}`}>
+      <div class="row between">
+        <a href={hrefOf(`services/${own.service}`)}>
+          {visible(own.error ?? `This tab runs a rollout of ${own.service}. Closing the tab undoes the change.`)}
+        </a>
+        {own.error && <GuardedButton label="Dismiss" disabledReason={undefined} onClick={() => dismissRollout(own)} />}
+      </div>
+    </div>
+  ));
+}
+
+export function Status({ rollout }: { rollout: Rollout }) {
   return <Badge state={ROLLOUT_TONES[rollout.status]} text={visible(statusText(rollout))} />;
 }
 
-export function RolloutCard({ rollout, instances }: { rollout: Rollout; instances: readonly Instance[] }) {
-  const { status, message, startedBy, startedAt } = rollout;
-  const { stages, others } = participants(rollout, instances);
-  const returningCount = stages.flat().filter(({ report }) => isReturning(rollout, report)).length;
+export function RolloutCard({ rollout, services }: { rollout: Rollout; services: readonly Service[] }) {
+  const { status, message, startedBy, startedAt, release, changes, warnings, failure } = rollout;
+  const { all, stages, others } = participants(rollout, services);
+  const returningCount = all.filter(({ report }) => isReturning(rollout, report)).length;
   const hasStages = returningCount > 0 || isRecent(rollout, Date.now());
   const tools = status === "running" && <ActionButton action={abortRollout(rollout)} />;
   return (
     <Card title={rolloutTitle(rollout)} note={<Status rollout={rollout} />} tools={tools}>
       <div class="part stack rollout">
         <p class="row between">
-          {message && <q>{visible(message)}</q>}
+          <span class="row">
+            {message && <q>{visible(message)}</q>}
+            {release && <span class="tag">release {visible(release)}</span>}
+            <span class="muted">{visible(changesText(changes))}</span>
+          </span>
           <span class="muted">
             Started by {visible(startedBy)}, <Ago time={startedAt} />
           </span>
         </p>
         {status !== "running" && <Outcome rollout={rollout} returningCount={returningCount} />}
+        {warnings?.map((text) => (
+          <Notice key={text} level="warning" text={`Warning: ${text}`} />
+        ))}
+        <div class="evidence">
+          <Comparison rollout={rollout} services={[...new Set(all.map(({ service }) => service))]} />
+          {!!failure?.output?.length && (
+            <figure>
+              <figcaption>Last lines of the new version</figcaption>
+              <Code text={failure.output.join("\n")} />
+            </figure>
+          )}
+        </div>
         {hasStages && (
           <ol class="stages" aria-label="Stages">
             {stages.map((members, at) => (
@@ -118,22 +152,20 @@ interface StageProps {
 }
 
 function Stage({ rollout, at, members }: StageProps) {
-  const { size, instances: ids } = rollout.stages[at]!;
+  const { step = "switch", size, instances: ids } = rollout.stages[at]!;
   const { tone, text, part } = stageProgress({ rollout, at, members });
   const endedCount = (ids?.length ?? 0) - members.length;
   return (
     <li class={tone} aria-current={rollout.status === "running" && at === currentStage(rollout) && "step"}>
-      <div class="row between">
-        <h3>
-          Stage {at + 1}{" "}
-          <span class="muted">· {size.endsWith("%") ? visible(size) : countText(Number(size), "instance")}</span>
-        </h3>
-        <small>{text}</small>
-      </div>
+      <h3>
+        {STEP_TITLES[step]}{" "}
+        <span class="muted">· {size === "100%" ? "all" : size === "1" ? "one" : visible(size)}</span>
+      </h3>
       <div class="track">
         <span style={{ width: `${100 * part}%` }} />
       </div>
-      <Members rollout={rollout} members={members} />
+      <small class="progress">{text}</small>
+      <Members rollout={rollout} members={members} at={at} />
       {endedCount > 0 && <small class="muted">{countText(endedCount, "instance")} ended</small>}
       {ids?.length === 0 && <small class="muted">No further instance</small>}
     </li>
@@ -148,31 +180,40 @@ function stageProgress({ rollout, at, members }: StageProps): { tone: string; te
   if (at < current || status === "done") return { tone: "passing", text: "passed", part: 1 };
   if (status !== "running") return { tone: ROLLOUT_TONES[status], text: visible(status), part: 1 };
   if (phase === "verifying") return { tone: "trial", text: phase, part: 1 };
+  const { step, instances = [] } = stages[at]!;
+  if (phase === "changing" && step !== undefined) {
+    const isFetching = members.some(({ report }) => report.prepared?.step === undefined);
+    return { tone: "trial", text: isFetching ? "fetching" : "starting", part: 0 };
+  }
   if (phase === "changing") {
     const count = members.filter(({ report }) => report.trial === id).length;
-    return { tone: "trial", text: `changing, ${count} of ${stages[at]!.instances!.length}`, part: 0 };
+    return { tone: "trial", text: `changing, ${count} of ${instances.length}`, part: 0 };
   }
   // An estimate: the rollout has another clock, and counts only the time in which all its instances pass.
-  const soakedMs = Math.max(0, Math.min(soakMs, nowMs.value - Date.parse(updatedAt)));
+  const soakedMs = Math.max(0, nowMs.value - Date.parse(updatedAt));
+  if (soakedMs > soakMs) return { tone: "trial", text: "awaiting the verdict", part: 1 };
   const text = `soaking, ${durationText(Math.floor(soakedMs / 1_000) * 1_000)} of ${durationText(soakMs)}`;
   return { tone: "trial", text, part: soakedMs / (soakMs || 1) };
 }
 
-function Members({ rollout, members }: Omit<StageProps, "at">) {
-  const isCause = ({ instance }: Participant) => Number(instance.id === rollout.failure?.instance);
+function Members({ rollout, members, at = -1 }: Omit<StageProps, "at"> & { at?: number }) {
+  const isCause = ({ id }: Participant) => Number(id === rollout.failure?.instance);
+  // An instance passes through several stages. Only its latest stage shows what it runs.
+  const advanced = new Set(rollout.stages.slice(at + 1).flatMap(({ instances = [] }) => instances));
+  const isPreparing = rollout.stages[at]?.step === "prepare";
   const shown = members.toSorted((a, b) => isCause(b) - isCause(a)).slice(0, INSTANCES_SHOWN_MAX);
   return (
     <ul class="participants">
-      {shown.map(({ instance: { id, state }, report }) => (
+      {shown.map(({ id, service, instance: { id: instance, state }, report }) => (
         <li key={id}>
-          <a href={hrefWith({ instance: id })}>
+          <a href={hrefOf(`services/${service}`, { instance })}>
             <span class={`dot ${state}`} role="img" aria-label={state} title={state} />
             <strong>{visible(id)}</strong>
-            {id === rollout.failure?.instance && <small class="version critical">cause</small>}
-            {isReturning(rollout, report) ? (
+            {!advanced.has(id) && id === rollout.failure?.instance && <small class="version critical">cause</small>}
+            {advanced.has(id) ? null : isReturning(rollout, report) ? (
               <small class="version warning">returning</small>
             ) : (
-              <Version service={rollout.service} report={report} />
+              !isPreparing && <Version service={rollout.service} report={report} />
             )}
           </a>
         </li>
@@ -184,8 +225,9 @@ function Members({ rollout, members }: Omit<StageProps, "at">) {
 
 /** What an instance uses of a key. */
 export function Version({ service, report }: { service: string; report: ConfigReport }) {
+  const isOnTrial = report.trial !== undefined || report.prepared?.step === "compare";
   return (
-    <small class={`version ${report.trial === undefined ? "unknown" : "trial"}`} title={visible(report.key)}>
+    <small class={`version ${isOnTrial ? "trial" : "unknown"}`} title={visible(report.key)}>
       {visible(versionText(service, report))}
     </small>
   );

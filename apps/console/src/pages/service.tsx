@@ -1,5 +1,5 @@
 import type { Instance, InstanceChecks, Service } from "@dister/client";
-import { countText, durationText } from "@dister/model";
+import { countText, durationText, type Rollout } from "@dister/model";
 import { isInUse } from "@dister/types";
 import { useEffect, useRef } from "preact/hooks";
 import { register, removeService } from "../actions/services.ts";
@@ -23,6 +23,7 @@ import { Callers } from "./callers.tsx";
 import { InstanceCard } from "./instance-card.tsx";
 import { Processes } from "./processes.tsx";
 import { RolloutCard, Version } from "./rollout.tsx";
+import { ServiceHistory } from "./service-history.tsx";
 
 /** Outputs, latencies, and counts of checks change without an event. */
 const CHECKS_REFRESH_MS = 30_000;
@@ -43,11 +44,11 @@ export function ServicePage({ services, rollouts, status }: Cluster) {
   return (
     <Page title={name} note={service && summaryOf(service)} tools={tools}>
       <Notice text={service && isDown(service) && "Down: callers can choose no instance."} />
-      {rollout && <RolloutCard rollout={rollout} instances={service?.instances ?? []} />}
+      {rollout && <RolloutCard rollout={rollout} services={services.data!} />}
       <Loaded from={services} denial={denied("service:read", name)}>
         {() =>
           service ? (
-            <Instances service={service} status={status.data} />
+            <Instances service={service} status={status.data} rollout={rollout || undefined} />
           ) : (
             <p class="empty">This service does not exist.</p>
           )
@@ -57,7 +58,13 @@ export function ServicePage({ services, rollouts, status }: Cluster) {
   );
 }
 
-function Instances({ service, status }: { service: Service; status: Status | undefined }) {
+interface InstancesProps {
+  service: Service;
+  status: Status | undefined;
+  rollout: Rollout | undefined;
+}
+
+function Instances({ service, status, rollout }: InstancesProps) {
   const { name, instances } = service;
   const { query } = route.value;
   const checks = useChecks(service);
@@ -80,6 +87,7 @@ function Instances({ service, status }: { service: Service; status: Status | und
         <InstanceTable name={name} rows={rows} results={results} selectedId={selected?.id} />
       </div>
       <Processes service={service} />
+      <ServiceHistory service={service} latest={rollout} />
       <div class="halves">
         {selected && (
           <Detail id={query["instance"]}>

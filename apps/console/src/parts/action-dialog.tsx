@@ -20,6 +20,14 @@ export function ActionButton({ action, label = action.verb }: { action: Action; 
   return <GuardedButton {...action} label={label} onClick={confirm} />;
 }
 
+/** Opens the confirmation of an action that must first read from the cluster, or shows why that has failed. */
+export function confirmWhenReady(action: Promise<Action>): void {
+  action.then(
+    (ready) => (pending.value = ready),
+    ({ message }: Error) => (toast.value = message),
+  );
+}
+
 interface GuardedProps extends Pick<Action, "disabledReason" | "isDestructive"> {
   label: string;
   onClick: () => void;
@@ -55,7 +63,7 @@ export function ActionOutlet() {
   }, [toast.value]);
   return (
     <>
-      {pending.value && <Confirmation action={pending.value} />}
+      {pending.value && <Confirmation offered={pending.value} />}
       <div role="status">{toast.value && <p class="toast">{visible(toast.value)}</p>}</div>
     </>
   );
@@ -71,7 +79,9 @@ function close(): void {
   pending.value = undefined;
 }
 
-function Confirmation({ action }: { action: Action }) {
+function Confirmation({ offered }: { offered: Action }) {
+  const [isPlain, setPlain] = useState(false);
+  const action = (isPlain && offered.withoutRollout) || offered;
   const { fields = [] } = action;
   const dialog = useRef<HTMLDialogElement>(null);
   const [values, setValues] = useState(fields.map(({ initial = "" }) => initial));
@@ -102,7 +112,7 @@ function Confirmation({ action }: { action: Action }) {
           <Copyable label="Copy the token now. It is shown only once." text={secret} />
         ) : (
           <>
-            <p class="muted">{action.effect}</p>
+            <p class="muted">{visible(action.effect)}</p>
             {fields.map((field, at) => (
               <Input
                 key={field.label}
@@ -112,6 +122,7 @@ function Confirmation({ action }: { action: Action }) {
               />
             ))}
             {action.change && <Diff {...action.change} />}
+            {offered.withoutRollout && <SkipRollout onChange={setPlain} />}
             <Notice level="warning" text={action.warning?.(values)} />
             <Copyable label="On the command line" text={action.command(values)} />
           </>
@@ -132,7 +143,15 @@ function Confirmation({ action }: { action: Action }) {
   );
 }
 
-function Input({ field, value, onChange }: { field: Field; value: string; onChange: (value: string) => void }) {
+export function SkipRollout({ onChange }: { onChange: (isSkipped: boolean) => void }) {
+  return (
+    <label class="row">
+      <input type="checkbox" onChange={({ currentTarget }) => onChange(currentTarget.checked)} /> Skip the rollout
+    </label>
+  );
+}
+
+export function Input({ field, value, onChange }: { field: Field; value: string; onChange: (value: string) => void }) {
   const onInput = (event: Event): void => onChange((event.target as HTMLInputElement).value);
   const props = { id: useId(), value, onInput, required: !field.isOptional, spellcheck: false };
   return (

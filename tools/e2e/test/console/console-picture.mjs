@@ -1,14 +1,14 @@
 // Takes the pictures of the console in docs/images. Needs `pnpm build` and Chromium.
 // With a folder as its argument, it saves every page there instead: light and dark, desktop and phone.
 import { join } from "node:path";
-import { launchBrowser, PAGES, startCart, startShop } from "./console-stage.mjs";
+import { launchBrowser, PAGES, startShop, startWeb } from "./console-stage.mjs";
 
 const DOCUMENTED = { overview: "console.png", service: "console-service.png", "rollout-undone": "console-rollout.png" };
 const SCREENS = { desktop: { width: 1280, height: 740 }, phone: { width: 390, height: 800 } };
 const [folder] = process.argv.slice(2);
 
 const shop = await startShop();
-const cart = await startCart(shop);
+const web = await startWeb(shop, ["1", "2", "3"]);
 const browser = await launchBrowser();
 const page = await browser.newPage({ viewport: SCREENS.desktop });
 
@@ -28,7 +28,7 @@ async function save(name) {
       await page.screenshot({
         path: join(folder, `${name}-${screen}-${colorScheme}.png`),
         animations: "disabled",
-        fullPage: true,
+        fullPage: (await page.locator("dialog").count()) === 0,
       });
     }
   }
@@ -36,17 +36,28 @@ async function save(name) {
 }
 
 async function saveRollouts() {
-  await page.goto(`${shop.url(0)}/ui/#/services/cart`);
-  const good = cart.roll(20, { message: "Double the database pool", soakMs: 10_000 });
-  await page.locator(".stages > li:nth-child(2)", { hasText: /soaking, [3-9] s/ }).waitFor();
+  await page.goto(`${shop.url(0)}/ui/#/services/web`);
+  const good = web.deploy("v2", { message: "Lower the price", soakMs: 10_000, stages: ["100%"] });
+  await page.locator(".stages > li:nth-child(3)", { hasText: /soaking, [3-9] s/ }).waitFor();
   await save("rollout-running");
   await good;
+  await page.getByText("All stages have passed").waitFor();
   await save("rollout-done");
-  await cart.roll(200, { message: "Raise the database pool to 200" });
-  await page.getByText("6 of 6 instances in use").waitFor();
+  await web.deploy("v3", { message: "Add coupons" });
   await page.getByText("Undone in stage").waitFor();
   await page.getByText("still returning").waitFor({ state: "detached" });
   await save("rollout-undone");
+  await page.getByRole("button", { name: "Roll back" }).click();
+  await page.getByText("The rollback changes").waitFor();
+  await save("rollback");
+  await page.keyboard.press("Escape");
+  await page.getByRole("link", { name: "Open web/env" }).click();
+  await page.getByRole("button", { name: "Edit" }).click();
+  await page.getByRole("textbox", { name: "Value" }).pressSequentially("POOL_SIZE=40\n");
+  await page.getByRole("button", { name: "Review" }).click();
+  await save("roll-out-edit");
+  await page.keyboard.press("Escape");
+  await page.getByRole("button", { name: "Discard" }).click();
 }
 
 try {
@@ -60,7 +71,7 @@ try {
     await page.goto(`${shop.url(0)}/ui/${hash}`);
     await page.getByText(text).first().waitFor();
     if (name === "service") await page.getByText("Last changes").waitFor();
-    if (name === "overview") await page.getByText("cart-3: critical").waitFor();
+    if (name === "overview") await page.getByText("web: Add coupons").waitFor();
     await save(name);
     if (name !== "keys") continue;
     await page.getByRole("button", { name: "Roll back" }).first().press("Enter");
@@ -69,6 +80,6 @@ try {
   }
 } finally {
   await browser.close();
-  await cart.end();
+  await web.end();
   await shop.end();
 }

@@ -1,12 +1,17 @@
 // A staged cluster and a browser, for the pictures and the tests of the console.
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import { connect } from "@dister/client";
 import { startTestCluster } from "@dister/daemon/testing";
 import { until } from "@dister/testing/system";
 import { chromium } from "playwright-core";
 import { z } from "zod";
+import { EXAMPLES, ROOT, start } from "../programs.ts";
 
 /** Every page with its address, and a text that it has when the shop is loaded. */
 export const PAGES = [
@@ -105,17 +110,65 @@ export async function startCart({ url, secret }) {
   await open("storefront").balancer("cart");
   await until(async () => (await deployer.services.get("cart")).instances.every(({ meta }) => meta));
   const roll = (poolSize, options) =>
-    deployer.rollouts
-      .run({ service: "cart", key, value: JSON.stringify({ poolSize }) }, { soakMs: 2_500, ...options })
-      .then(
-        ({ status }) => status,
-        (error) => error.details?.status ?? Promise.reject(error),
-      );
+    statusOf(
+      deployer.rollouts.run(
+        { service: "cart", key, value: JSON.stringify({ poolSize }) },
+        { soakMs: 2_500, ...options },
+      ),
+    );
   const end = async () => {
     await Promise.all(clients.map((client) => client.close()));
     for (const server of servers) server.close();
   };
   return { roll, end };
+}
+
+/**
+ * Starts the shop of the demo as the service `web`, with a real `dister run` for each name, and sends it requests.
+ * Release v2 is good, and v3 fails every checkout. `deploy` resolves with the status of a rollout.
+ */
+export async function startWeb({ url, secret }, names) {
+  const folder = mkdtempSync(join(tmpdir(), "dister-console-"));
+  const client = connect({ urls: url(0), token: secret, name: "ada@ci", timeoutMs: 60_000, onError: () => undefined });
+  const environmentOf = (release) => `RELEASE=${release}\nCURRENCY=EUR\nDB_PASSWORD=hunter2\n`;
+  await client.kv.set("web/env", environmentOf("v1"));
+  const env = { DISTER_URL: url(0), DISTER_TOKEN: secret, XDG_STATE_HOME: folder };
+  // The picture script runs without the bundle that is built for the tests.
+  const dister = [process.execPath, join(ROOT, "apps/cli/bin/dister.js")];
+  const program = ["--cwd", join(EXAMPLES, "demo/releases/$RELEASE"), "--", process.execPath, "shop.cjs"];
+  const runs = names.map((name) =>
+    start([...dister, "run", "web", "--name", name, "--check", "/up", ...program], { env }),
+  );
+  await Promise.all(runs.map((run) => run.prints(/process 1 .* passes/)));
+  await until(async () => {
+    const web = await client.services.get("web");
+    return web?.instances.filter(({ state }) => state === "passing").length === names.length;
+  });
+  const fetch = client.createFetch({ retries: 0 });
+  const ask = async (path, method) => (await fetch(`http://web${path}`, { method })).text();
+  const ending = new AbortController();
+  const load = (async () => {
+    while (!ending.signal.aborted) {
+      await Promise.allSettled([Math.random() < 0.2 ? ask("/checkout", "POST") : ask("/price"), delay(10)]);
+    }
+  })();
+  const deploy = (release, options) =>
+    statusOf(client.rollouts.run({ service: "web", key: "web/env", value: environmentOf(release) }, options));
+  const end = async () => {
+    ending.abort();
+    await load;
+    await client.close();
+    await Promise.all(runs.map((run) => run.signal("SIGTERM")));
+    rmSync(folder, { recursive: true });
+  };
+  return { environmentOf, deploy, price: () => ask("/price"), end };
+}
+
+function statusOf(rollout) {
+  return rollout.then(
+    ({ status }) => status,
+    (error) => error.details?.status ?? Promise.reject(error),
+  );
 }
 
 async function registerServices(client, port) {

@@ -248,7 +248,7 @@ test.runIf(hasBrowser)("the console shows the same processes of a real dister ru
   const [killed, sibling] = [await pidOf(1), await pidOf(2)];
   await open(cluster.url(0), "#/services/wiki");
   const rows = page.getByLabel("Processes").getByRole("row");
-  const rowOf = (pid: string) => rows.filter({ hasText: pid }).filter({ hasText: /passing.*v1.*serving/ });
+  const rowOf = (pid: string) => rows.filter({ hasText: pid }).filter({ hasText: /v1.*serving/ });
   for (const pid of [killed, sibling]) await rowOf(pid).waitFor();
 
   process.kill(Number(killed), "SIGKILL");
@@ -280,7 +280,7 @@ describe.runIf(hasBrowser)("a rollout in the console", () => {
     await open(cluster.url(0), "", secret);
     await see("No problems");
     const ended = cart.roll(11, { message: "One more", soakMs: HOUR_MS });
-    await see("Stage 1 of 3: soaking");
+    await see("Stage 1 of 3 (switch): soaking");
     await follow("Services");
     await follow("cart: One more");
     await see("Started by ada@ci");

@@ -1,0 +1,35 @@
+import type { Service } from "@dister/client";
+import { servicesFollowing, trialKey } from "@dister/model";
+import { LIMITS } from "@dister/types";
+import { sizeOf } from "../model/value.ts";
+import { client, denied } from "./session.ts";
+import { useRead } from "./use-read.ts";
+import { useChanges } from "./use-watches.ts";
+
+/** Who is affected by a write of a key. Every dialog that writes or deletes a key shows it. */
+export interface Subscribers {
+  /** The services that follow the key, as far as they are known. */
+  readonly services: readonly string[];
+  /** Names these services, or says that they are unknown. Undefined if no service follows the key. */
+  readonly text: string | undefined;
+  /** Set while a rollout of the key is running. */
+  readonly trialWarning?: string | undefined;
+}
+
+/** @param all - the readable services; undefined until they are loaded. */
+export function useSubscribers(key: string, all: readonly Service[] | undefined): Subscribers {
+  const services = servicesFollowing(key, all ?? []);
+  const isUnknown = all === undefined || denied("service:read", "");
+  const doubt = isUnknown ? "A service that you cannot see may follow this key." : undefined;
+  const text = services.length > 0 ? `This key is followed by ${services.join(", ")}.` : doubt;
+  return { services, text, trialWarning: useTrialWarning(key) };
+}
+
+function useTrialWarning(name: string): string | undefined {
+  const key = trialKey(name);
+  const isReadable = name !== "" && !denied("kv:read", key) && sizeOf({ value: key }) <= LIMITS.keyBytesMax;
+  const trial = useRead(() => (isReadable ? client.kv.get(key, { consistency: "local" }) : undefined), [key]);
+  useChanges(isReadable ? [{ key }] : [], trial.refresh);
+  if (trial.data === undefined) return undefined;
+  return "A rollout of this key is running: some instances use another value. If you change the key now, the rollout ends with a conflict.";
+}

@@ -1,0 +1,71 @@
+import type { HistoryEntry, Service } from "@dister/client";
+import { configReports, environmentKey, isRolloutKey, type Rollout, rolloutHistoryKey } from "@dister/model";
+import { useEffect } from "preact/hooks";
+import { rollBackService } from "../actions/rollouts.ts";
+import { client, denied } from "../live/session.ts";
+import { useRead } from "../live/use-read.ts";
+import { useChanges } from "../live/use-watches.ts";
+import { hrefOf } from "../model/address.ts";
+import { visible } from "../model/format.ts";
+import { changesText, progressText, rolloutTitle } from "../model/rollouts.ts";
+import { confirmWhenReady, GuardedButton } from "../parts/action-dialog.tsx";
+import { Ago, Badge, Tags } from "../parts/labels.tsx";
+import { Card, Loaded } from "../parts/layout.tsx";
+import { Status } from "./rollout.tsx";
+
+/** Who changed what, and how it went, as `dister history` shows it. It names variables, and shows no value except the release. */
+export function ServiceHistory({ service, latest }: { service: Service; latest: Rollout | undefined }) {
+  const { name } = service;
+  const key = environmentOf(service);
+  const isReadable = !denied("kv:read", key) && !denied("kv:read", rolloutHistoryKey(name));
+  const history = useRead(() => (isReadable ? client.rollouts.history(name, { key }) : undefined), [name, key]);
+  useChanges(isReadable ? [{ key }] : [], history.refresh);
+  useEffect(history.refresh, [latest?.id, latest?.status]);
+  if (!history.data?.length && !(history.error && latest)) return null;
+  const current = history.data?.find(({ version, status }) => version !== undefined || status === "deleted");
+  const rollBack = ({ version }: HistoryEntry): void =>
+    confirmWhenReady(client.rollouts.planRollback(name, { key, version }).then(rollBackService));
+  const row = (entry: HistoryEntry) => (
+    <li key={entry.index} class="part">
+      <div>{entry.rollout ? <Status rollout={entry.rollout} /> : <Badge state="unknown" text={entry.status} />}</div>
+      <Summary {...entry} />
+      {entry === current && <Tags tags={["current"]} />}
+      {entry !== current && entry.version !== undefined && (
+        <GuardedButton label="Roll back" disabledReason={denied("kv:write", key)} onClick={() => rollBack(entry)} />
+      )}
+    </li>
+  );
+  return (
+    <Card title="History" tools={current && <a href={hrefOf("keys", { key })}>Open {visible(key)} →</a>}>
+      <Loaded from={history}>
+        {(entries) => (
+          <ol class="history" aria-label="History" tabIndex={0}>
+            {entries.map(row)}
+          </ol>
+        )}
+      </Loaded>
+    </Card>
+  );
+}
+
+function Summary({ version, release, message, changes, author, at, rollout }: HistoryEntry) {
+  const subject = version === undefined ? rollout && rolloutTitle(rollout) : `Version ${version}`;
+  const line = (...parts: (string | undefined)[]): string => visible(parts.filter(Boolean).join(" · "));
+  return (
+    <div>
+      <strong>{line(subject, release && `release ${release}`)}</strong> {message && <q>{visible(message)}</q>}
+      <p class="muted">
+        {line(changesText(changes), author && `by ${author}`)}
+        {at && author && ","} <Ago time={at} />
+      </p>
+      {rollout?.failure && <p>{visible(progressText(rollout))}</p>}
+    </div>
+  );
+}
+
+/** Returns `SERVICE/env`, unless `dister run` reads only other keys. Of those, the last one overrides the others. */
+function environmentOf({ name, instances }: Service): string {
+  const reports = instances.flatMap(({ meta }) => configReports(meta));
+  const keys = reports.filter(({ key, isSupervised }) => isSupervised && !isRolloutKey(key)).map(({ key }) => key);
+  return keys.length === 0 || keys.includes(environmentKey(name)) ? environmentKey(name) : keys.at(-1)!;
+}

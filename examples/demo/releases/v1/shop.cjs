@@ -1,0 +1,20 @@
+// An ordinary program: it contains no code of dister, and takes its settings from the environment.
+const { createServer } = require("node:http");
+
+const { PORT, HOST, CURRENCY } = process.env;
+const cart = { items: ["tea"] };
+const routes = {
+  "/up": () => "ok",
+  "/price": () => `9.90 ${CURRENCY}`,
+  "/checkout": () => `ordered ${cart.items}`,
+};
+
+createServer(({ method, url }, response) => {
+  try {
+    if (url in routes) response.end(routes[url]());
+    else response.writeHead(404).end();
+  } catch (error) {
+    console.error(`${method} ${url}: ${error}`);
+    response.writeHead(500).end();
+  }
+}).listen(PORT, HOST);

@@ -1,0 +1,20 @@
+// A good release: it lowers the price.
+const { createServer } = require("node:http");
+
+const { PORT, HOST, CURRENCY } = process.env;
+const cart = { items: ["tea"] };
+const routes = {
+  "/up": () => "ok",
+  "/price": () => `7.90 ${CURRENCY}`,
+  "/checkout": () => `ordered ${cart.items}`,
+};
+
+createServer(({ method, url }, response) => {
+  try {
+    if (url in routes) response.end(routes[url]());
+    else response.writeHead(404).end();
+  } catch (error) {
+    console.error(`${method} ${url}: ${error}`);
+    response.writeHead(500).end();
+  }
+}).listen(PORT, HOST);

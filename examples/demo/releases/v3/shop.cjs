@@ -1,0 +1,20 @@
+// A bad release: the checkout fails for a cart without a coupon. The health check still passes.
+const { createServer } = require("node:http");
+
+const { PORT, HOST, CURRENCY } = process.env;
+const cart = { items: ["tea"] };
+const routes = {
+  "/up": () => "ok",
+  "/price": () => `7.90 ${CURRENCY}`,
+  "/checkout": () => `ordered ${cart.items} with ${cart.coupon.code}`,
+};
+
+createServer(({ method, url }, response) => {
+  try {
+    if (url in routes) response.end(routes[url]());
+    else response.writeHead(404).end();
+  } catch (error) {
+    console.error(`${method} ${url}: ${error}`);
+    response.writeHead(500).end();
+  }
+}).listen(PORT, HOST);

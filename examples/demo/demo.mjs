@@ -1,7 +1,7 @@
-// `npm run demo`: a shop of four instances under load gets a good change, and a bad one that undoes itself.
+// `npm run demo`: a shop under load gets a good release, and then a bad release that its health check does not notice.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -9,7 +9,11 @@ import { styleText } from "node:util";
 import { startTestCluster } from "@dister/daemon/testing";
 
 const DISTER = join(import.meta.dirname, "../../apps/cli/bin/dister.js");
-const PAUSE_MS = 10;
+/** Each instance stands for a machine. Instances need names only because they share this machine. */
+const INSTANCES = ["a", "b"];
+const PAUSE_MS = 5;
+/** One request in this many is a checkout. The others ask for the price. */
+const CHECKOUT_EVERY = 8;
 
 const folder = mkdtempSync(join(tmpdir(), "dister-demo-"));
 const ending = new AbortController();
@@ -25,25 +29,27 @@ const commands = [];
 const replies = new Map();
 
 try {
-  step("A shop of four instances, under load");
-  writeFileSync(join(folder, "shop.cjs"), `require(${JSON.stringify(join(import.meta.dirname, "shop.cjs"))});`);
-  await cluster.client.kv.set("shop/env", "CURRENCY=USD\nPOOL_SIZE=20\n");
-  // Each command stands for a machine. Only instances that share a machine need a name.
-  for (const name of ["a", "b", "c", "d"])
-    void dister(`run shop --name ${name} --check /up -- node shop.cjs`, "ignore");
-  while (!ending.signal.aborted && (await passingCount()) < 4) await delay(100);
+  step("A shop of two instances, under load");
+  await expectExit(0, "env set shop RELEASE=v1 CURRENCY=EUR");
+  for (const name of INSTANCES) {
+    void dister(`run shop --name ${name} --check /up --cwd 'releases/$RELEASE' -- node shop.cjs`, "ignore");
+  }
+  while (!ending.signal.aborted && (await passingCount()) < INSTANCES.length) await delay(100);
   void sendRequests();
 
-  step("A good change");
-  await rollOut("good.env", "CURRENCY=EUR\nPOOL_SIZE=20\n", 0);
-  step("A bad change: the shop starts, and answers 500 four seconds later");
-  await rollOut("bad.env", "CURRENCY=EUR\nPOOL_SIZE=2\n", 10);
+  step("A good release: it lowers the price");
+  await expectExit(0, "deploy shop v2 --soak 6s --stages 100%");
+  summarize();
+  step("A bad release: its health check passes, but every checkout fails");
+  await expectExit(10, "deploy shop v3");
+  summarize();
   step("Afterwards");
-  await delay(2_000);
+  await expectExit(0, "history shop");
+  await delay(1_000);
   summarize();
 
   if (process.stdout.isTTY) {
-    console.log(`\nThe shop runs until Ctrl-C. The console: ${consoleUrl}\nYour own program: docs/guides/rollouts.md`);
+    console.log(`\nThe shop runs until Ctrl-C. The console: ${consoleUrl}\nYour own program: docs/guides/deploying.md`);
     await once(ending.signal, "abort");
   }
 } catch (error) {
@@ -68,24 +74,24 @@ async function passingCount() {
 /** Runs a command until it or the demo ends, and returns its exit code. */
 function dister(line, output) {
   console.log(styleText("cyan", `$ dister ${line}`));
-  const child = spawn(process.execPath, [DISTER, ...line.split(" ")], { cwd: folder, env, stdio: output });
+  const args = line.replaceAll("'", "").split(" ");
+  const child = spawn(process.execPath, [DISTER, ...args], { cwd: import.meta.dirname, env, stdio: output });
   ending.signal.addEventListener("abort", () => child.kill());
   commands.push(once(child, "close").then(([code]) => code));
   return commands.at(-1);
 }
 
-async function rollOut(file, value, expectedCode) {
-  writeFileSync(join(folder, file), value);
-  const code = await dister(`rollout shop/env --file ${file} --service shop --soak 6s`, "inherit");
-  if (code !== expectedCode) throw new Error(`the rollout has exited with ${code}, and not with ${expectedCode}`);
-  summarize();
+async function expectExit(expectedCode, line) {
+  const code = await dister(line, ["ignore", "inherit", "inherit"]);
+  if (code !== expectedCode) throw new Error(`"dister ${line}" has exited with ${code}, and not with ${expectedCode}`);
 }
 
-/** Without retries, which would hide failures. */
+/** Sends requests without retries, which would hide failures. A checkout is a POST, so the proxy does not repeat it either. */
 async function sendRequests() {
   const fetch = cluster.client.createFetch({ retries: 0 });
-  while (!ending.signal.aborted) {
-    const reply = await fetch("http://shop/price")
+  for (let count = 1; !ending.signal.aborted; count++) {
+    const [method, path] = count % CHECKOUT_EVERY === 0 ? ["POST", "checkout"] : ["GET", "price"];
+    const reply = await fetch(`http://shop/${path}`, { method })
       .then((response) => (response.ok ? response.text() : response.body.cancel()))
       .catch(() => undefined);
     replies.set(reply, (replies.get(reply) ?? 0) + 1);
@@ -96,8 +102,8 @@ async function sendRequests() {
 function summarize() {
   const total = [...replies.values()].reduce((sum, count) => sum + count, 0);
   const failed = replies.get(undefined) ?? 0;
-  const prices = [...replies].flatMap(([text, count]) => (text === undefined ? [] : [`${count} × "${text}"`]));
+  const texts = [...replies].flatMap(([text, count]) => (text === undefined ? [] : [`${count} × "${text}"`]));
   const summary = styleText(["bold", failed === 0 ? "green" : "yellow"], `${failed} of ${total} requests failed`);
-  console.log(`${summary}, with retries off. Replies: ${prices.join(", ")}`);
+  console.log(`Customers: ${summary}. Replies: ${texts.join(", ")}`);
   replies.clear();
 }

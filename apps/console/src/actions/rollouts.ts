@@ -49,7 +49,7 @@ export function rollBackService(plan: RollbackPlan): Action {
   const { service, key, running, changes } = plan;
   const { version, release } = plan.target!;
   const names = changesText(changes);
-  const keyOption = key === environmentKey(service) ? "" : ` --env=${shellQuoted(key)}`;
+  const keyOption = key === environmentKey(service) ? "" : ` --key=${shellQuoted(key)}`;
   return {
     verb: "Roll back",
     title: `Roll ${service} back to version ${version}${release ? ` (release ${release})` : ""}?`,

@@ -129,14 +129,14 @@ function Outcome({ rollout, returningCount }: { rollout: Rollout; returningCount
   const place = status === "done" || stage === 0 ? "" : ` in stage ${stage} of ${stages.length}`;
   const instances =
     returningCount === 0
-      ? "all listed instances are back on the stored one"
+      ? "all listed instances run the stored version"
       : `still returning: ${countText(returningCount, "instance")}`;
   const effect =
     status === "done"
       ? `All stages have passed${key === undefined ? "" : `, and ${key} has the new value`}.`
       : key === undefined
         ? "No further instance restarts."
-        : `The new value was not stored; ${instances}.`;
+        : `The change was not stored; ${instances}.`;
   return (
     <div role="status" class={`notice ${ROLLOUT_TONES[status]}`}>
       <strong>{visible(word.charAt(0).toUpperCase() + word.slice(1) + place)}.</strong> {visible(effect)}

@@ -2,11 +2,11 @@
 const { createServer } = require("node:http");
 
 const { PORT, HOST, CURRENCY } = process.env;
-const cart = { items: ["tea"] };
+const cart = { item: "tea" };
 const routes = {
   "/up": () => "ok",
   "/price": () => `7.90 ${CURRENCY}`,
-  "/checkout": () => `ordered ${cart.items}`,
+  "/checkout": () => `ordered ${cart.item}`,
 };
 
 createServer(({ method, url }, response) => {
@@ -14,7 +14,7 @@ createServer(({ method, url }, response) => {
     if (url in routes) response.end(routes[url]());
     else response.writeHead(404).end();
   } catch (error) {
-    console.error(`${method} ${url}: ${error}`);
+    console.error(`${method} ${url}: ${error.message}`);
     response.writeHead(500).end();
   }
 }).listen(PORT, HOST);

@@ -79,7 +79,7 @@ describe.runIf(hasBrowser)("a deploy in the console", () => {
     await edit("v3");
     await submit().click();
     await see("Undone in stage 2 of 6");
-    await see(/POST \/checkout: TypeError/);
+    await see(/POST \/checkout: Cannot read/);
     const { canary, old } = (await latest())!.comparison!;
     expect(await figures("Requests")).toEqual([canary.requests, old.requests]);
     expect(await figures("Failed")).toEqual([canary.failures, 0]);

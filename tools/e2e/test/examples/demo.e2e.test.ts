@@ -9,7 +9,7 @@ test("the demo has no failed request during its good release, and real requests 
   const { stdout } = await promisify(execFile)(process.execPath, [demo], { env });
   const [, good, bad, afterwards] = stdout.split(/^A good release.*$|^A bad release.*$|^Afterwards$/m);
   expect(good).toMatch(/^done: .*^Customers: 0 of \d+ requests failed.*9.90 EUR.*7.90 EUR/ms);
-  expect(bad).toContain("POST /checkout: TypeError");
+  expect(bad).toContain("POST /checkout: Cannot read");
   const counted = Number(/(\d+) of [\d,]+ requests failed with the change, 0 of/.exec(bad!)?.[1]);
   const suffered = Number(/^Customers: (\d+) of/m.exec(bad!)?.[1]);
   expect(suffered).toBeGreaterThanOrEqual(counted);

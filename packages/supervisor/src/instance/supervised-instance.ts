@@ -105,7 +105,7 @@ export class SupervisedInstance {
         if (problem === NO_RELEASE && !options.saved && !hasWanted) {
           parts.log(`waits for its first release: dister deploy ${options.service} RELEASE`);
         } else if (problem !== undefined) refuseStart(new DisterError("DISTER_ERR_INVALID", {}, { message: problem }));
-        if (options.saved || this.supervisor.status.running)
+        if (wanted.trial === undefined && (options.saved || this.supervisor.status.running))
           this.#note("environment", problem && `keeps the last version, because ${problem}`);
         hasWanted = true;
         if (wanted.trial !== undefined) this.#restartSilence();

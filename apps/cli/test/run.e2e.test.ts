@@ -102,7 +102,7 @@ describe.concurrent("a process", () => {
     const ps = dister(["ps", "killed"]);
     expect([await ps.ended, ps.out]).toEqual([
       0,
-      expect.stringMatching(/ 2 +\d+ +v1 +serving .* 1 +was ended by SIGKILL/),
+      expect.stringMatching(/ 2 +\d+ +v1 +\S+ +serving .* 1 +was ended by SIGKILL/),
     ]);
   });
 

@@ -2,7 +2,6 @@
 
 import { parseReport, reportKey, reportsPrefix, servicesFollowing, type TrialReport, trialKey } from "@dister/model";
 import { DisterError, isDisterError } from "@dister/types";
-import { listFollowers } from "../admin/followers.ts";
 import type { Caller, CallOptions } from "../connection/caller.ts";
 import { Kv } from "../kv/kv.ts";
 import type { Service } from "../services/instances.ts";
@@ -28,7 +27,7 @@ export class Participants {
     await services.checks(service, call);
     const all = await services.list({ ...call, consistency: "linearizable" });
     // A service that the token cannot read still shows in the name of the client of its `dister run`.
-    const { followers } = await listFollowers(caller, { key: trialKey(key) }, call);
+    const { followers } = await caller.call("follower.list", { query: { k: trialKey(key) } }, call);
     const named = new Set(followers.flatMap(({ name }) => /^run:(.+)@[^@]*$/.exec(name)?.[1] ?? []));
     for (const name of named) {
       await services.get(name, call).catch((error: unknown) => {

@@ -2,14 +2,10 @@ import {
   type CanaryComparison,
   doubtText,
   durationText,
-  environmentChanges,
   judge,
-  parseEnvironment,
   parseRollout,
-  RELEASE_VARIABLE,
   type Rollout,
   type RolloutFailure,
-  releaseProblem,
   rolloutKey,
   sleep,
   sumComparisons,
@@ -20,12 +16,13 @@ import {
 import { DisterError } from "@dister/types";
 import type { Core } from "../connection/core.ts";
 import { type Scope, textOf } from "../connection/tasks.ts";
-import type { KvRecord, Value } from "../connection/values.ts";
+import type { KvRecord } from "../connection/values.ts";
 import type { Lock } from "../coordination/lock.ts";
 import { Kv } from "../kv/kv.ts";
 import type { Operation } from "../kv/txn.ts";
 import { Participants } from "./participants.ts";
 import { RolloutGuard } from "./rollout-guard.ts";
+import { changesBetween, releaseOf } from "./rollout-history.ts";
 import type { RolloutRequest } from "./rollout-options.ts";
 import { archived, Ended, type Ending, endRollout, INTERRUPTED, readRollout } from "./rollout-record.ts";
 import {
@@ -136,7 +133,11 @@ export class RolloutRun {
     await this.#awaitEarlierChanges();
     const stages = planRollout(this.#request, this.#instances).stages.map(({ instances: _, ...stage }) => stage);
     const isEnvironment = value !== undefined && this.#instances.some(({ report }) => report?.isSupervised);
-    this.#rollout = { ...this.#rollout, stages, ...(isEnvironment && describeChange(stored?.value, value)) };
+    this.#rollout = {
+      ...this.#rollout,
+      stages,
+      ...(isEnvironment && { changes: changesBetween(stored?.value, value), release: releaseOf(value) }),
+    };
     // A rollout that was killed could not add itself to the history.
     const last = parseRollout((await kv.record(rolloutKey(service), call))?.value);
     const killed = last?.status === "running" ? [archived({ ...last, ...INTERRUPTED, service })] : [];
@@ -445,11 +446,4 @@ export class RolloutRun {
   #now(): string {
     return new Date(this.#core.platform.clock.wallMs()).toISOString();
   }
-}
-
-/** Describes the change of an environment without its values. */
-function describeChange(stored: Value | undefined, value: string): Pick<Rollout, "changes" | "release"> {
-  const [before = {}, after = {}] = [stored ?? "", value].map((text) => parseEnvironment(text).variables);
-  const release = after[RELEASE_VARIABLE] ?? "";
-  return { changes: environmentChanges(before, after), release: releaseProblem(release) ? undefined : release };
 }

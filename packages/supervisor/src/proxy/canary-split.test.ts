@@ -9,10 +9,10 @@ import { OVERLOAD_COUNT, type RoutedRequest, Router } from "./router.ts";
 const [OLD, NEW] = [1, 2];
 const RULES = { replyTimeoutMs: 10_000, failOn: [], hasPreview: false };
 
-/** Each request that can go to the canary does. */
+/** With the usual share, each request that can go to the canary does. */
 function setUp(more: Partial<TrialRoute> = {}) {
   const clock = new ManualClock();
-  const router = new Router(clock, { holdMs: 1_000, atDrainLimit: "cut", rng: { next: () => 0 } });
+  const router = new Router(clock, { holdMs: 1_000, atDrainLimit: "cut", rng: { next: () => 0.1 } });
   const route = (change: Partial<TrialRoute>, ports = [OLD]) =>
     router.route({
       kind: "forward",
@@ -121,6 +121,13 @@ test("a canary that hangs gets eight requests, which are overdue and then prove 
   expect(seen().overdue).toBe(8);
   clock.advance(8_000);
   expect(evidenceOf(seen())).toBeGreaterThan(5_000);
+});
+
+test("a canary that has lost its routes rests as soon as that is proven", () => {
+  const { route, send } = setUp({ share: 0.01 });
+  for (let count = 0; count < 30; count++) send("single", 200);
+  route({});
+  expect(Array.from({ length: 11 }, () => send("single", 404)[0])).toEqual([...Array(10).fill(NEW), OLD]);
 });
 
 test("a long poll does not hang if the old version has needed as long", () => {

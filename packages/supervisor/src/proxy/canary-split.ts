@@ -1,7 +1,7 @@
 // Splits the requests of one proxy between a canary and the old version, and counts what becomes of them.
 // It has no clock and no socket. docs/internals/canary.md explains the rules, and what goes wrong without each of them.
 
-import { type CanaryComparison, latencyBucket, sumComparisons, sumsAfterFailure } from "@dister/model";
+import { type CanaryComparison, judge, latencyBucket, sumComparisons, sumsAfterFailure } from "@dister/model";
 import type { Rng } from "@dister/types";
 
 /** The first attempt of one request. */
@@ -65,7 +65,11 @@ export class CanarySplit {
     const bucket = latencyBucket(nowMs - draw.startMs);
     while (tally.latencies.length <= bucket) tally.latencies.push(0);
     tally.latencies[bucket]!++;
-    if (draw.side === "canary" && draw.restCount === this.#restCount) this.#streak = 0;
+    if (draw.side === "old" || draw.restCount !== this.#restCount) return;
+    // A canary that has lost its routes would otherwise keep its full share until the rollout has read the next report.
+    const isLost = tally.clientErrors > tally.requests / 2 && judge(this.comparison(nowMs), -1).kind === "harmful";
+    if (isLost) this.#rest(nowMs);
+    else this.#streak = 0;
   }
 
   /**
@@ -79,9 +83,7 @@ export class CanarySplit {
     if (kind === "hang" || (isFresh && draw.startMs >= this.#warmMs)) {
       this.#sums = sumsAfterFailure(this.#sums, isAtCanary, draw.share);
     }
-    if (!isAtCanary || !isFresh) return;
-    this.#restCount++;
-    this.#restEndMs = nowMs + Math.min(REST.firstMs * 2 ** this.#streak++, REST.maxMs);
+    if (isAtCanary && isFresh) this.#rest(nowMs);
   }
 
   /** Records that the caller has left before a reply. */
@@ -107,6 +109,11 @@ export class CanarySplit {
     // Long polls also wait at the old version, which gets more of them.
     const overdue = Math.max(0, overdueAt("canary") - overdueAt("old"));
     return { canary: copy("canary"), old: copy("old"), sums: this.#sums, repeated: this.#repeated, overdue };
+  }
+
+  #rest(nowMs: number): void {
+    this.#restCount++;
+    this.#restEndMs = nowMs + Math.min(REST.firstMs * 2 ** this.#streak++, REST.maxMs);
   }
 
   /** Counts a request at its first outcome, and returns the tally of its side. */

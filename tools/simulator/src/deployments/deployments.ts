@@ -12,6 +12,7 @@ import { Run, type RunParts, type Unit } from "./run.ts";
 
 /** An instance can use the cluster when that has been reachable for this long. */
 const REACHABLE_MS = 10_000;
+const CUT_MS = 35_000;
 
 /** A machine with `dister run`, which is started again whenever it has ended. */
 interface Site extends Unit {
@@ -58,6 +59,7 @@ export class Deployments implements Workload {
     if (nowMs < this.#nextActionMs) return;
     this.#nextActionMs = nowMs + random.next() * this.#intervalMs;
     const { roller } = operator;
+    if (roller !== undefined && random.chance(this.#meddlingShare / 2)) return this.#cutOff(random.pick(this.#sites));
     if (roller !== undefined && random.chance(this.#patience)) return;
     if (random.chance(this.#faultShare)) this.#causeFault();
     else if (random.chance(roller ? this.#meddlingShare : 0.3))
@@ -169,6 +171,22 @@ export class Deployments implements Workload {
       victim?.suffer(fault, durationMs);
     }
     world.count(`${fault} under dister run`);
+  }
+
+  /** Cuts a machine off from the cluster for several leases, which is longer than the other faults last. */
+  #cutOff({ machine: { routes }, options }: Site): void {
+    const world = this.#world;
+    if (world.nowMs + CUT_MS > this.faultsMs) return;
+    world.log(`${options.id} is cut off`);
+    world.count("machines that were cut off");
+    for (const route of routes) {
+      route.disturbedMs = world.nowMs;
+      route.faults.silent++;
+      world.simulation.after(CUT_MS, "the cut heals", () => {
+        route.faults.silent--;
+        route.retransmit();
+      });
+    }
   }
 
   #kill(roller: Application): void {

@@ -124,11 +124,13 @@ export class Operator {
     this.#roller = application;
     const [startMs, isUndisturbed] = [world.nowMs, application.undisturbed()];
     const [harm, storedHarm] = [this.#environments.get(change.value ?? "")?.HARM, this.stored.variables.HARM];
+    const failsAfterSwitch = random.chance(0.25);
     const running = application.client.rollouts.run(change, {
       stages: random.pick([[1, "100%"], ["100%"], undefined]),
       soakMs: SOAK_MS,
       // Without requests, a change passes with a warning.
       ...(harm === "requests" ? { minRequests: 1 } : { canary: random.chance(0.7) }),
+      verify: failsAfterSwitch ? ({ instances }) => !instances.some(({ report }) => report?.trial) : undefined,
       replyTimeoutMs: 15_000,
       stageTimeoutMs: 20_000,
       ttlMs: random.pick([3_000, 10_000]),
@@ -145,7 +147,7 @@ export class Operator {
       world.fail("broken-rollouts", `a rollout has stored ${JSON.stringify(change.value)}`);
     if ("value" in result || !isDisterError(result.error, "DISTER_ERR_ROLLOUT")) return;
     if (result.error.message.includes("requests failed with the change")) world.count("rollouts undone by requests");
-    if (result.error.details["status"] !== "conflict" && harm === undefined && isCalm)
+    if (result.error.details["status"] !== "conflict" && harm === undefined && !failsAfterSwitch && isCalm)
       world.fail("good-rollouts", `without any fault, ${result.error.message}`);
   }
 

@@ -201,7 +201,7 @@ export class Run {
         this.#retire(this.processes.find((one) => one.port === port)!);
         return router.drain(port, limitMs);
       },
-      observed: (id) => router.observed(id),
+      observed: (id) => ({ ...router.observed(id), previewPort: 3_001 }),
       answerCount: (port) => router.answerCount(port),
     };
   }

@@ -13,8 +13,6 @@ import { isInstalled, outcomeOf, ROOT } from "../programs.ts";
 import { Callers, sha256 } from "./callers.ts";
 import { type Change, Site } from "./site.ts";
 
-/** Next.js is large, so its test installs it, and the workspace does not. */
-const NEXT = { next: "16.5.3", react: "19.3.1", "react-dom": "19.3.1" };
 const TEN_CHANGES: readonly Change[] = [
   ...(["kv put", "rollout", "kv put", "service restart", "kv put"] as const),
   ...(["kv put", "kv rollback", "kv put", "kv put", "kv put"] as const),
@@ -75,10 +73,8 @@ describe.skipIf(!isInstalled("nginx"))("no request through nginx fails", () => {
 
   test("in 10 changes of Next.js, which npm starts", async () => {
     const site = new Site(cluster, "next");
-    const scripts = { build: "next build", start: "next start" };
-    site.write("package.json", JSON.stringify({ private: true, scripts, dependencies: NEXT }));
     site.copy("next-route.js", "app/[name]/route.js");
-    await site.execute(["npm", "install", "--no-audit", "--no-fund", "--no-package-lock", "--prefer-offline"]);
+    await site.installNext();
     await site.execute(["npm", "run", "build"]);
     await expectNoFailure(site, ["--check", "/up", "--", "npm", "start"]);
     expect(site.log).toContain("the program listens on all addresses");

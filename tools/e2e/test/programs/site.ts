@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { TestCluster } from "@dister/daemon/testing";
 import { type InstanceReport, type ProcessReport, reportKey } from "@dister/model";
 import { type Child, eventually, reservePorts, until } from "@dister/testing/system";
-import { expect, onTestFailed, onTestFinished } from "vitest";
+import { expect, onTestFailed, onTestFinished, type TestContext } from "vitest";
 import { DISTER, start } from "../programs.ts";
 
 /** The commands that replace the processes of a service. */
@@ -12,6 +12,8 @@ export type Change = "kv put" | "rollout" | "service restart" | "kv rollback";
 
 /** The shortest soak that the default check allows. */
 const SOAK = ["--soak", "6s"];
+/** Next.js is large, so its tests install it, and the workspace does not. */
+const NEXT = { next: "16.5.3", react: "19.3.1", "react-dom": "19.3.1" };
 
 /** One machine of a test: a folder with a program, its `dister run`, and the nginx before it. It ends with the test. */
 export class Site {
@@ -24,16 +26,24 @@ export class Site {
   readonly #children: Child[] = [];
   #run: Child | undefined;
 
-  /** @param variables - further lines of the environment. */
-  constructor(cluster: TestCluster, service: string, variables = "") {
+  /**
+   * @param variables - further lines of the environment.
+   * @param hooks - a concurrent test must pass its own.
+   */
+  constructor(
+    cluster: TestCluster,
+    service: string,
+    variables = "",
+    hooks: Pick<TestContext, "onTestFailed" | "onTestFinished"> = { onTestFailed, onTestFinished },
+  ) {
     this.#cluster = cluster;
     this.#service = service;
     this.#variables = variables;
-    onTestFailed(() => console.error(this.#children.map(({ output }) => output.slice(-10_000)).join("\n")));
-    onTestFinished(async () => {
+    hooks.onTestFailed(() => console.error(this.#children.map(({ output }) => output.slice(-10_000)).join("\n")));
+    hooks.onTestFinished(async () => {
       // After a failure, a stream may still be open. Without `dister run`, the guard of each process ends it.
       for (const child of this.#children) child.process.kill("SIGKILL");
-      rmSync(this.folder, { recursive: true, force: true });
+      rmSync(this.folder, { recursive: true, force: true, maxRetries: 5 });
     });
   }
 
@@ -70,29 +80,42 @@ export class Site {
     expect((await child.ended).code, child.output).toBe(0);
   }
 
+  /** Starts a command of dister. */
+  dister(args: readonly string[]): Child {
+    const child = this.#start([...DISTER, ...args]);
+    this.#children.push(child);
+    return child;
+  }
+
+  async installNext(): Promise<void> {
+    const scripts = { build: "next build", start: "next start" };
+    this.write("package.json", JSON.stringify({ private: true, scripts, dependencies: NEXT }));
+    await this.execute(["npm", "install", "--no-audit", "--no-fund", "--prefer-offline"]);
+  }
+
   /** Starts `dister run` with these arguments, and waits until all its processes serve. */
   async run(args: readonly string[]): Promise<void> {
-    await this.change("kv put");
-    this.#run = this.#start([...DISTER, "run", this.#service, "--state-dir", "state", "--host", "127.0.0.1", ...args]);
-    this.#children.push(this.#run);
+    if (this.#run === undefined) await this.change("kv put");
+    this.#run = this.dister(["run", this.#service, "--state-dir", "state", "--host", "127.0.0.1", ...args]);
     await this.#run.prints(/the cluster lists \S+ as passing/);
     await this.settled();
   }
 
-  /** Starts `dister run --listen`, and an nginx that never repeats a request. Returns the address of nginx. */
-  async serve(args: readonly string[]): Promise<string> {
-    const [port, nginxPort] = await reservePorts(2);
-    await this.run(["--listen", String(port), ...args]);
+  /** Starts `dister run --listen` for each instance, and an nginx that never repeats a request. Returns the address of nginx. */
+  async serve(args: readonly string[], instanceCount = 1): Promise<string> {
+    const [nginxPort, ...ports] = await reservePorts(1 + instanceCount);
+    for (const [at, port] of ports.entries()) await this.run(["--name", `${at + 1}`, "--listen", `${port}`, ...args]);
     const paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((kind) => `${kind}_temp_path ${kind};`);
     // With its buffers, nginx would hide slow callers from the proxy.
     this.write(
       "front.conf",
-      `daemon off; master_process off; pid front.pid; error_log stderr; events {}
+      `daemon off; master_process off; pid front.pid; error_log stderr; events { worker_connections 4096; }
       http { access_log off; ${paths.join(" ")}
+        upstream shop { ${ports.map((port) => `server 127.0.0.1:${port} max_fails=0;`).join(" ")} }
         server { listen 127.0.0.1:${nginxPort}; proxy_next_upstream off; proxy_set_header Host shop.example;
-          location / { proxy_pass http://127.0.0.1:${port}; }
+          location / { proxy_pass http://shop; }
           location ~ ^/(upload|stream|download) {
-            proxy_pass http://127.0.0.1:${port}; proxy_buffering off; proxy_request_buffering off; } } }`,
+            proxy_pass http://shop; proxy_buffering off; proxy_request_buffering off; } } }`,
     );
     this.#children.push(this.#start(["nginx", "-p", this.folder, "-c", "front.conf"]));
     const url = `http://127.0.0.1:${nginxPort}`;

@@ -1,0 +1,220 @@
+// Harmful and harmless releases of a program whose health check always passes, behind nginx. The tests print what they have seen.
+
+import { symlinkSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { startTestCluster, type TestCluster } from "@dister/daemon/testing";
+import { until } from "@dister/testing/system";
+import { afterAll, beforeAll, describe, expect, onTestFinished, type TestContext, test, vi } from "vitest";
+import { launchBrowser } from "../console/console-stage.mjs";
+import { isInstalled, ROOT } from "../programs.ts";
+import { Site } from "./site.ts";
+
+const PER_SECOND = 50;
+/** A caller gives up after this time, which is longer than the time after which the proxy repeats a hanging GET. */
+const CALLER_TIMEOUT_MS = 30_000;
+const SETUPS = [
+  { name: "1 instance", instanceCount: 1, options: ["--soak", "15s"], runCount: 3 },
+  { name: "3 instances", instanceCount: 3, options: ["--soak", "15s"], runCount: 3 },
+  { name: "3 instances and the default options", instanceCount: 3, options: [], runCount: 1 },
+];
+type Setup = (typeof SETUPS)[number];
+
+// The tests mostly wait for soaks.
+vi.setConfig({ maxConcurrency: 4 });
+
+let cluster: TestCluster;
+let serviceCount = 0;
+beforeAll(async () => {
+  cluster = await startTestCluster(3);
+});
+afterAll(() => cluster.stop());
+
+/** Sends GETs and POSTs in turn while some work runs, without retries. Returns those that have failed, such as `POST 500`. */
+async function failuresDuring(url: string, work: () => Promise<unknown>): Promise<string[]> {
+  const results: Promise<string[]>[] = [];
+  const send = async (method: string): Promise<string[]> => {
+    const init = {
+      method,
+      body: method === "POST" ? "an order" : null,
+      signal: AbortSignal.timeout(CALLER_TIMEOUT_MS),
+    };
+    try {
+      const reply = await fetch(`${url}/order`, init);
+      return (await reply.text()) === "ok" ? [] : [`${method} ${reply.status}`];
+    } catch (error) {
+      return [`${method} ${String((error as Error).cause ?? (error as Error).name)}`];
+    }
+  };
+  const startMs = performance.now();
+  const timer = setInterval(() => {
+    const dueCount = ((performance.now() - startMs) * PER_SECOND) / 1_000;
+    while (results.length < dueCount) results.push(send(results.length % 2 === 0 ? "GET" : "POST"));
+  }, 1_000 / PER_SECOND);
+  await work().finally(() => clearInterval(timer));
+  return (await Promise.all(results)).flat();
+}
+
+async function startShop({ instanceCount, options, runCount }: Setup, context: TestContext) {
+  const service = `shop${++serviceCount}`;
+  const site = new Site(cluster, service, "RELEASE=first\nNODE_ENV=production", context);
+  site.copy("harmful-shop.cjs", "server.cjs");
+  symlinkSync(join(ROOT, "tools/e2e/node_modules"), join(site.folder, "node_modules"));
+  const releases = ["--cwd", "releases/$RELEASE", "--fetch", "cp ../../server.cjs ."];
+  const url = await site.serve([...releases, "--check", "/up", "--", "node", "server.cjs"], instanceCount);
+  let releaseCount = 0;
+  const command = async (code: number, args: readonly string[]): Promise<string> => {
+    const child = site.dister(args);
+    expect((await child.ended).code, child.output).toBe(code);
+    return child.output;
+  };
+  return {
+    site,
+    rollout: async () => (await cluster.client.rollouts.get(service))!,
+    deploy: (code: number, harm: string) =>
+      command(code, ["deploy", service, `r${++releaseCount}`, `HARM=${harm}`, ...options]),
+    rollBack: () => command(0, ["rollback", service]),
+    release: async () => (await fetch(`${url}/order`)).headers.get("X-Version"),
+    /** Repeats a change under load, and returns the failed requests of each run. */
+    async repeat(change: () => Promise<unknown>): Promise<string[][]> {
+      const runs: string[][] = [];
+      while (runs.length < runCount) runs.push(await failuresDuring(url, () => change().then(() => site.settled())));
+      const counts = runs.map((failed) =>
+        [...Map.groupBy(failed, String)].map(([kind, all]) => `${all.length} x ${kind}`),
+      );
+      process.stdout.write(
+        `${context.task.name}: failed: ${counts.map((kinds) => kinds.join(", ") || "none").join(" | ")}\n`,
+      );
+      return runs;
+    },
+  };
+}
+
+describe.skipIf(!isInstalled("nginx")).concurrent("at 50 requests a second", () => {
+  for (const [what, harm] of [
+    ["all requests", "all"],
+    ["5 in 100 requests", "some"],
+  ] as const) {
+    test.for(SETUPS)(`a release that fails ${what} is undone, with $name`, async (setup, context) => {
+      const shop = await startShop(setup, context);
+      const runs = await shop.repeat(async () => {
+        const output = await shop.deploy(10, harm);
+        expect(output).toMatch(/\d+ of [\d,]+ requests failed with the change, 0 of [\d,]+ without it/);
+        expect(output).toContain("the table orders is missing");
+      });
+      const counts = runs.map(({ length }) => length).sort((a, b) => a - b);
+      expect(counts[counts.length >> 1]).toBeLessThanOrEqual(15);
+      expect(runs.join()).not.toContain("GET");
+      expect(await shop.release()).toBe("first");
+    });
+  }
+
+  for (const [what, harm] of [
+    ["hang", "hang"],
+    ["get 404", "404"],
+  ] as const) {
+    test.for(SETUPS)(
+      `a release whose requests ${what} is undone before the switch, with $name`,
+      async (setup, context) => {
+        const shop = await startShop(setup, context);
+        await shop.repeat(async () => {
+          await shop.deploy(10, harm);
+          expect((await shop.rollout()).stages.findLast(({ instances }) => instances)?.step).toBe("compare");
+        });
+      },
+    );
+  }
+
+  test.for(SETUPS)("a release passes while the database is down for 10 s, with $name", async (setup, context) => {
+    const shop = await startShop(setup, context);
+    const outage = async (): Promise<void> => {
+      await shop.site.reports((processes) => processes.some(({ role }) => role === "canary"));
+      // Until after the warm-up, so that the failures count.
+      await sleep(6_000);
+      shop.site.write("database-is-down");
+      await sleep(10_000);
+      shop.site.remove("database-is-down");
+    };
+    await shop.repeat(async () => {
+      await Promise.all([shop.deploy(0, "none"), outage()]);
+      expect((await shop.rollout()).comparison!.canary.failures).toBeGreaterThan(0);
+    });
+  });
+
+  test.for(SETUPS)("a release passes with 20 errors in 100 in its first second, with $name", async (setup, context) => {
+    const shop = await startShop(setup, context);
+    expect((await shop.repeat(() => shop.deploy(0, "cold"))).join()).not.toContain("GET");
+  });
+
+  test.for(SETUPS)("a good release and its rollback fail no request, with $name", async (setup, context) => {
+    const shop = await startShop(setup, context);
+    const runs = await shop.repeat(async () => {
+      await shop.deploy(0, "none");
+      expect(await shop.release()).toMatch(/^r\d$/);
+      shop.site.write("start-times");
+      const beginMs = performance.now();
+      await shop.rollBack();
+      const [tookMs, startMs] = [performance.now() - beginMs, Math.max(...shop.site.lines("start-times").map(Number))];
+      process.stdout.write(
+        `rollback with ${setup.name}: ${tookMs.toFixed(0)} ms, of which the start took ${startMs.toFixed(0)} ms\n`,
+      );
+      expect(tookMs).toBeLessThanOrEqual(startMs + 5_000);
+      expect(await shop.release()).toBe("first");
+    });
+    expect(runs.flat()).toEqual([]);
+  });
+});
+
+test.skipIf(!isInstalled("nginx") || !isInstalled("chromium"))(
+  "a browser gets every page and hashed asset of Next.js while two instances change their release",
+  async () => {
+    const site = new Site(cluster, "next", "RELEASE=first");
+    await site.installNext();
+    site.copy("next-route.js", "source/app/[name]/route.js");
+    site.copy("next-page.js", "source/app/page.js");
+    site.write("source/app/page.css", ".THE_RELEASE { color: green }");
+    site.write("source/app/layout.js", "export default ({ children }) => <html><body>{children}</body></html>;");
+    const build =
+      'cp -r ../../source/app ../../package.json . && sed -i "s/THE_RELEASE/$RELEASE/" app/page.* && npm run build';
+    const url = await site.serve(
+      ["--cwd", "releases/$RELEASE", "--fetch", build, "--check", "/up", "--", "npm", "start"],
+      2,
+    );
+
+    const browser = await launchBrowser();
+    onTestFinished(() => browser.close());
+    const failures: string[] = [];
+    const loads: { text: string; assets: string[] }[] = [];
+    /** Each page has an empty cache, as that of a new visitor. */
+    const visit = async (): Promise<void> => {
+      await using page = await browser.newPage();
+      const assets: string[] = [];
+      page.on("requestfailed", (request) => failures.push(request.url()));
+      page.on("pageerror", (error) => failures.push(error.message));
+      page.on("response", (reply) => (reply.ok() ? assets : failures).push(reply.url()));
+      await page.goto(url, { timeout: 0 });
+      const text = async () => (await page.locator("h1").textContent())!;
+      await until(async () => failures.length > 0 || (await text()) !== "loading");
+      expect(failures).toEqual([]);
+      loads.push({ text: await text(), assets: assets.filter((asset) => asset.includes("/_next/static/")) });
+    };
+    await visit();
+    const deploy = site.dister(["deploy", "next", "second", "--soak", "15s"]);
+    while (deploy.process.exitCode === null) {
+      await visit();
+      // The build runs at a low priority, and needs some of the time.
+      await sleep(200);
+    }
+    expect((await deploy.ended).code, deploy.output).toBe(0);
+
+    const texts = loads.map(({ text }) => text);
+    expect(texts.indexOf("second runs"), "both releases have served at the same time").toBeLessThan(
+      texts.lastIndexOf("first runs"),
+    );
+    const changed = loads.at(-1)!.assets.filter((asset) => !loads[0]!.assets.includes(asset));
+    expect([texts.at(-1), changed.length >= 2]).toEqual(["second runs", true]);
+    process.stdout.write(
+      `Next.js: ${loads.length} pages with ${loads.flatMap(({ assets }) => assets).length} assets\n`,
+    );
+  },
+);

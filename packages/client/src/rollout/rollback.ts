@@ -19,7 +19,6 @@ import { Participants } from "./participants.ts";
 import { changesBetween, type HistoryOptions, recordsOf, releaseOf } from "./rollout-history.ts";
 import type { RolloutOptions } from "./rollout-options.ts";
 import { endRollout, readRollout } from "./rollout-record.ts";
-import type { RolloutsClient } from "./rollouts.ts";
 
 /** Options of `rollouts.planRollback`. */
 export interface RollbackPlanOptions extends HistoryOptions {
@@ -39,6 +38,10 @@ export interface RollbackPlan {
   readonly target?: { readonly version: number; readonly value: string; readonly release?: string | undefined };
   /** The variables that change on the way from the stored value to `target`. */
   readonly changes?: EnvironmentChanges;
+}
+
+interface Runner {
+  run(change: { service: string; key: string; value: string }, options: RolloutOptions): Promise<Rollout>;
 }
 
 const POLL_MS = 200;
@@ -75,7 +78,7 @@ export async function planRollback(core: Core, service: string, options: Rollbac
 }
 
 export async function rollBack(
-  { core, rollouts }: { readonly core: Core; readonly rollouts: RolloutsClient },
+  { core, rollouts }: { readonly core: Core; readonly rollouts: Runner },
   { service, key, modifyIndex, running, target }: RollbackPlan,
   options: RolloutOptions & { readonly signal: AbortSignal },
 ): Promise<Rollout | undefined> {

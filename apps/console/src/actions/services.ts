@@ -72,7 +72,7 @@ export function abortRollout({ id, service, key }: Rollout): Action {
     title: `Abort the ${key === undefined ? "restart" : "rollout"} of ${service}?`,
     effect:
       key === undefined
-        ? "No further instance restarts."
+        ? "No further instance restarts, and those that have restarted return to their old folders."
         : "The new value is not stored, and all instances that have it return to the stored one.",
     disabledReason: denied("kv:write", rolloutKey(service)) ?? denied("kv:write", trialKey(key ?? restartKey(service))),
     isDestructive: true,

@@ -31,6 +31,7 @@ export async function runInTab(
     ownRollouts.value = [...ownRollouts.value, { service, error: message }];
   });
   location.hash = hrefOf(`services/${service}`);
+  scrollTo(0, 0);
 }
 
 export function dismissRollout(own: object): void {

@@ -135,7 +135,7 @@ function Outcome({ rollout, returningCount }: { rollout: Rollout; returningCount
     status === "done"
       ? `All stages have passed${key === undefined ? "" : `, and ${key} has the new value`}.`
       : key === undefined
-        ? "No further instance restarts."
+        ? "The instances return to their old folders."
         : `The change was not stored; ${instances}.`;
   return (
     <div role="status" class={`notice ${ROLLOUT_TONES[status]}`}>
@@ -201,7 +201,9 @@ function Members({ rollout, members, at = -1 }: Omit<StageProps, "at"> & { at?: 
   // An instance passes through several stages. Only its latest stage shows what it runs.
   const advanced = new Set(rollout.stages.slice(at + 1).flatMap(({ instances = [] }) => instances));
   const isPreparing = rollout.stages[at]?.step === "prepare";
-  const shown = members.toSorted((a, b) => isCause(b) - isCause(a)).slice(0, INSTANCES_SHOWN_MAX);
+  const shown = members
+    .toSorted((a, b) => isCause(b) - isCause(a) || a.id.localeCompare(b.id))
+    .slice(0, INSTANCES_SHOWN_MAX);
   return (
     <ul class="participants">
       {shown.map(({ id, service, instance: { id: instance, state }, report }) => (

@@ -150,6 +150,7 @@ describe.runIf(hasBrowser)("a deploy in the console", () => {
     await page.locator(".history li", { hasText: new RegExp(`done.*rollback to v${version}.*current`) }).waitFor();
     expect(await web.price()).toBe("9.90 EUR");
     await see("Warning: skipped spare (maintenance)");
+    await tabIsIdle();
   });
 
   test("shows command lines that do the same as its buttons", async () => {

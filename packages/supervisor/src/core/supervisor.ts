@@ -208,9 +208,9 @@ export class Supervisor {
     const { version, step, canary: rules } = this.#versions.trial ?? {};
     const isAsked = rules !== undefined && (step === "start" || step === "compare") && this.#stopping === undefined;
     const wanted = isAsked && version!.isFetched && version!.refusal === undefined ? version : undefined;
-    const { canary, current, successor } = seat;
+    const { canary, successor } = seat;
     if (canary !== undefined && canary.version !== wanted) {
-      const isNeeded = canary.version === this.#target && !(current && covers(current.version, canary.version));
+      const isNeeded = canary.version === this.#target;
       if (isNeeded && successor !== undefined) this.#retire(seat, successor);
       if (isNeeded) [seat.successor, seat.canary] = [canary, undefined];
       else this.#retire(seat, canary);
@@ -254,7 +254,8 @@ export class Supervisor {
       if (child === undefined) continue;
       if (target !== undefined && covers(child.version, target)) child.version = target;
       const isUseless = child.version !== target && (child === seat.successor || child.state === "starting");
-      if (isUseless || this.#stopping !== undefined) this.#retire(seat, child);
+      const isNeedless = child === seat.successor && seat.current?.version === target;
+      if (isUseless || isNeedless || this.#stopping !== undefined) this.#retire(seat, child);
     }
     if (seat.successor?.result?.outcome === "passed" && seat.current !== undefined) this.#makeWay(seat, seat.current);
     if (seat.current === undefined) [seat.current, seat.successor] = [seat.successor, undefined];

@@ -124,6 +124,7 @@ export class Operator {
     this.#roller = application;
     const [startMs, isUndisturbed] = [world.nowMs, application.undisturbed()];
     const [harm, storedHarm] = [this.#environments.get(change.value ?? "")?.HARM, this.stored.variables.HARM];
+    const restartsBroken = change.key === undefined && this.stored.isBroken;
     const failsAfterSwitch = random.chance(0.25);
     const running = application.client.rollouts.run(change, {
       stages: random.pick([[1, "100%"], ["100%"], undefined]),
@@ -147,7 +148,13 @@ export class Operator {
       world.fail("broken-rollouts", `a rollout has stored ${JSON.stringify(change.value)}`);
     if ("value" in result || !isDisterError(result.error, "DISTER_ERR_ROLLOUT")) return;
     if (result.error.message.includes("requests failed with the change")) world.count("rollouts undone by requests");
-    if (result.error.details["status"] !== "conflict" && harm === undefined && !failsAfterSwitch && isCalm)
+    if (
+      result.error.details["status"] !== "conflict" &&
+      harm === undefined &&
+      !failsAfterSwitch &&
+      !restartsBroken &&
+      isCalm
+    )
       world.fail("good-rollouts", `without any fault, ${result.error.message}`);
   }
 

@@ -32,6 +32,7 @@ const ARGUMENTS: Record<string, readonly unknown[] | null> = {
   watchState: [{ key: "k" }],
   namespace: null,
   "services.list": [],
+  "services.listReadable": [],
   "services.get": ["s"],
   "services.register": [[]],
   "services.registerInstances": [[]],

@@ -1,7 +1,6 @@
 import type { Client, WriteOptions } from "@dister/client";
 import { type InstanceProblem, instanceProblems } from "@dister/model";
 import { DisterError, isHexId } from "@dister/types";
-import { readableServices } from "../session/readable-services.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import type { Reply } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
@@ -36,7 +35,7 @@ export async function showStatus(client: Client): Promise<Reply> {
 }
 
 async function readProblems(client: Client): Promise<InstanceProblem[]> {
-  const services = await readableServices(client);
+  const services = await client.services.listReadable();
   return services.flatMap(({ name, instances }) => instanceProblems(name, instances));
 }
 

@@ -2,7 +2,6 @@
 
 import type { Client } from "@dister/client";
 import { configReports, environmentKey, isRolloutKey, servicesFollowing } from "@dister/model";
-import { readableServices } from "../session/readable-services.ts";
 import type { PlainWrite, Session } from "../session/session.ts";
 import { ask, notConfirmed } from "../terminal/confirm.ts";
 import { type Reply, warn } from "../terminal/output.ts";
@@ -36,7 +35,7 @@ export async function beforeWrite(client: Client, write: PlainWrite, session: Se
 /** Returns the keys of a write that services follow, with the names of those services. The node answers from its own state. */
 async function followedKeys(client: Client, { keys = [], prefixes = [], owner }: PlainWrite) {
   const read = { consistency: "local", signal: AbortSignal.timeout(SEARCH_MS) } as const;
-  const services = await readableServices(client, read);
+  const services = await client.services.listReadable(read);
   const present = services.flatMap(({ instances }) => instances).filter(({ state }) => state !== "absent");
   const found: { key: string; names: string[] }[] = [];
   for (const key of new Set(present.flatMap(({ meta }) => configReports(meta).map((report) => report.key)))) {

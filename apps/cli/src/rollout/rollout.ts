@@ -28,7 +28,6 @@ import { isDisterError } from "@dister/types";
 import { coloredDifference, differenceText } from "../kv/difference.ts";
 import { readValue } from "../kv/value.ts";
 import { clientName } from "../session/connection.ts";
-import { readableServices } from "../session/readable-services.ts";
 import { repeatable } from "../session/repeatable.ts";
 import type { Session } from "../session/session.ts";
 import { EXIT } from "../terminal/exit-code.ts";
@@ -93,7 +92,7 @@ export async function withRolloutClient(session: Session, work: (client: Client)
 /** Shows the change of a key, and rolls it out. */
 export async function rollOut(client: Client, request: KeyChange, session: Session): Promise<Reply> {
   const { key, value, stored, message } = request;
-  const services = await readableServices(client, { consistency: "linearizable" });
+  const services = await client.services.listReadable({ consistency: "linearizable" });
   const { service, instances } = participantsOf(request, services);
   const isEnvironment = request.isEnvironment === true || instances.some(({ report }) => report?.isSupervised);
   const problem =

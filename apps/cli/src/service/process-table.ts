@@ -12,7 +12,6 @@ import {
   processesOf,
   reportsPrefix,
 } from "@dister/model";
-import { readableServices } from "../session/readable-services.ts";
 import type { Reply } from "../terminal/output.ts";
 import type { Column } from "../terminal/table.ts";
 import { tableReply } from "../terminal/table-reply.ts";
@@ -66,7 +65,7 @@ export async function processTable(client: Client, name: string | undefined): Pr
 async function servicesWithReadableReports(client: Client): Promise<Service[]> {
   const { rules } = await client.tokens.self();
   const keyPrefixes = grantedPrefixes(rules, "kv:read");
-  const services = await readableServices(client);
+  const services = await client.services.listReadable();
   return services.filter(({ name }) => keyPrefixes.some((prefix) => reportsPrefix(name).startsWith(prefix)));
 }
 

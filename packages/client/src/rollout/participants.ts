@@ -25,7 +25,7 @@ export class Participants {
   ): Promise<Participants> {
     const services = servicesClient(caller);
     await services.checks(service, call);
-    const all = await services.list({ ...call, consistency: "linearizable" });
+    const all = await services.listReadable({ ...call, consistency: "linearizable" });
     // A service that the token cannot read still shows in the name of the client of its `dister run`.
     const { followers } = await caller.call("follower.list", { query: { k: trialKey(key) } }, call);
     const named = new Set(followers.flatMap(({ name }) => /^run:(.+)@[^@]*$/.exec(name)?.[1] ?? []));
@@ -62,7 +62,7 @@ export class Participants {
           instances.flatMap(({ id, state }) => (state === wanted ? `${name}/${id}` : [])),
         );
     const passed = new Set(idsIn(this.#atStart, "passing"));
-    return idsIn(await servicesClient(this.#caller).list(call), "critical").filter((id) => passed.has(id));
+    return idsIn(await servicesClient(this.#caller).listReadable(call), "critical").filter((id) => passed.has(id));
   }
 
   /** `dister run` writes its report before its `meta` and its check, so the report is read last. */

@@ -19,6 +19,7 @@ import { Participants } from "./participants.ts";
 import { changesBetween, type HistoryOptions, recordsOf, releaseOf } from "./rollout-history.ts";
 import type { RolloutOptions } from "./rollout-options.ts";
 import { endRollout, readRollout } from "./rollout-record.ts";
+import { undoState } from "./rollout-stages.ts";
 
 /** Options of `rollouts.planRollback`. */
 export interface RollbackPlanOptions extends HistoryOptions {
@@ -96,7 +97,7 @@ export async function rollBack(
   }
   const { version, value } = target!;
   const message = [`rollback to v${version}`, options.message].filter(Boolean).join(": ");
-  const all = await servicesClient(core.caller).list({ signal, consistency: "linearizable" });
+  const all = await servicesClient(core.caller).listReadable({ signal, consistency: "linearizable" });
   const isRunning = all.find(({ name }) => name === service)?.instances.some(({ state }) => state !== "absent");
   const follower = isRunning ? service : servicesFollowing(key, all)[0];
   if (follower !== undefined) {
@@ -144,25 +145,16 @@ async function awaitReturn(
   rollout: Rollout,
   { signal, stageTimeoutMs }: { readonly signal: AbortSignal; readonly stageTimeoutMs: number },
 ): Promise<Rollout> {
-  const { id, service, key = restartKey(service), status, stages } = rollout;
+  const { service, key = restartKey(service), status } = rollout;
   const participants = await Participants.find(caller, { service, key }, { signal });
-  const switched = stages.flatMap(({ step, instances = [] }) => (step === undefined ? instances : []));
   for (const deadlineMs = clock.nowMs() + stageTimeoutMs; ; await sleep(clock, POLL_MS, signal)) {
-    const instances = (await participants.read({ signal })).filter(({ report }) => report !== undefined);
-    const busy = instances.filter(({ report, state }) => {
-      return report!.trial === id || report!.prepared?.trial === id || (report!.isChanging && state !== "critical");
-    });
-    if (busy.length > 0 && clock.nowMs() < deadlineMs) continue;
-    // An instance that has switched and then lost the cluster keeps the trial.
-    const left = [
-      ...busy.map((one) => one.id),
-      ...switched.filter((name) => !instances.some((one) => one.id === name)),
-    ];
-    if (left.length === 0) return rollout;
+    const { returning, isOver } = undoState(await participants.read({ signal }), rollout);
+    if (!isOver && clock.nowMs() < deadlineMs) continue;
+    if (returning.length === 0) return rollout;
     throw new DisterError("DISTER_ERR_ROLLOUT", {
       service,
       status,
-      reason: `the change may still run at ${left.join(", ")}`,
+      reason: `the change may still run at ${returning.join(", ")}`,
     });
   }
 }

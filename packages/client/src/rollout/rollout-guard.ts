@@ -43,7 +43,7 @@ export class RolloutGuard {
     const attempt = () => runTransaction({ caller, namespace: "" }, { compare, then }, options);
     const { succeeded, logid } = await tasks.retry(attempt, signal);
     if (succeeded) {
-      for (const operation of then) if ("key" in operation) this.expect(operation.key, logIdIndex(logid));
+      for (const operation of then) if (operation.op === "put") this.expect(operation.key, logIdIndex(logid));
       return;
     }
     // These reads only find the reason. They are not part of the transaction, which cannot return large values.

@@ -6,6 +6,7 @@ import {
   parseRollout,
   type Rollout,
   type RolloutFailure,
+  rolloutHistoryKey,
   rolloutKey,
   sleep,
   sumComparisons,
@@ -24,19 +25,19 @@ import { Participants } from "./participants.ts";
 import { RolloutGuard } from "./rollout-guard.ts";
 import { changesBetween, releaseOf } from "./rollout-history.ts";
 import type { RolloutRequest } from "./rollout-options.ts";
-import { archived, Ended, type Ending, endRollout, INTERRUPTED, readRollout } from "./rollout-record.ts";
+import { archived, Ended, type Ending, endRollout, INTERRUPTED } from "./rollout-record.ts";
 import {
   addToStep,
   type Choice,
   evaluate,
   hasReached,
-  hasTrial,
   instanceWarnings,
   listText,
   passedAfter,
   planRollout,
   type RolloutInstance,
   SOAK_STEP_MS,
+  undoState,
   updateChoices,
 } from "./rollout-stages.ts";
 import { Verification } from "./verification.ts";
@@ -141,8 +142,10 @@ export class RolloutRun {
     // A rollout that was killed could not add itself to the history.
     const last = parseRollout((await kv.record(rolloutKey(service), call))?.value);
     const killed = last?.status === "running" ? [archived({ ...last, ...INTERRUPTED, service })] : [];
+    // This key does not exist. Deleting it refuses a token now that could not write the history at the end.
+    const probe: Operation = { op: "delete", key: trialKey(rolloutHistoryKey(service)) };
     // An empty trial, which also fails if the value or the message is too large, or the token lacks a right.
-    await this.#write({}, [this.#putTrial(), ...killed]).catch((error: unknown) => {
+    await this.#write({}, [this.#putTrial(), probe, ...killed]).catch((error: unknown) => {
       throw error instanceof Ended ? conflict(error.message) : error;
     });
     return stored;
@@ -369,21 +372,13 @@ export class RolloutRun {
   /** Waits until no instance has the trial, at most for the time limit of a stage. Rejects if the cluster is lost. */
   async #awaitReturn(): Promise<void> {
     const { clock } = this.#core.platform;
-    const { id, service } = this.#rollout;
     const call = { signal: this.#callerSignal };
     for (const deadlineMs = clock.nowMs() + this.#request.stageTimeoutMs; clock.nowMs() < deadlineMs; ) {
       this.#instances = await this.#participants.read(call);
-      const onTrial = this.#instances.filter((instance) => hasTrial(instance, id));
-      // An instance that has switched and then lost the cluster keeps the trial.
-      const present = new Set(this.#instances.filter(({ report }) => report).map((instance) => instance.id));
-      const lost = [...this.#chosen.values()].filter((choice) => choice.step === "switch" && !present.has(choice.id));
-      this.#returning = [...onTrial, ...lost].map((instance) => instance.id);
+      const { returning, isOver } = undoState(this.#instances, this.#rollout);
+      this.#returning = returning;
       this.#showProgress();
-      const isReplacing = this.#instancesAt("switch").some(
-        ({ isChanging, state }) => isChanging && state !== "critical",
-      );
-      // After a later rollout has begun, the changes of the instances belong to that rollout.
-      if (onTrial.length === 0 && !(isReplacing && (await readRollout(this.#core, service, call))?.id === id)) return;
+      if (isOver) return;
       await sleep(clock, POLL_MS, call.signal);
     }
   }

@@ -3,6 +3,7 @@
 import {
   type ConfigReport,
   configReports,
+  type Rollout,
   type RolloutFailure,
   type RolloutStage,
   TRIAL_STEPS,
@@ -232,8 +233,23 @@ export function updateChoices(instances: readonly RolloutInstance[], trial: LogI
   }
 }
 
+/**
+ * Looks at the instances after an undo.
+ * @returns `returning`: the ids of those that may still run the change. `isOver`: waiting would show nothing more.
+ */
+export function undoState(instances: readonly RolloutInstance[], { id, stages }: Rollout) {
+  const switched = stages.flatMap((stage) => (stage.step === undefined && stage.instances) || []);
+  const onTrial = instances.filter((one) => hasTrial(one, id)).map((one) => one.id);
+  // An instance that has switched and then lost the cluster keeps the trial.
+  const lost = switched.filter((name) => !instances.some((one) => one.id === name && one.report));
+  // An exclusive instance no longer reports the trial while its old version starts. A later rollout brings changes of its own.
+  const isRestarting = ({ id: name, report, state }: RolloutInstance): boolean =>
+    switched.includes(name) && report?.isChanging === true && state !== "critical" && report.prepared === undefined;
+  return { returning: [...onTrial, ...lost], isOver: onTrial.length === 0 && !instances.some(isRestarting) };
+}
+
 /** Whether an instance runs a trial, or prepares it. */
-export function hasTrial({ report }: RolloutInstance, trial: LogId): boolean {
+function hasTrial({ report }: RolloutInstance, trial: LogId): boolean {
   return report?.trial === trial || report?.prepared?.trial === trial;
 }
 

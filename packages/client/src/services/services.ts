@@ -1,3 +1,4 @@
+import { grantedPrefixes } from "@dister/model";
 import { type InstanceMode, isDisterError, LIMITS, type OperationBody, type OperationReply } from "@dister/types";
 import { type Caller, type MetadataOptions, WRITE_OPTIONS, type WriteOptions } from "../connection/caller.ts";
 import { checkedInteger, checkedName } from "../connection/settings.ts";
@@ -50,6 +51,8 @@ export interface ServiceReport {
 export interface ServicesClient {
   /** Returns all services, or those with a prefix, with their instances and states, without passwords. */
   list(options?: ReadOptions & { readonly prefix?: string }): Promise<Service[]>;
+  /** Returns the services that the token can read. Unlike {@link list}, it needs no right for all services. */
+  listReadable(options?: ReadOptions): Promise<Service[]>;
   /** Returns one service, or undefined if it does not exist. */
   get(name: string, options?: ReadOptions): Promise<Service | undefined>;
   /**
@@ -92,6 +95,11 @@ export function servicesClient(caller: Caller): ServicesClient {
       const query = { prefix: options.prefix || undefined, consistency: options.consistency };
       const services = await caller.call("service.all", { query }, options, ["prefix", ...READ_OPTIONS]);
       return Object.values(services).map(fromApi);
+    },
+    async listReadable(options = {}) {
+      const { rules } = await caller.call("token.self", {}, options, READ_OPTIONS);
+      const list = (prefix: string) => servicesClient(caller).list({ ...options, prefix });
+      return (await Promise.all(grantedPrefixes(rules, "service:read").map(list))).flat();
     },
     async get(name, options = {}) {
       const query = { name: checkedName(name), consistency: options.consistency };

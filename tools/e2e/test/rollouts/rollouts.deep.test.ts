@@ -236,9 +236,8 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
     for (const missing of forPipeline) {
       const change = missing.endsWith("@restart") ? ["service", "restart", "shop"] : ["env", "set", "shop", "A=1"];
       const rollout = stage.dister([...change, ...SHORT_SOAK], await without(forPipeline, missing));
-      // The history is written in the last step, so without that right the rollout fails only then.
-      expect((await rollout.ended).code).toBeOneOf(missing.endsWith("@history") ? [5, 9] : [9]);
-      if (!missing.endsWith("@history")) expect(rollout.output).toContain(missing.split(" ")[0]);
+      await expectExit(rollout, 9);
+      expect(rollout.output).toContain(missing.split(" ")[0]);
     }
     // Only --install and the lock of exclusive programs read the reports.
     for (const missing of forRun.filter((rule) => rule !== "kv:read shop/@reports/")) {

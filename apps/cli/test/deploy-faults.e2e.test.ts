@@ -81,6 +81,22 @@ describe.concurrent("a rollout", () => {
     expect([await kv.get("web/env"), (await ask(port)).env["BROKER"]]).toEqual(["NAME=a", undefined]);
   });
 
+  test("is undone if the old version becomes unhealthy beside the canary", async ({ expect }) => {
+    const { port } = await startService("crowded", 1, "--check", "/up");
+    // The first verification runs before the canary gets requests.
+    const verify = ({ stage }: { stage: number }) => stage > 1 || ask(port, "/ill");
+    const restart = rollouts.run({ service: "crowded" }, { soakMs: 3_600_000, verify });
+    await expect(restart).rejects.toThrow("the old version became unhealthy beside the canary");
+  });
+
+  test("that rolls back is not aborted by a second rollback", async ({ expect }) => {
+    await startService("twice", 1);
+    await kv.set("twice/env", "NAME=b");
+    await settled("twice", 1, "v2");
+    const verify = () => expect(rollouts.planRollback("twice")).rejects.toThrow("is already rolling twice back");
+    await rollouts.rollback(await rollouts.planRollback("twice"), { verify });
+  });
+
   test("undoes a slow version only on request", async ({ expect }) => {
     const { port } = await startService("lazy", 1);
     let isOver = false;

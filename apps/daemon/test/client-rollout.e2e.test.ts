@@ -208,6 +208,15 @@ test("an instance that is out of use is skipped; one that follows no trial block
   expect(await rollouts.get(service)).toBeUndefined();
 });
 
+test("a rollout goes on without a critical instance that disappears before it has seen the trial", async () => {
+  const { service, key, roll, histories } = await startService(1);
+  const meta = reportsMeta([{ key, startId: "dead" }]);
+  const check = { type: "tcp", intervalMs: 100, timeoutMs: 800, fall: 1 } as const;
+  const dead = await node.client.register(service, { host: "127.0.0.1", port: 1 }, { meta, check });
+  await roll("new", { onProgress: ({ rollout }) => void (rollout.stages[0]?.instances && dead.leave()) });
+  expect(histories()).toEqual(["old,new"]);
+});
+
 /** Returns the rollouts of a client that passes some of its requests to a function. */
 function intercepted(marker: string, send: (url: Parameters<typeof fetch>[0], init: RequestInit) => Promise<Response>) {
   const client = connect({

@@ -2,7 +2,7 @@ import { fileURLToPath } from "node:url";
 import { eventually } from "@dister/testing/system";
 import { systemClock } from "@dister/types/system";
 import { expect, onTestFinished, test } from "vitest";
-import { type Proposal, type SavedVersion, Supervisor, SystemLauncher } from "../src/index.ts";
+import { type Proposal, type SavedVersion, Supervisor, SystemLauncher, type Wanted } from "../src/index.ts";
 
 const SERVER = `
   if (process.env.BROKEN) process.exit(3);
@@ -13,7 +13,7 @@ function proposal(label: string, variables = {}): Proposal {
 }
 
 /** Supervises two real processes, and waits until they serve the version `v1`. */
-async function supervise() {
+async function supervise(first: Wanted = { stored: proposal("v1") }) {
   const log = (): void => {};
   const times = { checkIntervalMs: 200, checkTimeoutMs: 600_000, startTimeoutMs: 600_000, hangTimeoutMs: 600_000 };
   const launcher = new SystemLauncher(
@@ -35,7 +35,7 @@ async function supervise() {
     eventually(() =>
       expect(supervisor.status.processes).toMatchObject([1, 2].map(() => ({ state: "serving", version }))),
     );
-  supervisor.want({ stored: proposal("v1") });
+  supervisor.want(first);
   await serves("v1");
   return { supervisor, pids, serves, savedLabels: () => saved.map(({ label }) => label) };
 }
@@ -59,6 +59,13 @@ test("a trial that does not start is refused, and the old processes keep running
   await eventually(() => expect(supervisor.status.refused).toMatchObject([{ reason: "a process exited with code 3" }]));
   await serves("v1");
   expect(pids()).toEqual(before);
+});
+
+test("a first trial that is undone stops, although no version can replace it", async () => {
+  const stored = { ...proposal("v0"), problem: "RELEASE is not set" };
+  const { supervisor } = await supervise({ stored, trial: proposal("v1") });
+  supervisor.want({ stored });
+  expect(supervisor.status.isHealthy).toBe(false);
 });
 
 test("a trial is saved only when it is committed, and the commit replaces no process", async () => {

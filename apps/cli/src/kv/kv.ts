@@ -39,7 +39,7 @@ export async function setValue(
   { key, value, yes, ...options }: Pair & SetOptions & { readonly yes?: boolean },
   session: Session,
 ): Promise<Reply> {
-  // A rollout has no conditions, lease, or request id.
+  // A rollout is offered only for a write without a condition, a lease, or a request id.
   const { message, ...demands } = options;
   const offered = Object.keys(demands).length === 0 ? value : undefined;
   const rolledOut = await session.beforeWrite(client, { keys: [key], value: offered, message, yes });

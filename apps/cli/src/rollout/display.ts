@@ -73,6 +73,6 @@ function blockOf(rows: readonly StageRow[], { rollout: { status, comparison } }:
   const lines = rows.map(({ title, state, detail }) =>
     `${title.padEnd(width)}  ${state.padEnd("interrupted".length)}  ${detail}`.trimEnd(),
   );
-  // The outcome has the final counts.
+  // At the end the counts are left out here, because the final summary prints them.
   return status === "running" && comparison ? [...lines, "", ...comparisonTable(comparison).split("\n")] : lines;
 }

@@ -38,7 +38,7 @@ export interface StageRow {
   readonly state: string;
   /** Progress within the state; changes several times a second. */
   readonly detail: string;
-  /** What a log adds to the state. */
+  /** The text after the state when the output is not a terminal. */
   readonly logged?: string;
 }
 

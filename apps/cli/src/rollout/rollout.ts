@@ -99,7 +99,7 @@ export async function rollOut(client: Client, request: KeyChange, session: Sessi
     isEnvironment && variableProblem(RELEASE_VARIABLE, variablesIn(value, "the new value")[RELEASE_VARIABLE]);
   if (problem) throw new CommandError("DISTER_ERR_INVALID", problem, EXIT.usage);
   const isStored = value === (stored?.value ?? "");
-  // A stored value that an instance does not run is tried again, so that a pipeline does not pass with it.
+  // An unchanged value is rolled out again if an instance does not run it, so that CI does not report a false success.
   if (isStored && instances.length > 0 && runStoredValue(instances, stored, await client.rollouts.get(service))) {
     return { data: { service, key, status: "unchanged" }, text: printable(`unchanged: ${key} already has this value`) };
   }

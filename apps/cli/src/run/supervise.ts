@@ -43,7 +43,7 @@ export async function supervise(request: RunRequest, { client, urls }: Connectio
   const sinks = [lossySink(io.stdout), lossySink(io.stderr)] as const;
   const log = (line: string): void => sinks[1](Buffer.from(`dister: ${printable(line)}\n`));
   const program = programOf(request, io);
-  // It gets one more variable when the address of the instance is known.
+  // DISTER_RUN is added to this environment once the address of the instance is known.
   const env = { ...program.env };
   const launcher = new SystemLauncher({ ...program, env, sinks }, log);
   const ending = new AbortController();
@@ -83,7 +83,7 @@ export async function supervise(request: RunRequest, { client, urls }: Connectio
     },
     options,
   );
-  // A unit keeps trying instead, so that `dister ps` shows the reason. With releases, the next deploy can be the repair.
+  // A failed first start does not end a unit, so that `dister ps` shows why. Nor does it with releases, where a deploy can repair it.
   const mistakes = saved || request.installed || releasePart(program.cwd) ? [] : [first.failed];
   const error = await Promise.race([ended.then(() => undefined), instance.refused, ...mistakes]);
 

@@ -84,7 +84,7 @@ export class Participants {
         seen.set(key, parseReport(value)?.trial);
       }
     } catch (error) {
-      // The report of a worker only adds its last lines.
+      // A denied read is ignored if no instance can run a canary, because then only the last lines of a process are lost.
       if (!isDisterError(error, "DISTER_ERR_DENIED") || instances.some(({ report }) => report?.canCompare)) throw error;
     }
     return instances.map((instance) => ({ ...instance, seen: seen.get(reportKey(name, instance.id)) }));

@@ -46,6 +46,7 @@ interface Runner {
 }
 
 const POLL_MS = 200;
+const ROLLBACK_MESSAGE = /^rollback to (v\d+|index \d+)(?::|$)/;
 
 export async function planRollback(core: Core, service: string, options: RollbackPlanOptions): Promise<RollbackPlan> {
   const { key = environmentKey(service), version: wanted, ...call } = options;
@@ -56,6 +57,12 @@ export async function planRollback(core: Core, service: string, options: Rollbac
   const [{ current }, records] = [history, recordsOf(history)];
   const plan = { service, key, modifyIndex: current?.modifyIndex ?? 0, running };
   if (wanted === undefined) {
+    // Aborting that rollback would bring the bad version back.
+    if (running && ROLLBACK_MESSAGE.test(running.message ?? "")) {
+      throw refused(
+        `${running.startedBy} is already rolling ${service} back; "dister rollout status ${service}" shows how far`,
+      );
+    }
     if (running !== undefined && (running.key ?? key) === key) return plan;
     const restart = await kv.record(restartKey(service), call);
     const changedIndex = current?.modifyIndex ?? history.versions[0]?.untilIndex ?? 0;
@@ -117,7 +124,7 @@ function previousOf(records: readonly KvRecord[]): KvRecord | undefined {
     const names = [`v${record.version}`, `index ${record.modifyIndex}`];
     if (restored !== null && !(isSame && names.includes(restored[1]!))) continue;
     if (!isSame) return record;
-    restored = /^rollback to (v\d+|index \d+)(?::|$)/.exec(record.message ?? "");
+    restored = ROLLBACK_MESSAGE.exec(record.message ?? "");
   }
 }
 

@@ -33,7 +33,7 @@ export interface HistoryEntry {
   readonly version?: number | undefined;
   /** ISO 8601. The cluster does not record when a plain write has created a key. */
   readonly at?: string | undefined;
-  /** The name of the token, or else of the client. */
+  /** For a plain write, the name of the token. For a rollout, that of the client, followed by the token that has stored the value. */
   readonly author?: string | undefined;
   readonly message?: string | undefined;
   readonly release?: string | undefined;
@@ -56,7 +56,7 @@ export async function readHistory(
   const add = (rollout: Rollout, index: number): void => {
     const { status, updatedAt: at, startedBy, message, release, changes } = rollout;
     const stored = entries.get(index);
-    const author = stored?.author ?? startedBy;
+    const author = stored?.author === undefined ? startedBy : `${startedBy} (${stored.author})`;
     entries.set(index, { index, message, release, changes, ...stored, status, at, author, rollout });
   };
   // One transaction stores a value and archives its rollout, so both have the same index. Other rollouts are placed at their start.

@@ -1,15 +1,11 @@
 import {
-  type CanaryComparison,
-  doubtText,
   durationText,
-  judge,
   parseRollout,
   type Rollout,
   type RolloutFailure,
   rolloutHistoryKey,
   rolloutKey,
   sleep,
-  sumComparisons,
   type Trial,
   type TrialStep,
   trialKey,
@@ -21,6 +17,7 @@ import type { KvRecord } from "../connection/values.ts";
 import type { Lock } from "../coordination/lock.ts";
 import { Kv } from "../kv/kv.ts";
 import type { Operation } from "../kv/txn.ts";
+import { CanaryCounts } from "./canary-counts.ts";
 import { Participants } from "./participants.ts";
 import { RolloutGuard } from "./rollout-guard.ts";
 import { changesBetween, releaseOf } from "./rollout-history.ts";
@@ -46,6 +43,8 @@ import { Verification } from "./verification.ts";
 const POLL_MS = 200;
 /** Milliseconds of a soak between two verifications. */
 const VERIFY_PAUSE_MS = 5_000;
+/** Milliseconds for which the old version may be unhealthy beside a canary, for example while it restarts after a crash. */
+const OLD_VERSION_GRACE_MS = 10_000;
 
 /**
  * A rollout that has the lock of its service. It runs its stages in order, and then commits; any failure on the way leads to the undo.
@@ -63,8 +62,7 @@ export class RolloutRun {
   readonly #scope: Scope;
   /** The instances of the stages that have begun, by their start ids. */
   readonly #chosen = new Map<string, Choice>();
-  /** The latest counts of each instance, by its id. They remain when the instance disappears. */
-  readonly #comparisons = new Map<string, CanaryComparison>();
+  readonly #counts: CanaryCounts;
   #participants!: Participants;
   #rollout: Rollout;
   #instances: readonly RolloutInstance[] = [];
@@ -81,6 +79,7 @@ export class RolloutRun {
     this.#callerSignal = signal;
     this.#scope = core.tasks.scope(AbortSignal.any([signal, lock.signal]));
     this.#guard = new RolloutGuard(core, lock, key, this.#scope.signal);
+    this.#counts = new CanaryCounts(lock.token, service);
     const startedAt = this.#now();
     this.#rollout = {
       id: lock.token,
@@ -142,7 +141,7 @@ export class RolloutRun {
     // A rollout that was killed could not add itself to the history.
     const last = parseRollout((await kv.record(rolloutKey(service), call))?.value);
     const killed = last?.status === "running" ? [archived({ ...last, ...INTERRUPTED, service })] : [];
-    // This key does not exist. Deleting it refuses a token now that could not write the history at the end.
+    // Deleting a missing key with the same prefix tests now whether the token can write the history at the end.
     const probe: Operation = { op: "delete", key: trialKey(rolloutHistoryKey(service)) };
     // An empty trial, which also fails if the value or the message is too large, or the token lacks a right.
     await this.#write({}, [this.#putTrial(), probe, ...killed]).catch((error: unknown) => {
@@ -161,7 +160,11 @@ export class RolloutRun {
     const awaited = soakMs === 0 ? ["draining"] : ["draining", "passing", "warning", "unknown"];
     for (const deadlineMs = clock.nowMs() + stageTimeoutMs; clock.nowMs() < deadlineMs; ) {
       const pauseMs = await this.#readInstances();
-      if (!this.#instances.some(({ isChanging, state }) => isChanging && awaited.includes(state))) return;
+      // An instance that has just registered has no state yet, and would be taken for a broken one.
+      const unsettled = this.#instances.filter(
+        ({ isChanging, state, report }) => isChanging || (report && state === "unknown"),
+      );
+      if (!unsettled.some(({ state }) => awaited.includes(state))) return;
       await sleep(clock, pauseMs, this.#scope.signal);
     }
   }
@@ -172,11 +175,11 @@ export class RolloutRun {
     const addedCount = await this.#advance(at, step === "prepare" ? "fetch" : step, size);
     if (step === "prepare") {
       if (!this.#hasCanaries) return;
-      // A version that takes its machine down does so on one machine only.
+      // One canary starts first, so that a version that crashes its machine affects only one machine.
       for (const part of ["1", "100%"]) await this.#advance(at, "start", part);
     } else {
-      // A stage cannot pass if no instance has tried the change.
-      if (this.#instancesAt(step).length === 0) throw new Ended("failed", { reason: "no instance is in use" });
+      if (this.#instancesAt(step).length === 0)
+        throw new Ended("failed", { reason: "no instance is left that could try the change" });
       if (addedCount === 0) return;
       if (this.#request.soakMs > 0) await this.#soak(at);
     }
@@ -197,18 +200,23 @@ export class RolloutRun {
       await this.#write({ stages, phase: "changing" }, [this.#putTrial()]);
     }
     await this.#passUntil(() => true);
-    return added.length;
+    // If all added instances turn out to be dead, others take their place.
+    const isVoid = added.length > 0 && !added.some(({ report }) => this.#chosen.has(report!.startId));
+    return isVoid ? await this.#advance(at, step, size) : added.length;
   }
 
   async #soak(at: number): Promise<void> {
-    const { soakMs, verify } = this.#request;
-    const isComparing = this.#rollout.stages[at]!.step === "compare";
+    const { soakMs, verify, maxSlowdown, minRequests } = this.#request;
+    const [isComparing, isNextComparing] = this.#rollout.stages.slice(at).map(({ step }) => step === "compare");
+    // The least number of requests is demanded only in the last comparison that adds a canary.
+    const isMoreToCome = isNextComparing && [...this.#chosen.values()].some(({ step }) => step === "start");
+    const limits = { maxSlowdown, minRequests: isMoreToCome ? 0 : minRequests };
     await this.#write({ phase: "soaking" });
     let verification: Verification | undefined;
     let verifiedMs = 0;
     await this.#passUntil((passedMs, silentMs) => {
       const overtimeMs = passedMs - silentMs - soakMs;
-      const isOver = isComparing ? this.#judge(overtimeMs) === "harmless" : overtimeMs >= 0;
+      const isOver = isComparing ? this.#counts.isHarmless(overtimeMs, limits) : overtimeMs >= 0;
       this.#soakedMs = overtimeMs >= 0 && !isOver ? passedMs : Math.max(this.#soakedMs, Math.min(passedMs, soakMs));
       if (verification?.hasPassed() === false) {
         verifiedMs = passedMs;
@@ -219,22 +227,6 @@ export class RolloutRun {
       }
       return isOver;
     });
-  }
-
-  /** @throws Ended if the requests show that the change is harmful. */
-  #judge(overtimeMs: number): "doubtful" | "harmless" {
-    const { maxSlowdown, minRequests } = this.#request;
-    // The least number of requests is demanded only in the last comparison.
-    const hasIdleCanary =
-      this.#rollout.stages.some(({ step, instances }) => step === "compare" && !instances) &&
-      [...this.#chosen.values()].some(({ step }) => step === "start");
-    const limits = { maxSlowdown, minRequests: hasIdleCanary ? 0 : minRequests };
-    const verdict = judge(this.#rollout.comparison ?? sumComparisons([]), overtimeMs, limits);
-    if (verdict.kind !== "harmful") return verdict.kind;
-    const failuresOf = ({ seen }: RolloutInstance): number => seen?.comparison?.canary.failures ?? 0;
-    const witnesses = this.#instancesAt("compare").filter(({ seen }) => seen?.output !== undefined);
-    const [worst] = witnesses.sort((a, b) => failuresOf(b) - failuresOf(a));
-    throw new Ended("failed", { reason: verdict.reason, output: worst?.seen?.output });
   }
 
   #startVerification(at: number): Verification {
@@ -273,6 +265,7 @@ export class RolloutRun {
         ({ report }) => report!.prepared?.trial !== this.#rollout.id || report!.prepared.step,
       );
       stalledMs = stalled === undefined || waiting.length < fewestWaiting ? 0 : stalledMs + now.atMs - last.atMs;
+      if (stalledMs > OLD_VERSION_GRACE_MS) this.#assertOldVersionHealthy(waiting);
       if (stalledMs > stageTimeoutMs) {
         const reason = `it did not become healthy with the change within ${durationText(stageTimeoutMs)}`;
         const cause = stalled!.output === undefined ? "" : `: ${stalled!.output}`;
@@ -289,9 +282,19 @@ export class RolloutRun {
     const evaluation = evaluate(this.#instances, this.#rollout.id, this.#chosen);
     if ("failure" in evaluation) throw this.#instanceFailure(evaluation.failure);
     // Proof of harm counts at any moment, not only during a soak.
-    this.#judge(Number.NEGATIVE_INFINITY);
+    this.#counts.isHarmless(Number.NEGATIVE_INFINITY, {});
     const waiting = new Set(evaluation.waiting);
     return this.#instances.filter(({ id }) => waiting.has(id));
+  }
+
+  /** A canary can harm the old processes, for example by a migration at its start, or by taking their memory. */
+  #assertOldVersionHealthy(waiting: readonly RolloutInstance[]): void {
+    const hasCanary = ({ report }: RolloutInstance) =>
+      ["start", "compare"].includes(this.#chosen.get(report!.startId)!.step);
+    const harmed = waiting.find((one) => one.health === "critical" && hasCanary(one));
+    if (harmed === undefined) return;
+    const reason = `the old version became unhealthy beside the canary (${harmed.output ?? "no result"}). If the change is not the cause, try --no-canary`;
+    throw new Ended("failed", { instance: harmed.id, reason });
   }
 
   /** A machine that is broken for its own reasons fails every rollout, so the user is told how to leave it out. */
@@ -309,18 +312,17 @@ export class RolloutRun {
   }
 
   async #commit(stored: KvRecord | undefined): Promise<void> {
-    const { key, message } = this.#request;
+    const { key, message, canary, soakMs } = this.#request;
     const { signal } = this.#scope;
     const harmed = await this.#core.tasks.retry(() => this.#participants.harmedBystanders({ signal }), signal);
     // Instances that have started during the last stage must run the change too before the rollout is done.
     await this.#advance(this.#rollout.stages.length - 1, "switch", "100%");
-    const warnings = [
-      this.#trafficWarning(),
-      ...instanceWarnings(this.#instances, this.#chosen),
-      harmed.length > 0
-        ? `${listText(harmed)} became critical during the rollout; the change may be the cause`
-        : undefined,
-    ].filter((warning) => warning !== undefined);
+    const warnings = [...this.#counts.doubts, ...instanceWarnings(this.#instances, this.#chosen)];
+    if (canary && soakMs > 0 && !this.#hasCanaries && this.#instances.some(({ report }) => report?.canCompare)) {
+      warnings.push("no instance was healthy before, so the change was judged only by its health check");
+    }
+    if (harmed.length > 0)
+      warnings.push(`${listText(harmed)} became critical during the rollout; the change may be the cause`);
     const put: Operation = {
       op: "put",
       key,
@@ -333,22 +335,13 @@ export class RolloutRun {
     await this.#write(done, [put, { op: "delete", key: trialKey(key) }]);
   }
 
-  #trafficWarning(): string | undefined {
-    const { canary, soakMs } = this.#request;
-    if (this.#rollout.comparison !== undefined) return doubtText(this.#rollout.comparison);
-    const wasExpected = canary && soakMs > 0 && this.#instances.some(({ report }) => report?.canCompare);
-    return wasExpected
-      ? "no instance was healthy before, so the change was judged only by its health check"
-      : undefined;
-  }
-
   async #undo(error: unknown): Promise<void> {
     const ending = { ...this.#endingOf(error), comparison: this.#rollout.comparison };
     const ended = await endRollout(this.#core, this.#rollout, ending, {}).catch((failed: unknown) => {
       // The trial also ends with the lease.
       this.#core.tasks.report(failed);
     });
-    // Even after a failed comparison: it can be that of a repetition, if the cluster has forgotten the id of the request.
+    // The commit may have succeeded even if its conditions have failed: a repeated commit fails them after its own first attempt.
     if (ended === undefined && this.#isCommitting) {
       const message = `the last step of the rollout for ${this.#rollout.service} has an unknown outcome`;
       throw new DisterError("DISTER_ERR_UNKNOWN_OUTCOME", {}, { message, cause: error });
@@ -398,12 +391,8 @@ export class RolloutRun {
       return this.#participants.read({ signal });
     };
     this.#instances = await tasks.retry(read, signal);
-    for (const { id, seen } of this.#instancesAt("compare")) {
-      if (seen?.id === this.#rollout.id && seen.comparison !== undefined) this.#comparisons.set(id, seen.comparison);
-    }
-    if (this.#comparisons.size > 0) {
-      this.#rollout = { ...this.#rollout, comparison: sumComparisons([...this.#comparisons.values()]) };
-    }
+    this.#counts.update(this.#instancesAt("compare"));
+    this.#rollout = { ...this.#rollout, comparison: this.#counts.total };
     this.#showProgress();
     // A large service takes long to read, and must not keep a node busy.
     return Math.min(Math.max(POLL_MS, platform.clock.nowMs() - startMs), SOAK_STEP_MS / 2);

@@ -79,6 +79,7 @@ test.each<[string, RolloutInstance, object]>([
   ["reports its counts", comparing(), PASSES],
   ["has only started its canary", comparing({}, "start"), WAITS],
   ["reports the counts of an earlier trial", comparing({ seen: { id: 1, comparison: sumComparisons([]) } }), WAITS],
+  ["has no healthy old process", comparing({ health: "critical" }), WAITS],
   ["has become silent", comparing({ health: "unknown" }), WAITS],
 ])("the evaluation of a comparing instance that %s", (_name, one, expected) => {
   expect(evaluate([one], TRIAL, new Map([["a", { id: "a", step: "compare" }]]))).toMatchObject(expected);

@@ -287,8 +287,8 @@ export function evaluate(instances: readonly RolloutInstance[], trial: LogId, ch
     const isPrepared = prepared?.trial === trial && hasReached(prepared.step, step);
     const isComplete = {
       fetch: isPrepared,
-      start: isPrepared,
-      compare: isPrepared && seen?.comparison !== undefined && instance.health !== "unknown",
+      start: isPrepared && instance.health !== "critical",
+      compare: isPrepared && seen?.comparison !== undefined && instance.health === "passing",
       switch: used === trial && instance.health === "passing" && instance.state !== "unknown",
     }[step];
     if (!isComplete) waiting.push(id);

@@ -79,9 +79,13 @@ test("a comparison says when it had too few requests", () => {
   expect([0, 3, 38, 400].map((requests) => doubtText(compared({ requests })))).toEqual([
     "the change got no requests, so only its health check has passed",
     "the change passed with 3 requests, too few to judge it",
-    "the change passed with 38 requests, too few to find fewer than 19% errors reliably",
+    "the change passed with 38 requests, too few to detect an error rate below 19%",
     undefined,
   ]);
+});
+
+test("a comparison that passes although most requests of the canary have failed says so", () => {
+  expect(doubtText(compared({ requests: 2, failures: 2 }))).toContain("2 of 2 requests failed with the change");
 });
 
 test.each([0.3, 7, 950, 60_000])("a latency of %d ms is exact to a tenth", (ms) => {

@@ -124,14 +124,14 @@ export function judge(comparison: CanaryComparison, overtimeMs: number, limits: 
 
 /** Says why a comparison that has passed proves little, or returns undefined if it had enough requests and left no doubt. */
 export function doubtText(comparison: CanaryComparison): string | undefined {
-  const { requests } = comparison.canary;
-  if (evidenceOf(comparison) > EVIDENCE.strong) {
-    return `${contrastText(comparison, "failures", "failed")}; that is suspicious, but too few failures to be sure`;
+  const { requests, failures } = comparison.canary;
+  if (evidenceOf(comparison) > EVIDENCE.strong || failures > requests / 2) {
+    return `${contrastText(comparison, "failures", "failed")}; that does not prove that the change is the cause, so it has passed`;
   }
   if (requests === 0) return "the change got no requests, so only its health check has passed";
   const percent = Math.ceil((100 * FAILURES_FOR_PROOF) / requests);
   if (percent <= 5) return undefined;
-  const blindSpot = percent >= 100 ? "to judge it" : `to find fewer than ${percent}% errors reliably`;
+  const blindSpot = percent >= 100 ? "to judge it" : `to detect an error rate below ${percent}%`;
   return `the change passed with ${countText(requests, "request")}, too few ${blindSpot}`;
 }
 

@@ -51,7 +51,7 @@ export interface InstanceReport {
 export interface TrialReport {
   /** The id of the rollout. */
   readonly id: LogId;
-  /** Present from the start of the canary, and updated about once a second. */
+  /** Present from the start of the comparison, and updated about once a second. */
   readonly comparison?: CanaryComparison | undefined;
   /** A second port of the proxy, which reaches only the processes of the trial. It is open only if the trial asks for it. */
   readonly previewPort?: number | undefined;

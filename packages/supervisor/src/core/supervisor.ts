@@ -253,7 +253,10 @@ export class Supervisor {
     for (const child of [seat.current, seat.successor]) {
       if (child === undefined) continue;
       if (target !== undefined && covers(child.version, target)) child.version = target;
-      const isUseless = child.version !== target && (child === seat.successor || child.state === "starting");
+      // If the very first deploy is undone, no other version will replace its processes.
+      const isOrphaned = target === undefined && child.version.isTrial;
+      const isUseless =
+        child.version !== target && (child === seat.successor || child.state === "starting" || isOrphaned);
       const isNeedless = child === seat.successor && seat.current?.version === target;
       if (isUseless || isNeedless || this.#stopping !== undefined) this.#retire(seat, child);
     }

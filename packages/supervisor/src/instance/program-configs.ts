@@ -59,7 +59,7 @@ export class ProgramConfigs {
     }
     for (const trial of this.#trials.values()) {
       const isUsed = [...this.#uses.values()].some((one) => one.trial === trial.id);
-      // A process that has moved on has seen the end of the trial. A process that is gone may have died of the trial.
+      // A trial is forgotten when its processes change their value. After a disconnect, which may be a crash, it is kept for a while.
       if (isUsed) trial.untilMs = Infinity;
       else if (trial.untilMs === Infinity) trial.untilMs = this.#clock.nowMs() + (use === undefined ? MEMORY_MS : 0);
     }

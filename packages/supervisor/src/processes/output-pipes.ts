@@ -9,10 +9,10 @@ import { promisify } from "node:util";
 
 /** The file descriptors of one pipe. The caller must close all three. */
 export interface OutputPipe {
-  /** Does not block, and is meant for this process. */
+  /** The read end for this process, which does not block. */
   readonly reader: number;
   readonly writer: number;
-  /** Blocks, and is meant for the guard. */
+  /** A blocking read end, for the shell that cleans up if this process is killed. */
   readonly spareReader: number;
 }
 

@@ -67,7 +67,7 @@ export class Releases {
     const { state } = folder;
     if (state === "complete") return undefined;
     if (this.#options.fetch === undefined)
-      throw new Error("another instance has not completed it. Add --fetch here too");
+      throw new Error("another instance has left this release partly fetched. Add --fetch here too");
     if (state === "partial") await delay(ORPHAN_MS, undefined, { signal });
     await this.#removeUnused(folder).catch(this.#warn);
     await folder.create();

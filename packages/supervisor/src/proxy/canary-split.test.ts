@@ -142,6 +142,15 @@ test("a long poll does not hang if the old version has needed as long", () => {
   expect(seen().canary).toMatchObject({ requests: 1, failures: 0 });
 });
 
+test("long polls at the old version do not hide a canary that answers nothing", () => {
+  const { clock, route, submit, seen } = setUp({ share: 0.05 });
+  for (let count = 0; count < 100; count++) submit("repeatable");
+  route({});
+  const atCanary = Array.from({ length: 100 }, () => submit("single")).filter(({ ports }) => ports[0] === NEW);
+  clock.advance(2_000);
+  expect([atCanary.length, seen().overdue]).toEqual([16, 16]);
+});
+
 test("a missing asset is tried once at the other version, in every step of a rollout, and is not counted", () => {
   const { route, send, seen } = setUp({ share: 0 });
   expect([send("asset", 404, 200), send("asset", 404, 500, 404), send("repeatable", 404)]).toEqual([
@@ -160,6 +169,7 @@ test("after an undo, the new processes get only the requests that the old ones c
   router.route({ kind: "forward", ports: [OLD], overflow: [NEW] });
   const requests = Array.from({ length: OVERLOAD_COUNT + 1 }, () => submit("single"));
   expect(requests.flatMap(({ ports }) => ports)).toEqual([...Array(OVERLOAD_COUNT).fill(OLD), NEW]);
-  router.answered(requests[0]!);
-  expect(submit("single").ports).toEqual([OLD]);
+  // A reply to the latest request shows that the earlier ones are long polls.
+  router.answered(requests.at(-2)!);
+  expect([submit("single").ports, submit("single").ports]).toEqual([[OLD], [OLD]]);
 });

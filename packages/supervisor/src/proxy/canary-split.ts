@@ -18,8 +18,10 @@ export interface Draw {
 const WARM_UP_MS = 3_000;
 /** After a failure the canary gets no requests for this long, so that one short burst counts once. It doubles until a request succeeds. */
 const REST = { firstMs: 1_000, maxMs: 8_000 };
-/** How many more requests may wait at the canary than at all old processes. It bounds the harm of a canary that hangs. */
+/** How many more requests may wait at the canary than the old version explains. It bounds the harm of a canary that hangs. */
 const WAITING_EXCESS_MAX = 8;
+/** Requests that wait at the old version, such as long polls, explain this many times their proportion at the canary. */
+const WAITING_SLACK = 1.5;
 /** Milliseconds after which a waiting request is overdue. */
 const OVERDUE_MS = 1_000;
 /** A caller that leaves sooner has changed its mind. One that leaves later without a reply has given up, which is a failure. */
@@ -27,7 +29,8 @@ const GIVE_UP_MS = 200;
 
 /**
  * The canary is *open*, *resting* after a failure, or *on probation* from the end of a rest until a request succeeds. On probation it
- * gets one request at a time. Whether a request can go to the canary depends only on earlier requests, which keeps the test valid.
+ * gets one request at a time, apart from long polls.
+ * Whether a request can go to the canary depends only on earlier requests, which keeps the test valid.
  */
 export class CanarySplit {
   readonly #rng: Pick<Rng, "next">;
@@ -35,6 +38,8 @@ export class CanarySplit {
   readonly #tallies = { canary: newTally(), old: newTally() };
   /** The requests that have no outcome yet. */
   readonly #waiting = { canary: new Set<Draw>(), old: new Set<Draw>() };
+  /** The sum of {@link explainedBy} over the waiting requests. */
+  #explained = 0;
   #sums = sumComparisons([]).sums;
   #repeated = 0;
   #restCount = 0;
@@ -49,12 +54,13 @@ export class CanarySplit {
 
   /** Chooses the side of a new request. Its outcome must follow through `replied`, `failed`, `abandoned`, or `discard`. */
   draw(wantedShare: number, nowMs: number): Draw {
-    const excess = this.#waiting.canary.size - this.#waiting.old.size;
+    const excess = this.#waiting.canary.size - Math.round(this.#explained);
     const isOpen = nowMs >= this.#restEndMs && excess < (this.#streak > 0 ? 1 : WAITING_EXCESS_MAX);
     const share = isOpen ? wantedShare : 0;
     const side = this.#rng.next() < share ? "canary" : "old";
     const draw = { side, share, startMs: nowMs, restCount: this.#restCount } as const;
     this.#waiting[side].add(draw);
+    this.#explained += explainedBy(draw);
     return draw;
   }
 
@@ -92,9 +98,11 @@ export class CanarySplit {
     else this.discard(draw);
   }
 
-  /** Forgets a request that says nothing about its version. */
-  discard(draw: Draw): void {
-    this.#waiting[draw.side].delete(draw);
+  /** Forgets a request that says nothing about its version. Returns whether it was still waiting. */
+  discard(draw: Draw): boolean {
+    const wasWaiting = this.#waiting[draw.side].delete(draw);
+    if (wasWaiting) this.#explained -= explainedBy(draw);
+    return wasWaiting;
   }
 
   /** Records that a failed request of the canary is repeated at an old process. */
@@ -104,10 +112,12 @@ export class CanarySplit {
 
   comparison(nowMs: number): CanaryComparison {
     const copy = (side: Draw["side"]) => ({ ...this.#tallies[side], latencies: [...this.#tallies[side].latencies] });
-    const overdueAt = (side: Draw["side"]): number =>
-      [...this.#waiting[side]].filter(({ startMs }) => nowMs - startMs > OVERDUE_MS).length;
-    // Long polls also wait at the old version, which gets more of them.
-    const overdue = Math.max(0, overdueAt("canary") - overdueAt("old"));
+    const overdueAt = (side: Draw["side"]) =>
+      [...this.#waiting[side]].filter(({ startMs }) => nowMs - startMs > OVERDUE_MS);
+    const explained = overdueAt("old").reduce((sum, draw) => sum + explainedBy(draw), 0);
+    // Until the canary has replied once, nothing shows that its waiting requests are long polls.
+    const hasReplied = this.#tallies.canary.latencies.length > 0;
+    const overdue = Math.max(0, overdueAt("canary").length - (hasReplied ? Math.round(explained) : 0));
     return { canary: copy("canary"), old: copy("old"), sums: this.#sums, repeated: this.#repeated, overdue };
   }
 
@@ -119,9 +129,14 @@ export class CanarySplit {
   /** Counts a request at its first outcome, and returns the tally of its side. */
   #count(draw: Draw) {
     const tally = this.#tallies[draw.side];
-    if (this.#waiting[draw.side].delete(draw)) tally.requests++;
+    if (this.discard(draw)) tally.requests++;
     return tally;
   }
+}
+
+/** Returns how many waiting requests at the canary are explained by this waiting request. */
+function explainedBy({ side, share }: Draw): number {
+  return side === "old" ? (WAITING_SLACK * share) / (1 - share) : 0;
 }
 
 function newTally() {

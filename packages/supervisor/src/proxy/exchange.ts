@@ -16,9 +16,11 @@ export interface ExchangeContext {
   readonly isClosing: () => boolean;
 }
 
-/** The path of a script, style, font, image, or data file, whose name may contain a hash of its content or of its build. */
+/** The path of a script, style, font, or image, whose name may contain a hash of its content or of its build. */
 const ASSET_PATH =
-  /^[^?]*\.(?:m?js|css|map|json|wasm|woff2?|[ot]tf|eot|svg|png|jpe?g|gif|webp|avif|ico|mp[34]|webm)(?:\?|$)/i;
+  /^[^?]*\.(?:m?js|css|map|wasm|woff2?|[ot]tf|eot|svg|png|jpe?g|gif|webp|avif|ico|mp[34]|webm)(?:\?|$)/i;
+/** JSON usually comes from an API. It is an asset only in the folder of a framework, such as `/_next/`. */
+const DATA_PATH = /^\/_\w+\/[^?]*\.json(?:\?|$)/;
 
 /**
  * An exchange has at most one attempt at a time, and ends when its response closes.
@@ -48,8 +50,8 @@ export class Exchange implements RoutedRequest {
     this.#headers = forwarded.headers;
     const isRepeatable = (request.method === "GET" || request.method === "HEAD") && !hasBody(request);
     this.#connection = forwarded.isUpgrade ? "upgrade" : isRepeatable ? "pooled" : "fresh";
-    if (!forwarded.isUpgrade)
-      this.kind = !isRepeatable ? "single" : ASSET_PATH.test(request.url!) ? "asset" : "repeatable";
+    const isAsset = ASSET_PATH.test(request.url!) || DATA_PATH.test(request.url!);
+    if (!forwarded.isUpgrade) this.kind = !isRepeatable ? "single" : isAsset ? "asset" : "repeatable";
     response.on("close", () => {
       context.router.finish(this);
       this.cancel();

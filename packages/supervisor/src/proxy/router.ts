@@ -9,7 +9,7 @@ export const HELD_COUNT_MAX = 1_000;
 export const REFUSED_PAUSE_MS = 250;
 /** The time over which a drain closes its remaining requests, so that their callers do not all reconnect at once. */
 export const CUT_SPREAD_MS = 3_000;
-/** A process cannot carry more load when this many of its requests wait for a reply. */
+/** A process cannot carry more load when it has answered none of its latest requests, of this number. Older ones may be long polls. */
 export const OVERLOAD_COUNT = 16;
 /** A request may take `factor` times as long as the slowest recent reply of the old version, up to `maxMs`, before it hangs. */
 const SLOW_REPLY = { factor: 1.5, maxMs: 90_000, periodMs: 300_000 };
@@ -47,8 +47,9 @@ interface Backend {
   /** For each running drain, the function that ends it. */
   readonly drains: Set<() => void>;
   answerCount: number;
-  /** The open requests that have no reply yet. */
-  waitingCount: number;
+  /** The attempts that were sent here, and the highest number among those that were answered. */
+  sentCount: number;
+  lastAnswered: number;
   /** The number of the last attempt that went here. It decides ties. */
   lastTurn: number;
 }
@@ -60,6 +61,8 @@ interface Progress {
   refusedBy: Backend[];
   /** Set when the request first has to wait. */
   deadlineMs: number | undefined;
+  /** The number of the present attempt at its process. */
+  number?: number;
   /** The start of the present attempt, until its reply begins. */
   waitingSinceMs?: number | undefined;
   /** The process is not in `ports` of the route: it is a canary, a standby, or an overflow. */
@@ -160,10 +163,8 @@ export class Router implements Traffic {
       progress.sample = { split, draw: split.draw(trial.share, this.#clock.nowMs()) };
     }
     const ordinary = this.#choose([]);
-    const isOverloaded = ordinary !== undefined && ordinary.waitingCount >= OVERLOAD_COUNT;
-    const detour =
-      progress.sample?.draw.side === "canary" ? trial!.newPorts : isOverloaded ? this.#overflow : undefined;
-    this.#place(request, progress, (detour && this.#chooseAt(detour)) ?? ordinary);
+    const detour = progress.sample?.draw.side === "canary" ? this.#chooseAt(trial!.newPorts) : this.#relief(ordinary);
+    this.#place(request, progress, detour ?? ordinary);
   }
 
   /**
@@ -177,6 +178,7 @@ export class Router implements Traffic {
     const nowMs = this.#clock.nowMs();
     const tookMs = nowMs - (progress.waitingSinceMs ?? nowMs);
     backend.answerCount++;
+    backend.lastAnswered = Math.max(backend.lastAnswered, progress.number!);
     if (status === 404 && request.kind === "asset") {
       if (this.#tryOtherVersion(request, progress)) return false;
     } else if (status >= 500 || this.#trial?.failOn.some((pattern) => isStatus(status, pattern))) {
@@ -228,6 +230,16 @@ export class Router implements Traffic {
     this.#release(request, progress);
   }
 
+  /** Chooses a process of an undone trial in place of an overloaded process. That process still gets an equal share. */
+  #relief(backend: Backend | undefined): Backend | undefined {
+    const { length } = this.#overflow;
+    if (length === 0 || backend === undefined || backend.sentCount - backend.lastAnswered < OVERLOAD_COUNT)
+      return undefined;
+    return this.#options.rng.next() < length / (length + this.#listed.length)
+      ? this.#chooseAt(this.#overflow)
+      : undefined;
+  }
+
   #countFailure(progress: Progress, kind: "error" | "hang", isRepeated: boolean): void {
     const { sample } = progress;
     progress.sample = undefined;
@@ -269,7 +281,8 @@ export class Router implements Traffic {
       open: new Set(),
       drains: new Set(),
       answerCount: 0,
-      waitingCount: 0,
+      sentCount: 0,
+      lastAnswered: 0,
       lastTurn: 0,
     };
     this.#backends.set(port, backend);
@@ -296,7 +309,7 @@ export class Router implements Traffic {
     progress.backend = backend;
     backend.open.add(request);
     backend.lastTurn = ++this.#turn;
-    backend.waitingCount++;
+    progress.number = ++backend.sentCount;
     progress.waitingSinceMs = this.#clock.nowMs();
     progress.isDetour = !this.#listed.includes(backend);
     if (this.#trial !== undefined && (progress.sample !== undefined || progress.isDetour)) {
@@ -350,7 +363,6 @@ export class Router implements Traffic {
 }
 
 function endWait(progress: Progress): void {
-  if (progress.waitingSinceMs !== undefined) progress.backend!.waitingCount--;
   progress.waitingSinceMs = undefined;
   progress.hangTimer?.cancel();
 }

@@ -1,0 +1,70 @@
+import { type CanaryComparison, type CanaryLimits, doubtText, judge, sumComparisons } from "@dister/model";
+import type { LogId } from "@dister/types";
+import { Ended } from "./rollout-record.ts";
+import type { RolloutInstance } from "./rollout-stages.ts";
+
+/**
+ * The latest counts of all canaries of one rollout. They remain when an instance disappears. Each service is judged by itself, because
+ * in a sum a healthy service could hide a service that fails.
+ */
+export class CanaryCounts {
+  readonly #trial: LogId;
+  /** The service of the rollout. Messages name only the other services. */
+  readonly #service: string;
+  readonly #instances = new Map<string, RolloutInstance>();
+
+  constructor(trial: LogId, service: string) {
+    this.#trial = trial;
+    this.#service = service;
+  }
+
+  /** The sum over all services, for display. Undefined before the first report. */
+  get total(): CanaryComparison | undefined {
+    return this.#instances.size === 0 ? undefined : sumOf([...this.#instances.values()]);
+  }
+
+  /** For each service whose comparison proves little, the reason. */
+  get doubts(): string[] {
+    return this.#byService().flatMap(({ prefix, instances }) => {
+      const text = doubtText(sumOf(instances));
+      return text === undefined ? [] : [prefix + text];
+    });
+  }
+
+  update(instances: readonly RolloutInstance[]): void {
+    for (const one of instances)
+      if (one.seen?.id === this.#trial && one.seen.comparison) this.#instances.set(one.id, one);
+  }
+
+  /**
+   * Returns whether the soak can end. `minRequests` applies only to the service of the rollout, unless that has no canaries.
+   * @throws Ended if the requests of any service show that the change is harmful.
+   */
+  isHarmless(overtimeMs: number, { maxSlowdown, minRequests }: CanaryLimits): boolean {
+    const services = this.#byService();
+    const hasOwn = services.some(({ prefix }) => prefix === "");
+    const kinds = services.map(({ prefix, instances }) => {
+      const verdict = judge(sumOf(instances), overtimeMs, {
+        maxSlowdown,
+        minRequests: hasOwn && prefix ? 0 : minRequests,
+      });
+      if (verdict.kind !== "harmful") return verdict.kind;
+      const failuresOf = ({ seen }: RolloutInstance): number => seen!.comparison!.canary.failures;
+      const [worst] = instances.filter(({ seen }) => seen!.output).sort((a, b) => failuresOf(b) - failuresOf(a));
+      throw new Ended("failed", { reason: prefix + verdict.reason, output: worst?.seen?.output });
+    });
+    return overtimeMs >= 0 && !kinds.includes("doubtful");
+  }
+
+  #byService(): { prefix: string; instances: RolloutInstance[] }[] {
+    const all = [...this.#instances.values()];
+    return [...new Set(all.map(({ service }) => service))].map((name) => ({
+      prefix: name === this.#service ? "" : `${name}: `,
+      instances: all.filter(({ service }) => service === name),
+    }));
+  }
+}
+
+function sumOf(instances: readonly RolloutInstance[]): CanaryComparison {
+  return sumComparisons(instances.map(({ seen }) => seen!.comparison!));
+}

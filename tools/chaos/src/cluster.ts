@@ -43,12 +43,17 @@ export interface ClusterOptions {
    * and listen on all interfaces.
    */
   readonly finding?: "peers" | "scan";
+  /** Adds a client node. It requires the network `proxy`. */
+  readonly hasAgent?: boolean;
   readonly chance: Chance;
 }
 
 /** A cluster of real processes with its disks and network. */
 export class Cluster {
+  /** The servers. */
   readonly nodes: readonly ClusterNode[];
+  /** The client node, which the nemeses leave alone. */
+  readonly agent: ClusterNode | undefined;
   readonly links: Links;
   readonly network: PeerNetwork;
   readonly api: Api;
@@ -59,18 +64,19 @@ export class Cluster {
     const { size, folder, diskKind, finding = "peers" } = options;
     this.links = parts.links;
     this.network = parts.network;
-    this.nodes = parts.nodes;
     this.diskKind = diskKind;
     const onUnexpected = (exit: UnexpectedExit): void => {
       this.unexpectedExits.push(exit);
     };
-    for (let position = 0; position < size; position++) {
-      const name = `node${position + 1}`;
+    for (let position = 0; position < size + (options.hasAgent ? 1 : 0); position++) {
+      const name = position < size ? `node${position + 1}` : "agent";
       const disk = new SmallDisk(diskKind, join(folder, "disks", name));
       const args = argsOf({ position, name, size, savePath: disk.path, network: parts.network, finding });
       const commandBefore = parts.network.commandBefore(position);
       parts.nodes.push(new ClusterNode({ position, name, disk, folder, args, commandBefore, onUnexpected }));
     }
+    this.nodes = parts.nodes.slice(0, size);
+    this.agent = parts.nodes[size];
     this.api = new Api(this.nodes.map(({ position }) => `http://${parts.network.real(position)}:${PORTS.api}`));
   }
 
@@ -158,10 +164,11 @@ export class Cluster {
   }
 
   async close(): Promise<void> {
-    await Promise.all(this.nodes.map((node) => node.end("SIGKILL")));
+    const nodes = this.nodes.concat(this.agent ?? []);
+    await Promise.all(nodes.map((node) => node.end("SIGKILL")));
     await this.network.close();
     this.api.close();
-    for (const { disk } of this.nodes) disk.unmount();
+    for (const { disk } of nodes) disk.unmount();
   }
 }
 
@@ -178,7 +185,7 @@ function argsOf(options: {
   return [
     `--Name=${name}`,
     `--SavePath=${savePath}`,
-    `--MinNode=${size}`,
+    position < size ? `--MinNode=${size}` : "--Role=client",
     ...(finding === "scan"
       ? ["--Scan=true", "--Listen=0.0.0.0", "--ApiHost=0.0.0.0"]
       : [

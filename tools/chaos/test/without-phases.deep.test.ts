@@ -32,8 +32,8 @@ test("a restore that continues directly after its backup is detected", async () 
 });
 
 test("a minute of rollouts with faults breaks no promise", async () => {
-  // With this seed, the node that checks all instances dies during a soak.
   const { output, code } = await runChaos(["--rollouts", "--minutes=1", "--seed=751600917"]);
   expect(code, output).toBe(0);
-  expect(output).toMatch(/\d+ x \w+ value for \w+, code (0|10)\b/);
+  expect(output).toMatch(/\d+ x broken-fetch value for released, code 10\b/);
+  expect(output).toMatch(/requests: .*\d+ x 200\b/);
 });

@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
 import { rolloutViolations } from "./checks.ts";
-import type { Evidence, ProgramEvent } from "./evidence.ts";
+import { type Evidence, type Harm, NEVER_MS, type ProgramEvent } from "./evidence.ts";
 
-const NONE: Evidence = { programs: [], instances: [], stored: [], outages: [], rollouts: [] };
+const NONE: Evidence = { programs: [], instances: [], stored: [], trials: [], outages: [], rollouts: [] };
 
 /** The events of a process whose id starts with the name of its member. */
 function life(service: string, id: string, name: string, [fromMs, toMs]: readonly number[]): ProgramEvent[] {
   const own = { member: id[0]!, service, instance: id[0]!, id };
-  const setting = { NAME: name, HARM: name === "bad" ? ("crash-later" as const) : undefined };
+  const setting = { NAME: name };
   return [
     { ...own, atMs: fromMs!, type: "value", key: "key", setting },
     { ...own, atMs: fromMs!, type: "serving" },
@@ -16,23 +16,66 @@ function life(service: string, id: string, name: string, [fromMs, toMs]: readonl
 }
 
 /** A seat that does not serve between two times. */
-function gap(service: string, seat: string, [fromMs, toMs]: readonly number[], name = "old"): ProgramEvent[] {
-  return [...life(service, `${seat}.1`, name, [0, fromMs!]), ...life(service, `${seat}.2`, "new", [toMs!])];
+function gap(service: string, seat: string, [fromMs, toMs]: readonly number[]): ProgramEvent[] {
+  return [...life(service, `${seat}.1`, "old", [0, fromMs!]), ...life(service, `${seat}.2`, "new", [toMs!])];
 }
 
 const overlap = [...gap("fixed", "a", [10, 20]), ...gap("fixed", "b", [15, 25])];
 const store = (atMs: number, ...names: string[]) => names.map((name) => ({ atMs, key: "key", name }));
-const ended = (code: number | null) => [{ service: "free", name: "new", isHarmful: false, code }];
+const ended = (code: number | null) => [{ service: "free", name: "new", harm: undefined, endMs: 0, code }];
 const drained = (["serving", "ending"] as const).map((type, atMs) => ({ atMs, member: "a", type }));
 
+/** A rollout that is undone at 100 ms. Each id is a process of its value, at an instance that was healthy. */
+function undone(
+  harm: Harm | undefined,
+  ids: readonly string[],
+  { service = "free", requested = [] as string[], hasSwitched = false, trialEndMs = 100, lifeMs = [10, 110] } = {},
+) {
+  const programs = ids.flatMap((id): ProgramEvent[] => {
+    const events = life(service, id, "bad", lifeMs);
+    const requests = requested.includes(id) ? [{ ...events[1]!, type: "request" } as const] : [];
+    return [...life(service, `${id}0`, "old", [0]), ...events, ...requests];
+  });
+  return {
+    programs,
+    instances: ids.map((id) => ({ atMs: 0, member: id[0]!, type: "serving" as const })),
+    trials: [{ name: "bad", fromMs: 5, toMs: trialEndMs, hasSwitched }],
+    rollouts: [{ service, name: "bad", harm, endMs: 100, code: null }],
+  };
+}
+
+const two = ["a.1", "b.1"];
+const switched = undone("error-later", two, { service: "fixed", hasSwitched: true });
+const failedAt = (atMs: number) => [...switched.instances, { atMs, member: "a", type: "failed" } as const];
+const lateCanary = undone(undefined, ["a.1"], { lifeMs: [10, 9_000] });
+const lateTrial = undone(undefined, [], { trialEndMs: 15_000 });
+const lateReturn = undone(undefined, ["a.1"], { hasSwitched: true, lifeMs: [10, 21_000] });
+const outage = (member: string, toMs = 3_000) => [{ member, fromMs: 50, toMs }];
+const [start] = life("released", "a.1", "new", [0]);
+
 test.each<[string, Partial<Evidence>, string?]>([
-  ["a harmful value at one instance", { programs: gap("free", "a", [10, 20], "bad") }],
-  [
-    "a harmful value at two of its processes",
-    { programs: ["a/1.1", "a/2.2"].flatMap((id) => life("free", id, "bad", [0])) },
-  ],
-  ["a harmful value at two", { programs: ["a.1", "b.1"].flatMap((id) => life("free", id, "bad", [0])) }, "its stage"],
-  ["a stored harmful value", { programs: life("free", "a.1", "bad", [0]), stored: store(1, "bad") }, "is stored"],
+  ["a crash of two processes of one instance", undone("crash", ["a/1.1", "a/2.2"])],
+  ["a crash at two instances", undone("crash", two), "its stage"],
+  ["a later crash of two canaries, one with requests", undone("crash-later", two, { requested: ["a.1"] })],
+  ["a later crash of two canaries with requests", undone("crash-later", two, { requested: two }), "its stage"],
+  ["a harmful value at two fixed ports", switched, "its stage"],
+  ["a harmful value at a healthy and a broken instance", { ...switched, instances: failedAt(2) }],
+  ["a harmful value that itself breaks one of two instances", { ...switched, instances: failedAt(20) }, "its stage"],
+  ["failed requests at all canaries", undone("some-errors", two, { requested: two })],
+  ["a switch despite failed requests", undone("some-errors", two, { hasSwitched: true }), "its comparison"],
+  ["a start after a failed fetch", undone("broken-fetch", ["a.1"]), "failed fetch"],
+  ["a stored harmful value", { ...undone("broken-fetch", []), stored: store(1, "bad") }, "is stored"],
+  ["an incomplete folder", { programs: [start!, { ...start!, type: "incomplete" }] }, "incomplete folder"],
+  ["a canary that never ends", undone(undefined, ["a.1"], { lifeMs: [10] }), "outlived the trial"],
+  ["a canary that ends late", lateCanary, "outlived the trial"],
+  ["a canary whose value is stored", { ...lateCanary, stored: store(100, "bad") }],
+  ["a late canary of a paused instance", { ...lateCanary, outages: outage("a") }],
+  ["a late canary of a killed instance", { ...lateCanary, outages: outage("a", NEVER_MS) }, "outlived the trial"],
+  ["a late canary without the cluster", { ...lateCanary, outages: outage("nodes") }, "outlived the trial"],
+  ["a late return after a switch", lateReturn, "outlived the trial"],
+  ["a late return without the agent", { ...lateReturn, outages: outage("agent") }],
+  ["a trial that ends late", lateTrial, "outlived its rollout"],
+  ["a trial that ends late without the cluster", { ...lateTrial, outages: outage("nodes") }],
   ["a replacement without a gap", { programs: gap("free", "a", [20, 10]) }],
   ["a gap with free ports", { programs: gap("free", "a", [10, 20]) }, "by their own logs"],
   [

@@ -1,4 +1,5 @@
-import { type Evidence, type InstanceEvent, type ProgramEvent, seatName } from "./evidence.ts";
+import { CANARY_SERVICES, type Evidence, type InstanceEvent, type ProgramEvent, seatName } from "./evidence.ts";
+import { harmViolations, leftoverViolations } from "./trial-checks.ts";
 
 /** A process or an instance begins or ceases to serve. */
 interface Change {
@@ -25,22 +26,17 @@ const UNKNOWN_OUTCOME = 5;
 export function rolloutViolations(evidence: Evidence): string[] {
   return [
     ...harmViolations(evidence),
+    ...leftoverViolations(evidence),
+    ...folderViolations(evidence),
     ...boundViolations(evidence, "by their own logs", processChanges(evidence)),
     ...boundViolations(evidence, "by a watch", instanceChanges(evidence)),
     ...exitViolations(evidence),
   ];
 }
 
-/** The first stage of each rollout has one instance. */
-function harmViolations({ programs, stored }: Evidence): string[] {
-  const harmed = programs.filter(({ setting }) => setting?.HARM !== undefined);
-  return [...Map.groupBy(harmed, ({ setting }) => setting!.NAME)].flatMap(([name, events]) => {
-    const members = [...new Set(events.map(({ member }) => member))];
-    return [
-      ...(members.length > 1 ? [`the harmful ${name} has passed its stage: ${members.join(", ")}`] : []),
-      ...(stored.some((value) => value.name === name) ? [`the harmful ${name} is stored`] : []),
-    ];
-  });
+function folderViolations({ programs }: Evidence): string[] {
+  const ids = new Set(programs.filter(({ type }) => type === "incomplete").map(({ id }) => id));
+  return [...ids].map((id) => `${id} has run in an incomplete folder`);
 }
 
 /** Free ports allow no gap, and fixed ports one at a time, because each of their stages adds one instance. */
@@ -48,7 +44,7 @@ function boundViolations(evidence: Evidence, source: string, changes: readonly C
   const gaps = findGaps(changes).filter((gap) => !isExcused(evidence, gap));
   const text = ({ last, fromMs, toMs }: Gap) => `${last.id} from ${fromMs} to ${toMs}`;
   return gaps.flatMap((gap, at) => {
-    if (gap.last.service === "free") return [`a gap with free ports, ${source}: ${text(gap)}`];
+    if (CANARY_SERVICES.includes(gap.last.service)) return [`a gap with free ports, ${source}: ${text(gap)}`];
     const other = gaps.slice(0, at).find(({ last, toMs }) => last.service === "fixed" && toMs > gap.fromMs);
     return other ? [`more than one stage does not serve, ${source}: ${text(other)}, and ${text(gap)}`] : [];
   });
@@ -63,7 +59,7 @@ function processChanges({ programs }: Evidence): Change[] {
 
 /** Returns the changes of the instances, each with the last process that its member had started by then. */
 function instanceChanges({ programs, instances }: Evidence): Change[] {
-  const starts = programs.filter(({ type }) => type === "value");
+  const starts = programs.filter(({ type, service }) => type === "value" && service !== "library");
   return instances.flatMap(({ member, type, atMs }) => {
     const start = starts.findLast((event) => event.member === member && event.atMs <= atMs);
     return start === undefined ? [] : [{ place: member, id: member, type, atMs, start }];
@@ -92,7 +88,7 @@ function findGaps(changes: readonly Change[]): Gap[] {
 function isExcused({ outages, stored, instances }: Evidence, { last, fromMs, toMs }: Gap): boolean {
   const own = outages.filter(({ member }) => member === last.member);
   if (own.some((outage) => outage.fromMs < toMs && fromMs < outage.toMs)) return true;
-  if (last.service === "free") return last.setting!.HARM !== undefined;
+  if (CANARY_SERVICES.includes(last.service)) return false;
   // Callers had already stopped using the instance.
   const states = instances.filter(
     ({ member, type, atMs }) => member === last.member && type !== "ending" && atMs < toMs,

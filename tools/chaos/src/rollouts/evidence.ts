@@ -3,11 +3,21 @@ import { existsSync, readFileSync } from "node:fs";
 /** What a value does to a program: `later` is after {@link FAILS_AFTER_MS}. */
 export const HARMS = ["crash", "crash-later", "error-later"] as const;
 export const FAILS_AFTER_MS = 2_000;
+/** Harms that the check does not show: every real request gets 404, or every third gets 500. */
+export const REQUEST_HARMS = ["lost-routes", "some-errors"] as const;
+/** With `broken-fetch`, the fetch of the release fails after half of its files. */
+export type Harm = (typeof HARMS)[number] | (typeof REQUEST_HARMS)[number] | "broken-fetch";
+
+/** The services whose instances run canaries, and get requests. */
+export const CANARY_SERVICES: readonly string[] = ["free", "released"];
+export const INSTANCE_LEASE_MS = 4_000;
+export const ROLLOUT_LEASE_MS = 10_000;
 
 /** The value of a key, which is JSON and also an environment. The name is unique. */
 export interface Setting {
   readonly NAME: string;
-  readonly HARM?: (typeof HARMS)[number] | undefined;
+  readonly HARM?: Harm | undefined;
+  readonly RELEASE?: string | undefined;
 }
 
 /** A line that a program writes about itself. All times are from the wall clock of this machine. */
@@ -20,7 +30,8 @@ export interface ProgramEvent {
   readonly instance: string;
   /** Identifies the process: its seat, a dot, and its pid. A process and its replacements under one member share a seat. */
   readonly id: string;
-  readonly type: "value" | "serving" | "ending";
+  /** `request`: a real request, logged twice a second at most. `incomplete`: its folder lacks a file of its release. */
+  readonly type: "value" | "serving" | "request" | "incomplete" | "ending";
   /** For `value`. */
   readonly key?: string;
   readonly setting?: Setting;
@@ -41,7 +52,19 @@ export interface StoredValue {
   readonly name: string;
 }
 
-/** A time in which a nemesis has taken a member out. */
+/** The trial of a value, from a watch of the keys. */
+export interface SeenTrial {
+  readonly name: string;
+  readonly fromMs: number;
+  toMs: number;
+  /** Whether it has told any instance to switch. */
+  hasSwitched: boolean;
+}
+
+/** The end of a time that has not ended. Unlike infinity, it can be written as JSON. */
+export const NEVER_MS = Number.MAX_SAFE_INTEGER;
+
+/** A time in which a nemesis has taken a member out. The members `nodes` and `agent` stand for the servers and the client node. */
 export interface Outage {
   readonly member: string;
   readonly fromMs: number;
@@ -52,7 +75,8 @@ export interface FinishedRollout {
   readonly service: string;
   /** Of its value; absent for a restart. */
   readonly name: string | undefined;
-  readonly isHarmful: boolean;
+  readonly harm: Harm | undefined;
+  readonly endMs: number;
   /** Null if a signal has ended it. */
   readonly code: number | null;
 }
@@ -62,6 +86,7 @@ export interface Evidence {
   readonly programs: readonly ProgramEvent[];
   readonly instances: readonly InstanceEvent[];
   readonly stored: readonly StoredValue[];
+  readonly trials: readonly SeenTrial[];
   readonly outages: readonly Outage[];
   readonly rollouts: readonly FinishedRollout[];
 }
@@ -69,6 +94,10 @@ export interface Evidence {
 export function readProgramEvents(path: string): ProgramEvent[] {
   const lines = existsSync(path) ? readFileSync(path, "utf8").split("\n").slice(0, -1) : [];
   return lines.map((line) => JSON.parse(line) as ProgramEvent);
+}
+
+export function isRequestHarm(harm: Harm | undefined): boolean {
+  return REQUEST_HARMS.some((one) => one === harm);
 }
 
 export function seatName(id: string): string {

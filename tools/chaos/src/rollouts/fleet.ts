@@ -3,14 +3,24 @@ import { join } from "node:path";
 import { sleep } from "@dister/model";
 import { systemClock } from "@dister/types/system";
 import type { Chance } from "../chance.ts";
+import type { Cluster } from "../cluster.ts";
+import type { ClusterNode } from "../cluster-node.ts";
+import { PORTS } from "../network/peer-network.ts";
 import { waitFor } from "../wait-for.ts";
 import { type Child, type Children, CLI, PROGRAM } from "./child.ts";
-import { type Outage, type ProgramEvent, readProgramEvents } from "./evidence.ts";
+import {
+  INSTANCE_LEASE_MS as LEASE_MS,
+  NEVER_MS,
+  type Outage,
+  type ProgramEvent,
+  readProgramEvents,
+} from "./evidence.ts";
 
 /** The keys that the instances of each service follow. Two services share one. */
 export const SERVICE_KEYS = {
   free: ["free/env"],
   fixed: ["fixed/env"],
+  released: ["released/env"],
   library: ["library/flags", "free/env"],
 } as const;
 export type Service = keyof typeof SERVICE_KEYS;
@@ -22,6 +32,8 @@ export interface Machine {
   readonly name: string;
   readonly count: number;
   readonly port?: number;
+  /** It reaches the cluster only through the client node. */
+  readonly usesAgent?: boolean;
 }
 
 interface Member {
@@ -31,7 +43,8 @@ interface Member {
   isEnding: boolean;
 }
 
-const LEASE_MS = 4_000;
+/** Writes a release in two halves. `mkdir` fails if an earlier fetch has left its half in the folder. */
+const FETCH = 'mkdir "$RELEASE.first" && sleep 1 && test "$HARM" != broken-fetch && mkdir "$RELEASE.second"';
 /** Milliseconds in which a member that was paused still acts on what it had read before. */
 const CATCH_UP_MS = 5_000;
 const STOP_MS = 60_000;
@@ -42,24 +55,27 @@ export class Fleet {
   readonly outages: Outage[] = [];
   readonly violations: string[] = [];
   readonly #children: Children;
+  /** A loopback address that only this run uses. */
   readonly #host: string;
+  readonly #agent: ClusterNode;
+  readonly #agentUrl: string;
   readonly #log: string;
   readonly #members = new Map<Machine, Member>();
   readonly #loops: readonly Promise<void>[];
   #startCount = 0;
   #isStopping = false;
 
-  /**
-   * @param host - a loopback address that only this run uses.
-   * @param fixedPorts - a free port of 127.0.0.1 for each machine of the service `fixed`.
-   */
-  constructor(children: Children, host: string, fixedPorts: readonly number[]) {
-    this.#host = host;
+  /** @param fixedPorts - a free port of 127.0.0.1 for each machine of the service `fixed`. */
+  constructor(children: Children, { network, agent }: Cluster, fixedPorts: readonly number[]) {
+    this.#host = network.real(0);
+    this.#agent = agent!;
+    this.#agentUrl = `http://${network.real(agent!.position)}:${PORTS.api}`;
     this.#children = children;
     this.#log = join(children.folder, "programs.log");
     this.machines = [
       ...[2, 1, 1].map((count) => ({ service: "free", count }) as const),
       ...fixedPorts.map((port) => ({ service: "fixed", count: 1, port }) as const),
+      ...[true, false].map((usesAgent) => ({ service: "released", count: 1, usesAgent }) as const),
       ...[1, 1].map((count) => ({ service: "library", count }) as const),
     ].map((machine, at) => ({ ...machine, name: `machine${at + 1}` }));
     this.#loops = this.machines.map((machine) => this.#supervise(machine));
@@ -75,21 +91,44 @@ export class Fleet {
     return [...new Set(events.map(({ id }) => id))].filter((id) => !ended.has(id));
   }
 
-  /** Ends or pauses one member, and returns what it has done. */
-  async disturb(chance: Chance, signal: AbortSignal): Promise<string> {
-    const machine = chance.one(this.machines);
+  /** Ends or pauses one member, of any service by default, and returns what it has done. */
+  async disturb(chance: Chance, signal: AbortSignal, service?: Service): Promise<string> {
+    const machine = chance.one(this.machines.filter((one) => service === undefined || one.service === service));
     const act = chance.one(["kill", "stop", "short pause", "long pause"] as const);
     const pauseMs = act === "long pause" ? chance.integer(LEASE_MS, 2 * LEASE_MS) : chance.magnitude(200, LEASE_MS / 2);
     const member = this.#members.get(machine)!;
     if (act === "kill" || act === "stop") this.#end(member, act === "kill" ? "SIGKILL" : "SIGTERM");
     else {
-      const outage = this.#takeOut(member);
+      const outage = this.takeOut(member.name);
       member.child.signal("SIGSTOP");
       await sleep(systemClock, pauseMs, signal);
       member.child.signal("SIGCONT");
       outage.toMs = Date.now() + CATCH_UP_MS;
     }
     return `${act} of ${machine.service}`;
+  }
+
+  /** Kills or pauses the client node, and returns what it has done. Does nothing while the client node has another fault. */
+  async disturbAgent(chance: Chance, signal: AbortSignal): Promise<string | undefined> {
+    if (!this.#agent.claim()) return undefined;
+    const act = chance.one(["kill", "pause"] as const);
+    const outage = this.takeOut("agent");
+    this.#children.note(`${act} of the agent begins`);
+    if (act === "kill") await this.#agent.end("SIGKILL");
+    else this.#agent.daemon?.signal("SIGSTOP");
+    await sleep(systemClock, chance.magnitude(500, 4 * LEASE_MS), signal);
+    this.#agent.start().signal("SIGCONT");
+    this.#children.note(`${act} of the agent ends`);
+    outage.toMs = Date.now();
+    this.#agent.release();
+    return `${act} of the agent`;
+  }
+
+  /** Records the start of an outage. The caller sets its end. */
+  takeOut(member: string): Outage {
+    const outage = { member, fromMs: Date.now(), toMs: NEVER_MS };
+    this.outages.push(outage);
+    return outage;
   }
 
   async stop(): Promise<void> {
@@ -106,14 +145,8 @@ export class Fleet {
 
   #end(member: Member, signal: NodeJS.Signals): void {
     member.isEnding = true;
-    this.#takeOut(member);
+    this.takeOut(member.name);
     member.child.signal(signal);
-  }
-
-  #takeOut({ name }: Member): Outage {
-    const outage = { member: name, fromMs: Date.now(), toMs: Number.MAX_SAFE_INTEGER };
-    this.outages.push(outage);
-    return outage;
   }
 
   async #supervise(machine: Machine): Promise<void> {
@@ -140,7 +173,7 @@ export class Fleet {
     }
   }
 
-  #start(name: string, { service, name: machine, count, port }: Machine): Child {
+  #start(name: string, { service, name: machine, count, port, usesAgent }: Machine): Child {
     const keys = SERVICE_KEYS[service];
     const variables = { CHAOS_LOG: this.#log, CHAOS_MEMBER: name, CHAOS_SERVICE: service, CHAOS_HOST: this.#host };
     if (service === "library") return this.#children.start(name, [PROGRAM, ...keys], variables);
@@ -149,7 +182,18 @@ export class Fleet {
       ...["--check=/", "--check-interval=400ms", "--check-timeout=1200ms", "--min-wait=200ms", `--ttl=${LEASE_MS}ms`],
       ...[`--name=${machine}`, `--tag=${name}`, `--state-dir=${join(this.#children.folder, "saved")}`],
     ];
+    if (service === "released") {
+      options.push(
+        `--cwd=${join(this.#children.folder, machine, "$RELEASE")}`,
+        `--fetch=${FETCH}`,
+        "--keep-releases=2",
+      );
+    }
     const args = [CLI, "run", service, ...options, "--", process.execPath, PROGRAM];
-    return this.#children.start(name, args, { ...variables, CHAOS_KEY: keys[0] });
+    return this.#children.start(name, args, {
+      ...variables,
+      CHAOS_KEY: keys[0],
+      ...(usesAgent && { DISTER_URL: this.#agentUrl }),
+    });
   }
 }

@@ -1,28 +1,38 @@
 import type { Client } from "@dister/client";
-import { isRolloutKey } from "@dister/model";
+import { isRolloutKey, parseTrial, type Trial } from "@dister/model";
 import { isInUse } from "@dister/types";
-import type { InstanceEvent, Setting, StoredValue } from "./evidence.ts";
+import {
+  CANARY_SERVICES,
+  type InstanceEvent,
+  NEVER_MS,
+  type SeenTrial,
+  type Setting,
+  type StoredValue,
+} from "./evidence.ts";
 import { type Fleet, SERVICE_KEYS } from "./fleet.ts";
+import type { Traffic } from "./traffic.ts";
 
 /** Longer than any fault of the nodes. */
 const HISTORY_MS = 60_000;
 
-/** Records every value of the keys, and each time that an instance comes into use or is drained. */
+/** Records every value and trial of the keys, and each time that an instance comes into use or is drained. */
 export class Observer {
   readonly stored: StoredValue[] = [];
   readonly instances: InstanceEvent[] = [];
+  readonly trials: SeenTrial[] = [];
+  readonly #trialsByKey = new Map<string, SeenTrial>();
   readonly #client: Client;
+  readonly #traffic: Traffic;
 
-  constructor(client: Client) {
+  /** @param traffic - is told the addresses of the proxies. */
+  constructor(client: Client, traffic: Traffic) {
     this.#client = client;
+    this.#traffic = traffic;
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    await Promise.all([
-      this.#watchKeys(signal),
-      this.#watchService("free", signal),
-      this.#watchService("fixed", signal),
-    ]);
+    const services = Object.keys(SERVICE_KEYS).map((service) => this.#watchService(service, signal));
+    await Promise.all([this.#watchKeys(signal), ...services]);
   }
 
   /** Returns how the programs and the cluster differ from a state in which all use the stored values. */
@@ -36,6 +46,7 @@ export class Observer {
     for (const [key, name] of names) {
       if (this.stored.findLast((value) => value.key === key)?.name !== name) found.push(`the watch lacks ${name}`);
     }
+    for (const { name, toMs } of this.trials) if (toMs === NEVER_MS) found.push(`the watch lacks the end of ${name}`);
     const events = fleet.events();
     for (const [service, keys] of Object.entries(SERVICE_KEYS)) {
       const ids = fleet.running(events.filter((event) => event.service === service));
@@ -59,6 +70,8 @@ export class Observer {
   async #watchKeys(signal: AbortSignal): Promise<void> {
     for await (const event of this.#client.watch({ prefix: "" }, { signal })) {
       if (event.type === "compacted") throw new Error("the watch of the keys has missed changes");
+      if (event.type === "delete" || event.type === "expire") this.#recordTrial(event.key, undefined);
+      if (event.type === "put" && event.key.endsWith("@trial")) this.#recordTrial(event.key, parseTrial(event.value));
       if (event.type !== "put" || isRolloutKey(event.key)) continue;
       const { NAME: name } = JSON.parse(event.value as string) as Setting;
       // The time of the write, because this watch can be behind those of the instances.
@@ -70,12 +83,27 @@ export class Observer {
     }
   }
 
+  #recordTrial(key: string, trial: Trial | undefined): void {
+    // The value of a restart is a number, and has no name.
+    const name = trial && (JSON.parse(trial.value) as Partial<Setting>).NAME;
+    let seen = this.#trialsByKey.get(key);
+    if (seen?.toMs === NEVER_MS && seen.name !== name) seen.toMs = Date.now();
+    if (name === undefined) return;
+    if (seen?.toMs !== NEVER_MS) {
+      seen = { name, fromMs: Date.now(), toMs: NEVER_MS, hasSwitched: false };
+      this.#trialsByKey.set(key, seen);
+      this.trials.push(seen);
+    }
+    seen.hasSwitched ||= trial!.startIds.length > 0;
+  }
+
   /** A failed check and the end of a lease do not begin a gap: other faults, and a busy machine, cause them too. */
   async #watchService(service: string, signal: AbortSignal): Promise<void> {
     let atMs = 0;
     for await (const event of this.#client.watch({ service }, { signal })) {
       if (event.type !== "instance" || event.instance === null) continue;
-      const { tags, state } = event.instance;
+      const { id, host, port, tags, state } = event.instance;
+      if (CANARY_SERVICES.includes(service)) this.#traffic.sendTo(id, `http://${host}:${port}/work`);
       const member = tags![0]!;
       // Increasing, because the order is exact.
       atMs = Math.max(Date.now(), atMs + 1);

@@ -1,24 +1,51 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Client } from "@dister/client";
-import { sleep } from "@dister/model";
+import { currentStage, sleep } from "@dister/model";
 import { systemClock } from "@dister/types/system";
 import type { Chance } from "../chance.ts";
 import { waitFor } from "../wait-for.ts";
 import { type Child, type Children, CLI } from "./child.ts";
-import { FAILS_AFTER_MS, type FinishedRollout, HARMS, type Setting } from "./evidence.ts";
-import { SERVICE_KEYS, type Service } from "./fleet.ts";
+import {
+  CANARY_SERVICES,
+  FAILS_AFTER_MS,
+  type FinishedRollout,
+  HARMS,
+  type Harm,
+  isRequestHarm,
+  ROLLOUT_LEASE_MS as LEASE_MS,
+  REQUEST_HARMS,
+  type Setting,
+} from "./evidence.ts";
+import { type Fleet, SERVICE_KEYS, type Service } from "./fleet.ts";
 
 /** The checks need 1,600 ms to fail. The second one is a margin for a busy machine. */
 const [SOAK_MS, HARMFUL_SOAK_MS] = [1_600, FAILS_AFTER_MS + 1_600 + 1_000];
-/** That of `dister rollout`. */
-const LEASE_MS = 10_000;
+/** A canary without requests would pass. This many requests include enough failures after the warm-up of all canaries. */
+const MIN_REQUESTS = 90;
+/** The first harm of each list is the one of the first round. */
+const SERVICE_HARMS: Readonly<Record<Service, readonly Harm[]>> = {
+  free: [...REQUEST_HARMS, ...HARMS],
+  fixed: HARMS,
+  released: ["broken-fetch", "broken-fetch", ...REQUEST_HARMS, ...HARMS],
+  library: HARMS.toReversed(),
+};
 /** Each stage adds one instance, so the bound for fixed ports is one. */
 const FIXED_STAGES = "1,2,3";
 const POLL_MS = 150;
 const FAULTS = ["kill", "short pause", "long pause", "interrupt", "abort", "plain write", "second rollout"] as const;
 
+type Step = "prepare" | "compare" | "switch";
+
+/** A running rollout. Its name is also its message. */
+interface Started {
+  readonly child: Child;
+  readonly name: string;
+  readonly key: string;
+}
+
 export interface OperatorParts {
+  readonly fleet: Fleet;
   readonly children: Children;
   readonly client: Client;
   /** Aborts when the faults are to end. */
@@ -46,45 +73,68 @@ export class Operator {
       await sleep(systemClock, POLL_MS);
       return (await client.rollouts.get(this.#service, { signal }).catch(ignore))?.status !== "running";
     };
+    const harms = SERVICE_HARMS[this.#service];
+    let failedRelease: string | undefined;
     for (let round = 0; !signal.aborted; round++) {
       // A sequence for each round, so that its choices do not depend on how far earlier rounds have come.
       const chance = this.#chance.fork(`round ${round}`);
       const key = chance.one<string>(SERVICE_KEYS[this.#service].slice(0, round + 1));
       // Even a short run is to have a harmful value with no fault of its rollout, and a good one.
-      const isHarmful = round === 0 || (round > 1 && chance.is(0.4));
+      const isHarmful = round === 0 || (round > 1 && chance.is(0.5));
       const isRestart = round > 1 && !isHarmful && this.#service !== "library" && chance.is(0.3);
-      const setting = isRestart ? undefined : this.#nextSetting(isHarmful ? chance.one(HARMS) : undefined);
-      const { child, name } = this.#start(key, setting);
+      const harm = isHarmful ? chance.one(round === 0 ? harms.slice(0, 1) : harms) : undefined;
+      // A release is deployed again after a failure, so that its fetch meets whatever the last fetch has left.
+      const release = harm === "broken-fetch" ? undefined : failedRelease;
+      const setting = isRestart ? undefined : this.#nextSetting(harm, release);
+      const started = this.#start(key, setting);
+      const { child } = started;
       const ended = new AbortController();
       void child.ended.then(() => ended.abort());
-      const target = { child, name, key, stage: isHarmful ? 0 : chance.integer(0, 2) };
-      if (round > 0 && chance.is(isHarmful ? 0.5 : 0.8))
-        await this.#disturb(target, chance, AbortSignal.any([signal, ended.signal]));
-      await child.ended;
+      const step = chance.one(this.#stepsWith(harm));
+      if (round > 0 && chance.is(0.7))
+        await this.#disturb(started, step, chance, AbortSignal.any([signal, ended.signal]));
+      const code = await child.ended;
+      failedRelease = code === 0 || release !== undefined ? undefined : setting?.RELEASE;
       // One that was killed keeps its lock for a while.
       await waitFor(isIdle, Number.POSITIVE_INFINITY, signal);
     }
   }
 
-  /** Waits for a stage, from 0, and causes a fault during its change, its soak, or its end. */
-  async #disturb(
-    { child, name, key, stage }: { child: Child; name: string; key: string; stage: number },
-    chance: Chance,
-    signal: AbortSignal,
-  ): Promise<void> {
-    const { client, children, count } = this.#parts;
-    const [fault, delayMs, isSoaking] = [chance.one(FAULTS), chance.integer(0, SOAK_MS), chance.is(0.4)];
-    const isReached = async (): Promise<boolean> => {
+  /** Returns the steps that a rollout is likely to stay in for long enough to meet a fault. */
+  #stepsWith(harm: Harm | undefined): Step[] {
+    if (!CANARY_SERVICES.includes(this.#service)) return ["switch"];
+    if (harm === undefined) return ["prepare", "compare", "switch"];
+    return isRequestHarm(harm) ? ["prepare", "compare", "compare"] : ["prepare"];
+  }
+
+  /** Waits for a step, and causes a fault in one of its stages: to the rollout, to an instance, or to the agent. */
+  async #disturb({ child, name, key }: Started, step: Step, chance: Chance, signal: AbortSignal): Promise<void> {
+    const { client, children, fleet, count } = this.#parts;
+    const others = this.#service === "released" ? (["instance", "agent"] as const) : (["instance"] as const);
+    const fault = chance.is(0.2 * others.length) ? chance.one(others) : chance.one(FAULTS);
+    const delayMs = chance.integer(0, { prepare: 700, compare: 2 * SOAK_MS, switch: 4 * SOAK_MS }[step]);
+    let present: Step | undefined;
+    let dueMs: number | undefined;
+    const isDue = async (): Promise<boolean> => {
       await sleep(systemClock, POLL_MS);
       const rollout = await client.rollouts.get(this.#service, { signal }).catch(ignore);
-      if (rollout?.message !== name || rollout.stages[stage]!.instances === undefined) return false;
-      return !isSoaking || rollout.phase === "soaking";
+      if (rollout?.message !== name || currentStage(rollout) < 0) return false;
+      present = rollout.stages[currentStage(rollout)]!.step ?? "switch";
+      if (present === step) dueMs ??= Date.now() + delayMs;
+      return dueMs !== undefined && Date.now() >= dueMs;
     };
-    await waitFor(isReached, Number.POSITIVE_INFINITY, signal);
-    await sleep(systemClock, delayMs, signal);
+    await waitFor(isDue, Number.POSITIVE_INFINITY, signal);
     if (signal.aborted) return;
-    count(fault);
-    children.note(`${name}: ${fault}`);
+    children.note(`${name}, in ${present}: ${fault}`);
+    if (fault === "instance" || fault === "agent") {
+      // These faults may outlast the rollout.
+      const done = await (fault === "agent"
+        ? fleet.disturbAgent(chance, this.#parts.signal)
+        : fleet.disturb(chance, this.#parts.signal, this.#service));
+      if (done !== undefined) count(`in ${present}: ${done}`);
+      return;
+    }
+    count(`in ${present}: ${fault}`);
     if (fault === "kill" || fault === "interrupt") child.signal(fault === "kill" ? "SIGKILL" : "SIGINT");
     else if (fault === "abort") await client.rollouts.abort(this.#service).catch(ignore);
     else if (fault === "plain write") await client.kv.setJson(key, this.#nextSetting(undefined)).catch(ignore);
@@ -99,26 +149,39 @@ export class Operator {
     }
   }
 
-  #nextSetting(harm: Setting["HARM"]): Setting {
-    return { NAME: `${this.#service}-value-${++this.#changeCount}`, HARM: harm };
+  #nextSetting(harm: Harm | undefined, release?: string): Setting {
+    const name = `${this.#service}-value-${++this.#changeCount}`;
+    return { NAME: name, HARM: harm, RELEASE: this.#service === "released" ? (release ?? name) : undefined };
+  }
+
+  /** Returns the arguments of `dister` that make a change. */
+  #commandFor(key: string, setting: Setting | undefined): string[] {
+    if (setting === undefined) return ["service", "restart", this.#service];
+    const { NAME, HARM, RELEASE } = setting;
+    if (RELEASE !== undefined)
+      return ["deploy", this.#service, RELEASE, `NAME=${NAME}`, ...(HARM ? [`HARM=${HARM}`] : [])];
+    const file = join(this.#parts.children.folder, `${NAME}.json`);
+    writeFileSync(file, JSON.stringify(setting));
+    return ["rollout", key, `--file=${file}`, `--service=${this.#service}`];
   }
 
   /** Without a setting, it starts a restart. */
-  #start(key: string, setting: Setting | undefined): { child: Child; name: string } {
+  #start(key: string, setting: Setting | undefined): Started {
     const { children } = this.#parts;
     const service = this.#service;
     const name = setting?.NAME ?? `${service}-restart-${++this.#changeCount}`;
-    const isHarmful = setting?.HARM !== undefined;
-    const file = join(children.folder, `${name}.json`);
-    if (setting !== undefined) writeFileSync(file, JSON.stringify(setting));
+    const harm = setting?.HARM;
     const child = children.start(name, [
       ...[CLI, "--timeout=30s"],
-      ...(setting ? ["rollout", key, `--file=${file}`, `--service=${service}`] : ["service", "restart", service]),
-      ...[`--soak=${isHarmful ? HARMFUL_SOAK_MS : SOAK_MS}ms`, "--stage-timeout=30s", `--message=${name}`],
+      ...this.#commandFor(key, setting),
+      ...(isRequestHarm(harm) ? [`--min-requests=${MIN_REQUESTS}`] : []),
+      ...[`--soak=${harm ? HARMFUL_SOAK_MS : SOAK_MS}ms`, "--stage-timeout=30s", `--message=${name}`],
       ...(service === "fixed" ? [`--stages=${FIXED_STAGES}`] : []),
     ]);
-    void child.ended.then((code) => this.finished.push({ service, name: setting?.NAME, isHarmful, code }));
-    return { child, name };
+    void child.ended.then((code) =>
+      this.finished.push({ service, name: setting?.NAME, harm, code, endMs: Date.now() }),
+    );
+    return { child, name, key };
   }
 }
 

@@ -15,6 +15,7 @@ import type { Evidence } from "./evidence.ts";
 import { Fleet, SERVICE_KEYS, type Service } from "./fleet.ts";
 import { Observer } from "./observer.ts";
 import { Operator } from "./operator.ts";
+import { Traffic } from "./traffic.ts";
 
 /** Time limit until all instances use the stored values. It normally takes seconds, but more on a busy machine. */
 const SETTLE_MS = 60_000;
@@ -35,20 +36,23 @@ interface Parts {
   readonly children: Children;
   readonly fleet: Fleet;
   readonly observer: Observer;
+  readonly traffic: Traffic;
 }
 
-/** Changes three services again and again, while nodes, instances, and the rollouts have faults. Returns the violations. */
+/** Changes four services again and again, while nodes, instances, and the rollouts have faults. Returns the violations. */
 export async function runRollouts(options: RolloutRunOptions): Promise<string[]> {
-  const cluster = await Cluster.start({ ...options, chance: new Chance(options.seed) });
+  const cluster = await Cluster.start({ ...options, hasAgent: true, chance: new Chance(options.seed) });
   const urls = cluster.api.urlsFrom(0);
   const client = connect({ urls, onError: () => undefined });
   const ending = new AbortController();
   let fleet: Fleet | undefined;
   try {
-    for (const key of new Set(Object.values(SERVICE_KEYS).flat())) await client.kv.setJson(key, { NAME: key });
-    const [children, observer] = [new Children(options.folder, urls), new Observer(client)];
-    fleet = new Fleet(children, cluster.network.real(0), await reservePorts(3));
-    const testing = test({ cluster, client, children, fleet, observer }, options);
+    for (const key of new Set(Object.values(SERVICE_KEYS).flat()))
+      await client.kv.setJson(key, { NAME: key, RELEASE: key === "released/env" ? "initial" : undefined });
+    const traffic = new Traffic(ending.signal);
+    const [children, observer] = [new Children(options.folder, urls), new Observer(client, traffic)];
+    fleet = new Fleet(children, cluster, await reservePorts(3));
+    const testing = test({ cluster, client, children, fleet, observer, traffic }, options);
     return await Promise.race([testing, observer.run(ending.signal).then(() => testing)]);
   } finally {
     ending.abort();
@@ -59,17 +63,18 @@ export async function runRollouts(options: RolloutRunOptions): Promise<string[]>
 }
 
 async function test(parts: Parts, options: RolloutRunOptions): Promise<string[]> {
-  const { cluster, fleet, observer } = parts;
+  const { cluster, fleet, observer, traffic } = parts;
   const before = await settle(parts);
   if (before.length > 0) throw new Error(`the services did not start: ${before.join("; ")}`);
   const { rollouts, violations } = await runFaults(parts, options);
   violations.push(...(await settle(parts)).map((difference) => `after the faults, ${difference}`));
+  options.onLine(`requests: ${[...traffic.counts].map(([outcome, count]) => `${count} x ${outcome}`).join(", ")}`);
   await fleet.stop();
-  const { instances, stored } = observer;
-  const evidence: Evidence = { programs: fleet.events(), instances, stored, outages: fleet.outages, rollouts };
+  const { instances, stored, trials } = observer;
+  const evidence: Evidence = { programs: fleet.events(), instances, stored, trials, outages: fleet.outages, rollouts };
   writeFileSync(join(options.folder, "evidence.json"), JSON.stringify(evidence));
-  const outcomes = rollouts.map(({ service, name, isHarmful, code }) => {
-    const change = name === undefined ? "restart" : `${isHarmful ? "harmful" : "good"} value`;
+  const outcomes = rollouts.map(({ service, name, harm, code }) => {
+    const change = name === undefined ? "restart" : `${harm ?? "good"} value`;
     return `${change} for ${service}, ${code === null ? "killed" : `code ${code}`}`;
   });
   options.onLine(`rollouts:${countsText(outcomes)}`);
@@ -102,20 +107,22 @@ async function runFaults({ cluster, client, children, fleet }: Parts, options: R
     const nemesis = own.one(nemeses);
     const report = (violation: string): void => void violations.push(violation);
     children.note(`${nemesis.name} of nodes begins`);
+    const outage = fleet.takeOut("nodes");
     const done = await nemesis.act({ cluster, chance: own, progress: { isUndecided: false }, signal, report });
     children.note(`${nemesis.name} of nodes ends: ${done}`);
     // Without a majority for most of the time, few rollouts would begin.
     if (!signal.aborted) await cluster.waitForRecovery();
+    outage.toMs = Date.now();
     return done && `${nemesis.name} ${done}`;
   };
-  const count = (act: string): void => void acts.push(`rollouts: ${act}`);
+  const count = (act: string): void => void acts.push(`rollouts, ${act}`);
   const operators = (Object.keys(SERVICE_KEYS) as Service[]).map(
-    (service) => new Operator(service, chance.fork(service), { children, client, signal, count }),
+    (service) => new Operator(service, chance.fork(service), { children, client, fleet, signal, count }),
   );
   await Promise.all([
     sleep(systemClock, options.totalMs, options.signal).then(() => ending.abort()),
     nemeses.length > 0 && repeat("nodes", disturbNodes).then(() => cluster.heal()),
-    repeat("instances", (own) => fleet.disturb(own, signal)),
+    repeat("instances", (own) => (own.is(0.3) ? fleet.disturbAgent(own, signal) : fleet.disturb(own, signal))),
     ...operators.map((operator) => operator.run()),
   ]);
   options.onLine(`faults:${countsText(acts)}`);

@@ -155,7 +155,7 @@ export default {
   ],
   options: {
     doNotFollow: { path: "node_modules" },
-    exclude: { path: "(^|/)(dist|coverage|node_modules)/|^tools/release/test/application/" },
+    exclude: { path: "(^|/)(dist|coverage|node_modules)/|^tools/release/test/application/|/next-page\\.js$" },
     tsPreCompilationDeps: true,
     enhancedResolveOptions: {
       exportsFields: ["exports"],

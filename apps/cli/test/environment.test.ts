@@ -58,7 +58,7 @@ describe("env and deploy", () => {
   });
 
   test("concurrent changes never lose a variable silently", async () => {
-    const names = [..."ABCDEF"];
+    const names = "ABCDEF".split("");
     const results = await Promise.all(names.map((name) => dister(`env set S ${name}=1`)));
     const text = (await kv.get(key))!;
     expect(results.map(({ code }) => code)).toEqual(names.map((name) => (text.includes(name) ? 0 : 8)));

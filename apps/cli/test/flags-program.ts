@@ -21,6 +21,6 @@ const flags = await dister.config(`${service}/flags`, schema, { registration });
 word = flags.value;
 flags.onChange((value) => {
   word = value;
-  console.log(`the flag is ${word}`);
+  console.log(`the flag is ${String(word)}`);
   if (isHarmed(word, "crash")) process.exit(5);
 });

@@ -66,7 +66,10 @@ export async function supervise(request: RunRequest, { client, urls }: Connectio
 
   const { proxy } = address;
   await using channel = await openConfigChannel((connection, use) => instance?.reportConfig(connection, use)).catch(
-    ({ message }: Error) => void log(`config() of the program cannot take part in rollouts: ${message}`),
+    ({ message }: Error) => {
+      log(`config() of the program cannot take part in rollouts: ${message}`);
+      return undefined;
+    },
   );
   const options = { ...instanceOptions(request), ...address, saved };
   const { service, id, host, port, startId } = options;

@@ -131,7 +131,7 @@ export class RolloutRun {
     this.#guard.expect(trialKey(key), trial?.modifyIndex ?? 0);
     this.#participants = await Participants.find(this.#core.caller, this.#request, call);
     await this.#awaitEarlierChanges();
-    const stages = planRollout(this.#request, this.#instances).stages.map(({ instances: _, ...stage }) => stage);
+    const stages = planRollout(this.#request, this.#instances).stages.map(({ step, size }) => ({ step, size }));
     const isEnvironment = value !== undefined && this.#instances.some(({ report }) => report?.isSupervised);
     this.#rollout = {
       ...this.#rollout,

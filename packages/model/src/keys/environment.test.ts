@@ -62,7 +62,7 @@ test("an edit keeps comments, order, and the form of an environment", () => {
 });
 
 test("every value of up to three awkward characters survives an edit, and so do the other variables", () => {
-  const chars = ["", ..."an \t\n\r\"'`\\#=${\u00a0\u2028\uFEFF😀"];
+  const chars = ["", ...Array.from("an \t\n\r\"'`\\#=${\u00a0\u2028\uFEFF😀")];
   const values = new Set(chars.flatMap((a) => chars.flatMap((b) => chars.map((c) => a + b + c))));
   const texts = ["", "B=1\r", "A= # note\nB='\"'", "\uFEFFA='x\r\ny'\r\nB='\r\r\n'", "A=1\u00a0\nB=2\nA=1", '{"B":1}'];
   const wrong = texts.flatMap((text) =>

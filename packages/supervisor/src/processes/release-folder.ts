@@ -97,8 +97,8 @@ export async function writeDurably(path: string, text: string): Promise<void> {
 }
 
 async function syncFolder(path: string): Promise<void> {
-  const folder = await open(path);
-  await folder.sync().finally(() => folder.close());
+  await using folder = await open(path);
+  await folder.sync();
 }
 
 /** Tells a folder from a later folder with the same name. Returns undefined if nothing exists at the path. */

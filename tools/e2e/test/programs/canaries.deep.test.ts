@@ -1,7 +1,10 @@
 // Harmful and harmless releases of a program whose health check always passes, behind nginx. The tests print what they have seen.
 
+import { once } from "node:events";
 import { symlinkSync } from "node:fs";
+import { request } from "node:http";
 import { join } from "node:path";
+import { text as textOf } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { startTestCluster, type TestCluster } from "@dister/daemon/testing";
 import { until } from "@dister/testing/system";
@@ -34,22 +37,22 @@ afterAll(() => cluster.stop());
 async function failuresDuring(url: string, work: () => Promise<unknown>): Promise<string[]> {
   const results: Promise<string[]>[] = [];
   const send = async (method: string): Promise<string[]> => {
-    const init = {
-      method,
-      body: method === "POST" ? "an order" : null,
-      signal: AbortSignal.timeout(CALLER_TIMEOUT_MS),
-    };
     try {
-      const reply = await fetch(`${url}/order`, init);
-      return (await reply.text()) === "ok" ? [] : [`${method} ${reply.status}`];
+      // `fetch` needs several times as much CPU time, which the tests beside this one would lack.
+      const sent = request(`${url}/order`, { method, signal: AbortSignal.timeout(CALLER_TIMEOUT_MS) });
+      const [reply] = await once(sent.end(method === "POST" ? "an order" : undefined), "response");
+      return (await textOf(reply)) === "ok" ? [] : [`${method} ${reply.statusCode}`];
     } catch (error) {
-      return [`${method} ${String((error as Error).cause ?? (error as Error).name)}`];
+      return [`${method} ${(error as NodeJS.ErrnoException).code}`];
     }
   };
-  const startMs = performance.now();
+  let dueMs = performance.now();
   const timer = setInterval(() => {
-    const dueCount = ((performance.now() - startMs) * PER_SECOND) / 1_000;
-    while (results.length < dueCount) results.push(send(results.length % 2 === 0 ? "GET" : "POST"));
+    // After a pause of this process, only one second is made up for. A larger burst would cause the next pause.
+    const nowMs = performance.now();
+    for (dueMs = Math.max(dueMs, nowMs - 1_000); dueMs <= nowMs; dueMs += 1_000 / PER_SECOND) {
+      results.push(send(results.length % 2 === 0 ? "GET" : "POST"));
+    }
   }, 1_000 / PER_SECOND);
   await work().finally(() => clearInterval(timer));
   return (await Promise.all(results)).flat();

@@ -1,6 +1,6 @@
 // Rollouts that meet broken instances, slow starts, and other services.
 
-import { rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "@dister/client";
 import { until } from "@dister/testing/system";
@@ -95,6 +95,28 @@ describe.concurrent("a rollout", () => {
     await settled("twice", 1, "v2");
     const verify = () => expect(rollouts.planRollback("twice")).rejects.toThrow("is already rolling twice back");
     await rollouts.rollback(await rollouts.planRollback("twice"), { verify });
+  });
+
+  test("does not stop an exclusive process for a release that does not exist", async ({ expect }) => {
+    mkdirSync(join(folder, "r1"));
+    await kv.set("single/env", "RELEASE=r1");
+    startRun("single", ["--exclusive", "--cwd", `${folder}/$RELEASE`]);
+    const before = await settled("single", 1, "v1");
+    const deploy = dister(["deploy", "single", "r2", ...SOAK]);
+    expect([await deploy.ended, deploy.out]).toEqual([10, expect.stringMatching(/prepare: failed.*does not exist/s)]);
+    expect(await settled("single", 1, "v1")).toEqual(before);
+  });
+
+  test("does not pretend to deploy to a mistyped service, or to a program without release folders", async ({
+    expect,
+  }) => {
+    await startService("plain", 1);
+    expect([await dister(["deploy", "plian", "r1"]).ended, await kv.get("plian/env")]).toEqual([4, undefined]);
+    const deploy = dister(["deploy", "plain", "r1", "--no-canary", ...SOAK]);
+    expect([await deploy.ended, deploy.out]).toEqual([
+      0,
+      expect.stringMatching(/had no canaries.*only the variable has changed/s),
+    ]);
   });
 
   test("undoes a slow version only on request", async ({ expect }) => {

@@ -126,7 +126,7 @@ describe("the token that --install stores", () => {
 
 test("token create --deploy allows changing the environment, but no instance, report, or other key", async () => {
   const secret = (await dister("token", "create", "pipeline", "--deploy", "blog")).out;
-  for (const line of ["deploy blog r1", "env set blog A=1", "rollback blog", "history blog", "env ls blog"]) {
+  for (const line of ["env set blog A=1", "deploy blog r1", "rollback blog", "history blog", "env ls blog"]) {
     expect(await run(line.split(" "), new Capture({ DISTER_URL: node.url, DISTER_TOKEN: secret })), line).toBe(0);
   }
   await using client = connectWith(secret);

@@ -16,7 +16,7 @@ export { bytesText, countText, durationText } from "./basics/units.ts";
 export {
   type CanaryComparison,
   type CanaryLimits,
-  doubtText,
+  comparisonWarnings,
   evidenceOf,
   judge,
   latencyBucket,

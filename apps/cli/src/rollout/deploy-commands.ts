@@ -31,7 +31,7 @@ export function addDeploy(program: Command, session: Session): void {
     .argument("[variable...]", "NAME=VALUE to set together with the release")
     .addHelpText("after", examples("dister deploy shop v18", "dister deploy shop v19 SEARCH=on -m 'new search'"))
     .action((service: string, release: string, words: string[], flags: RolloutFlags) =>
-      edit(session, { ...flags, service }, [[RELEASE_VARIABLE, release], ...words.map(readAssignment)]),
+      edit(session, { ...flags, service, isDeploy: true }, [[RELEASE_VARIABLE, release], ...words.map(readAssignment)]),
     );
   const env = program.command("env").description("Show and change the variables of a service");
   addEnvReads(env, session);
@@ -117,7 +117,11 @@ function changing(command: Command, kind?: { readonly isQuick: boolean }): Comma
   return withStages(command.option(...KEY).option(...SHOW_VALUES), kind);
 }
 
-function edit(session: Session, request: RolloutFlags & { service: string }, list: readonly Edit[]): Promise<void> {
+function edit(
+  session: Session,
+  request: RolloutFlags & { service: string; isDeploy?: boolean },
+  list: readonly Edit[],
+): Promise<void> {
   const edits = new Map(list);
   for (const [name, value] of list) {
     const problem = variableProblem(name, value);

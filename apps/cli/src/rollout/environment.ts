@@ -33,10 +33,17 @@ export interface LayerNames {
 /** Changes variables with a rollout. A variable without a value is removed. */
 export async function setVariables(
   client: Client,
-  request: EnvironmentName & RolloutFlags & { readonly edits: ReadonlyMap<string, string | undefined> },
+  request: EnvironmentName &
+    RolloutFlags & { readonly edits: ReadonlyMap<string, string | undefined>; readonly isDeploy?: boolean },
   session: Session,
 ): Promise<Reply> {
   const { key, stored, text, layers } = await openEnvironment(client, request);
+  // A pipeline must not pass with a mistyped name.
+  if (request.isDeploy && stored === undefined && layers.length === 0) {
+    throw notFound(
+      `${request.service} has neither an instance nor an environment. Check the name, or start it with "dister run"`,
+    );
+  }
   // Only a valid environment can be edited.
   variablesIn(text, key);
   for (const warning of await overrides(client, { key, layers }, request.edits)) warn(session.io, warning);

@@ -79,7 +79,7 @@ function runningState(
   const [added, soaked] = [countText(ids.length, "instance"), `${Math.floor(soakedMs / 1_000)}s`];
   if (phase === "verifying") return { state: phase, detail: added };
   if (phase === "soaking") {
-    const why = ", because the requests allow no verdict yet";
+    const why = ", because the requests allow no verdict yet (a failing canary gets few)";
     if (soakedMs > soakMs) return { state: "extended", detail: `to ${soaked}${why}`, logged: why };
     const bar = "█".repeat(Math.round((BAR_CELLS * soakedMs) / soakMs)).padEnd(BAR_CELLS, "░");
     return { state: phase, detail: `${bar} ${soaked} of ${formatDuration(soakMs)}` };
@@ -130,7 +130,9 @@ export function verdictText(rollout: Rollout): string {
 export function outcomeText(rollout: Rollout, returning: readonly string[] = []): string {
   const { service, key, status, failure, comparison, warnings = [] } = rollout;
   const output = failure?.output?.map((line) => `  | ${plainLine(line)}`) ?? [];
-  const effect = key ? `The value was not stored in ${key}.` : "Restarted instances return to their old folder.";
+  const effect = key
+    ? `The value was not stored in ${key}.`
+    : "Restarted instances return to their old folder. If you have moved a link, move it back: the next change follows it.";
   const unconfirmed = `the change may still run on ${returning.join(", ")}. An instance returns to the stored version once it reaches the cluster; check with "dister ps ${service}"`;
   const lines = [
     ...(comparison ? [...comparisonTable(comparison).split("\n"), ""] : []),

@@ -16,7 +16,7 @@ function reporting(service: string, requests: number, clientErrors: number) {
 test("a busy service does not hide that the change harms another service", () => {
   const counts = new CanaryCounts(7, "shop");
   counts.update([reporting("shop", 500, 0), reporting("admin", 0, 0)]);
-  expect([counts.isHarmless(0, { minRequests: 100 }), counts.doubts]).toEqual([
+  expect([counts.isHarmless(0, { minRequests: 100 }), counts.warnings]).toEqual([
     true,
     [expect.stringMatching(/^admin: .* no requests/)],
   ]);

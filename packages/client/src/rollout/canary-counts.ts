@@ -1,4 +1,4 @@
-import { type CanaryComparison, type CanaryLimits, doubtText, judge, sumComparisons } from "@dister/model";
+import { type CanaryComparison, type CanaryLimits, comparisonWarnings, judge, sumComparisons } from "@dister/model";
 import type { LogId } from "@dister/types";
 import { Ended } from "./rollout-record.ts";
 import type { RolloutInstance } from "./rollout-stages.ts";
@@ -23,12 +23,10 @@ export class CanaryCounts {
     return this.#instances.size === 0 ? undefined : sumOf([...this.#instances.values()]);
   }
 
-  /** For each service whose comparison proves little, the reason. */
-  get doubts(): string[] {
-    return this.#byService().flatMap(({ prefix, instances }) => {
-      const text = doubtText(sumOf(instances));
-      return text === undefined ? [] : [prefix + text];
-    });
+  get warnings(): string[] {
+    return this.#byService().flatMap(({ prefix, instances }) =>
+      comparisonWarnings(sumOf(instances)).map((text) => prefix + text),
+    );
   }
 
   update(instances: readonly RolloutInstance[]): void {

@@ -17,7 +17,7 @@ export type Ending = Required<Pick<Rollout, "status" | "failure">> & Pick<Rollou
 
 export const INTERRUPTED: Ending = {
   status: "interrupted",
-  failure: { reason: "its process has died, or lost the cluster" },
+  failure: { reason: "the process of the rollout has died, or lost the cluster" },
 };
 
 /** Ends the stages of a rollout. */
@@ -69,7 +69,13 @@ export async function endRollout(
     const stored = parseRollout(record?.value);
     if (stored?.id !== id) return undefined;
     if (stored.status !== "running") return stored;
-    const ended = { ...stored, ...ending, updatedAt: new Date(platform.clock.wallMs()).toISOString() };
+    // The stored counts are from the start of the last phase. Only the rollout itself knows the final counts.
+    const ended = {
+      ...stored,
+      comparison: undefined,
+      ...ending,
+      updatedAt: new Date(platform.clock.wallMs()).toISOString(),
+    };
     const compare: Condition[] = [
       { key: recordKey, modifyIndex: record!.modifyIndex },
       { key: trialKey(key), modifyIndex: trial?.modifyIndex ?? 0 },

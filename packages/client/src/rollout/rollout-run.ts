@@ -11,6 +11,7 @@ import {
   trialKey,
 } from "@dister/model";
 import { DisterError } from "@dister/types";
+import type { CallOptions } from "../connection/caller.ts";
 import type { Core } from "../connection/core.ts";
 import { type Scope, textOf } from "../connection/tasks.ts";
 import type { KvRecord } from "../connection/values.ts";
@@ -43,6 +44,8 @@ import { Verification } from "./verification.ts";
 const POLL_MS = 200;
 /** Milliseconds of a soak between two verifications. */
 const VERIFY_PAUSE_MS = 5_000;
+/** Milliseconds for which a rollout that its caller has aborted still waits to see the instances return. */
+const ABORT_WAIT_MS = 2_000;
 /** Milliseconds for which the old version may be unhealthy beside a canary, for example while it restarts after a crash. */
 const OLD_VERSION_GRACE_MS = 10_000;
 
@@ -312,15 +315,12 @@ export class RolloutRun {
   }
 
   async #commit(stored: KvRecord | undefined): Promise<void> {
-    const { key, message, canary, soakMs } = this.#request;
+    const { key, message } = this.#request;
     const { signal } = this.#scope;
     const harmed = await this.#core.tasks.retry(() => this.#participants.harmedBystanders({ signal }), signal);
     // Instances that have started during the last stage must run the change too before the rollout is done.
     await this.#advance(this.#rollout.stages.length - 1, "switch", "100%");
-    const warnings = [...this.#counts.doubts, ...instanceWarnings(this.#instances, this.#chosen)];
-    if (canary && soakMs > 0 && !this.#hasCanaries && this.#instances.some(({ report }) => report?.canCompare)) {
-      warnings.push("no instance was healthy before, so the change was judged only by its health check");
-    }
+    const warnings = [...this.#counts.warnings, ...instanceWarnings(this.#rollout, this.#instances, this.#chosen)];
     if (harmed.length > 0)
       warnings.push(`${listText(harmed)} became critical during the rollout; the change may be the cause`);
     const put: Operation = {
@@ -346,7 +346,7 @@ export class RolloutRun {
       const message = `the last step of the rollout for ${this.#rollout.service} has an unknown outcome`;
       throw new DisterError("DISTER_ERR_UNKNOWN_OUTCOME", {}, { message, cause: error });
     }
-    this.#rollout = ended ?? { ...this.#rollout, ...ending };
+    this.#rollout = { ...this.#rollout, ...(ended ?? ending) };
     if (this.#rollout.status === "done") return;
     this.#returning = [...this.#chosen.values()].filter(({ step }) => step !== "fetch").map(({ id }) => id);
     // A repair must not have to wait for this rollout.
@@ -365,8 +365,13 @@ export class RolloutRun {
   /** Waits until no instance has the trial, at most for the time limit of a stage. Rejects if the cluster is lost. */
   async #awaitReturn(): Promise<void> {
     const { clock } = this.#core.platform;
-    const call = { signal: this.#callerSignal };
-    for (const deadlineMs = clock.nowMs() + this.#request.stageTimeoutMs; clock.nowMs() < deadlineMs; ) {
+    const call: CallOptions = this.#callerSignal.aborted
+      ? { timeoutMs: ABORT_WAIT_MS }
+      : { signal: this.#callerSignal };
+    for (
+      const deadlineMs = clock.nowMs() + (call.timeoutMs ?? this.#request.stageTimeoutMs);
+      clock.nowMs() < deadlineMs;
+    ) {
       this.#instances = await this.#participants.read(call);
       const { returning, isOver } = undoState(this.#instances, this.#rollout);
       this.#returning = returning;

@@ -3,6 +3,7 @@
 import {
   type ConfigReport,
   configReports,
+  RELEASE_VARIABLE,
   type Rollout,
   type RolloutFailure,
   type RolloutStage,
@@ -297,10 +298,26 @@ export function evaluate(instances: readonly RolloutInstance[], trial: LogId, ch
 }
 
 /** Returns what the user should know about the instances of a rollout that is about to store its value. */
-export function instanceWarnings(instances: readonly RolloutInstance[], chosen: Chosen): string[] {
+export function instanceWarnings(
+  { stages, soakMs, changes }: Rollout,
+  instances: readonly RolloutInstance[],
+  chosen: Chosen,
+): string[] {
   const skipped = instances.filter(({ report }) => chosen.get(report?.startId ?? "")?.step !== "switch");
   const names = listText(skipped.map(({ id, state }) => `${id} (${state})`));
-  return skipped.length === 0 ? [] : [`skipped ${names}; a skipped instance takes the stored value as soon as it can`];
+  const warnings: string[] = [];
+  if (skipped.length > 0)
+    warnings.push(`skipped ${names}; a skipped instance takes the stored value as soon as it can`);
+  if (soakMs > 0 && stages[0]!.step === "prepare" && stages[1]!.step !== "compare") {
+    warnings.push("this rollout had no canaries, so failed requests would not have undone it");
+  }
+  const isDeploy = [changes?.added, changes?.changed].flat().includes(RELEASE_VARIABLE);
+  if (isDeploy && !instances.some(({ report }) => report?.usesRelease)) {
+    warnings.push(
+      "no instance has $RELEASE in its --cwd, so only the variable has changed, and not the folder of the code",
+    );
+  }
+  return warnings;
 }
 
 /** Lists the first few names. */

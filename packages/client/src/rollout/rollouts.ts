@@ -171,7 +171,8 @@ async function run(core: Core, request: RolloutRequest, signal: AbortSignal): Pr
       throw new DisterError("DISTER_ERR_ROLLOUT", details, { cause: error });
     }
     if (!isDisterError(error, "DISTER_ERR_LOCK_HELD")) throw error;
-    throw new DisterError(error.code, error.details, { message: `another rollout for ${service} is running` });
+    const message = `another rollout for ${service} is running, or was killed seconds ago; see "dister rollout status ${service}"`;
+    throw new DisterError(error.code, error.details, { message });
   });
   try {
     const rollout = await new RolloutRun(core, request, held, signal).run();

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import {
   type CanaryComparison,
   type CanaryLimits,
-  doubtText,
+  comparisonWarnings,
   evidenceOf,
   isComparison,
   judge,
@@ -13,17 +13,18 @@ import {
   sumsAfterFailure,
 } from "./comparison.ts";
 
-type Side = { requests: number; failures?: number; clientErrors?: number; ms?: number };
+type Side = { requests: number; failures?: number; clientErrors?: number; unfinished?: number; ms?: number };
 
 /** The canary has a quarter of the requests, and each failure is evidence. */
 function compared(canary: Side, old: Side = { requests: 1_180 }, overdue = 0): CanaryComparison {
   let { sums } = sumComparisons([]);
-  const tally = ({ requests, failures = 0, clientErrors = 0, ms = 10 }: Side, isAtCanary: boolean) => {
+  const tally = ({ requests, failures = 0, clientErrors = 0, unfinished = 0, ms = 10 }: Side, isAtCanary: boolean) => {
     for (let count = 0; count < failures; count++) sums = sumsAfterFailure(sums, isAtCanary, 0.25);
     return {
       requests,
       failures,
       clientErrors,
+      unfinished,
       latencies: [...Array<number>(latencyBucket(ms)).fill(0), requests - failures],
     };
   };
@@ -51,6 +52,12 @@ test.each<[string, CanaryComparison, string, CanaryLimits?]>([
     compared({ requests: 90, failures: 80 }, { requests: 270, failures: 240 }),
     "doubtful harmless harmless",
   ],
+  ["replies that do not end", compared({ requests: 19, unfinished: 10 }), "harmful harmful harmful"],
+  [
+    "streams on both sides",
+    compared({ requests: 19, unfinished: 15 }, { requests: 60, unfinished: 40 }),
+    "doubtful harmless harmless",
+  ],
   ["only 4xx", compared({ requests: 10, clientErrors: 10 }), "harmful harmful harmful"],
   ["a few requests, all with 4xx", compared({ requests: 5, clientErrors: 5 }), "doubtful doubtful harmful"],
   [
@@ -76,7 +83,7 @@ test("the failures of several proxies add up to a proof, which says what was see
 });
 
 test("a comparison says when it had too few requests", () => {
-  expect([0, 3, 38, 400].map((requests) => doubtText(compared({ requests })))).toEqual([
+  expect([0, 3, 38, 400].map((requests) => comparisonWarnings(compared({ requests }))[0])).toEqual([
     "the change got no requests, so only its health check has passed",
     "the change passed with 3 requests, too few to judge it",
     "the change passed with 38 requests, too few to detect an error rate below 19%",
@@ -85,7 +92,16 @@ test("a comparison says when it had too few requests", () => {
 });
 
 test("a comparison that passes although most requests of the canary have failed says so", () => {
-  expect(doubtText(compared({ requests: 2, failures: 2 }))).toContain("2 of 2 requests failed with the change");
+  expect(comparisonWarnings(compared({ requests: 2, failures: 2 }))[0]).toContain(
+    "2 of 2 requests failed with the change",
+  );
+});
+
+test("clear differences that do not undo a change are warnings", () => {
+  expect(comparisonWarnings(compared({ requests: 400, clientErrors: 170, ms: 200 }))).toEqual([
+    "170 of 400 requests got a status of 4xx with the change, 0 of 1,180 without it",
+    expect.stringMatching(/^the median latency is 200 ms with the change/),
+  ]);
 });
 
 test.each([0.3, 7, 950, 60_000])("a latency of %d ms is exact to a tenth", (ms) => {

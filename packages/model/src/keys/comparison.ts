@@ -10,6 +10,8 @@ export interface Tally {
   readonly failures: number;
   /** Replies with a status from 400 to 499 that do not count as failures. */
   readonly clientErrors: number;
+  /** Replies whose body has not ended for seconds, or whose caller has left before its end. That is normal for streams and downloads. */
+  readonly unfinished: number;
   /** A histogram of the times until the headers of a reply, without failures. Read it with {@link latencyMs}. */
   readonly latencies: readonly number[];
 }
@@ -46,8 +48,13 @@ export const SOAK_EXTENSION_MS = 120_000;
 const FACTORS = [2, 5, 20, 1_000];
 /** If failures are independent, a harmless change ever reaches an evidence of N with a probability of at most 1 / N. */
 const EVIDENCE = { doubt: 2, strong: 20, proof: 5_000 };
-/** Replies of 4xx at the canary that prove that a change has lost its routes or credentials: at any time, and after an extended soak. */
-const CLIENT_ERRORS = { proof: 10, strong: 5 };
+/** Replies that are no failures, but show a broken release if most replies of the canary are like that, and few of the old version. */
+const SYMPTOMS = ["clientErrors", "unfinished"] as const;
+/** How many such replies prove that: at any time, and after an extended soak. */
+const SYMPTOM_COUNTS = { proof: 10, strong: 5 };
+const VERBS = { failures: "failed", clientErrors: "got a status of 4xx", unfinished: "got no complete reply" };
+/** A median latency of this many times that of the old version, and at least this many milliseconds more, is worth a warning. */
+const SLOWDOWN = { factor: 3, ms: 10 };
 /** Replies that each version needs before their median latencies are compared. */
 const LATENCY_REPLIES_MIN = 20;
 /** The first bucket of the histogram ends at `firstMs`, and each further bucket is `growth` times as wide. */
@@ -55,7 +62,7 @@ const BUCKETS = { firstMs: 0.25, growth: 2 ** 0.25, count: 80 };
 /** About this many failures at a canary with a quarter of the requests are proof. */
 const FAILURES_FOR_PROOF = 7;
 
-const NO_REQUESTS: Tally = { requests: 0, failures: 0, clientErrors: 0, latencies: [] };
+const NO_REQUESTS: Tally = { requests: 0, failures: 0, clientErrors: 0, unfinished: 0, latencies: [] };
 
 /** Adds up the comparisons of several proxies. The sum of none is empty. */
 export function sumComparisons(comparisons: readonly CanaryComparison[]): CanaryComparison {
@@ -97,24 +104,24 @@ export function judge(comparison: CanaryComparison, overtimeMs: number, limits: 
   const evidence = evidenceOf(comparison);
   const isLastChance = overtimeMs >= SOAK_EXTENSION_MS;
   const isFailing = isMostlyAtCanary(comparison, ({ failures, requests }) => failures / requests);
-  const isRejecting = isMostlyAtCanary(comparison, (tally) => tally.clientErrors / repliesOf(tally));
+  const symptom = SYMPTOMS.find((field) => isMostlyAtCanary(comparison, (tally) => tally[field] / repliesOf(tally)));
 
   if (evidence >= (isLastChance && isFailing ? EVIDENCE.strong : EVIDENCE.proof)) {
-    return harmful(contrastText(comparison, "failures", "failed"));
+    return harmful(contrastText(comparison, "failures"));
   }
-  const clientErrorsMin = isLastChance ? CLIENT_ERRORS.strong : CLIENT_ERRORS.proof;
-  if (isRejecting && Math.min(canary.clientErrors, repliesOf(old)) >= clientErrorsMin) {
-    return harmful(contrastText(comparison, "clientErrors", "got a status of 4xx"));
+  if (symptom && Math.min(canary[symptom], repliesOf(old)) >= SYMPTOM_COUNTS[isLastChance ? "strong" : "proof"]) {
+    const hint =
+      symptom === "clientErrors" ? ". If the program keeps sessions in its memory, it needs --no-canary" : "";
+    return harmful(contrastText(comparison, symptom) + hint);
   }
   if (overtimeMs < 0) return { kind: "doubtful" };
 
   const isSlow = (latencyMs(canary, 0.5) ?? 0) > maxSlowdown * (latencyMs(old, 0.5) ?? Number.POSITIVE_INFINITY);
   if (isSlow && Math.min(repliesOf(canary), repliesOf(old)) >= LATENCY_REPLIES_MIN) {
-    const [slow, fast] = [latencyText(canary, 0.5), latencyText(old, 0.5)];
-    return harmful(`the median latency is ${slow} with the change, and ${fast} without it`);
+    return harmful(slowdownText(comparison));
   }
   const isTooFew = canary.requests < minRequests;
-  const isDoubtful = evidence > EVIDENCE.doubt || overdue > 0 || isFailing || isRejecting || isSlow || isTooFew;
+  const isDoubtful = evidence > EVIDENCE.doubt || overdue > 0 || isFailing || symptom || isSlow || isTooFew;
   if (isDoubtful && !isLastChance) return { kind: "doubtful" };
   if (!isTooFew) return { kind: "harmless" };
   return harmful(
@@ -122,11 +129,26 @@ export function judge(comparison: CanaryComparison, overtimeMs: number, limits: 
   );
 }
 
+/** Returns what the user should know about a comparison that has passed: clear differences, and too few requests. */
+export function comparisonWarnings(comparison: CanaryComparison): string[] {
+  const { canary, old } = comparison;
+  const symptoms = SYMPTOMS.filter(
+    (field) => canary[field] >= SYMPTOM_COUNTS.proof && canary[field] * old.requests > 4 * old[field] * canary.requests,
+  );
+  const [newMs = 0, oldMs = Number.POSITIVE_INFINITY] = [canary, old].map((tally) => latencyMs(tally, 0.5));
+  const isSlow = newMs > Math.max(SLOWDOWN.factor * oldMs, oldMs + SLOWDOWN.ms);
+  return [
+    ...symptoms.map((field) => contrastText(comparison, field)),
+    isSlow ? slowdownText(comparison) : undefined,
+    doubtText(comparison),
+  ].filter((text) => text !== undefined);
+}
+
 /** Says why a comparison that has passed proves little, or returns undefined if it had enough requests and left no doubt. */
-export function doubtText(comparison: CanaryComparison): string | undefined {
+function doubtText(comparison: CanaryComparison): string | undefined {
   const { requests, failures } = comparison.canary;
   if (evidenceOf(comparison) > EVIDENCE.strong || failures > requests / 2) {
-    return `${contrastText(comparison, "failures", "failed")}; that does not prove that the change is the cause, so it has passed`;
+    return `${contrastText(comparison, "failures")}; that does not prove that the change is the cause, so it has passed`;
   }
   if (requests === 0) return "the change got no requests, so only its health check has passed";
   const percent = Math.ceil((100 * FAILURES_FOR_PROOF) / requests);
@@ -161,10 +183,10 @@ export function latencyText(tally: Tally, quantile: number): string {
 export function isComparison(value: unknown): value is CanaryComparison {
   const { canary, old, sums, repeated, overdue } = { ...(value as CanaryComparison) };
   const isCount = (count: number): boolean => Number.isSafeInteger(count) && count >= 0;
-  const isTally = ({ requests, failures, clientErrors, latencies }: Tally): boolean =>
+  const isTally = ({ requests, failures, clientErrors, unfinished, latencies }: Tally): boolean =>
     Array.isArray(latencies) &&
     latencies.length <= BUCKETS.count &&
-    [requests, failures, clientErrors, ...latencies].every(isCount);
+    [requests, failures, clientErrors, unfinished, ...latencies].every(isCount);
   const hasSums = Array.isArray(sums) && sums.length === FACTORS.length && sums.every(Number.isFinite);
   return hasSums && isTally({ ...canary }) && isTally({ ...old }) && [repeated, overdue].every(isCount);
 }
@@ -174,10 +196,14 @@ function isMostlyAtCanary({ canary, old }: CanaryComparison, rateOf: (tally: Tal
   return rateOf(canary) > 0.5 && (rateOf(old) || 0) < rateOf(canary) / 4;
 }
 
-function contrastText({ canary, old }: CanaryComparison, field: "failures" | "clientErrors", verb: string): string {
+function contrastText({ canary, old }: CanaryComparison, field: keyof typeof VERBS): string {
   const part = (tally: Tally): string =>
     [tally[field], tally.requests].map((one) => one.toLocaleString("en-US")).join(" of ");
-  return `${part(canary)} requests ${verb} with the change, ${part(old)} without it`;
+  return `${part(canary)} requests ${VERBS[field]} with the change, ${part(old)} without it`;
+}
+
+function slowdownText({ canary, old }: CanaryComparison): string {
+  return `the median latency is ${latencyText(canary, 0.5)} with the change, and ${latencyText(old, 0.5)} without it`;
 }
 
 function repliesOf({ requests, failures }: Tally): number {
@@ -189,6 +215,7 @@ function addTallies(a: Tally, b: Tally): Tally {
     requests: a.requests + b.requests,
     failures: a.failures + b.failures,
     clientErrors: a.clientErrors + b.clientErrors,
+    unfinished: a.unfinished + b.unfinished,
     latencies: addLists(a.latencies, b.latencies),
   };
 }

@@ -52,6 +52,8 @@ export interface ConfigReport {
   readonly prepared?: { readonly trial: LogId; readonly step?: TrialStep | undefined } | undefined;
   /** `dister run` reads the key as an environment, or as its restarts. Absent for `config()`. */
   readonly isSupervised?: true | undefined;
+  /** The folder of the program depends on the variable `RELEASE`. */
+  readonly usesRelease?: true | undefined;
   /** The instance can run a canary: its program speaks HTTP, and may run twice. */
   readonly canCompare?: true | undefined;
   /** A trial or a stored version that it cannot use. */

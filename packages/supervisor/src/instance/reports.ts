@@ -8,7 +8,7 @@ import type { Proposal } from "../core/versions.ts";
 export function metaOf(
   status: SupervisorStatus,
   keys: readonly string[],
-  instance: Pick<ConfigReport, "startId" | "canCompare">,
+  instance: Pick<ConfigReport, "startId" | "canCompare" | "usesRelease">,
   configs: readonly Omit<ConfigReport, "startId">[] = [],
 ): Record<string, string> {
   const { running, refused, isChanging, isCrashLooping, detectionMs } = status;

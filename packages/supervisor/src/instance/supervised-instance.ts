@@ -168,7 +168,12 @@ export class SupervisedInstance {
   #meta(): Record<string, string> {
     const { status } = this.supervisor;
     const isChanging = status.isChanging || this.#turn !== undefined;
-    const instance = { startId: this.#options.startId, canCompare: this.#canCompare || undefined } as const;
+    const { startId, needsRelease } = this.#options;
+    const instance = {
+      startId,
+      usesRelease: needsRelease || undefined,
+      canCompare: this.#canCompare || undefined,
+    } as const;
     return metaOf({ ...status, isChanging }, this.#keys.keys, instance, this.#configs.reports);
   }
 

@@ -1,3 +1,4 @@
+import { inspect } from "node:util";
 import { expect, test } from "vitest";
 import { maskedLines } from "./masking.ts";
 
@@ -12,6 +13,7 @@ const VARIABLES = {
   DSN: "host=db password=tiger",
   PEM: "-----BEGIN-----\r\nMIIEvQIBADAN\r\n-----END-----",
   QUOTED: 'say "hi" & go',
+  ESCAPED: 'abcd\\efg"hijk',
   BROKEN: "lone \ud800 surrogate",
 };
 
@@ -23,6 +25,7 @@ test.each([
   ["a password from a connection string is masked", "bad password tiger", "bad password [DSN]"],
   ["one line of a value is masked", "  MIIEvQIBADAN", "  [PEM]"],
   ["a value in JSON is masked", JSON.stringify([VARIABLES.QUOTED, VARIABLES.PEM]), '["[QUOTED]","[PEM]"]'],
+  ["a value in a logged object is masked", inspect([VARIABLES.ESCAPED]), "[ '[ESCAPED]' ]"],
   ["a value in a query is masked", `/?q=${encodeURIComponent(VARIABLES.QUOTED)}`, "/?q=[QUOTED]"],
   ["colors do not hide a value", "\x1b[31meur\x1b[0mope\r", "[REGION]"],
   ["a value is masked before the line is cut", `${"x".repeat(296)}europe`, `${"x".repeat(296)}[REG`],

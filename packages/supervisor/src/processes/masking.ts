@@ -1,7 +1,7 @@
 // Prepares the output of a program for leaving its machine: in a report, in the log of a pipeline, or in the console.
 
 import { unescape as decodePercents } from "node:querystring";
-import { stripVTControlCharacters } from "node:util";
+import { inspect, stripVTControlCharacters } from "node:util";
 import { OUTPUT_LIMITS, RELEASE_VARIABLE, type Variables } from "@dister/model";
 
 /** Shorter values, such as `1` and `false`, stay visible, because masking them would make the text unreadable. */
@@ -25,7 +25,7 @@ export function maskedLines(lines: readonly string[], variables: Variables): str
   });
 }
 
-/** Returns the texts that would reveal a value: each of its lines and passwords, also as JSON and URLs write them. */
+/** Returns the texts that would reveal a value: each of its lines and passwords, also as JSON, `console.log`, and URLs write them. */
 function spellingsOf(name: string, value: string): string[] {
   const charsMin = SECRET_NAME.test(name) ? SECRET_CHARS_MIN : VALUE_CHARS_MIN;
   const passwords = [...value.matchAll(INNER_SECRET)].map(([, inUrl, inQuery]) => inUrl ?? inQuery!);
@@ -36,7 +36,12 @@ function spellingsOf(name: string, value: string): string[] {
   // The round trip through UTF-8 replaces lone surrogates, on which `encodeURIComponent` throws.
   const spellings = parts
     .map((part) => Buffer.from(part).toString())
-    .flatMap((part) => [plainText(part), JSON.stringify(part).slice(1, -1), encodeURIComponent(part)]);
+    .flatMap((part) => [
+      plainText(part),
+      JSON.stringify(part).slice(1, -1),
+      inspect(part).slice(1, -1),
+      encodeURIComponent(part),
+    ]);
   return [...new Set(spellings)].filter((text) => text.trim() !== "");
 }
 

@@ -85,8 +85,11 @@ export class SystemLauncher implements Launcher {
   fetch(variables: Variables, signal: AbortSignal): Promise<FetchFailure | undefined> | undefined {
     try {
       const folder = this.#releaseFolder(variables);
-      if (folder === undefined || this.#releases!.takeIfReady(folder)) return undefined;
-      return this.#fetch(folder, variables, signal);
+      if (folder === undefined) return undefined;
+      if (!this.#releases!.takeIfReady(folder)) return this.#fetch(folder, variables, signal);
+      // This throws for a release that nobody has copied here, before an exclusive process is stopped for it.
+      this.resolveFolder(variables);
+      return undefined;
     } catch (error) {
       return Promise.resolve({ reason: (error as Error).message, output: [] });
     }

@@ -24,6 +24,8 @@ const WAITING_EXCESS_MAX = 8;
 const WAITING_SLACK = 1.5;
 /** Milliseconds after which a waiting request is overdue. */
 const OVERDUE_MS = 1_000;
+/** Milliseconds after its request from which a body that is still being sent counts as unfinished. */
+const UNFINISHED_MS = 3_000;
 /** A caller that leaves sooner has changed its mind. One that leaves later without a reply has given up, which is a failure. */
 const GIVE_UP_MS = 200;
 
@@ -38,6 +40,8 @@ export class CanarySplit {
   readonly #tallies = { canary: newTally(), old: newTally() };
   /** The requests that have no outcome yet. */
   readonly #waiting = { canary: new Set<Draw>(), old: new Set<Draw>() };
+  /** The requests between `bodyBegun` and `bodyEnded`. */
+  readonly #sending = new Set<Draw>();
   /** The sum of {@link explainedBy} over the waiting requests. */
   #explained = 0;
   #sums = sumComparisons([]).sums;
@@ -78,6 +82,14 @@ export class CanarySplit {
     else this.#streak = 0;
   }
 
+  bodyBegun(draw: Draw): void {
+    this.#sending.add(draw);
+  }
+
+  bodyEnded(draw: Draw, isComplete: boolean): void {
+    if (this.#sending.delete(draw) && !isComplete) this.#tallies[draw.side].unfinished++;
+  }
+
   /**
    * Records a failure, also after `replied` if the body breaks off. An `error` is no evidence during the warm-up, or if its request was
    * in flight when a rest began. A `hang` always is, because it has outlasted any cold start or short burst.
@@ -86,6 +98,7 @@ export class CanarySplit {
     const isAtCanary = draw.side === "canary";
     const isFresh = draw.restCount === this.#restCount;
     this.#count(draw).failures++;
+    this.#sending.delete(draw);
     if (kind === "hang" || (isFresh && draw.startMs >= this.#warmMs)) {
       this.#sums = sumsAfterFailure(this.#sums, isAtCanary, draw.share);
     }
@@ -111,7 +124,12 @@ export class CanarySplit {
   }
 
   comparison(nowMs: number): CanaryComparison {
-    const copy = (side: Draw["side"]) => ({ ...this.#tallies[side], latencies: [...this.#tallies[side].latencies] });
+    const lasting = [...this.#sending].filter(({ startMs }) => nowMs - startMs > UNFINISHED_MS);
+    const copy = (side: Draw["side"]) => {
+      const tally = this.#tallies[side];
+      const unfinished = tally.unfinished + lasting.filter((draw) => draw.side === side).length;
+      return { ...tally, unfinished, latencies: [...tally.latencies] };
+    };
     const overdueAt = (side: Draw["side"]) =>
       [...this.#waiting[side]].filter(({ startMs }) => nowMs - startMs > OVERDUE_MS);
     const explained = overdueAt("old").reduce((sum, draw) => sum + explainedBy(draw), 0);
@@ -140,5 +158,5 @@ function explainedBy({ side, share }: Draw): number {
 }
 
 function newTally() {
-  return { requests: 0, failures: 0, clientErrors: 0, latencies: [] as number[] };
+  return { requests: 0, failures: 0, clientErrors: 0, unfinished: 0, latencies: [] as number[] };
 }

@@ -21,6 +21,8 @@ const ASSET_PATH =
   /^[^?]*\.(?:m?js|css|map|wasm|woff2?|[ot]tf|eot|svg|png|jpe?g|gif|webp|avif|ico|mp[34]|webm)(?:\?|$)/i;
 /** JSON usually comes from an API. It is an asset only in the folder of a framework, such as `/_next/`. */
 const DATA_PATH = /^\/_\w+\/[^?]*\.json(?:\?|$)/;
+/** The requests of socket.io and Engine.IO. They stand in for a WebSocket, and only the process that knows their session can answer them. */
+const SOCKET_IO = /[?&]EIO=\d/;
 
 /**
  * An exchange has at most one attempt at a time, and ends when its response closes.
@@ -51,9 +53,10 @@ export class Exchange implements RoutedRequest {
     const isRepeatable = (request.method === "GET" || request.method === "HEAD") && !hasBody(request);
     this.#connection = forwarded.isUpgrade ? "upgrade" : isRepeatable ? "pooled" : "fresh";
     const isAsset = ASSET_PATH.test(request.url!) || DATA_PATH.test(request.url!);
-    if (!forwarded.isUpgrade) this.kind = !isRepeatable ? "single" : isAsset ? "asset" : "repeatable";
+    if (!forwarded.isUpgrade && !SOCKET_IO.test(request.url!))
+      this.kind = !isRepeatable ? "single" : isAsset ? "asset" : "repeatable";
     response.on("close", () => {
-      context.router.finish(this);
+      context.router.finish(this, response.writableEnded);
       this.cancel();
     });
   }

@@ -18,7 +18,7 @@ const SLOW_REPLY = { factor: 1.5, maxMs: 90_000, periodMs: 300_000 };
 export interface RoutedRequest {
   /**
    * `repeatable`: a GET or HEAD without a body. `asset`: such a request for a static file. `single`: any other HTTP request.
-   * Upgrades and connections have no kind, and never go to a canary.
+   * Upgrades, polls of socket.io, and connections have no kind, and never go to a canary.
    */
   readonly kind?: "asset" | "repeatable" | "single" | undefined;
   /** Starts one attempt at the process with this port. */
@@ -185,6 +185,7 @@ export class Router implements Traffic {
       if (this.failed(request)) return false;
     } else {
       sample?.split.replied(sample.draw, status, nowMs);
+      sample?.split.bodyBegun(sample.draw);
       if (!progress.isDetour) this.#noteReply(tookMs, nowMs);
     }
     endWait(progress);
@@ -220,12 +221,13 @@ export class Router implements Traffic {
   }
 
   /** Forgets a request that has ended, or whose caller has left. Does nothing if the request is already forgotten. */
-  finish(request: RoutedRequest): void {
+  finish(request: RoutedRequest, isComplete = true): void {
     const progress = this.#requests.get(request);
     if (progress === undefined) return;
     const { sample, backend, waitingSinceMs } = progress;
     if (backend === undefined || waitingSinceMs !== undefined)
       sample?.split.abandoned(sample.draw, this.#clock.nowMs());
+    sample?.split.bodyEnded(sample.draw, isComplete);
     this.#requests.delete(request);
     this.#release(request, progress);
   }

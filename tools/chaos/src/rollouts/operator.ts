@@ -23,7 +23,7 @@ import { type Fleet, SERVICE_KEYS, type Service } from "./fleet.ts";
 const [SOAK_MS, HARMFUL_SOAK_MS] = [1_600, FAILS_AFTER_MS + 1_600 + 1_000];
 /** A canary without requests would pass. This many requests include enough failures after the warm-up of all canaries. */
 const MIN_REQUESTS = 90;
-/** The first harm of each list is the one of the first round. */
+/** The first round uses one of the first two harms of its list. */
 const SERVICE_HARMS: Readonly<Record<Service, readonly Harm[]>> = {
   free: [...REQUEST_HARMS, ...HARMS],
   fixed: HARMS,
@@ -82,7 +82,7 @@ export class Operator {
       // Even a short run is to have a harmful value with no fault of its rollout, and a good one.
       const isHarmful = round === 0 || (round > 1 && chance.is(0.5));
       const isRestart = round > 1 && !isHarmful && this.#service !== "library" && chance.is(0.3);
-      const harm = isHarmful ? chance.one(round === 0 ? harms.slice(0, 1) : harms) : undefined;
+      const harm = isHarmful ? chance.one(round === 0 ? harms.slice(0, 2) : harms) : undefined;
       // A release is deployed again after a failure, so that its fetch meets whatever the last fetch has left.
       const release = harm === "broken-fetch" ? undefined : failedRelease;
       const setting = isRestart ? undefined : this.#nextSetting(harm, release);

@@ -1,0 +1,44 @@
+// Reads a password or a token from standard input, where other users cannot see it as they see arguments.
+
+import { createInterface } from "node:readline";
+import type { Readable } from "node:stream";
+import { buffer } from "node:stream/consumers";
+import { EXIT } from "./exit-code.ts";
+import { CommandError } from "./failure.ts";
+import type { Io } from "./io.ts";
+
+/**
+ * Returns all of standard input, without one final line break. On a terminal, it asks for one line, and does not show what is typed.
+ * @param what - names the secret in the question and in errors, such as `the join token`.
+ * @throws CommandError if the input is empty, or is not text.
+ */
+export async function readSecretInput(what: string, io: Pick<Io, "stdin" | "stderr">): Promise<string> {
+  const text = io.stdin.isTTY ? await askHidden(what, io) : (await buffer(io.stdin)).toString().replace(/\r?\n$/, "");
+  if (text === "") throw usageError(`standard input is empty; it must contain ${what}`);
+  if (/[\0\uFFFD]/.test(text))
+    throw usageError(`${what} must be UTF-8 text; encode other bytes, for example as base64`);
+  return text;
+}
+
+async function askHidden(what: string, { stdin, stderr }: Pick<Io, "stdin" | "stderr">): Promise<string> {
+  stdin.ref?.();
+  // Without an output, readline turns the echo of the terminal off, and prints nothing itself.
+  const reader = createInterface({ input: stdin as Readable, terminal: true, historySize: 0 });
+  stderr.write(`Enter ${what}: `);
+  const lines: string[] = [];
+  await new Promise((resolve) => {
+    reader.on("close", resolve).on("line", (line) => {
+      lines.push(line);
+      // The other lines of a paste arrive in the same turn.
+      setImmediate(() => reader.close());
+    });
+  });
+  stderr.write("\n");
+  if (lines.length === 0) throw usageError("canceled; nothing was changed");
+  if (lines.length > 1 || reader.line !== "") throw usageError(`${what} has several lines; pass it with "< FILE"`);
+  return lines[0]!;
+}
+
+function usageError(message: string): CommandError {
+  return new CommandError("DISTER_ERR_INVALID", message, EXIT.usage);
+}

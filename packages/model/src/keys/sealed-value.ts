@@ -1,0 +1,38 @@
+// How a sealed value looks, and which key pair it needs. `@dister/secrets` does the encryption.
+
+const SEALED = /^sealed:([a-z0-9]{8}):(.*)$/s;
+
+/** The parts of a variable's value that has the form `sealed:KEYID:BASE64`. */
+export interface SealedValue {
+  /** The last eight characters of the public key that it was sealed for. */
+  readonly keyId: string;
+  /** A file in the format of age (age-encryption.org/v1), as base64. */
+  readonly ciphertext: string;
+}
+
+/** Returns undefined for a plain value. A damaged ciphertext still counts as sealed, so that no program gets it as its password. */
+export function parseSealed(value: string): SealedValue | undefined {
+  const [, keyId, ciphertext = ""] = SEALED.exec(value) ?? [];
+  return keyId === undefined ? undefined : { keyId, ciphertext };
+}
+
+export function sealedText({ keyId, ciphertext }: SealedValue): string {
+  return `sealed:${keyId}:${ciphertext}`;
+}
+
+export function isSealed(value: string): boolean {
+  return SEALED.test(value);
+}
+
+/**
+ * Returns the name of the key pair that seals the values of an environment. That is the folder of its key: `shop` for `shop/env`, and
+ * also for `shop/env/eu`. A key outside of all folders has no key pair.
+ */
+export function keypairOf(key: string): string | undefined {
+  return /^(.+?)\/(?:env\/.*|[^/]*)$/s.exec(key)?.[1];
+}
+
+/** Returns the key that stores the public half of a key pair. A rule that allows writing `NAME/env` does not cover it. */
+export function publicKeyKey(keypair: string): string {
+  return `${keypair}/@public-key`;
+}

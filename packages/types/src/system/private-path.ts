@@ -1,0 +1,82 @@
+// Finds out whether another user of this machine could have planted a file, or could replace it.
+
+import { lstatSync, readFileSync, readlinkSync, type Stats } from "node:fs";
+import { userInfo } from "node:os";
+import { join, resolve } from "node:path";
+import { DisterError } from "../base/errors.ts";
+
+/** How strictly a path is judged. */
+export interface PathTrust {
+  /**
+   * Trusts whichever owner and group an administrator has chosen, as for a folder of code that a team shares. Only what every user
+   * can write, or can have created first, is a problem then.
+   */
+  readonly isShared?: boolean;
+}
+
+const MODE = { groupWrites: 0o020, allWrite: 0o002, sticky: 0o1000 };
+/** The system refuses a path with more links than this. */
+const LINKS_MAX = 40;
+
+/**
+ * Says how a user other than this one and root can change a path, any folder above it, or any link on the way. Returns undefined if
+ * no such user can, and always on Windows. A path that does not exist yet is judged by its folders, so check again after creating it.
+ */
+export function pathProblem(path: string, { isShared = false }: PathTrust = {}): string | undefined {
+  if (process.geteuid === undefined) return undefined;
+  // In a user namespace, the files of root have another number.
+  const trusted = [process.geteuid(), 0, lstatSync("/").uid];
+  const names = resolve(path).split("/").filter(Boolean);
+  let folder = "/";
+  for (let linkCount = 0; names.length > 0 && linkCount <= LINKS_MAX; ) {
+    const entry = join(folder, names.shift()!);
+    const stats = statsOf(entry);
+    if (stats === undefined) return undefined;
+    const isOwnerChosen = isShared && (lstatSync(folder).mode & MODE.allWrite) === 0;
+    if (!trusted.includes(stats.uid) && !isOwnerChosen) return `${entry} belongs to another user (uid ${stats.uid})`;
+    if (stats.isSymbolicLink()) {
+      const target = readlinkSync(entry);
+      names.unshift(...target.split("/").filter((name) => name !== "" && name !== "."));
+      if (target.startsWith("/")) folder = "/";
+      linkCount++;
+      continue;
+    }
+    folder = entry;
+    // In a sticky folder such as /tmp, users cannot replace each other's entries.
+    if (stats.mode & MODE.sticky && names.length > 0) continue;
+    if (stats.mode & MODE.allWrite) return `every user can write to ${entry}`;
+    if (stats.mode & MODE.groupWrites && !isShared && !isOwnGroup(stats.gid))
+      return `the group ${stats.gid} can write to ${entry}`;
+  }
+  return undefined;
+}
+
+/** @throws DisterError `DISTER_ERR_CONFIG` if the path has a {@link pathProblem}. */
+export function assertPrivatePath(path: string, trust?: PathTrust): void {
+  const problem = pathProblem(path, trust);
+  if (problem === undefined) return;
+  const message = `cannot trust ${path}: ${problem}. Choose another place, or correct that with chown or "chmod go-w"`;
+  throw new DisterError("DISTER_ERR_CONFIG", {}, { message });
+}
+
+/** Returns undefined for a path that this user cannot reach, and therefore cannot use either. */
+function statsOf(path: string): Stats | undefined {
+  try {
+    return lstatSync(path);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Many systems give each user a group of the same name, and let that group write new files. */
+function isOwnGroup(gid: number): boolean {
+  if (gid === 0) return true;
+  try {
+    const { username } = userInfo();
+    const groups = readFileSync("/etc/group", "utf8").split("\n");
+    const [, , id, members] = groups.find((line) => line.startsWith(`${username}:`))?.split(":") ?? [];
+    return Number(id) === gid && (members === "" || members === username);
+  } catch {
+    return false;
+  }
+}

@@ -31,6 +31,9 @@ jobs:
           check-latest: true
       - run: node tools/pnpm.mjs verify
 
+  audit:
+    uses: ./.github/workflows/audit.yml
+
   e2e:
     runs-on: ubuntu-latest
     # .ci/run installs Debian's servers as root, and tests create network namespaces.

@@ -6,6 +6,7 @@ import { addCluster, addNode } from "./cluster/commands.ts";
 import { addNodes, listNodes, removeNodes } from "./cluster/nodes.ts";
 import { completeLine, completionText, namesOf, SCRIPTS, SHELLS, type Shell, type Word } from "./completion.ts";
 import { addKv } from "./kv/commands.ts";
+import { SHOW_VALUES, type ShowFlag } from "./kv/hidden.ts";
 import { allPairs, deleteKeys, getValue, setValue } from "./kv/kv.ts";
 import { addLock } from "./lock/commands.ts";
 import { addMigrate } from "./migrate/migrate.ts";
@@ -155,7 +156,9 @@ function addOriginal(program: Command, session: Session): void {
   add("delnode node4,node5", "Same as node rm")
     .addArgument(list("<nodes>", "Id or name,..."))
     .action((names: string[]) => session.write(({ client, write }) => removeNodes(client, names, write)));
-  add("kvs", "Same as kv ls").action(() => session.read(({ client }) => allPairs(client)));
+  add("kvs", "Same as kv ls")
+    .option(...SHOW_VALUES)
+    .action((flag: ShowFlag) => session.read(({ client }) => allPairs(client, flag)));
   add("getkv color", "Same as kv get")
     .addArgument(filled("<key>"))
     .action((key: string) => session.read(({ client }) => getValue(client, key)));

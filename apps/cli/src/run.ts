@@ -5,7 +5,7 @@ import { buildProgram } from "./program.ts";
 import { beforeWrite } from "./rollout/plain-writes.ts";
 import { apiUrls, connect, type GlobalOptions } from "./session/connection.ts";
 import { EXIT } from "./terminal/exit-code.ts";
-import { describeError } from "./terminal/failure.ts";
+import { describeError, withoutValues } from "./terminal/failure.ts";
 import type { Io } from "./terminal/io.ts";
 import { type Reply, showFailure, showReply } from "./terminal/output.ts";
 import { daemonScript } from "./up/daemon-script.ts";
@@ -63,9 +63,9 @@ export async function run(argv: readonly string[], io: Io, options: RunOptions =
       beforeWrite(client, write) {
         return beforeWrite(client, write, this);
       },
-      follow(watched) {
+      follow(watched, flag) {
         return this.run(
-          ({ client }) => followEvents(watched, { client, json: this.json }, { io, clock: systemClock }),
+          ({ client }) => followEvents(watched, { client, json: this.json, ...flag }, { io, clock: systemClock }),
           { timeout: WATCH_TIMEOUT_MS },
         );
       },
@@ -106,7 +106,7 @@ export async function run(argv: readonly string[], io: Io, options: RunOptions =
       return EXIT.usage;
     }
     const failure = describeError(asUsageError(error), { ...request, command: commandPath(program) });
-    showFailure(io, json, failure);
+    showFailure(io, json, withoutValues(failure, argv));
     return failure.exitCode;
   }
 }
@@ -122,9 +122,17 @@ function endOfOptions(argv: readonly string[]): number {
   return end === -1 ? argv.length : end;
 }
 
+/** Rewrites the errors of Commander that say too little, or that quote what may be a part of a password. */
 function asUsageError(error: unknown): unknown {
-  if (error instanceof CommanderError && error.code === "commander.help") {
-    return new CommanderError(EXIT.usage, error.code, "missing command");
+  if (!(error instanceof CommanderError)) return error;
+  const saying = (message: string) => new CommanderError(EXIT.usage, error.code, message);
+  if (error.code === "commander.help") return saying("missing command");
+  if (error.code === "commander.excessArguments") return saying(error.message.replace(/(got \d+):.*/s, "$1."));
+  if (error.code === "commander.unknownOption" && !/^[^']*'(--[a-z-]+|-\w)'$/m.test(error.message)) {
+    const option = /^[^']*'(--[a-z-]+)=/.exec(error.message)?.[1];
+    return saying(
+      option ? `unknown option '${option}'` : "unknown option. Put -- before a value that starts with a dash",
+    );
   }
   return error;
 }

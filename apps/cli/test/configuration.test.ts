@@ -57,7 +57,7 @@ describe("kv import of a folder", () => {
     await client.kv.set(others);
     await client.kv.set("shop/leased", "", { ttlMs: 3_600_000 });
     const before = await stored();
-    expect(await prune(folder, "--dry-run")).toBe(0);
+    expect(await prune(folder, "--dry-run", "--show-values")).toBe(0);
     expect(io.out).toBe(
       "added shop/a/logo\nadded shop/link\nchanged shop/env\n--- shop/env\n+++ shop/env\n@@ -1,1 +1,1 @@\n-A=1\n+A=2\n" +
         "removed shop/old\ndry run: 2 added, 1 changed, 1 removed, 1 unchanged\n",

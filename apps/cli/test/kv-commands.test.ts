@@ -196,7 +196,7 @@ describe("kv import", () => {
     ['{"key":"b"}', "invalid value (line 3): got nothing, expected string"],
     ['{"key":"\\u0000","value":""}', 'invalid key (line 3): got "\\u0000", expected 1 to 1024 bytes'],
     ['{"key":"b","value":"","codec":"x"}', 'invalid line 3: got the field "codec"'],
-    ['{"key":"b","value":"?","encoding":"base64"}', 'invalid value (line 3): got "?", expected base64'],
+    ['{"key":"b","value":"?","encoding":"base64"}', "invalid value (line 3): got [redacted], expected base64"],
     ['{"key":"b","value":"?","encoding":"hex"}', 'invalid encoding (line 3): got "hex", expected base64'],
     [Buffer.of(0xff), "invalid line 3: got invalid JSON (other bytes than UTF-8)"],
   ])("writes nothing if a line is %s", async (line, text) => {

@@ -43,6 +43,7 @@ export {
   variableProblem,
 } from "./keys/environment.ts";
 export { afterFolder, folderOf, type KvPage, type KvPageQuery, readPage } from "./keys/folder-page.ts";
+export { changedNameLines, ENVIRONMENT_MARK, hiddenLines, isEnvironment } from "./keys/hidden-values.ts";
 export { exportLine, isExported } from "./keys/key-export.ts";
 export {
   CRASH_LOOP_META,

@@ -9,6 +9,7 @@ import { type DeletePrefixOptions, deletePrefix } from "./delete-prefix.ts";
 import { type EditOptions, editKey } from "./edit.ts";
 import { exportToFile, exportToFolder, printExport } from "./export.ts";
 import { listFollowers } from "./followers.ts";
+import { SHOW_VALUES, type ShowFlag } from "./hidden.ts";
 import { rollBack, showDifference, showHistory } from "./history.ts";
 import { type ImportOptions, importKeys } from "./import.ts";
 import {
@@ -173,17 +174,19 @@ function addList(kv: Command, session: Session): void {
     .description("List keys and values")
     .argument("[prefix]", "Only keys with this prefix", "")
     .option("--keys", "Print only the keys, one per line")
+    .option(...SHOW_VALUES)
     .addHelpText("after", examples("dister kv ls app/", "dister kv ls --keys | wc -l"))
-    .action((prefix: string, { keys = false }: Partial<ListOptions>) =>
+    .action((prefix: string, flags: Omit<ListOptions, "prefix">) =>
       session.json
-        ? session.read(({ client }) => listPairs(client, { prefix, keys }))
-        : session.run(({ client }) => printPairs(client, { prefix, keys }, session.io)),
+        ? session.read(({ client }) => listPairs(client, { prefix, ...flags }))
+        : session.run(({ client }) => printPairs(client, { prefix, ...flags }, session.io)),
     );
   kv.command("watch")
     .description("Print keys, and then each change until Ctrl-C")
     .argument("[prefix]", "Only keys with this prefix", "")
+    .option(...SHOW_VALUES)
     .addHelpText("after", examples("dister kv watch app/", "dister kv watch --json | jq .data"))
-    .action((prefix: string) => session.follow({ prefix }));
+    .action((prefix: string, flag: ShowFlag) => session.follow({ prefix }, flag));
 }
 
 function addHistory(kv: Command, session: Session): void {
@@ -194,15 +197,17 @@ function addHistory(kv: Command, session: Session): void {
   kv.command("history")
     .description("List the versions of a key with time, author, and message, also of a deleted key")
     .addArgument(filled("<key>"))
+    .option(...SHOW_VALUES)
     .addHelpText("after", examples("dister kv history app/config"))
-    .action((key: string) => session.read(({ client }) => showHistory(client, key)));
+    .action((key: string, flag: ShowFlag) => session.read(({ client }) => showHistory(client, key, flag)));
   kv.command("diff")
     .description("Print the changes from an earlier value to the current one")
     .addArgument(filled("<key>"))
     .addArgument(index())
+    .option(...SHOW_VALUES)
     .addHelpText("after", examples("dister kv diff app/config", "dister kv diff app/config 4821"))
-    .action((key: string, at?: number) =>
-      session.read(({ client }) => showDifference(client, { key, index: at }, session.io)),
+    .action((key: string, at: number | undefined, flag: ShowFlag) =>
+      session.read(({ client }) => showDifference(client, { key, index: at, ...flag }, session.io)),
     );
   kv.command("rollback")
     .description("Set a key to an earlier value, unless it has changed in the meantime")
@@ -240,6 +245,7 @@ function addTransfer(kv: Command, session: Session): void {
     .option("--force", "Allow --prune to remove more than half of the keys")
     .option("--yes", "Skip the confirmation, which only a terminal asks for")
     .addOption(messageOption())
+    .option(...SHOW_VALUES)
     .addHelpText(
       "after",
       examples("dister kv import config/shop --prefix shop/ --prune --dry-run", "gunzip < app.gz | dister kv import"),
@@ -259,6 +265,7 @@ function addEdit(kv: Command, session: Session): void {
     .option("--file <path>", "Continue the edit in this file")
     .option("--yes", "Skip the confirmation, also for a value that is no longer JSON")
     .addOption(messageOption())
+    .option(...SHOW_VALUES)
     .addHelpText("after", examples("dister kv edit shop/env -m 'larger pool'"))
     .action((key: string, options: Omit<EditOptions, "key">) =>
       session.write(({ client, write }) => {
@@ -273,6 +280,7 @@ function addTxn(program: Command, session: Session): void {
     .command("txn")
     .description("Run a transaction of the HTTP API; exits with 8 if a comparison is false")
     .argument("[file]", "JSON file, or - for standard input", "-")
+    .option(...SHOW_VALUES)
     .addHelpText(
       "after",
       examples(
@@ -280,7 +288,9 @@ function addTxn(program: Command, session: Session): void {
         `echo '{"compare":[{"key":"a","version":3}],"then":[{"op":"delete","key":"a"}]}' | dister txn`,
       ),
     )
-    .action((path: string) => session.write((connection) => runTransaction(connection, path, session)));
+    .action((path: string, flag: ShowFlag) =>
+      session.write((connection) => runTransaction(connection, { path, ...flag }, session)),
+    );
 }
 
 /** Output other than one JSON document. */

@@ -1,9 +1,10 @@
 import type { Value } from "@dister/client";
-import { countText } from "@dister/model";
+import { changedNameLines, countText, isEnvironment } from "@dister/model";
 import { structuredPatch } from "diff";
 import { painted } from "../terminal/colors.ts";
 import type { Io, TextOutput } from "../terminal/io.ts";
 import { printable } from "../terminal/table.ts";
+import type { ShowFlag } from "./hidden.ts";
 
 /** The time to find a difference grows with the square of its lines. */
 const CHANGED_LINES_MAX = 2_000;
@@ -20,6 +21,16 @@ export function differenceText(key: string, before: Value | undefined, after: Va
   return [`--- ${name(before)}`, `+++ ${name(after)}`, ...lines]
     .map((line) => line.split("\t").map(printable).join("\t"))
     .join("\n");
+}
+
+/** Like {@link differenceText}, but for an environment it lists only names, unless the user asks for the values. */
+export function shownDifference(
+  { key, showValues }: ShowFlag & { readonly key: string },
+  before: Value | undefined,
+  after: Value | undefined,
+): string {
+  const isHidden = !showValues && !isSameValue(before, after) && isEnvironment(key, before, after);
+  return isHidden ? changedNameLines(key, before, after).map(printable).join("\n") : differenceText(key, before, after);
 }
 
 /** Colors the result of {@link differenceText} for a terminal. */

@@ -14,10 +14,11 @@ import type { Io } from "../terminal/io.ts";
 import { readJson } from "../terminal/json-text.ts";
 import { done, type Reply } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
-import { coloredDifference, differenceText, isSameValue } from "./difference.ts";
+import { coloredDifference, isSameValue, shownDifference } from "./difference.ts";
+import type { ShowFlag } from "./hidden.ts";
 import { readValue } from "./value.ts";
 
-export interface EditOptions {
+export interface EditOptions extends ShowFlag {
   readonly key: string;
   /** An earlier edit to continue. */
   readonly file?: string;
@@ -76,8 +77,8 @@ async function runEditor(path: string, io: Io): Promise<void> {
   if (code !== 0) throw failed(`the editor "${editor}" ended with ${code ?? signal}, no changes made`);
 }
 
-async function review({ before, value }: Edit, { key, file, yes }: EditOptions, io: Io): Promise<void> {
-  showDifference(differenceText(key, before?.value, value), io);
+async function review({ before, value }: Edit, { key, file, yes, showValues }: EditOptions, io: Io): Promise<void> {
+  showDifference(shownDifference({ key, showValues }, before?.value, value), io);
   if (yes) return;
   const problem = before !== undefined && jsonProblem(before.value) === undefined ? jsonProblem(value) : undefined;
   if (problem !== undefined) {
@@ -87,7 +88,12 @@ async function review({ before, value }: Edit, { key, file, yes }: EditOptions, 
   } else if (file !== undefined) await confirm("This is the difference from the current value. Write it?", io);
 }
 
-async function save(client: Client, { before, value }: Edit, { key, message }: EditOptions, io: Io): Promise<Reply> {
+async function save(
+  client: Client,
+  { before, value }: Edit,
+  { key, message, showValues }: EditOptions,
+  io: Io,
+): Promise<Reply> {
   const { modifyIndex: ifModifyIndex = 0, flags, lease } = before ?? {};
   try {
     return done(await repeatable(client.kv.set(key, value, { ifModifyIndex, flags, lease, message })));
@@ -96,7 +102,7 @@ async function save(client: Client, { before, value }: Edit, { key, message }: E
     const other = await client.kv.record(key);
     const note = other?.message === undefined ? "" : ` (${printable(other.message)})`;
     io.stderr.write(`\nMeanwhile, ${printable(other?.author ?? "someone")} has changed the key${note}:\n`);
-    showDifference(differenceText(key, before?.value, other?.value), io);
+    showDifference(shownDifference({ key, showValues }, before?.value, other?.value), io);
     throw new CommandError("DISTER_ERR_CONFLICT", "conflict, no changes made", EXIT.conflict);
   }
 }

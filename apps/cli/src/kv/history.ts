@@ -5,9 +5,9 @@ import type { Io } from "../terminal/io.ts";
 import { done, type Reply } from "../terminal/output.ts";
 import { firstCharacters, formatTable } from "../terminal/table.ts";
 import { sinceText } from "../terminal/units.ts";
-import { coloredDifference, differenceText } from "./difference.ts";
+import { coloredDifference, shownDifference } from "./difference.ts";
+import { type ShowFlag, shownRecord, shownText } from "./hidden.ts";
 import { keyNotFound } from "./kv.ts";
-import { encoded } from "./value.ts";
 
 const SHOWN_CHARACTERS = 60;
 
@@ -17,37 +17,44 @@ interface Version {
   readonly index: number | undefined;
 }
 
-type Row = Pick<KvRecord, "modifyIndex" | "value" | "author" | "message">;
+type Row = Pick<KvRecord, "modifyIndex" | "author" | "message"> & { readonly value: string };
 
 /** The current value, the earlier ones, and the deletions between them, newest first. */
-export async function showHistory(client: Client, key: string): Promise<Reply> {
+export async function showHistory(client: Client, key: string, flag: ShowFlag): Promise<Reply> {
   const { current, versions } = await readHistory(client, key);
   const records = current === null ? versions : [current, ...versions];
   // A version has the time of its end, which is the start of the next one.
   const times = new Map(versions.map(({ untilIndex, until }) => [untilIndex, until]));
   const deletions = [...times.keys()].filter((index) => !records.some(({ modifyIndex }) => modifyIndex === index));
   const fields = (["author", "message"] as const).filter((field) => records.some((record) => field in record));
-  const rows = [...records, ...deletions.map((modifyIndex): Row => ({ modifyIndex, value: "(deleted)" }))]
+  const written = records.map((record): Row => ({ ...record, value: shownText(record, flag, records) }));
+  const rows = [...written, ...deletions.map((modifyIndex): Row => ({ modifyIndex, value: "(deleted)" }))]
     .sort((a, b) => b.modifyIndex - a.modifyIndex)
     .map((row) => [
       String(row.modifyIndex),
       sinceText(times.get(row.modifyIndex)),
       ...fields.map((field) => shortened(row[field] ?? "-")),
-      shortened(encoded(row).value),
+      shortened(row.value),
     ]);
   const columns = ["index", "written", ...fields, "value"].map((title) => ({ title: title.toUpperCase() }));
+  const shown = (record: KvRecord) => shownRecord(record, flag, records);
   return {
-    data: { current: current && encoded(current), versions: versions.map(encoded) },
+    data: { current: current && shown(current), versions: versions.map(shown) },
     text: formatTable(columns, rows),
   };
 }
 
 /** The changes from an earlier value to the current one, as a patch. */
-export async function showDifference(client: Client, { key, index }: Version, io: Io): Promise<Reply> {
+export async function showDifference(
+  client: Client,
+  { key, index, showValues }: Version & ShowFlag,
+  io: Io,
+): Promise<Reply> {
   const { current, versions } = await readHistory(client, key);
   const old = versionAt(versions, key, index);
-  const text = coloredDifference(differenceText(key, old.value, current?.value), io.stdout, io.env);
-  return { data: { from: encoded(old), to: current && encoded(current) }, text: text || "no difference" };
+  const text = coloredDifference(shownDifference({ key, showValues }, old.value, current?.value), io.stdout, io.env);
+  const shown = (record: KvRecord) => shownRecord(record, { showValues }, [old, current ?? old]);
+  return { data: { from: shown(old), to: current && shown(current) }, text: text || "no difference" };
 }
 
 /** Writes an earlier value again, unless the key has changed in the meantime. */

@@ -11,12 +11,13 @@ import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
 import { Progress } from "../terminal/progress.ts";
 import { printable } from "../terminal/table.ts";
-import { coloredDifference, differenceText, isSameValue } from "./difference.ts";
+import { coloredDifference, isSameValue, shownDifference } from "./difference.ts";
+import type { ShowFlag } from "./hidden.ts";
 import { assertFolderPrefix, readFolder } from "./key-folder.ts";
 import { readLines } from "./key-lines.ts";
 import { encoded, type ImportedKey, invalidInput } from "./value.ts";
 
-export interface ImportOptions {
+export interface ImportOptions extends ShowFlag {
   /** A folder, a file of JSON lines, or `-` for standard input. */
   readonly path: string;
   readonly prefix?: string;
@@ -59,7 +60,7 @@ export async function importKeys(client: Client, options: ImportOptions, session
   const { io, json } = session;
   const { changes, unchanged } = await planImport(client, await readSource(options, io), options);
   const batches = batchesOf({ changes, unchanged }, options);
-  if (!json) for (const change of changes) io.stdout.write(changeText(change, io));
+  if (!json) for (const change of changes) io.stdout.write(changeText(change, options, io));
 
   const keys = (type: Change["type"]) => changes.filter((change) => change.type === type).map(({ key }) => key);
   const [added, changed, removed] = [keys("added"), keys("changed"), keys("removed")];
@@ -130,8 +131,8 @@ function commonPrefix(prefix: string, key: string): string {
   return common;
 }
 
-function changeText({ type, key, before, after }: Change, { stdout, env }: Io): string {
-  const difference = before && after && differenceText(key, before.value, after.value);
+function changeText({ type, key, before, after }: Change, { showValues }: ShowFlag, { stdout, env }: Io): string {
+  const difference = before && after && shownDifference({ key, showValues }, before.value, after.value);
   return `${type} ${printable(key)}\n${difference ? `${coloredDifference(difference, stdout, env)}\n` : ""}`;
 }
 

@@ -7,6 +7,7 @@ import { EXIT, type ExitCode } from "../terminal/exit-code.ts";
 import type { Io } from "../terminal/io.ts";
 import { done, indented, type Reply, withMetadataText } from "../terminal/output.ts";
 import { displayLength, firstCharacters, formatTable, printable } from "../terminal/table.ts";
+import { type ShowFlag, shownRecord, shownText } from "./hidden.ts";
 import { encoded } from "./value.ts";
 
 /** Lists truncate values, as in the original system. */
@@ -55,35 +56,36 @@ export async function deleteKeys(
   return done(await client.kv.delete(keys, write));
 }
 
-/** All pairs as one object, as in `GET /kv`. */
-export async function allPairs(client: Client): Promise<Reply> {
+/** All pairs as one object, as in `GET /kv`. A hidden value is null. */
+export async function allPairs(client: Client, flag: ShowFlag): Promise<Reply> {
   const pairs = await readPairs(client, "");
-  const text = pairs.length === 0 ? EMPTY : new PairTable().add(pairs);
-  return { data: Object.fromEntries(pairs.map(({ key, value }) => [key, value])), text };
+  const text = pairs.length === 0 ? EMPTY : new PairTable().add(pairs, flag);
+  const shown = pairs.map((pair) => shownRecord(pair, flag));
+  return { data: Object.fromEntries(shown.map((one) => [one.key, "hidden" in one ? null : one.value])), text };
 }
 
-export interface ListOptions {
+export interface ListOptions extends ShowFlag {
   readonly prefix: string;
   /** Without values. */
   readonly keys?: boolean;
 }
 
 /** All keys with a prefix. Each page is consistent, but pages can be from different moments. */
-export async function listPairs(client: Client, { prefix, keys }: ListOptions): Promise<Reply> {
+export async function listPairs(client: Client, { prefix, keys, ...flag }: ListOptions): Promise<Reply> {
   const pairs = await readPairs(client, prefix);
-  return indented(keys === true ? pairs.map(({ key }) => key) : pairs);
+  return indented(keys === true ? pairs.map(({ key }) => key) : pairs.map((pair) => shownRecord(pair, flag)));
 }
 
 async function readPairs(client: Client, prefix: string) {
   const pairs = [];
-  for await (const { key, value } of client.kv.list(prefix)) pairs.push(encoded({ key, value }));
+  for await (const { key, value } of client.kv.list(prefix)) pairs.push({ key, value });
   return pairs;
 }
 
 /** Prints each page when it arrives. */
 export async function printPairs(
   client: Client,
-  { prefix, keys }: ListOptions,
+  { prefix, keys, ...flag }: ListOptions,
   { stdout, outputLost }: Pick<Io, "stdout" | "outputLost">,
 ): Promise<ExitCode> {
   const table = new PairTable();
@@ -92,7 +94,7 @@ export async function printPairs(
     if (outputLost?.aborted) break;
     if (pairs.length === 0) continue;
     count += pairs.length;
-    const text = keys === true ? pairs.map(({ key }) => printable(key)).join("\n") : table.add(pairs);
+    const text = keys === true ? pairs.map(({ key }) => printable(key)).join("\n") : table.add(pairs, flag);
     stdout.write(`${text}\n`);
   }
   if (count === 0 && keys !== true) stdout.write(`${EMPTY}\n`);
@@ -100,12 +102,12 @@ export async function printPairs(
 }
 
 /** One pair for people. */
-export function pairText(pair: Pair): string {
-  return printable(`${pair.key} : ${shortValue(pair)}`);
+export function pairText(pair: Pair, flag: ShowFlag): string {
+  return printable(`${pair.key} : ${shortValue(pair, flag)}`);
 }
 
-function shortValue(pair: Pair): string {
-  return firstCharacters(encoded(pair).value, SHOWN_CHARACTERS);
+function shortValue(pair: Pair, flag: ShowFlag): string {
+  return firstCharacters(shownText(pair, flag), SHOWN_CHARACTERS);
 }
 
 /** All pages of a list. */
@@ -125,10 +127,10 @@ class PairTable {
   #width = 0;
 
   /** @returns the rows, and before the first ones the titles. */
-  add(pairs: readonly Pair[]): string {
+  add(pairs: readonly Pair[], flag: ShowFlag): string {
     const isFirst = this.#width === 0;
     for (const { key } of pairs) this.#width = Math.max(this.#width, displayLength(printable(key)));
-    const rows = pairs.map((pair) => [pair.key, shortValue(pair)]);
+    const rows = pairs.map((pair) => [pair.key, shortValue(pair, flag)]);
     const text = formatTable([{ title: "K", width: this.#width }, { title: "V" }], rows, " : ");
     return isFirst ? text : text.slice(text.indexOf("\n") + 1);
   }

@@ -5,13 +5,18 @@ import type { Session } from "../session/session.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { readJson } from "../terminal/json-text.ts";
 import { indented, type Reply } from "../terminal/output.ts";
-import { decodedValue, encoded, readInput } from "./value.ts";
+import { type ShowFlag, shownRecord } from "./hidden.ts";
+import { decodedValue, readInput } from "./value.ts";
 
 /**
  * Sends a transaction. The exit code is `EXIT.conflict` if a comparison is false.
- * @param path - JSON file, or `-` for standard input.
+ * `path` is a JSON file, or `-` for standard input.
  */
-export async function runTransaction({ client, write }: Connection, path: string, session: Session): Promise<Reply> {
+export async function runTransaction(
+  { client, write }: Connection,
+  { path, ...flag }: ShowFlag & { readonly path: string },
+  session: Session,
+): Promise<Reply> {
   const limits = { stdin: session.io.stdin, field: "transaction", bytesMax: LIMITS.httpBodyBytesMax };
   const read = readJson((await readInput(path, limits)).toString("utf8"));
   if ("error" in read) {
@@ -28,7 +33,7 @@ export async function runTransaction({ client, write }: Connection, path: string
     prefixes: writes.flatMap((step) => ("prefix" in step ? step.prefix : [])),
   });
   const result = await client.txn({ ...Object.fromEntries(decoded), ttlMs }, write);
-  const results = result.results.map((record) => record && encoded(record));
+  const results = result.results.map((record) => record && shownRecord(record, flag));
   return { ...indented({ ...result, results }), exitCode: result.succeeded ? EXIT.done : EXIT.conflict };
 }
 

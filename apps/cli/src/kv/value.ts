@@ -7,7 +7,7 @@ import type { Io } from "../terminal/io.ts";
 import { printable } from "../terminal/table.ts";
 
 /** A value in JSON, as the API has it: text, or bytes in base64. */
-interface EncodedValue {
+export interface EncodedValue {
   readonly value: string;
   readonly encoding?: "base64";
 }

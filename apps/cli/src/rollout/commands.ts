@@ -1,5 +1,6 @@
 import type { Client } from "@dister/client";
 import type { Command } from "commander";
+import { SHOW_VALUES } from "../kv/hidden.ts";
 import {
   DAY_MS,
   durationWithDefault as duration,
@@ -20,8 +21,6 @@ import {
   showRollout,
   withRolloutClient,
 } from "./rollout.ts";
-
-export const SHOW_VALUES = ["--show-values", "Also print the values of variables, which may be passwords"] as const;
 
 /** Adds `rollout`. */
 export function addRollout(program: Command, session: Session): void {

@@ -1,11 +1,13 @@
 // The everyday commands that change the environment of a service, or show it.
 
 import { RELEASE_VARIABLE, variableProblem } from "@dister/model";
+import { SERVICE_NAME } from "@dister/types";
 import { type Command, InvalidArgumentError } from "commander";
+import { SHOW_VALUES } from "../kv/hidden.ts";
 import { filled, readNonEmpty, repeatable } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
-import { SHOW_VALUES, showRolledOut, withStages } from "./commands.ts";
+import { showRolledOut, withStages } from "./commands.ts";
 import {
   getVariable,
   importVariables,
@@ -113,7 +115,7 @@ function addEnvChanges(env: Command, session: Session): void {
 
 /** Adds the first argument and the options of a command that changes an environment. */
 function changing(command: Command, kind?: { readonly isQuick: boolean }): Command {
-  command.addArgument(filled("<service>"));
+  command.addArgument(filled("<service>").argParser(readService));
   return withStages(command.option(...KEY).option(...SHOW_VALUES), kind);
 }
 
@@ -129,6 +131,12 @@ function edit(
     if (edits.get(name) !== value) throw new InvalidArgumentError(`${name} is given twice`);
   }
   return showRolledOut(session, (client) => setVariables(client, { ...request, edits }, session));
+}
+
+/** If the service was forgotten, the first variable would otherwise become a part of the name of a key. */
+function readService(name: string): string {
+  if (SERVICE_NAME.test(name)) return name;
+  throw new InvalidArgumentError("Expected the name of a service.");
 }
 
 /** The error does not quote the word, which may be a part of a password. */

@@ -1,6 +1,7 @@
 // `dister history` and `dister rollback`.
 
 import type { Client, HistoryEntry } from "@dister/client";
+import { parseEnvironment } from "@dister/model";
 import type { Session } from "../session/session.ts";
 import type { Reply } from "../terminal/output.ts";
 import { printable, simpleTable } from "../terminal/table.ts";
@@ -41,7 +42,8 @@ export async function rollBack(
     const data = await client.rollouts.rollback(plan, { stageTimeoutMs: request.stageTimeout });
     return { data, text: "done: all instances have returned to the stored version", hasStates: true };
   }
-  const reply = await watchRollout((options) => client.rollouts.rollback(plan, options), request, session);
+  const flags = { ...request, masked: parseEnvironment(target.value).variables };
+  const reply = await watchRollout((options) => client.rollouts.rollback(plan, options), flags, session);
   return reply ?? writtenReply({ service, key, ...change });
 }
 

@@ -15,16 +15,13 @@ import {
   countText,
   currentStage,
   durationText,
-  environmentChanges,
   latencyText,
   type ProcessReport,
   parseReport,
-  RELEASE_VARIABLE,
   reportKey,
   restartKey,
   sumComparisons,
   type Tally,
-  type Variables,
 } from "@dister/model";
 import { writtenAddress } from "@dister/types";
 import { formatDuration } from "../session/arguments.ts";
@@ -44,15 +41,6 @@ export interface StageRow {
 
 const IDS_SHOWN = 3;
 const BAR_CELLS = 12;
-
-/** Lists the variables that differ. Only the release is shown with its value. */
-export function changesText(before: Variables, after: Variables): string {
-  const releases = [before, after].flatMap((variables) => variables[RELEASE_VARIABLE] ?? []).join(" -> ");
-  const nameText = (name: string): string => (name === RELEASE_VARIABLE ? `${name} (${printable(releases)})` : name);
-  return Object.entries(environmentChanges(before, after))
-    .flatMap(([kind, names]) => (names.length > 0 ? `${kind}: ${names.map(nameText).join(", ")}` : []))
-    .join("\n");
-}
 
 /** Returns a row for each stage, and after a failure a row for the undo. */
 export function stageRows(progress: RolloutProgress): StageRow[] {

@@ -13,9 +13,11 @@ import type {
   VerifiedStage,
 } from "@dister/client";
 import {
+  changedNameLines,
   configReports,
+  ENVIRONMENT_MARK,
   environmentChanges,
-  environmentKey,
+  isEnvironment,
   parseEnvironment,
   RELEASE_VARIABLE,
   reportsPrefix,
@@ -33,10 +35,10 @@ import type { Session } from "../session/session.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
-import type { Reply } from "../terminal/output.ts";
+import { type Reply, warn } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
 import { RolloutDisplay } from "./display.ts";
-import { changesText, outcomeText, plainLine, planText, statusText, verdictText } from "./rollout-text.ts";
+import { outcomeText, plainLine, planText, statusText, verdictText } from "./rollout-text.ts";
 
 /** The options of all commands that run a rollout. Durations are in milliseconds. */
 export interface RolloutFlags
@@ -47,6 +49,8 @@ export interface RolloutFlags
   readonly replyTimeout?: number;
   readonly showValues?: boolean;
   readonly dryRun?: boolean;
+  /** Not an option: the variables whose values are masked in the output of `verify`. */
+  readonly masked?: Variables | undefined;
 }
 
 /** A new value for a key. */
@@ -91,22 +95,28 @@ export async function withRolloutClient(session: Session, work: (client: Client)
 
 /** Shows the change of a key, and rolls it out. */
 export async function rollOut(client: Client, request: KeyChange, session: Session): Promise<Reply> {
-  const { key, value, stored, message } = request;
+  const { key, stored, message } = request;
   const services = await client.services.listReadable({ consistency: "linearizable" });
   const { service, instances } = participantsOf(request, services);
-  const isEnvironment = request.isEnvironment === true || instances.some(({ report }) => report?.isSupervised);
+  const hasVariables = request.isEnvironment === true || instances.some(({ report }) => report?.isSupervised);
+  const value = hasVariables ? marked(request, session.io) : request.value;
   const problem =
-    isEnvironment && variableProblem(RELEASE_VARIABLE, variablesIn(value, "the new value")[RELEASE_VARIABLE]);
+    hasVariables && variableProblem(RELEASE_VARIABLE, variablesIn(request.value, "the new value")[RELEASE_VARIABLE]);
   if (problem) throw new CommandError("DISTER_ERR_INVALID", problem, EXIT.usage);
   const isStored = value === (stored?.value ?? "");
   // An unchanged value is rolled out again if an instance does not run it, so that CI does not report a false success.
   if (isStored && instances.length > 0 && runStoredValue(instances, stored, await client.rollouts.get(service))) {
     return { data: { service, key, status: "unchanged" }, text: printable(`unchanged: ${key} already has this value`) };
   }
-  const shown = showChange({ ...request, isEnvironment: isEnvironment || key.endsWith(environmentKey("")) }, session);
+  const shown = showChange({ ...request, value, isEnvironment: hasVariables }, session);
   const ifModifyIndex = stored?.modifyIndex ?? 0;
   if (instances.length > 0 || !request.isEnvironment) {
-    const reply = await runChange(client, { ...request, change: { service, key, value }, ifModifyIndex }, session);
+    const masked = shown.changes && parseEnvironment(value).variables;
+    const reply = await runChange(
+      client,
+      { ...request, masked, change: { service, key, value }, ifModifyIndex },
+      session,
+    );
     return { ...reply, data: { ...(reply.data as object), ...shown } };
   }
   if (request.dryRun) return { data: { service, key, ...shown }, text: `${DRY_RUN} No instance is running.` };
@@ -131,12 +141,15 @@ export async function runChange(
 }
 
 /** Prints what changes, and returns the same for `--json`. The values of an environment are left out unless the user asks for them. */
-export function showChange({ key, stored, value, isEnvironment, showValues }: KeyChange, { io, json }: Session) {
+export function showChange(change: KeyChange, { io, json }: Session) {
+  const { key, stored, value, showValues } = change;
+  const hasVariables = change.isEnvironment || isEnvironment(key, stored?.value, value);
   const [before = {}, after = {}] = [stored?.value ?? "", value].map((text) => parseEnvironment(text).variables);
-  const difference = isEnvironment && !showValues ? undefined : differenceText(key, stored?.value, value);
-  const text = difference === undefined ? changesText(before, after) : coloredDifference(difference, io.stdout, io.env);
+  const difference = hasVariables && !showValues ? undefined : differenceText(key, stored?.value, value);
+  const names = changedNameLines(key, stored?.value, value).map(printable).join("\n");
+  const text = difference === undefined ? names : coloredDifference(difference, io.stdout, io.env);
   if (!json && text !== "") io.stdout.write(`${text}\n\n`);
-  return { difference, changes: isEnvironment ? environmentChanges(before, after) : undefined };
+  return { difference, changes: hasVariables ? environmentChanges(before, after) : undefined };
 }
 
 export function writtenReply(data: { readonly service: string; readonly key: string }): Reply {
@@ -165,7 +178,7 @@ export async function abortRollout(client: Client, service: string): Promise<Rep
 /** Shows the progress of the rollout that `start` runs, and returns its outcome. Returns undefined if `start` needed no rollout. */
 export async function watchRollout(
   start: (options: RolloutOptions) => Promise<unknown>,
-  { service, verify: command, ...flags }: RolloutFlags & { readonly service: string },
+  { service, verify: command, masked = {}, ...flags }: RolloutFlags & { readonly service: string },
   { io, json }: Session,
 ): Promise<Reply | undefined> {
   const display = new RolloutDisplay(io, json ? io.stderr : io.stdout);
@@ -177,7 +190,8 @@ export async function watchRollout(
     await start({
       ...optionsOf(flags),
       signal: ending.signal,
-      verify: command === undefined ? undefined : (stage) => (verifying = verify(command, stage, { io, display })),
+      verify:
+        command === undefined ? undefined : (stage) => (verifying = verify(command, stage, { io, display, masked })),
       onProgress(progress) {
         last = progress;
         display.show(progress);
@@ -219,6 +233,14 @@ export function variablesIn(value: Value, source: string): Variables {
   const { variables, problem } = parseEnvironment(value);
   if (problem === undefined) return variables;
   throw new CommandError("DISTER_ERR_INVALID", printable(`${source}: ${problem}`), EXIT.usage);
+}
+
+/** Adds a comment to an environment that other commands would not recognize as one. JSON has no comments, so it gets a warning. */
+function marked({ key, value }: KeyChange, io: Io): string {
+  if (isEnvironment(key, value)) return value;
+  if (!/^\s*[{[]/.test(value)) return `${ENVIRONMENT_MARK}\n${value.trimStart()}`;
+  warn(io, `"dister kv ls" and the console show the values of ${key}. To hide them, use a key that ends in /env`);
+  return value;
 }
 
 function optionsOf(flags: RolloutFlags): RolloutOptions {
@@ -268,7 +290,7 @@ function runStoredValue(
 async function verify(
   command: string,
   { stage, instances, signal }: VerifiedStage,
-  { io, display }: { readonly io: Io; readonly display: RolloutDisplay },
+  { io, display, masked }: { readonly io: Io; readonly masked: Variables; readonly display: RolloutDisplay },
 ): Promise<void> {
   // The loopback address of another machine would lead to a program of this one.
   const own = Object.values(networkInterfaces()).flatMap((list = []) => list.map(({ address }) => address));
@@ -281,7 +303,7 @@ async function verify(
   const options = { env, stdin: "ignore", output: "capture", graceMs: VERIFY_GRACE_MS } as const;
   const { CapturedOutput } = await import("@dister/supervisor");
   const tree = await startTree(shellCommand(command), options);
-  const output = new CapturedOutput(tree, { mark: "verify", sinks: undefined, variables: {} });
+  const output = new CapturedOutput(tree, { mark: "verify", sinks: undefined, variables: masked });
   const stop = (): void => void tree.stop();
   signal.addEventListener("abort", stop);
   if (signal.aborted) stop();

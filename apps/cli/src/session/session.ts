@@ -58,7 +58,7 @@ export interface Session {
   /** Runs a command that prints its output itself, and returns its exit code. */
   run(work: (connection: Connection) => Promise<number>, defaults?: CallDefaults): Promise<void>;
   /** Prints the current state of a target, and then each change until a signal arrives. */
-  follow(watched: Watched): Promise<void>;
+  follow(watched: Watched, flag: { readonly showValues?: boolean | undefined }): Promise<void>;
   /** Runs a cluster until a signal arrives. */
   up(options: UpOptions): Promise<void>;
   /** Runs a command of `disterd` on a stopped node or a file. */

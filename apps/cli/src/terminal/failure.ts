@@ -1,9 +1,10 @@
 import { ReplyError } from "@dister/client";
-import { isLoopback } from "@dister/model";
+import { isEnvironment, isLoopback } from "@dister/model";
 import { StartError } from "@dister/supervisor/processes";
 import { DisterError, type ErrorCode, isDisterError } from "@dister/types";
 import { CommanderError } from "commander";
 import { EXIT, type ExitCode } from "./exit-code.ts";
+import { printable } from "./table.ts";
 
 /** The error of a command, for people and for programs. */
 export interface Failure {
@@ -53,6 +54,15 @@ export function describeError(error: unknown, request: RequestContext): Failure 
   const exitCode = request.change && isUnknown ? EXIT.unknown : exitCodeFor(error);
   const hint = hintText(error);
   return { message: error.message, code: error.code, exitCode, text: `ERROR: ${error.message}${hint}` };
+}
+
+/** Removes arguments such as `NAME=value` from an error, which quotes them if they stand in the place of a file or a name. */
+export function withoutValues(failure: Failure, argv: readonly string[]): Failure {
+  const spellings = argv
+    .filter((word) => isEnvironment("", word))
+    .flatMap((word) => [word, printable(word), word.replaceAll("\n", " ")]);
+  const hide = (text: string): string => spellings.reduce((rest, word) => rest.replaceAll(word, "(hidden)"), text);
+  return { ...failure, message: hide(failure.message), text: hide(failure.text) };
 }
 
 function hintText({ code, details }: DisterError): string {

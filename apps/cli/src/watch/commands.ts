@@ -1,5 +1,6 @@
 import type { Watched } from "@dister/client";
 import { type Command, InvalidArgumentError } from "commander";
+import { SHOW_VALUES, type ShowFlag } from "../kv/hidden.ts";
 import { readNonEmpty } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
@@ -23,8 +24,9 @@ export function addWatch(program: Command, session: Session): void {
     .option("--service [name]", "A service (default: all services)")
     .option("--lock <name>", "A lock or an election", readNonEmpty)
     .option("--members", "The members of the cluster")
+    .option(...SHOW_VALUES)
     .addHelpText("after", examples("dister watch --lock backup", "dister watch --service web --json"))
-    .action((flags: WatchFlags) => session.follow(watchTarget(flags)));
+    .action(({ showValues, ...flags }: WatchFlags & ShowFlag) => session.follow(watchTarget(flags), { showValues }));
 }
 
 function watchTarget(flags: WatchFlags): Watched {

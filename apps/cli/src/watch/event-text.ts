@@ -1,14 +1,15 @@
 import type { LockView, WatchEvent } from "@dister/client";
 import { type Member, ROLE, roleName } from "@dister/types";
+import type { ShowFlag } from "../kv/hidden.ts";
 import { pairText } from "../kv/kv.ts";
 import { stateText } from "../service/instance-table.ts";
 import { printable } from "../terminal/table.ts";
 
 /** An event in one line; undefined for those that only programs need. */
-export function eventText(event: WatchEvent): string | undefined {
+export function eventText(event: WatchEvent, flag: ShowFlag): string | undefined {
   switch (event.type) {
     case "put":
-      return `put ${pairText(event)}`;
+      return `put ${pairText(event, flag)}`;
     case "delete":
     case "expire":
       return printable(`${event.type} ${event.key}`);

@@ -1,7 +1,7 @@
 import type { WatchEvent, Watched, WatchOptions } from "@dister/client";
 import { toApi } from "@dister/client";
 import type { Clock, Timer } from "@dister/types";
-import { encoded } from "../kv/value.ts";
+import { type ShowFlag, shownRecord } from "../kv/hidden.ts";
 import { EXIT, type ExitCode } from "../terminal/exit-code.ts";
 import { type Io, onEnding } from "../terminal/io.ts";
 import { showReply } from "../terminal/output.ts";
@@ -13,7 +13,7 @@ const SILENCE_MS = 15_000;
 /** The current state arrives sooner. */
 const FIRST_SILENCE_MS = 3_000;
 
-export interface FollowOptions {
+export interface FollowOptions extends ShowFlag {
   readonly client: { watch(watched: Watched, options: WatchOptions): AsyncIterable<WatchEvent> };
   readonly json: boolean;
 }
@@ -21,7 +21,7 @@ export interface FollowOptions {
 /** Prints the current state of a target, and then each change when it arrives, until a signal. */
 export async function followEvents(
   watched: Watched,
-  { client, json }: FollowOptions,
+  { client, json, ...flag }: FollowOptions,
   { io, clock }: { readonly io: Io; readonly clock: Clock },
 ): Promise<ExitCode> {
   const ending = new AbortController();
@@ -45,15 +45,15 @@ export async function followEvents(
   }
 
   function show(event: WatchEvent, isChange: boolean): void {
-    if (json) return showReply(io, true, { data: apiEvent(event), text: "" });
-    const text = eventText(event);
+    if (json) return showReply(io, true, { data: apiEvent(event, flag), text: "" });
+    const text = eventText(event, flag);
     if (text !== undefined) io.stdout.write(`${isChange ? `${now()} ` : ""}${text}\n`);
   }
 }
 
 /** Returns an event in the format of the HTTP API. */
-function apiEvent(event: WatchEvent): unknown {
-  if (event.type === "put") return encoded(event);
+function apiEvent(event: WatchEvent, flag: ShowFlag): unknown {
+  if (event.type === "put") return shownRecord(event, flag);
   return "name" in event ? toApi(event) : event;
 }
 

@@ -1,5 +1,5 @@
 import type { KvRecord } from "@dister/client";
-import { commandLine, shellQuoted } from "@dister/model";
+import { commandLine, isEnvironment, shellQuoted } from "@dister/model";
 import type { Draft } from "../live/drafts.ts";
 import { client, denied } from "../live/session.ts";
 import type { Subscribers } from "../live/use-subscribers.ts";
@@ -17,6 +17,7 @@ export async function save({ key, text, message, initial = "", base }: Draft): P
 export function saveCommand({ key, text, message, initial = "", base }: Draft): string {
   const put = `kv put ${base ? `--if-version ${base.version}` : "--if-absent"}${messageOption(message)}`;
   const value = editedValue(text, initial);
+  if (isEnvironment(key, value)) return commandLine(`${put} --file FILE`, key);
   if (typeof value === "string" && value !== "-") return commandLine(put, key, value);
   return `printf %s ${shellQuoted(text)} | ${value === "-" ? "" : "base64 -d | "}${commandLine(put, key, "-")}`;
 }

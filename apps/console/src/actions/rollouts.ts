@@ -1,7 +1,7 @@
 // The actions that change a running service safely: the rollout of a value, and a rollback.
 
 import type { KvRecord, RollbackPlan, Value } from "@dister/client";
-import { commandLine, environmentKey, parseDuration, rolloutKey, shellQuoted } from "@dister/model";
+import { commandLine, environmentKey, isEnvironment, parseDuration, rolloutKey, shellQuoted } from "@dister/model";
 import { runInTab } from "../live/own-rollouts.ts";
 import { client, denied } from "../live/session.ts";
 import { changesText } from "../model/rollouts.ts";
@@ -27,8 +27,9 @@ export function rollOut(
     disabledReason: denied("kv:write", key),
     fields: [MESSAGE_FIELD, SOAK_FIELD],
     command([message, soak = ""]) {
-      const options = `--file - --service=${shellQuoted(service)} --soak=${shellQuoted(soak)}${messageOption(message)}`;
-      return `printf %s ${shellQuoted(value)} | ${commandLine(`rollout start ${options}`, key)}`;
+      const options = `--service=${shellQuoted(service)} --soak=${shellQuoted(soak)}${messageOption(message)}`;
+      if (isEnvironment(key, value)) return commandLine(`rollout start --file FILE ${options}`, key);
+      return `printf %s ${shellQuoted(value)} | ${commandLine(`rollout start --file - ${options}`, key)}`;
     },
     async run([message, soak = ""]) {
       const soakMs = parseDuration(soak);

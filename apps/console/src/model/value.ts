@@ -10,7 +10,7 @@ export function displayText(value: Value): string {
 /** Two values of a key; undefined where it does not exist. */
 export interface Change {
   readonly name: string;
-  readonly before: Value | undefined;
+  readonly before?: Value | undefined;
   readonly after: Value | undefined;
 }
 

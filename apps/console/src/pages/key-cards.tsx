@@ -12,6 +12,7 @@ import { detectFormat } from "../model/formats.ts";
 import { displayText, sizeOf } from "../model/value.ts";
 import { ActionButton, GuardedButton } from "../parts/action-dialog.tsx";
 import { Code } from "../parts/code.tsx";
+import { Concealed } from "../parts/concealed.tsx";
 import { Diff } from "../parts/editor.tsx";
 import { Ago, Badge, Tags } from "../parts/labels.tsx";
 import { Card, Loaded, Notice } from "../parts/layout.tsx";
@@ -75,7 +76,9 @@ function Value({ record, subscribers }: { record: KvRecord; subscribers: Subscri
       tools={tools}
     >
       <div class="part stack">
-        <Code text={text} />
+        <Concealed name={key} after={record.value}>
+          <Code text={text} />
+        </Concealed>
         <small class="muted">{facts.filter(Boolean).join(" · ")}</small>
       </div>
     </Card>
@@ -156,8 +159,11 @@ function Version({ version, earlier, current, isNewest, subscribers }: VersionPr
         </div>
       </div>
       {message && <p>{visible(message)}</p>}
-      {isOpen &&
-        (replaced ? <Diff name={key} before={replaced.value} after={value} /> : <Code text={displayText(value)} />)}
+      {isOpen && (
+        <Concealed name={key} before={replaced?.value} after={value}>
+          {replaced ? <Diff name={key} before={replaced.value} after={value} /> : <Code text={displayText(value)} />}
+        </Concealed>
+      )}
     </div>
   );
 }

@@ -1,5 +1,5 @@
 import type { Page as KeyPage, KvRecord } from "@dister/client";
-import { countText } from "@dister/model";
+import { countText, hiddenLines, isEnvironment } from "@dister/model";
 import { useEffect, useMemo } from "preact/hooks";
 import { createKey } from "../live/drafts.ts";
 import { hrefWith, route } from "../live/route.ts";
@@ -10,7 +10,6 @@ import { useChanges } from "../live/use-watches.ts";
 import { hrefOf } from "../model/address.ts";
 import { visible } from "../model/format.ts";
 import { searchKeys } from "../model/key-search.ts";
-import { sizeOf } from "../model/value.ts";
 import { GuardedButton } from "../parts/action-dialog.tsx";
 import { Detail } from "../parts/detail.tsx";
 import { Search } from "../parts/filters.tsx";
@@ -123,13 +122,7 @@ function Folder(place: Place) {
                 [
                   "Value",
                   (row) =>
-                    typeof row !== "string" && (
-                      <code class="muted">
-                        {typeof row.value === "string"
-                          ? visible(row.value.slice(0, 200))
-                          : countText(sizeOf(row), "byte")}
-                      </code>
-                    ),
+                    typeof row !== "string" && <code class="muted">{visible(previewText(row).slice(0, 200))}</code>,
                   search && "optional",
                 ],
               ]}
@@ -145,4 +138,9 @@ function Folder(place: Place) {
       </Loaded>
     </div>
   );
+}
+
+function previewText({ key, value }: KvRecord): string {
+  if (typeof value !== "string") return countText(value.length, "byte");
+  return isEnvironment(key, value) ? hiddenLines(key, value).join(", ") : value;
 }

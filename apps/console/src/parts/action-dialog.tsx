@@ -4,6 +4,7 @@ import type { Action, Field } from "../actions/action.ts";
 import { actionCount } from "../live/use-read.ts";
 import { visible } from "../model/format.ts";
 import { Copyable } from "./code.tsx";
+import { Concealed } from "./concealed.tsx";
 import { Diff } from "./editor.tsx";
 import { Notice } from "./layout.tsx";
 
@@ -121,7 +122,11 @@ function Confirmation({ offered }: { offered: Action }) {
                 onChange={(value) => setValues(values.with(at, value))}
               />
             ))}
-            {action.change && <Diff {...action.change} />}
+            {action.change && (
+              <Concealed {...action.change}>
+                <Diff {...action.change} />
+              </Concealed>
+            )}
             {offered.withoutRollout && <SkipRollout onChange={setPlain} />}
             <Notice level="warning" text={action.warning?.(values)} />
             <Copyable label="On the command line" text={action.command(values)} />

@@ -1,3 +1,4 @@
+import { isEnvironment } from "@dister/model";
 import { DisterError } from "@dister/types";
 import { decodeJson, type Value } from "../connection/values.ts";
 
@@ -32,16 +33,19 @@ export async function parseVersion<Output>(
   stored: Value,
 ): Promise<Version<Output>> {
   const json = decodeJson(stored, key);
+  // The messages and errors of a schema may quote the value.
+  const isHidden = isEnvironment(key, stored);
   let result: SchemaResult<Output>;
   try {
     result = await schema["~standard"].validate(json);
   } catch (cause) {
     const details = { field: `value of ${key}`, got: "a value for which the schema throws", allowed: "a valid value" };
-    throw new DisterError("DISTER_ERR_INVALID", details, { cause });
+    throw new DisterError("DISTER_ERR_INVALID", details, isHidden ? {} : { cause });
   }
   if (result.issues === undefined) return { text: String(stored), value: result.value };
-  const [{ message, path = [] } = { message: "refused by the schema" }] = result.issues;
-  const names = path.map((step) =>
+  const [issue] = result.issues;
+  const message = isHidden || issue === undefined ? "refused by the schema" : issue.message;
+  const names = (issue?.path ?? []).map((step) =>
     String(typeof step === "object" && step !== null && "key" in step ? step.key : step),
   );
   const field = [`value of ${key}`, ...names].join(".");

@@ -128,5 +128,5 @@ function isZero(value: unknown): boolean {
 function invalid(field: string, value: unknown, allowed: string): DisterError {
   const kind = Array.isArray(value) ? "a list" : "an object";
   const got = typeof value === "object" ? kind : (JSON.stringify(value)?.slice(0, 80) ?? "nothing");
-  return new DisterError("DISTER_ERR_INVALID", { field, got, allowed });
+  return new DisterError("DISTER_ERR_INVALID", { field, got: /\bvalue$/i.test(field) ? "[redacted]" : got, allowed });
 }

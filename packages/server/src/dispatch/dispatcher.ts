@@ -262,5 +262,5 @@ export function bodyBytes(sent: unknown, { valuesMax }: BodyLimits): Uint8Array 
   if (sent === undefined) return new Uint8Array(0);
   if (sent instanceof Uint8Array) return sent;
   if (valuesMax !== undefined) return Buffer.from(JSON.stringify(sent));
-  return Buffer.from(parseOrThrow(ValueSchema, sent, "body"));
+  return Buffer.from(parseOrThrow(ValueSchema, sent, "value"));
 }

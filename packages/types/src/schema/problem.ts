@@ -13,6 +13,10 @@ export interface Problem {
 const SECRET = /pass|pwd|secret|token|headers|(?<=\.)body$|\bauth|cred|api.?key/i;
 /** Text in place of checks can be their JSON, with secrets. */
 const WHOLE_CHECK = /\.checks(?:\.\d+)?$/;
+/** The value of a key, which can be an environment with passwords. */
+const KEY_VALUE = /(?:^|\.)value\b/;
+/** The text after `NAME=`, for an environment that was sent in the wrong field. */
+const AFTER_VARIABLE = /(?<=[A-Z\d]=).+/s;
 const SHOWN_CHARS_MAX = 80;
 export const FIELD_CHARS_MAX = 200;
 
@@ -24,7 +28,8 @@ export function shown(value: unknown): string {
   if (typeof value === "number" || typeof value === "boolean") return String(value);
   if (typeof value !== "string") return typeof value === "object" ? "an object" : `a ${typeof value}`;
   // Shorten before formatting: the value can be megabytes long.
-  return shortened(JSON.stringify(withoutCredentials(value).slice(0, 2 * SHOWN_CHARS_MAX)), SHOWN_CHARS_MAX);
+  const start = withoutCredentials(value).slice(0, 2 * SHOWN_CHARS_MAX);
+  return shortened(JSON.stringify(start.replace(AFTER_VARIABLE, "***")), SHOWN_CHARS_MAX);
 }
 
 /**
@@ -70,7 +75,8 @@ export function firstProblem(error: z.ZodError, input: unknown, whole: string): 
   const field = path.length === 0 ? whole : path.map(String).join(".");
   // An invalid name is reported itself, not the value under it.
   const came = issue.code === "invalid_key" ? String(path.at(-1)) : valueAt(input, path);
-  const got = SECRET.test(field) || (typeof came === "string" && WHOLE_CHECK.test(field)) ? "[redacted]" : shown(came);
+  const isSecretText = typeof came === "string" && (WHOLE_CHECK.test(field) || KEY_VALUE.test(field));
+  const got = SECRET.test(field) || isSecretText ? "[redacted]" : shown(came);
   return { field: shortened(field, FIELD_CHARS_MAX), got, allowed: allowedBy(issue) };
 }
 

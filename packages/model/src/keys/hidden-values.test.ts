@@ -1,0 +1,35 @@
+import { expect, test } from "vitest";
+import { changedNameLines, ENVIRONMENT_MARK, hiddenLines, isEnvironment } from "./hidden-values.ts";
+
+const onTrial = (value: string): string => JSON.stringify({ id: 1, value, startIds: [] });
+
+test.each(["env", "shop/env", "shop/env@trial", "shop/.env", "shop/prod.env", "shop/.env.local"])(
+  "%s is an environment by its name",
+  (key) => expect(isEnvironment(key, "anything")).toBe(true),
+);
+
+test.each(["A=1", "broken\n export DB_URL = x", "# OLD=1", '{"a":1, "DB":"x', `${ENVIRONMENT_MARK}\na=1`])(
+  "%j is an environment under any key, also as bytes and on trial",
+  (text) => {
+    expect(isEnvironment("k", text)).toBe(true);
+    expect(isEnvironment("k", undefined, new TextEncoder().encode(text))).toBe(true);
+    expect(isEnvironment("k@trial", onTrial(text))).toBe(true);
+  },
+);
+
+test.each(["blue", '{"poolSize":10,"currency":"EUR"}', "QQ==", "http://h/?A=1"])("%j is no environment", (text) => {
+  expect(isEnvironment("shop/envelope", text)).toBe(false);
+});
+
+test("only the release is shown with its value", () => {
+  expect(hiddenLines("k@trial", onTrial("A=1\nB=sealed:k:AA\nRELEASE=v1"))).toEqual([
+    "A (hidden)",
+    "B (sealed)",
+    "RELEASE=v1",
+  ]);
+  expect(changedNameLines("k", "A=1\nB=1\nC=1\nRELEASE=v1", "A=1\nB=2\nD=1\nRELEASE=v2")).toEqual([
+    "added: D",
+    "changed: B, RELEASE (v1 -> v2)",
+    "removed: C",
+  ]);
+});

@@ -1,0 +1,60 @@
+// Decides which keys are environments, and what the command line and the console show in place of their values.
+
+import { environmentChanges, parseEnvironment, RELEASE_VARIABLE } from "./environment.ts";
+import { parseTrial, trialKey } from "./rollout.ts";
+import { isSealed } from "./sealed-value.ts";
+
+type Value = string | Uint8Array;
+
+/** The comment that marks dotenv text as an environment, whatever its key and the names of its variables. */
+export const ENVIRONMENT_MARK = "# dister: environment";
+
+/** Matches `shop/env`, `shop/.env`, `shop/prod.env`, and `shop/.env.local`. */
+const KEY_NAME = /(?:^|[/.])env(?:\.[^/]*)?$/i;
+/** A line or a JSON member that sets a name in upper case. The padding at the end of base64 text does not match. */
+const VARIABLE = /^[ \t\uFEFF#]*(?:export[ \t]+)?[A-Z_][A-Z\d_]*[ \t]*=(?!=?$)|[{,]\s*"[A-Z_][A-Z\d_]*"\s*:/m;
+
+/**
+ * Whether a key is an environment, by its name or by any of the given values. The values need not be valid, because a malformed
+ * environment contains passwords too.
+ */
+export function isEnvironment(key: string, ...values: readonly (Value | undefined)[]): boolean {
+  if (KEY_NAME.test(isTrialKey(key) ? key.slice(0, -trialKey("").length) : key)) return true;
+  return values.some((value = "") => {
+    const text = textOf(key, value);
+    return VARIABLE.test(text) || text.includes(ENVIRONMENT_MARK);
+  });
+}
+
+/** Returns a line for each variable of an environment, such as `DB_PASSWORD (hidden)`. Only the release has its value. */
+export function hiddenLines(key: string, value: Value): string[] {
+  const { variables, problem } = parseEnvironment(textOf(key, value));
+  if (problem !== undefined) return [`(hidden; ${problem})`];
+  return Object.entries(variables).map(([name, text]) =>
+    name === RELEASE_VARIABLE ? `${name}=${text}` : `${name} (${isSealed(text) ? "sealed" : "hidden"})`,
+  );
+}
+
+/** Lists the names that were added, changed, and removed, in a line for each kind. Only the release has its values. */
+export function changedNameLines(key: string, oldValue: Value = "", newValue: Value = ""): string[] {
+  const { variables: before = {}, problem: oldProblem } = parseEnvironment(textOf(key, oldValue));
+  const { variables: after, problem } = parseEnvironment(textOf(key, newValue));
+  if (problem !== undefined) return [`the new value is an ${problem}`];
+  const releases = [before, after].flatMap((variables) => variables[RELEASE_VARIABLE] ?? []).join(" -> ");
+  const nameText = (name: string): string => (name === RELEASE_VARIABLE ? `${name} (${releases})` : name);
+  const lines = Object.entries(environmentChanges(before, after)).flatMap(([kind, names]) =>
+    names.length > 0 ? `${kind}: ${names.map(nameText).join(", ")}` : [],
+  );
+  if (oldProblem !== undefined) lines.unshift(`the old value is an ${oldProblem}`);
+  return lines.length > 0 ? lines : ["no variable changes"];
+}
+
+/** Returns the text of a value. For the key of a trial, returns the value that is on trial. */
+function textOf(key: string, value: Value): string {
+  if (typeof value !== "string") return new TextDecoder().decode(value);
+  return isTrialKey(key) ? (parseTrial(value)?.value ?? value) : value;
+}
+
+function isTrialKey(key: string): boolean {
+  return key.endsWith(trialKey(""));
+}

@@ -165,7 +165,7 @@ it("a value of bytes keeps its encoding", async () => {
   expect(await call("GET", "/kv?k=bytes&meta=1")).toMatchObject({ data: { value: "AP8=", encoding: "base64" } });
   expect(await call("POST", "/kv?encoding=base64", { bytes: "A" })).toMatchObject({
     status: 400,
-    message: 'invalid value of bytes: got "A", expected base64 of at most 1048576 bytes',
+    message: "invalid value of bytes: got [redacted], expected base64 of at most 1048576 bytes",
   });
 });
 

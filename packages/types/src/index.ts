@@ -184,7 +184,7 @@ export type {
   StatusChange,
 } from "./services/commands.ts";
 export { type Check, checksOf, INSTANCE_STATE_FIELDS } from "./services/instance-checks.ts";
-export { instanceAddress, instanceIds, SERVICE_NAME, writtenAddress } from "./services/instance-id.ts";
+export { HOST_NAME, instanceAddress, instanceIds, SERVICE_NAME, writtenAddress } from "./services/instance-id.ts";
 export type { CheckConfig, ServiceNode } from "./services/instance-schema.ts";
 export { isOwnMachine } from "./services/own-machine.ts";
 export {

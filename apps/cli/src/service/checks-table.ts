@@ -32,8 +32,14 @@ export async function checksTable(client: Client, name: string): Promise<Reply> 
     heading: headingOf(checks),
     columns: COLUMNS,
     rows: instances.flatMap((instance) => rowsOf(instance, names)),
+    below: checks.instances.flatMap(writersLine),
     metadata,
   });
+}
+
+function writersLine({ id, owner, author = owner }: InstanceChecks): string[] {
+  const change = author === owner ? "" : `, and last changed by ${author}`;
+  return owner === undefined ? [] : [`${id} was registered by the token ${owner}${change}`];
 }
 
 /** Returns no names if the members cannot be listed. The table then shows ids instead. */

@@ -31,7 +31,7 @@ export function done(data: unknown = null): Reply {
 
 /** JSON in the format of the original system. */
 export function indented(data: unknown): Reply {
-  return { data, text: JSON.stringify(data, null, 4) };
+  return { data, text: printableLines(JSON.stringify(data, null, 4)) };
 }
 
 /** Adds the metadata to a result, with a note if the data is stale. */
@@ -50,7 +50,7 @@ export function showReply(io: Io, json: boolean, reply: Reply): void {
     ...reply.metadata,
   };
   const text = reply.hasStates ? colored(reply.text, io.stdout, io.env) : reply.text;
-  io.stdout.write(json ? `${JSON.stringify(document)}\n` : `${text}\n`);
+  io.stdout.write(json ? `${printable(JSON.stringify(document))}\n` : `${text}\n`);
   if (!json && reply.note !== undefined) io.stderr.write(`${reply.note}\n`);
 }
 
@@ -68,6 +68,11 @@ export function staleText({ stale, ageMs }: ReplyMetadata): string | undefined {
 
 /** Prints an error: with `json` on standard output, so that programs always read one document there. */
 export function showFailure(io: Io, json: boolean, { message, code, text }: Failure): void {
-  if (json) io.stdout.write(`${JSON.stringify({ result: 0, message, code })}\n`);
-  else io.stderr.write(`${colored(text, io.stderr, io.env)}\n`);
+  if (json) io.stdout.write(`${printable(JSON.stringify({ result: 0, message, code }))}\n`);
+  else io.stderr.write(`${colored(printableLines(text), io.stderr, io.env)}\n`);
+}
+
+/** JSON needs this too, because it leaves some control characters unescaped. */
+function printableLines(text: string): string {
+  return text.split("\n").map(printable).join("\n");
 }

@@ -29,7 +29,7 @@ export function formatTable(columns: readonly Column[], rows: readonly (readonly
 
 /** Escapes control characters as in JSON, so that the text stays on its line and cannot control the terminal. */
 export function printable(text: string): string {
-  return text.replace(/\p{Cc}/gu, (control) => {
+  return text.replace(/[\p{Cc}\p{Bidi_Control}]/gu, (control) => {
     const written = JSON.stringify(control).slice(1, -1);
     // JSON does not escape all of them.
     return written === control ? `\\u${control.charCodeAt(0).toString(16).padStart(4, "0")}` : written;

@@ -33,9 +33,7 @@ function rolloutSet() {
     const reading = client.rollouts.get(service);
     lastReads.set(key, reading);
     const rollout = await reading;
-    // A writer of the key could otherwise direct the abort at another service.
-    if (lastReads.get(key) === reading)
-      rollouts.value = new Map(rollouts.value).set(key, rollout && { ...rollout, service });
+    if (lastReads.get(key) === reading) rollouts.value = new Map(rollouts.value).set(key, rollout);
   };
   const follow = async (target: Watched, signal: AbortSignal): Promise<void> => {
     const key = Object.values(target)[0] as string;

@@ -71,6 +71,8 @@ export function InstanceCard({ service, instance, results, status, events }: Ins
             "Last change": changes.length === 0 && since && <Ago time={since} />,
             Checks: instance.checks?.length === 0 && "none",
             Weight: instance.weight,
+            "Registered by": results?.owner && visible(results.owner),
+            "Last changed by": results?.author && results.author !== results.owner && visible(results.author),
             Lease: instance.lease,
             Tags: tags && <Tags tags={tags} />,
             Meta: meta.length > 0 && <Tags tags={meta.map((pair) => pair.join(": "))} />,

@@ -60,7 +60,7 @@ export async function readHistory(
     entries.set(index, { index, message, release, changes, ...stored, status, at, author, rollout });
   };
   // One transaction stores a value and archives its rollout, so both have the same index. Other rollouts are placed at their start.
-  const ended = archive.map(({ value, modifyIndex }) => ({ rollout: parseRollout(value), modifyIndex }));
+  const ended = archive.map(({ value, modifyIndex }) => ({ rollout: parseRollout(value, service), modifyIndex }));
   for (const { rollout, modifyIndex } of ended) {
     if (rollout !== undefined) add(rollout, rollout.status === "done" ? modifyIndex : logIdIndex(rollout.id));
   }

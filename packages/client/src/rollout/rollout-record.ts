@@ -43,7 +43,7 @@ export async function readRollout(
 ): Promise<Rollout | undefined> {
   const key = rolloutKey(service);
   for (let record = await new Kv(caller, "").record(key, options); ; ) {
-    const rollout = parseRollout(record?.value);
+    const rollout = parseRollout(record?.value, service);
     if (rollout?.status !== "running") return rollout;
     const read = [{ op: "get", key }] as const;
     const transaction = { compare: [{ lock: key, token: rollout.id }], then: read, else: read };
@@ -66,7 +66,7 @@ export async function endRollout(
   const [kv, recordKey] = [new Kv(caller, ""), rolloutKey(service)];
   for (;;) {
     const [record, trial] = [await kv.record(recordKey, options), await kv.record(trialKey(key), options)];
-    const stored = parseRollout(record?.value);
+    const stored = parseRollout(record?.value, service);
     if (stored?.id !== id) return undefined;
     if (stored.status !== "running") return stored;
     // The stored counts are from the start of the last phase. Only the rollout itself knows the final counts.

@@ -38,7 +38,7 @@ import {
   undoState,
   updateChoices,
 } from "./rollout-stages.ts";
-import { Verification } from "./verification.ts";
+import { forVerification, Verification } from "./verification.ts";
 
 /** Least milliseconds between two reads of the instances. */
 const POLL_MS = 200;
@@ -142,8 +142,8 @@ export class RolloutRun {
       ...(isEnvironment && { changes: changesBetween(stored?.value, value), release: releaseOf(value) }),
     };
     // A rollout that was killed could not add itself to the history.
-    const last = parseRollout((await kv.record(rolloutKey(service), call))?.value);
-    const killed = last?.status === "running" ? [archived({ ...last, ...INTERRUPTED, service })] : [];
+    const last = parseRollout((await kv.record(rolloutKey(service), call))?.value, service);
+    const killed = last?.status === "running" ? [archived({ ...last, ...INTERRUPTED })] : [];
     // Deleting a missing key with the same prefix tests now whether the token can write the history at the end.
     const probe: Operation = { op: "delete", key: trialKey(rolloutHistoryKey(service)) };
     // An empty trial, which also fails if the value or the message is too large, or the token lacks a right.
@@ -242,10 +242,7 @@ export class RolloutRun {
         await sleep(this.#core.platform.clock, POLL_MS, signal);
         signal.throwIfAborted();
       }
-      const instances = this.#instancesAt("start").map((instance) => {
-        const port = instance.seen?.previewPort;
-        return port === undefined ? instance : { ...instance, address: instance.address.replace(/\d+$/, String(port)) };
-      });
+      const instances = this.#instancesAt("start").map(forVerification);
       return await verify!({ stage: at + 1, instances, signal });
     });
   }

@@ -67,6 +67,11 @@ test.each<[string, RolloutInstance[], object]>([
   ["has refused an earlier trial", [instance("a", {}, { refused: { trial: TRIAL - 1, reason: "r" } })], WAITS],
   ["has refused the trial", [instance("a", {}, { refused: { trial: TRIAL, reason: "r" } })], FAILS],
   ["fails its check, which damping has not published", [changed({ health: "critical" })], FAILS],
+  [
+    "is impersonated by another instance",
+    [instance("a"), changed({ id: "b" })],
+    { failure: { reason: expect.stringContaining("a and b report the same start id") } },
+  ],
   ["has restarted", [instance("a2", { id: "a" })], FAILS],
 ])("the evaluation of a chosen instance that %s", (_name, instances, expected) => {
   expect(evaluate(instances, TRIAL, new Map([["a", { id: "a", step: "switch" }]]))).toMatchObject(expected);

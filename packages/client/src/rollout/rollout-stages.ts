@@ -273,6 +273,16 @@ export function hasReached(present: TrialStep | undefined, step: TrialStep): boo
 /** Decides from the reports and checks of the chosen instances. Their requests are judged separately. */
 export function evaluate(instances: readonly RolloutInstance[], trial: LogId, chosen: Chosen): Evaluation {
   const byStartId = new Map(instances.map((instance) => [instance.report?.startId, instance]));
+  // An instance that copies the start id of another could otherwise report success in its place.
+  const copied = instances.find((one) => one.report && byStartId.get(one.report.startId) !== one);
+  if (copied !== undefined) {
+    const twin = byStartId.get(copied.report!.startId)!;
+    return {
+      failure: {
+        reason: `${copied.id} and ${twin.id} report the same start id. Remove the instance that has copied it`,
+      },
+    };
+  }
   const waiting: string[] = [];
   for (const [startId, { id, step, isBroken }] of chosen) {
     const instance = byStartId.get(startId);

@@ -1,7 +1,9 @@
 import { durationText } from "@dister/model";
+import { HOST_NAME } from "@dister/types";
 import type { Core } from "../connection/core.ts";
 import { textOf } from "../connection/tasks.ts";
 import { Ended } from "./rollout-record.ts";
+import type { RolloutInstance } from "./rollout-stages.ts";
 
 /** One call of `verify`, which runs while the rollout keeps watching its instances. */
 export class Verification {
@@ -29,4 +31,17 @@ export class Verification {
     if (error !== undefined) throw new Ended("failed", { reason: `the verification fails: ${error}` });
     return this.#outcome !== undefined;
   }
+}
+
+/**
+ * Returns an instance with the address of its preview, if it has one.
+ * @throws Error for a host that a command could take for an option or for code. Older versions of dister have accepted such hosts.
+ */
+export function forVerification(instance: RolloutInstance): RolloutInstance {
+  const host = instance.address.replace(/:\d+$/, "");
+  if (host !== "" && !HOST_NAME.test(host.replace(/^\[(.*)\]$/, "$1"))) {
+    throw new Error(`${instance.id} has an invalid host. Remove that instance, or register it again`);
+  }
+  const port = instance.seen?.previewPort;
+  return port === undefined ? instance : { ...instance, address: `${host}:${port}` };
 }

@@ -1,5 +1,5 @@
 import { CATALOG_META, type CatalogNode, isAgentDown, NODES_SERVICE, publicMeta, weightsOf } from "@dister/model";
-import { instanceAddress, type ServiceInstance } from "@dister/types";
+import { HOST_NAME, instanceAddress, type ServiceInstance } from "@dister/types";
 import { serviceIdOf, serviceNameOf } from "../base/ids.ts";
 import type { Catalog } from "../calls/catalog.ts";
 import {
@@ -31,7 +31,7 @@ export function viewNode(node: CatalogNode, datacenter: string) {
     Datacenter: datacenter,
     TaggedAddresses: {
       ...Object.fromEntries(tags.map((tag) => [tag, address])),
-      ...taggedAddresses(instance, (value) => typeof value === "string"),
+      ...taggedAddresses(instance, isHost),
     },
     Meta: publicMeta(instance),
     CreateIndex: instance?.definedIndex ?? 1,
@@ -65,7 +65,7 @@ function taggedAddresses(instance: ServiceInstance | undefined, isValid: (value:
 
 function isServiceAddress(value: unknown): boolean {
   const { Address, Port } = (value ?? {}) as Record<string, unknown>;
-  return typeof Address === "string" && Number.isSafeInteger(Port);
+  return isHost(Address) && Number.isSafeInteger(Port);
 }
 
 /** Shows checks as they were at its creation. */
@@ -110,4 +110,8 @@ function viewCheck({ id, name, status, notes, output, type }: CheckState, node: 
     CreateIndex: entry?.instance.definedIndex ?? 1,
     ModifyIndex: entry?.service.modifyIndex ?? 1,
   };
+}
+
+function isHost(value: unknown): boolean {
+  return typeof value === "string" && (value === "" || HOST_NAME.test(value));
 }

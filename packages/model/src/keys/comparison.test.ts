@@ -1,10 +1,11 @@
 import { expect, test } from "vitest";
+import { orNothing } from "../basics/shape.ts";
 import {
   type CanaryComparison,
   type CanaryLimits,
+  COMPARISON,
   comparisonWarnings,
   evidenceOf,
-  isComparison,
   judge,
   latencyBucket,
   latencyMs,
@@ -117,5 +118,7 @@ test("a malformed comparison from another machine is recognized", () => {
     { canary: { ...good.canary, requests: "1" } },
     { overdue: -1 },
   ];
-  expect([null, 1, good, ...changes.map((change) => ({ ...good, ...change }))].filter(isComparison)).toEqual([good]);
+  expect([null, 1, good, ...changes.map((change) => ({ ...good, ...change }))].filter(orNothing(COMPARISON))).toEqual([
+    good,
+  ]);
 });

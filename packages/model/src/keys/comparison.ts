@@ -1,6 +1,7 @@
 // Canary analysis: what the proxies count while a canary and the old version share the requests, and what follows from the counts.
 // Everything here is a pure function. docs/internals/canary.md explains the test and its rules.
 
+import { integer, list, object, when } from "../basics/shape.ts";
 import { countText } from "../basics/units.ts";
 
 /** What one version did with its requests. Only first attempts count. */
@@ -63,6 +64,23 @@ const BUCKETS = { firstMs: 0.25, growth: 2 ** 0.25, count: 80 };
 const FAILURES_FOR_PROOF = 7;
 
 const NO_REQUESTS: Tally = { requests: 0, failures: 0, clientErrors: 0, unfinished: 0, latencies: [] };
+
+const TALLY = object<Tally>({
+  requests: integer(),
+  failures: integer(),
+  clientErrors: integer(),
+  unfinished: integer(),
+  latencies: list(integer(), BUCKETS.count),
+});
+
+/** Reads a comparison from another machine. */
+export const COMPARISON = object<CanaryComparison>({
+  canary: TALLY,
+  old: TALLY,
+  sums: when((sums) => sums.length === FACTORS.length && sums.every(Number.isFinite)),
+  repeated: integer(),
+  overdue: integer(),
+});
 
 /** Adds up the comparisons of several proxies. The sum of none is empty. */
 export function sumComparisons(comparisons: readonly CanaryComparison[]): CanaryComparison {
@@ -177,18 +195,6 @@ export function latencyMs({ latencies }: Tally, quantile: number): number | unde
 export function latencyText(tally: Tally, quantile: number): string {
   const ms = latencyMs(tally, quantile);
   return ms === undefined ? "-" : `${Number(ms.toPrecision(2)).toLocaleString("en-US")} ms`;
-}
-
-/** Whether a value from another machine has the shape of a comparison. */
-export function isComparison(value: unknown): value is CanaryComparison {
-  const { canary, old, sums, repeated, overdue } = { ...(value as CanaryComparison) };
-  const isCount = (count: number): boolean => Number.isSafeInteger(count) && count >= 0;
-  const isTally = ({ requests, failures, clientErrors, unfinished, latencies }: Tally): boolean =>
-    Array.isArray(latencies) &&
-    latencies.length <= BUCKETS.count &&
-    [requests, failures, clientErrors, unfinished, ...latencies].every(isCount);
-  const hasSums = Array.isArray(sums) && sums.length === FACTORS.length && sums.every(Number.isFinite);
-  return hasSums && isTally({ ...canary }) && isTally({ ...old }) && [repeated, overdue].every(isCount);
 }
 
 /** Whether something happens to most requests of the canary, and less than a quarter as often at the old version. */

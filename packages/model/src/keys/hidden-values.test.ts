@@ -22,7 +22,7 @@ test.each(["blue", '{"poolSize":10,"currency":"EUR"}', "QQ==", "http://h/?A=1"])
 });
 
 test("only the release is shown with its value", () => {
-  expect(hiddenLines("k@trial", onTrial("A=1\nB=sealed:k:AA\nRELEASE=v1"))).toEqual([
+  expect(hiddenLines("k@trial", onTrial("A=1\nB=sealed:0123abcd:AAAA\nRELEASE=v1"))).toEqual([
     "A (hidden)",
     "B (sealed)",
     "RELEASE=v1",

@@ -2,7 +2,8 @@
 // lease of its instance. It is not part of the instance's `meta`, where each change would wake all callers of the service.
 
 import type { LogId } from "@dister/types";
-import { type CanaryComparison, isComparison } from "./comparison.ts";
+import { integer, list, object, oneOf, optional, orNothing, parse, text, time, when } from "../basics/shape.ts";
+import { type CanaryComparison, COMPARISON } from "./comparison.ts";
 
 /**
  * The life of a process under `dister run`.
@@ -79,52 +80,38 @@ export function reportKey(service: string, instanceId: string): string {
 }
 
 /** Returns undefined for anything that is not a valid report, because any writer can set these keys. Drops unknown fields. */
-export function parseReport(text: unknown): InstanceReport | undefined {
-  try {
-    const { processes, trial } = JSON.parse(text as string) as InstanceReport;
-    if (!Array.isArray(processes) || !processes.every(isProcess)) return undefined;
-    return { processes: processes.map(knownFields), ...(trial && isTrialReport(trial) && { trial }) };
-  } catch {
-    // The text is not JSON, or contains null in the place of an object.
-    return undefined;
-  }
+export function parseReport(json: unknown): InstanceReport | undefined {
+  return parse(REPORT, json);
 }
 
-const STATES: readonly ProcessReport["state"][] = ["starting", "serving", "failing", "draining", "stopping", "waiting"];
+/** Reads {@link TrialReport.output}. */
+export const OUTPUT = list(
+  when<string>((line) => text(line).length <= OUTPUT_LIMITS.lineChars),
+  OUTPUT_LIMITS.lineCount,
+);
 
-function isTrialReport({ id, comparison, previewPort = 0, output = [] }: TrialReport): boolean {
-  const isLine = (line: unknown): boolean => typeof line === "string" && line.length <= OUTPUT_LIMITS.lineChars;
-  const isOutput = Array.isArray(output) && output.length <= OUTPUT_LIMITS.lineCount && output.every(isLine);
-  return (
-    [id, previewPort].every(Number.isSafeInteger) && isOutput && (comparison === undefined || isComparison(comparison))
-  );
-}
+/** More than the old and the new processes of the highest `--count`. */
+const PROCESSES_MAX = 1_000;
 
-function isProcess({
-  number,
-  state,
-  role,
-  release,
-  pid = 0,
-  version,
-  folder,
-  startedAt,
-  output,
-  restarts,
-  lastEnd,
-}: ProcessReport): boolean {
-  const isTime = (time: unknown): boolean => typeof time === "string" && !Number.isNaN(Date.parse(time));
-  return (
-    STATES.includes(state) &&
-    [number, pid, restarts].every(Number.isSafeInteger) &&
-    [role, version, release, folder, output].every((field) => field === undefined || typeof field === "string") &&
-    (startedAt === undefined || isTime(startedAt)) &&
-    (lastEnd === undefined || (typeof lastEnd.reason === "string" && isTime(lastEnd.at)))
-  );
-}
+const PROCESS = object<ProcessReport>({
+  number: integer(),
+  state: oneOf("starting", "serving", "failing", "draining", "stopping", "waiting"),
+  role: optional(oneOf("canary", "standby")),
+  pid: optional(integer()),
+  version: optional(text),
+  release: optional(text),
+  folder: optional(text),
+  startedAt: optional(time),
+  output: optional(text),
+  restarts: integer(),
+  lastEnd: optional(object({ reason: text, at: time })),
+});
 
-function knownFields(process: ProcessReport): ProcessReport {
-  const { number, state, role, pid, version, release, folder, startedAt, output, restarts } = process;
-  const lastEnd = process.lastEnd && { reason: process.lastEnd.reason, at: process.lastEnd.at };
-  return { number, state, role, pid, version, release, folder, startedAt, output, restarts, lastEnd };
-}
+const TRIAL = object<TrialReport>({
+  id: integer(),
+  comparison: optional(COMPARISON),
+  previewPort: optional(integer(1, 65_535)),
+  output: optional(OUTPUT),
+});
+
+const REPORT = object<InstanceReport>({ processes: list(PROCESS, PROCESSES_MAX), trial: orNothing(TRIAL) });

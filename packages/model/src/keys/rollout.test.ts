@@ -12,7 +12,7 @@ test.each([
   '{"id":1,"value":"v","startIds":[1]}',
 ])("the value %j is no trial, no rollout, and no report", (text) => {
   const reports = configReports({ "dister.config.1": text! });
-  expect([parseTrial(text), parseRollout(text), reports]).toEqual([undefined, undefined, []]);
+  expect([parseTrial(text), parseRollout(text, "shop"), reports]).toEqual([undefined, undefined, []]);
 });
 
 test("a report of the longest key fits into meta with any reason", () => {

@@ -1,10 +1,24 @@
 // What a rollout, its instances, and its observers exchange, through ordinary keys and the metadata of instances.
 // The servers have no part in it. See docs/internals/rollouts.md.
 
-import { DisterError, type LogId } from "@dister/types";
-import { type CanaryComparison, isComparison } from "./comparison.ts";
+import { DisterError, LIMITS, type LogId } from "@dister/types";
+import {
+  integer,
+  list,
+  matching,
+  object,
+  oneOf,
+  optional,
+  orNothing,
+  parse,
+  text,
+  time,
+  uncutText,
+  when,
+} from "../basics/shape.ts";
+import { type CanaryComparison, COMPARISON } from "./comparison.ts";
 import type { EnvironmentChanges } from "./environment.ts";
-import { reportsPrefix } from "./process-report.ts";
+import { OUTPUT, reportsPrefix } from "./process-report.ts";
 
 /** A value on trial, in the key {@link trialKey}. It ends with the lease of its rollout. */
 export interface Trial {
@@ -143,6 +157,65 @@ const RESTART_SUFFIX = "@restart";
 const REPORT_META = "dister.config.";
 /** Of a value in `meta`. */
 const REPORT_CHARS_MAX = 1_024;
+/** Of the stages, the warnings, and the names in a {@link Rollout}. */
+const ITEMS_MAX = 1_000;
+
+const MILLISECONDS = when<number>((ms) => Number.isFinite(ms) && ms >= 0);
+const TEXTS = list(text, ITEMS_MAX);
+const FLAG = optional(oneOf(true));
+const ORIGIN = { version: optional(integer()), trial: optional(integer()) };
+
+/** The fields of a {@link ConfigReport} that say which value is in use. */
+export const USE_FIELDS = { key: text, ...ORIGIN, refused: optional(object<Refusal>({ ...ORIGIN, reason: text })) };
+
+const CONFIG_REPORT = object<ConfigReport>({
+  ...USE_FIELDS,
+  startId: text,
+  prepared: optional(object({ trial: integer(), step: optional(oneOf(...TRIAL_STEPS)) })),
+  isSupervised: FLAG,
+  usesRelease: FLAG,
+  canCompare: FLAG,
+  isChanging: FLAG,
+  detectionMs: optional(MILLISECONDS),
+});
+
+const STAGE = object<RolloutStage>({
+  step: optional(oneOf("prepare", "compare")),
+  size: matching(/^\d{1,6}%?$/),
+  instances: optional(list(text, LIMITS.serviceNodesMax)),
+});
+
+const ROLLOUT = object<Rollout>({
+  id: integer(1),
+  service: text,
+  key: optional(text),
+  message: optional(text),
+  startedBy: text,
+  startedAt: time,
+  updatedAt: time,
+  status: oneOf("running", "done", "failed", "aborted", "conflict", "interrupted"),
+  phase: oneOf("changing", "soaking", "verifying"),
+  soakMs: MILLISECONDS,
+  stages: list(STAGE, ITEMS_MAX),
+  failure: optional(object<RolloutFailure>({ instance: optional(text), reason: text, output: optional(OUTPUT) })),
+  changes: optional(object({ added: TEXTS, changed: TEXTS, removed: TEXTS })),
+  release: optional(text),
+  version: optional(integer()),
+  // The sum of several absurd reports may be out of range, which must not make the record unreadable.
+  comparison: orNothing(COMPARISON),
+  warnings: optional(TEXTS),
+});
+
+const TRIAL = object<Trial>({
+  id: integer(),
+  value: uncutText,
+  startIds: list(text, Number.POSITIVE_INFINITY),
+  // `trialStep` checks the step that it reads.
+  steps: optional(when((steps) => typeof steps === "object")),
+  canary: optional(
+    object<CanaryRules>({ replyTimeoutMs: when((ms) => MILLISECONDS(ms) > 0), failOn: TEXTS, hasPreview: Boolean }),
+  ),
+});
 
 /** It starts with the key, so that every rule that allows to read the key also allows to read the trial. */
 export function trialKey(key: string): string {
@@ -171,12 +244,8 @@ export function isRolloutKey(key: string): boolean {
 }
 
 /** Returns undefined for anything else, because any writer can set these keys. */
-export function parseTrial(text: unknown): Trial | undefined {
-  const trial = parseObject<Trial>(text);
-  const { id, value, startIds, canary } = trial;
-  const hasRules = canary === undefined || (canary?.replyTimeoutMs > 0 && isTexts(canary.failOn));
-  const isValid = typeof id === "number" && typeof value === "string" && isTexts(startIds) && hasRules;
-  return isValid ? (trial as Trial) : undefined;
+export function parseTrial(json: unknown): Trial | undefined {
+  return parse(TRIAL, json);
 }
 
 /** Returns how far one start of an instance is to go with a trial, or undefined if it takes no part yet. */
@@ -190,23 +259,10 @@ export function chosenTrial(text: unknown, startId: string): Trial | undefined {
   return trial?.startIds.includes(startId) ? trial : undefined;
 }
 
-/** Returns undefined for anything else. */
-export function parseRollout(text: unknown): Rollout | undefined {
-  const rollout = parseObject<Rollout>(text);
-  const { id, service, startedBy, startedAt, updatedAt, status, phase, stages, failure, changes, comparison } = rollout;
-  const isStage = (stage?: RolloutStage) =>
-    typeof stage?.size === "string" && isOptional(stage.step, "string") && isTexts(stage.instances ?? []);
-  const isValid =
-    typeof id === "number" &&
-    [service, startedBy, startedAt, updatedAt, status, phase].every((field) => typeof field === "string") &&
-    [rollout.key, rollout.message, rollout.release, failure?.instance].every((field) => isOptional(field, "string")) &&
-    (failure === undefined || typeof failure?.reason === "string") &&
-    isOptional(rollout.version, "number") &&
-    [rollout.warnings ?? [], failure?.output ?? []].every(isTexts) &&
-    (changes === undefined || [changes?.added, changes?.changed, changes?.removed].every(isTexts)) &&
-    (comparison === undefined || isComparison(comparison)) &&
-    isListOf(stages, isStage);
-  return isValid ? (rollout as Rollout) : undefined;
+/** Returns undefined for anything else, and for a record that names another service than the one that it is stored under. */
+export function parseRollout(json: unknown, service: string): Rollout | undefined {
+  const rollout = parse(ROLLOUT, json);
+  return rollout?.service === service ? rollout : undefined;
 }
 
 /** Returns the last stage that has begun, from 0; -1 before the first. */
@@ -219,16 +275,11 @@ export function reportsMeta(reports: readonly ConfigReport[]): Record<string, st
   return Object.fromEntries(reports.map((report, at) => [REPORT_META + (at + 1), encodeReport(report)]));
 }
 
-/** Returns the reports in the `meta` of an instance. */
+/** Returns the valid reports in the `meta` of an instance. */
 export function configReports(meta: Readonly<Record<string, string>> = {}): ConfigReport[] {
   return Object.entries(meta)
     .filter(([name]) => isReportMeta(name))
-    .map(([, text]) => parseObject<ConfigReport>(text))
-    .filter((report): report is ConfigReport => {
-      const { key, startId, refused } = report;
-      const hasReason = refused === undefined || typeof refused?.reason === "string";
-      return typeof key === "string" && typeof startId === "string" && hasReason;
-    });
+    .flatMap(([, json]) => parse(CONFIG_REPORT, json) ?? []);
 }
 
 /** Returns the names of the services with a present instance that takes part in the rollouts of a key. */
@@ -258,24 +309,4 @@ function encodeReport(report: ConfigReport): string {
     ...report,
     refused: { ...refused, reason: refused.reason.slice(0, refused.reason.length / 2) },
   });
-}
-
-function parseObject<T>(text: unknown): Partial<T> {
-  try {
-    return { ...JSON.parse(text as string) };
-  } catch {
-    return {};
-  }
-}
-
-function isOptional(value: unknown, type: "string" | "number"): boolean {
-  return value === undefined || typeof value === type;
-}
-
-function isTexts(list: unknown): boolean {
-  return isListOf(list, (text) => typeof text === "string");
-}
-
-function isListOf(list: unknown, isItem: (item: never) => boolean): boolean {
-  return Array.isArray(list) && (list as never[]).every(isItem);
 }

@@ -1,7 +1,8 @@
 // What `dister run` and the library in its program tell each other, so that `config()` takes part in rollouts through the instance
 // of `dister run`. Each `config()` opens one connection to a Unix socket, and sends its current report as a line of JSON.
 
-import { assertReportable, type ConfigReport } from "./rollout.ts";
+import { object, parse } from "../basics/shape.ts";
+import { assertReportable, type ConfigReport, USE_FIELDS } from "./rollout.ts";
 
 /** The variable that contains a {@link RunInstance} as JSON. */
 export const RUN_VARIABLE = "DISTER_RUN";
@@ -23,15 +24,9 @@ export type ConfigUse = Pick<ConfigReport, "key" | "version" | "trial" | "refuse
 
 /** Returns undefined for anything else. Drops unknown fields. */
 export function parseConfigUse(line: string): ConfigUse | undefined {
-  try {
-    const { key, version, trial, refused: sent } = JSON.parse(line) as ConfigUse;
-    const refused = sent ? { version: sent.version, trial: sent.trial, reason: sent.reason } : undefined;
-    assertReportable(key);
-    const isValid =
-      [key, refused ? refused.reason : ""].every((text) => typeof text === "string") &&
-      [version, trial, refused?.version, refused?.trial].every((id) => id === undefined || Number.isSafeInteger(id));
-    return isValid ? { key, version, trial, refused } : undefined;
-  } catch {
-    return undefined;
-  }
+  return parse((value) => {
+    const use = object<ConfigUse>(USE_FIELDS)(value);
+    assertReportable(use.key);
+    return use;
+  }, line);
 }

@@ -1,6 +1,6 @@
 import type { Status } from "../cluster/node-info.ts";
 import type { ServiceType } from "./check-types.ts";
-import type { CheckStatus, InstanceState } from "./records.ts";
+import type { CheckStatus, InstanceState, Writers } from "./records.ts";
 
 /** Result of the checks that one observer runs for an instance. */
 export interface ObserverChecks {
@@ -27,7 +27,7 @@ export interface CheckResults {
 }
 
 /** An instance with its check results: an element of the reply of `GET /service/checks`. */
-export interface InstanceChecks {
+export interface InstanceChecks extends Writers {
   readonly id: string;
   readonly state: InstanceState;
   /** 1: active and not critical. */

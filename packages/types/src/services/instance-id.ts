@@ -1,6 +1,9 @@
 /** The characters in the name of a service. */
 export const SERVICE_NAME = /^[\p{L}\p{M}\p{N}_.:@%-]+$/u;
 
+/** The characters in a host name or an IP address. No program takes such a text for an option, and no shell for code. */
+export const HOST_NAME = /^(?!-)[\p{L}\p{M}\p{N}_.:%-]+$/u;
+
 /** Fields with the address of an instance. */
 interface Addressed {
   readonly id?: string | undefined;

@@ -3,7 +3,7 @@ import { isHexId } from "../base/ids.ts";
 import { LIMITS } from "../base/limits.ts";
 import { chars } from "../schema/chars.ts";
 import { CHECK_TYPE_NAMES } from "./check-types.ts";
-import { instanceAddress, writtenAddress } from "./instance-id.ts";
+import { HOST_NAME, instanceAddress, writtenAddress } from "./instance-id.ts";
 import { URL_CHARS_MAX, withLoginAsHeader } from "./web-check.ts";
 import { WEB_CHECK_FIELDS } from "./web-check-schema.ts";
 
@@ -30,8 +30,8 @@ const sentText = (max: number) => text(max).regex(/^\P{Cc}*$/u, { error: "text w
 const isHostAlone = (value: string): boolean => !/[[\]]/.test(value) && value.split(":").length !== 2;
 
 const hostName = text(255)
-  .regex(/^[^\s/?#@\\\p{Cc}]+$/u, { error: "a host name or address" })
-  .refine(isHostAlone, { error: "a host name or address without port; IPv6 without brackets" });
+  .refine(isHostAlone, { error: "a host name or address without port; IPv6 without brackets" })
+  .refine((value) => HOST_NAME.test(value), { error: "a host name or address" });
 
 /** Service types; each has its own check. */
 export const ServiceTypeSchema = z.enum(CHECK_TYPE_NAMES);
@@ -40,6 +40,8 @@ export const ServiceTypeSchema = z.enum(CHECK_TYPE_NAMES);
 function isCheckUrl(value: string): boolean {
   const url = value.length <= URL_CHARS_MAX ? URL.parse(value) : null;
   if (url === null || url.hostname.length > 255 || url.port === "0") return false;
+  // An instance without a host gets the host of its URL.
+  if (!HOST_NAME.test(instanceAddress({ url: value }).host!)) return false;
   return (url.protocol === "http:" || url.protocol === "https:") && url.username === "" && url.password === "";
 }
 

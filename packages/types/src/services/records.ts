@@ -36,7 +36,7 @@ export interface CheckState {
   readonly endsAtMs?: number;
 }
 
-/** The tokens that wrote a service or an instance, by name. Check results change neither, and replies have neither. */
+/** The tokens that wrote a service or an instance, by name. Check results change neither, and only `GET /service/checks` returns them. */
 export interface Writers {
   /** The first one that registered it since it was created; absent if none did. */
   readonly owner?: string;

@@ -38,6 +38,8 @@ export const ServiceChecksSchema: z.ZodType<ServiceChecks> = z.object({
       since: z.string().exactOptional().describe("Time of the last status change by checks."),
       status: z.literal([0, 1]),
       retained: z.boolean(),
+      owner: name.exactOptional().describe("The token that first registered the instance."),
+      author: name.exactOptional().describe("The token that last registered it or changed its mode."),
       observers,
       checks: listOf(z.object({ id: name, type: ServiceTypeSchema, state: checkState, observers })).exactOptional(),
     }),

@@ -200,7 +200,9 @@ export class HealthMonitor {
       if (isAgentDown(instance)) results.push(this.#agentResults(instance));
       const details =
         instance.checks === undefined ? { observers: results[0]?.observers ?? [] } : { observers: [], checks: results };
-      return { id, state, status, ...(since === undefined ? {} : { since }), retained: instance.retained, ...details };
+      const { retained, owner, author } = instance;
+      const writers = { ...(owner && { owner }), ...(author && { author }) };
+      return { id, state, status, ...(since === undefined ? {} : { since }), retained, ...writers, ...details };
     });
     return { name, type, protected: protectedMs > 0, instances: checks };
   }

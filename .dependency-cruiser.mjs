@@ -10,6 +10,7 @@ const MAY = {
   balance: ["types", "model"],
   health: ["types"],
   certificates: ["types"],
+  secrets: ["types", "model"],
   consul: ["types", "model"],
   dns: ["types", "model"],
   client: ["types", "model", "balance"],
@@ -31,7 +32,7 @@ const APPS = {
     "certificates",
     "testing",
   ],
-  cli: ["types", "model", "client", "supervisor", "consul", "certificates"],
+  cli: ["types", "model", "client", "supervisor", "consul", "certificates", "secrets"],
   console: ["types", "model", "client"],
 };
 const folder = (names) => names.map((name) => (name in APPS ? `^apps/${name}/` : `^packages/${name}/`));

@@ -20,6 +20,7 @@ import { type Connection, readApi } from "./session/connection.ts";
 import { examples } from "./session/help.ts";
 import type { Session } from "./session/session.ts";
 import { addCert, addSetup } from "./setup/commands.ts";
+import { addKeypair } from "./setup/keypair-commands.ts";
 import { EXIT } from "./terminal/exit-code.ts";
 import { addUp } from "./up/commands.ts";
 import { VERSION } from "./version.ts";
@@ -69,6 +70,7 @@ export function buildProgram(session: Session, prepare: (program: Command) => vo
   addUp(program, session);
   const node = addNode(program, session);
   program.commandsGroup("Access control:");
+  addKeypair(program, session);
   addToken(program, session);
   addRole(program, session);
   addOwner(program, session);

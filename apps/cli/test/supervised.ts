@@ -145,8 +145,8 @@ export async function supervisedServices() {
     return { ...started, pids: processes.map(({ pid }) => pid!), id: instance!.id, port: instance!.port! };
   }
 
-  function dister(argv: readonly string[], input = "") {
-    const io = new Capture({ ...process.env, DISTER_URL: node.url });
+  function dister(argv: readonly string[], input = "", variables: Record<string, string> = {}) {
+    const io = new Capture({ ...process.env, DISTER_URL: node.url, ...variables });
     io.stdin = Readable.from([Buffer.from(input)]);
     return Object.assign(io, { ended: run(argv, io) });
   }

@@ -85,7 +85,15 @@ export {
   trialStep,
 } from "./keys/rollout.ts";
 export { type ConfigUse, parseConfigUse, RUN_VARIABLE, type RunInstance } from "./keys/run-channel.ts";
-export { isSealed, keypairOf, parseSealed, publicKeyKey, type SealedValue, sealedText } from "./keys/sealed-value.ts";
+export {
+  isSealed,
+  keypairOf,
+  keypairsOf,
+  parseSealed,
+  publicKeyKey,
+  type SealedValue,
+  sealedText,
+} from "./keys/sealed-value.ts";
 export {
   CATALOG_META,
   type CatalogNode,

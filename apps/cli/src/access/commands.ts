@@ -1,8 +1,9 @@
 import type { Client, NewToken } from "@dister/client";
-import { environmentKey } from "@dister/model";
+import { environmentKey, keypairsOf } from "@dister/model";
 import { type Amounts, DisterError, RESOURCE_NAMES, type Rule } from "@dister/types";
 import { type Command, InvalidArgumentError } from "commander";
 import { DAEMON_FLAGS, forDaemon } from "../backup/commands.ts";
+import { keyLine } from "../secrets/key-line.ts";
 import { durationOption, readList, readNonEmpty, repeatable } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
@@ -52,6 +53,7 @@ export function addToken(program: Command, session: Session): void {
       "With --run or --deploy: a key of its environment; repeatable (default: SERVICE/env)",
       repeatable(readNonEmpty),
     )
+    .option("--with-keys", "With --run: add the private keys of the service, for dister run --install --stdin")
     .addHelpText(
       "after",
       examples(
@@ -60,11 +62,16 @@ export function addToken(program: Command, session: Session): void {
         "dister token create pipeline --deploy shop",
       ),
     )
-    .action((name: string, rules: Rule[], options: CreateOptions) => {
+    .action((name: string, rules: Rule[], { withKeys, ...options }: CreateOptions & { withKeys?: boolean }) => {
       if (options.env && !options.run && !options.deploy)
         throw new InvalidArgumentError("--env requires --run or --deploy");
       if (options.run && options.deploy) throw new InvalidArgumentError("--run and --deploy need separate tokens");
-      return session.write(({ client }) => createToken(client, name, rules, options));
+      if (withKeys && !options.run) throw new InvalidArgumentError("--with-keys requires --run");
+      const keys = withKeys && keyLine(keypairsOf(options.env ?? [environmentKey(options.run!)]), session.io.env);
+      return session.write(async ({ client }) => {
+        const reply = await createToken(client, name, rules, options);
+        return keys ? { ...reply, data: { ...(reply.data as NewToken), keys }, text: `${reply.text} ${keys}` } : reply;
+      });
     });
   token
     .command("ls")

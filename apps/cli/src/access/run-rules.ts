@@ -1,7 +1,15 @@
 // The rights that `dister run` and a pipeline need, for `dister token create` and `dister run --install`.
 
 import type { Client } from "@dister/client";
-import { isRolloutKey, reportsPrefix, restartKey, rolloutHistoryKey, rolloutKey } from "@dister/model";
+import {
+  isRolloutKey,
+  keypairsOf,
+  publicKeyKey,
+  reportsPrefix,
+  restartKey,
+  rolloutHistoryKey,
+  rolloutKey,
+} from "@dister/model";
 import type { Rule } from "@dister/types";
 
 /** What one `dister run` works with. */
@@ -24,11 +32,12 @@ export function runRules({ service, keys }: RunScope): Rule[] {
 
 /**
  * Returns the least rules for deploys, rollbacks, and restarts. They allow reading all services, because any service may follow the
- * keys. They allow writing neither instances nor their reports.
+ * keys. They allow writing neither instances, nor their reports, nor public keys.
  */
 export function deployRules({ service, keys }: RunScope): Rule[] {
   const written = [...keys, rolloutKey(service), rolloutHistoryKey(service), restartKey(service)];
-  const reads = [...keys, `${service}/@`].map((key): Rule => `kv:read ${key}`);
+  const shared = keypairsOf(keys).filter((keypair) => keypair !== service);
+  const reads = [...keys, `${service}/@`, ...shared.map(publicKeyKey)].map((key): Rule => `kv:read ${key}`);
   return ["service:read", ...reads, ...written.map((key): Rule => `kv:write ${key}`)];
 }
 

@@ -1,19 +1,23 @@
 // The everyday commands that change the environment of a service, or show it.
 
 import { RELEASE_VARIABLE, variableProblem } from "@dister/model";
+import { keyFolders, openVariables } from "@dister/secrets";
 import { SERVICE_NAME } from "@dister/types";
 import { type Command, InvalidArgumentError } from "commander";
 import { SHOW_VALUES } from "../kv/hidden.ts";
 import { filled, readNonEmpty, repeatable } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
+import { readSecretInput } from "../terminal/secret-input.ts";
 import { showRolledOut, withStages } from "./commands.ts";
 import {
+  type ChangeRequest,
   getVariable,
   importVariables,
   type LayerNames,
   listVariables,
   readVariables,
+  resealVariables,
   setVariables,
 } from "./environment.ts";
 import { execute } from "./exec.ts";
@@ -21,6 +25,7 @@ import { rollBack, showHistory } from "./history.ts";
 import type { RolloutFlags } from "./rollout.ts";
 
 type Edit = readonly [name: string, value: string | undefined];
+type ChangeFlags = Omit<ChangeRequest, "service">;
 type LayerFlags = Omit<LayerNames, "service">;
 
 const KEY = ["--key <key>", "The key of the environment (default: SERVICE/env)", readNonEmpty] as const;
@@ -81,7 +86,9 @@ function addEnvReads(env: Command, session: Session): void {
     .addHelpText("after", examples("dister env exec shop -- npm run migrate"))
     .action((service: string, command: string[], flags: LayerFlags) =>
       session.run(async ({ client }) => {
-        const { variables } = await readVariables(client, { ...flags, service });
+        const stored = await readVariables(client, { ...flags, service });
+        const sources = stored.layers.map(({ key }) => key);
+        const variables = await openVariables(sources, stored.variables, { folders: keyFolders(session.io.env) });
         return await execute(command, { ...flags, variables }, session.io);
       }),
     );
@@ -90,11 +97,21 @@ function addEnvReads(env: Command, session: Session): void {
 function addEnvChanges(env: Command, session: Session): void {
   changing(env.command("set"))
     .description("Set variables with a rollout")
-    .argument("<variable...>", "NAME=VALUE")
-    .addHelpText("after", examples("dister env set shop POOL_SIZE=40 'GREETING=good morning'"))
-    .action((service: string, words: string[], flags: RolloutFlags) =>
-      edit(session, { ...flags, service }, words.map(readAssignment)),
-    );
+    .argument("[variable...]", "NAME=VALUE")
+    .option("--secret <name>", "Read the value of this variable from standard input, and seal it", addNames)
+    .addHelpText(
+      "after",
+      examples("dister env set shop POOL_SIZE=40 'GREETING=good morning'", "dister env set shop --secret DB_PASSWORD"),
+    )
+    .action(async (service: string, words: string[], flags: ChangeFlags) => {
+      const edits = words.map(readAssignment);
+      const [name, second] = secretNames(flags);
+      if (second !== undefined)
+        throw new InvalidArgumentError('to seal several values at once, use "dister env import"');
+      if (name !== undefined) edits.push([name, await readSecretInput(`the value of ${name}`, session.io)]);
+      if (edits.length === 0) throw new InvalidArgumentError("add NAME=VALUE, or --secret NAME");
+      await edit(session, { ...flags, service }, edits);
+    });
   changing(env.command("unset"))
     .description("Remove variables with a rollout")
     .argument("<name...>")
@@ -107,10 +124,37 @@ function addEnvChanges(env: Command, session: Session): void {
     .description("Set the variables of a file with a rollout; the release stays")
     .argument("[file]", "Dotenv text or a JSON object, or - for standard input", "-")
     .option("--prune", "Remove the variables that are not in the file")
-    .addHelpText("after", examples("dister env import shop .env", "dister env import shop .env --prune --dry-run"))
-    .action((service: string, file: string, flags: RolloutFlags) =>
-      showRolledOut(session, (client) => importVariables(client, { ...flags, service, file }, session)),
+    .option("--secret <names>", "Variables to seal, comma-separated; those that are sealed now stay sealed", addNames)
+    .addHelpText(
+      "after",
+      examples(
+        "dister env import shop .env --secret DB_PASSWORD,API_KEY",
+        "dister env import shop .env --prune --dry-run",
+      ),
+    )
+    .action((service: string, file: string, flags: ChangeFlags) => {
+      const request = { ...flags, service, file, secret: secretNames(flags) };
+      return showRolledOut(session, (client) => importVariables(client, request, session));
+    });
+  changing(env.command("reseal"))
+    .description("Seal the sealed values for the current key, after dister keypair rotate")
+    .addHelpText("after", examples("dister env reseal shop"))
+    .action((service: string, flags: RolloutFlags) =>
+      showRolledOut(session, (client) => resealVariables(client, { ...flags, service }, session)),
     );
+}
+
+/** An empty list becomes an invalid name, so that an unset variable of a script does not leave passwords unsealed. */
+function addNames(text: string, before: readonly string[] = []): string[] {
+  return [...before, ...text.split(",").map((name) => name.trim())];
+}
+
+/** The names are checked here, because an error of the option's parser would quote `NAME=PASSWORD`. */
+function secretNames({ secret = [] }: ChangeFlags): readonly string[] {
+  if (secret.every((name) => variableProblem(name, undefined) === undefined)) return secret;
+  throw new InvalidArgumentError(
+    "--secret takes the name of a variable without its value, because other users can see arguments",
+  );
 }
 
 /** Adds the first argument and the options of a command that changes an environment. */
@@ -119,11 +163,7 @@ function changing(command: Command, kind?: { readonly isQuick: boolean }): Comma
   return withStages(command.option(...KEY).option(...SHOW_VALUES), kind);
 }
 
-function edit(
-  session: Session,
-  request: RolloutFlags & { service: string; isDeploy?: boolean },
-  list: readonly Edit[],
-): Promise<void> {
+function edit(session: Session, request: ChangeRequest & { isDeploy?: boolean }, list: readonly Edit[]): Promise<void> {
   const edits = new Map(list);
   for (const [name, value] of list) {
     const problem = variableProblem(name, value);

@@ -1,19 +1,23 @@
 // `dister env` and `dister deploy`: read and change the variables of a service.
 
-import type { Client, Service, Value } from "@dister/client";
+import type { Client, KvRecord, Service, Value } from "@dister/client";
 import {
   configReports,
   editEnvironment,
   environmentKey,
   isRolloutKey,
+  isSealed,
   layeredVariables,
+  parseSealed,
   RELEASE_VARIABLE,
   type Variables,
 } from "@dister/model";
+import { keyFolders, keyIdOf, openVariables } from "@dister/secrets";
 import { isDisterError } from "@dister/types";
+import { plainCopyOf, publicKeyFor, sealAll, secretsAmong } from "../secrets/sealed-edits.ts";
 import type { Session } from "../session/session.ts";
 import { EXIT } from "../terminal/exit-code.ts";
-import { CommandError } from "../terminal/failure.ts";
+import { CommandError, refused } from "../terminal/failure.ts";
 import { type Reply, warn } from "../terminal/output.ts";
 import { printable, simpleTable } from "../terminal/table.ts";
 import { type RolloutFlags, readText, rollOut, variablesIn } from "./rollout.ts";
@@ -30,31 +34,36 @@ export interface LayerNames {
   readonly key?: readonly string[];
 }
 
-/** Changes variables with a rollout. A variable without a value is removed. */
+/** What all commands that change variables are given. */
+export interface ChangeRequest extends EnvironmentName, RolloutFlags {
+  /** The names of the variables to seal. */
+  readonly secret?: readonly string[];
+}
+
+/** New values by name. A variable without a value is removed. */
+type Edits = ReadonlyMap<string, string | undefined>;
+
+/** Changes variables with a rollout. */
 export async function setVariables(
   client: Client,
-  request: EnvironmentName &
-    RolloutFlags & { readonly edits: ReadonlyMap<string, string | undefined>; readonly isDeploy?: boolean },
+  request: ChangeRequest & { readonly edits: Edits; readonly isDeploy?: boolean },
   session: Session,
 ): Promise<Reply> {
-  const { key, stored, text, layers } = await openEnvironment(client, request);
+  const { key, stored, layers } = await openEnvironment(client, request);
   // A pipeline must not pass with a mistyped name.
   if (request.isDeploy && stored === undefined && layers.length === 0) {
     throw notFound(
       `${request.service} has neither an instance nor an environment. Check the name, or start it with "dister run"`,
     );
   }
-  // Only a valid environment can be edited.
-  variablesIn(text, key);
   for (const warning of await overrides(client, { key, layers }, request.edits)) warn(session.io, warning);
-  const value = editEnvironment(text as string, request.edits);
-  return await rollOut(client, { ...request, key, stored, value, isEnvironment: true }, session);
+  return await rollOutEdits(client, { ...request, key, stored }, session);
 }
 
 /** Sets the variables of a file. With `prune`, the file replaces the environment. The release always stays. */
 export async function importVariables(
   client: Client,
-  request: EnvironmentName & RolloutFlags & { readonly file: string; readonly prune?: boolean },
+  request: ChangeRequest & { readonly file: string; readonly prune?: boolean },
   session: Session,
 ): Promise<Reply> {
   const file = await readText(request.file, session.io);
@@ -68,8 +77,42 @@ export async function importVariables(
   if (kept.length > 0) warn(session.io, `${kept.join(", ")}: not in the file, but kept; add --prune to remove`);
   for (const warning of await overrides(client, { key, layers }, edits)) warn(session.io, warning);
   if (release !== undefined) edits.set(RELEASE_VARIABLE, release);
-  const value = editEnvironment(request.prune || stored === undefined ? file : (text as string), edits);
-  return await rollOut(client, { ...request, key, stored, value, isEnvironment: true }, session);
+  const base = request.prune || stored === undefined ? file : undefined;
+  return await rollOutEdits(client, { ...request, key, stored, edits, base }, session);
+}
+
+/** Opens the values that are sealed for old keys, and rolls them out sealed for the current key. */
+export async function resealVariables(client: Client, request: ChangeRequest, session: Session): Promise<Reply> {
+  const { key, stored, text } = await openEnvironment(client, request);
+  const keyId = keyIdOf(await publicKeyFor(client, key));
+  const old = Object.entries(variablesIn(text, key)).filter(
+    ([, value]) => (parseSealed(value)?.keyId ?? keyId) !== keyId,
+  );
+  const opened = await openVariables([key], Object.fromEntries(old), { folders: keyFolders(session.io.env) });
+  const edits = await sealAll(client, key, new Map(Object.entries(opened)));
+  return await rollOutEdits(client, { ...request, key, stored, edits }, session);
+}
+
+/** Seals what is secret, and rolls the edited text out. `base` is the text to edit, by default the stored one. */
+async function rollOutEdits(
+  client: Client,
+  request: ChangeRequest & { key: string; stored: KvRecord | undefined; edits: Edits; base?: string | undefined },
+  session: Session,
+): Promise<Reply> {
+  const { key, stored, edits, secret: named = [] } = request;
+  const before = variablesIn(stored?.value ?? "", key);
+  const text = String(stored?.value ?? "");
+  const secrets = secretsAmong(edits, named, before);
+  const value = editEnvironment(request.base ?? text, new Map([...edits, ...(await sealAll(client, key, secrets))]));
+  for (const [name, secret] of secrets) {
+    const copy = plainCopyOf(secret, value, variablesIn(value, key));
+    const wasPlain = before[name] === secret || plainCopyOf(secret, text, before) !== undefined;
+    const advice = `the value of ${name} also occurs in ${copy}, which is not sealed. Seal or remove that too`;
+    if (copy !== undefined && !wasPlain) throw refused(`${advice}; nothing was changed`);
+    if (copy !== undefined) warn(session.io, advice);
+    if (wasPlain) warn(session.io, `${name} was stored as plain text, and may be in backups. Change that password`);
+  }
+  return await rollOut(client, { ...request, value, isEnvironment: true }, session);
 }
 
 export async function listVariables(
@@ -80,16 +123,24 @@ export async function listVariables(
   const data = Object.entries(variables).map(([name, value]) => ({
     name,
     key: layers.findLast((layer) => Object.hasOwn(layer.variables, name))!.key,
-    value: request.showValues || name === RELEASE_VARIABLE ? value : undefined,
+    value: (request.showValues || name === RELEASE_VARIABLE) && !isSealed(value) ? value : undefined,
+    sealedFor: parseSealed(value)?.keyId,
   }));
-  const rows = data.map(({ name, key, value = "(hidden)" }) => [name, key, value || '""']);
+  const rows = data.map(({ name, key, sealedFor, value = "(hidden)" }) => [
+    name,
+    key,
+    sealedFor ? `(sealed for the key ${sealedFor})` : value || '""',
+  ]);
   return { data, text: simpleTable(["NAME", "KEY", "VALUE"], rows) ?? "no variables" };
 }
 
 export async function getVariable(client: Client, request: LayerNames, name: string): Promise<Reply> {
   const { variables } = await readVariables(client, request);
-  if (Object.hasOwn(variables, name)) return { data: variables[name], text: variables[name]! };
-  throw notFound(`${request.service} has no variable ${name}`);
+  if (!Object.hasOwn(variables, name)) throw notFound(`${request.service} has no variable ${name}`);
+  if (!isSealed(variables[name]!)) return { data: variables[name], text: variables[name]! };
+  throw refused(
+    `${name} is sealed. Where the private key is, run: dister env exec ${request.service} -- printenv ${name}`,
+  );
 }
 
 /** Returns the variables that `dister run` gives the program, and the keys that they come from. */
@@ -137,7 +188,7 @@ function layersOf(service: Service | undefined): string[][] {
 async function overrides(
   client: Client,
   { key, layers }: { readonly key: string; readonly layers: readonly string[][] },
-  edits: ReadonlyMap<string, string | undefined>,
+  edits: Edits,
 ): Promise<string[]> {
   const warnings: string[] = [];
   const later = layers.flatMap((keys) => keys.slice(keys.indexOf(key) + 1));
@@ -154,10 +205,6 @@ async function overrides(
     }
   }
   return warnings;
-}
-
-function refused(message: string): CommandError {
-  return new CommandError("DISTER_ERR_INVALID", printable(message), EXIT.failed);
 }
 
 function notFound(message: string): CommandError {

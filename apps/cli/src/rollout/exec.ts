@@ -1,6 +1,6 @@
 import type { Variables } from "@dister/model";
 import { type ProcessTree, startTree } from "@dister/supervisor/processes";
-import { TOKEN_VARIABLES } from "../session/connection.ts";
+import { inheritedVariables } from "../session/connection.ts";
 import { type Io, PASSED_SIGNALS } from "../terminal/io.ts";
 
 /** Milliseconds between SIGTERM and SIGKILL for the command if this process is killed. */
@@ -12,7 +12,7 @@ export async function execute(
   { variables, passToken }: { readonly variables: Variables; readonly passToken?: boolean },
   io: Io,
 ): Promise<number> {
-  const inherited = Object.entries(io.env).filter(([name]) => passToken || !TOKEN_VARIABLES.includes(name));
+  const inherited = inheritedVariables(io.env, { passToken });
   const env = { ...Object.fromEntries(inherited), ...variables };
   let tree: ProcessTree | undefined;
   // The listener comes first, so that no signal ends this process while the command already runs.

@@ -1,9 +1,11 @@
 // What `dister run` remembers between its starts, so that it can come back without the cluster.
 
-import { mkdir, readFile } from "node:fs/promises";
+import { mkdir } from "node:fs/promises";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
 import type { SavedVersion } from "@dister/supervisor";
+import { isDisterError } from "@dister/types";
+import { assertPrivatePath, readPrivateFile } from "@dister/types/system";
 import { NewFile } from "../files/new-file.ts";
 import type { Io } from "../terminal/io.ts";
 
@@ -25,17 +27,19 @@ export function statePath(instance: { service: string; name?: string; stateDir?:
   return join(folder, `${names.join("+")}.json`);
 }
 
-/** A file that only its owner can read, because it contains the environment. No problem with it keeps the program from running. */
+/** A file that only its owner can read, because it contains the environment. A failure to read or write it is only logged. */
 export class StateFile {
   readonly #path: string;
   readonly #log: (line: string) => void;
   #state: RunState;
   #writes = Promise.resolve();
 
-  static async open(path: string, log: (line: string) => void): Promise<StateFile> {
+  /** @throws DisterError `DISTER_ERR_CONFIG` if another user can change the file, and so choose what the program runs. */
+  static open(path: string, log: (line: string) => void): StateFile {
     try {
-      return new StateFile(path, log, parseState(await readFile(path, "utf8")));
+      return new StateFile(path, log, parseState(readPrivateFile(path)));
     } catch (error) {
+      if (isDisterError(error)) throw error;
       const { code } = error as NodeJS.ErrnoException;
       // The message of a syntax error quotes the text, which can be a password.
       if (code !== "ENOENT") log(`ignores ${path}: ${code ?? "it is damaged"}`);
@@ -66,6 +70,7 @@ export class StateFile {
 
   async #write(text: string): Promise<void> {
     await mkdir(dirname(this.#path), { recursive: true, mode: 0o700 });
+    assertPrivatePath(dirname(this.#path));
     const file = await NewFile.create(this.#path, { force: true });
     try {
       await file.write(Buffer.from(text));

@@ -5,6 +5,7 @@ import { once } from "node:events";
 import { createServer } from "node:net";
 import { resolve } from "node:path";
 import { durationText, RUN_VARIABLE, type RunInstance, releasePart } from "@dister/model";
+import { keyFolders, openVariables } from "@dister/secrets";
 import {
   type InstanceOptions,
   type Launcher,
@@ -18,7 +19,7 @@ import { codeOfSignal, StartError } from "@dister/supervisor/processes";
 import { DisterError } from "@dister/types";
 import { systemClock, systemRng } from "@dister/types/system";
 import { DAY_MS } from "../session/arguments.ts";
-import { type Connection, TOKEN_VARIABLES } from "../session/connection.ts";
+import { type Connection, inheritedVariables } from "../session/connection.ts";
 import { currentFolder } from "../setup/linux-process.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import type { Io } from "../terminal/io.ts";
@@ -54,7 +55,7 @@ export async function supervise(request: RunRequest, { client, urls }: Connectio
   using _signals = handleSignals(io, ending, launcher);
   using _claim = await claimInstance(request, urls);
 
-  const file = await StateFile.open(statePath(request, io.env), log);
+  const file = StateFile.open(statePath(request, io.env), log);
   const source = JSON.stringify([urls.toSorted(), request.keys, program.cwd, program.command]);
   const saved = file.state.source === source ? file.state.version : undefined;
   let instance: SupervisedInstance | undefined;
@@ -106,14 +107,14 @@ export async function supervise(request: RunRequest, { client, urls }: Connectio
 
 function programOf(request: RunRequest, io: Io): Program {
   const { command, cwd = ".", protocol, port = "free", extraPort: extraPorts = [], check, stopSignal } = request;
-  const withheld = request.passToken ? UNIT_VARIABLES : [...UNIT_VARIABLES, ...TOKEN_VARIABLES];
-  const inherited = Object.entries(io.env).filter(([name]) => !withheld.includes(name));
+  const inherited = inheritedVariables(io.env, request).filter(([name]) => !UNIT_VARIABLES.includes(name));
   return {
     ...{ command, extraPorts, check, stopSignal },
     // A variable at the start can expand to an absolute path.
     cwd: cwd.startsWith("$") ? cwd : resolve(currentFolder(io), cwd),
     env: { ...Object.fromEntries(inherited), DISTER_INSTANCE: request.instance },
     port: protocol === "none" ? "none" : port,
+    open: (variables) => openVariables(request.keys, variables, { folders: keyFolders(io.env) }),
     checkTimeoutMs: request.checkTimeout,
     stopTimeoutMs: request.stopTimeout,
     releases: {

@@ -20,8 +20,9 @@ export interface Connection {
   readonly write: WriteOptions;
 }
 
-/** The variables that carry the token. A program gets them only with `--pass-token`. */
-export const TOKEN_VARIABLES = ["DISTER_TOKEN", "DISTER_TOKEN_FILE"];
+const TOKEN_VARIABLE = /^DISTER_TOKEN(?:_FILE)?$/;
+/** Also matches the secrets of a node, such as `DISTER_SECRET`, which a shell that has started the node may still export. */
+const CREDENTIAL_VARIABLE = /^DISTER_(?!LOCK_)\w*(?:TOKEN|SECRET)/i;
 
 /** Attempts per address: enough to bridge a restart of a node, few enough to fail fast without one. */
 const ROUNDS = 4;
@@ -51,6 +52,13 @@ export function connect(
   const defaults = { transport: "http", retries: ROUNDS * urls.length - 1, onError: () => undefined } as const;
   const client = connectClient({ urls, timeoutMs, ...defaults, ...overrides }, { env, ...(warn && { warn }) });
   return { client, urls, write: requestId === undefined ? {} : { requestId } };
+}
+
+/** Returns the variables that a user's program inherits. It gets no credentials of dister, except the token with `--pass-token`. */
+export function inheritedVariables(env: Io["env"], { passToken }: { readonly passToken?: boolean | undefined }) {
+  return Object.entries(env).filter(([name]) =>
+    TOKEN_VARIABLE.test(name) ? passToken : !CREDENTIAL_VARIABLE.test(name),
+  );
 }
 
 /** Parses one `--api`, which is repeatable and accepts a list. */

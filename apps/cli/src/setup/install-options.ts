@@ -7,14 +7,14 @@ import type { ServiceName } from "./run-service.ts";
 
 /** What the action of `run` calls instead of running the program. Both load their code on demand. */
 export interface Installer {
-  install(request: Omit<InstallRequest, "words" | "user">): Promise<void>;
+  install(request: Omit<InstallRequest, "words" | "user" | "stdin">): Promise<void>;
   uninstall(name: ServiceName): Promise<void>;
 }
 
 /** Options that the unit does not get as they were typed. */
 const REWRITTEN = ["--cwd", "--state-dir", "--installed"];
 
-/** Adds `--install`, `--user`, and `--uninstall` to `run`. Call it after `run` has all its other options. */
+/** Adds `--install`, `--user`, `--stdin`, and `--uninstall` to `run`. Call it after `run` has all its other options. */
 export function addInstallOptions(run: Command, session: Session): Installer {
   // The parsed values, such as milliseconds, are not valid on a command line, so the typed ones are recorded.
   const words: string[] = [];
@@ -26,16 +26,19 @@ export function addInstallOptions(run: Command, session: Session): Installer {
   run
     .option("--install", "Write and start a systemd unit that runs this command, and wait until it passes")
     .option("--user <name>", "With --install: the user of the unit (default: the caller of sudo)", readNonEmpty)
+    .option("--stdin", "With --install: read the token and the private keys as one line from standard input")
     .addOption(new Option("--uninstall", "Stop and remove the unit, its token, and its instance").conflicts("install"))
     .hook("preAction", () => {
-      const { user, install } = run.opts();
+      const { user, stdin, install } = run.opts();
       if (user !== undefined && !install) run.error("--user requires --install");
+      if (stdin && !install) run.error("--stdin requires --install");
     });
   const globals = () => run.optsWithGlobals<GlobalOptions>();
   return {
     async install(request) {
       const { install } = await import("./install.ts");
-      session.show(await install({ ...request, words, user: run.opts()["user"] }, globals(), session.io));
+      const { user, stdin } = run.opts();
+      session.show(await install({ ...request, words, user, stdin }, globals(), session.io));
     },
     async uninstall(name) {
       const { uninstall } = await import("./install.ts");

@@ -4,8 +4,18 @@ import { chownSync, mkdirSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@dister/client";
-import { configReports, durationText, type InstanceReport, NO_RELEASE, releasePart, reportKey } from "@dister/model";
+import {
+  configReports,
+  durationText,
+  type InstanceReport,
+  keypairsOf,
+  NO_RELEASE,
+  releasePart,
+  reportKey,
+} from "@dister/model";
+import { keyFiles, SYSTEM_KEY_FOLDER } from "@dister/secrets";
 import { exists } from "../files/files.ts";
+import { ownKeys, readKeyLine } from "../secrets/key-line.ts";
 import type { GlobalOptions } from "../session/connection.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
@@ -15,6 +25,7 @@ import { RunService, type ServiceName } from "./run-service.ts";
 import { chooseToken } from "./run-token.ts";
 import { runUnitText } from "./run-unit.ts";
 import type { Account } from "./system.ts";
+import { assertKeysSuffice, storeUnitKeys } from "./unit-keys.ts";
 
 /** What `--install` needs to know about the command line of `dister run`. Times are in milliseconds. */
 export interface InstallRequest extends ServiceName {
@@ -23,6 +34,8 @@ export interface InstallRequest extends ServiceName {
   readonly command: readonly string[];
   readonly keys: readonly string[];
   readonly user?: string | undefined;
+  /** Standard input has the line of `dister token create` or `dister keypair export`. */
+  readonly stdin?: boolean | undefined;
   readonly cwd?: string | undefined;
   readonly fetch?: string | undefined;
   readonly fetchTimeout: number;
@@ -63,7 +76,13 @@ export async function install(request: InstallRequest, globals: GlobalOptions, i
       throw setupError(`the user ${user} cannot create releases in ${releases}. Run: chown ${user} ${releases}`);
     });
   }
-  const token = await chooseToken(installed.tokens, request, (line) => machine.report(line));
+  const keypairs = keypairsOf(request.keys);
+  const input = request.stdin ? await readKeyLine(io) : undefined;
+  const tokens = { ...installed.tokens, given: input?.token ?? installed.tokens.given };
+  const keys = [...ownKeys(keypairs, {}), ...ownKeys(keypairs, io.env), ...(input?.keys ?? [])];
+  await assertKeysSuffice(keys, request.keys, tokens);
+  const token = await chooseToken(tokens, request, (line) => machine.report(line));
+  await storeUnitKeys(keys, (line) => machine.report(line));
   if (releases !== undefined && createFolder(releases, account)) machine.report(`created ${releases} for ${user}`);
 
   const stateDir = request.stateDir === undefined ? [] : [`--state-dir=${resolve(here, request.stateDir)}`];
@@ -71,7 +90,14 @@ export async function install(request: InstallRequest, globals: GlobalOptions, i
   const ca = urls.some((url) => url.startsWith("https:")) && io.env["NODE_EXTRA_CA_CERTS"];
   const text = runUnitText({
     name: unit,
-    installation: { service, instance, user, urls, token: token && { id: token.id, isCreated: token.isCreated } },
+    installation: {
+      service,
+      instance,
+      user,
+      urls,
+      keypairs,
+      token: token && { id: token.id, isCreated: token.isCreated },
+    },
     command: [process.execPath, script, "run", service, ...options, "--", ...request.command],
     folder: isOpen ? here : "/",
     environment: environmentOf(urls, io),
@@ -106,6 +132,9 @@ export async function uninstall(name: ServiceName, globals: GlobalOptions, io: I
   if (!data.changed) return { data, text: `${data.unit} is not installed` };
 
   await installed.remove();
+  for (const { path } of installed.earlier!.keypairs?.flatMap((keypair) => keyFiles(keypair, [SYSTEM_KEY_FOLDER])) ??
+    [])
+    installed.machine.report(`kept ${path}, because it may be the only copy of this private key`);
   await installed.cleanUp(
     (client) => client.services.removeInstances({ name: service, id: instance }),
     `removed the instance ${instance} from the cluster`,

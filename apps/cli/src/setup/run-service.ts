@@ -11,6 +11,7 @@ import { Machine, setupError } from "./machine.ts";
 import type { TokenSources, UnitToken } from "./run-token.ts";
 import { type Installation, readInstallation, SYSTEMD_VERSION_MIN, unitName, unitPaths } from "./run-unit.ts";
 import { hasSystemd, System } from "./system.ts";
+import { updateUnitKeys } from "./unit-keys.ts";
 
 /** Identifies an instance of this machine. */
 export interface ServiceName {
@@ -84,6 +85,7 @@ export class RunService {
     // The text contains the id of the token, so a new token also changes the unit.
     if (exists(paths.unit) && readText(paths.unit) === text) machine.report(`kept ${paths.unit}`);
     else await machine.write(paths.unit, text, 0o644);
+    await updateUnitKeys(system.env);
     await system.run("systemctl", ["daemon-reload"]);
     await system.run("systemctl", ["enable", `${unit}.service`]);
 
@@ -101,6 +103,7 @@ export class RunService {
     await system.run("systemctl", ["disable", "--now", `${unit}.service`]);
     machine.report(`stopped and disabled ${unit}.service`);
     for (const path of [paths.state, paths.token, paths.unit]) this.#remove(path);
+    await updateUnitKeys(system.env);
     await system.run("systemctl", ["daemon-reload"]);
   }
 

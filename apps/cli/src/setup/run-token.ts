@@ -15,7 +15,7 @@ export interface UnitToken {
 
 /** The tokens that a command can find on this machine. */
 export interface TokenSources {
-  /** From `DISTER_TOKEN_FILE` or `DISTER_TOKEN`. */
+  /** From `--stdin`, `DISTER_TOKEN_FILE`, or `DISTER_TOKEN`. */
   readonly given?: string | undefined;
   /** From `dister init`. */
   readonly root?: string | undefined;
@@ -79,9 +79,8 @@ function noToken(problem: string, { service, keys }: RunScope): CommandError {
   const env = keys.map((key) => ` --env ${key}`).join("");
   const lines = [
     `${problem}; nothing was changed. Create a token on the machine that has the root token:`,
-    `  dister token create NAME --run ${service}${env} > run.token`,
-    "Copy the file to this machine, and repeat this command like this:",
-    "  sudo DISTER_TOKEN_FILE=run.token dister run …",
+    `  dister token create NAME --run ${service}${env}`,
+    "Add --with-keys if the service has sealed values. Then repeat this command with --stdin, and paste the line.",
   ];
   return new CommandError("DISTER_ERR_TOKEN", lines.join("\n"), EXIT.denied);
 }

@@ -9,6 +9,8 @@ export interface Installation {
   readonly instance: string;
   readonly user: string;
   readonly urls: readonly string[];
+  /** The key pairs whose private keys its user gets, also if they are created later. */
+  readonly keypairs?: readonly string[];
   /** The public id of its token, and whether `--install` created that token. Absent if the cluster needs no token. */
   readonly token?: { readonly id: string; readonly isCreated: boolean } | undefined;
 }

@@ -26,6 +26,11 @@ export class CommandError extends DisterError {
   }
 }
 
+/** Returns the error of a command that does not do what it was asked to, and has changed nothing. */
+export function refused(message: string): CommandError {
+  return new CommandError("DISTER_ERR_INVALID", printable(message), EXIT.failed);
+}
+
 /** The request that failed. */
 export interface RequestContext {
   readonly urls: readonly string[];

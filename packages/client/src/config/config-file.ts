@@ -23,7 +23,7 @@ export class ConfigFile {
   /** Returns undefined without a value. Reports errors. */
   read(): string | undefined {
     try {
-      this.#saved = this.#core.platform.readFile(this.#path);
+      this.#saved = this.#core.platform.readFile(this.#path, { isPrivate: true });
     } catch (error) {
       if ((error as { code?: unknown }).code !== "ENOENT") this.#core.tasks.report(error);
       return undefined;

@@ -7,6 +7,7 @@ import { basename, dirname } from "node:path";
 import { performance } from "node:perf_hooks";
 // Not the global timers, which the tests of an application can replace.
 import { clearInterval, clearTimeout, setImmediate, setInterval, setTimeout } from "node:timers";
+import { assertPrivatePath, readPrivateFile } from "@dister/types/system";
 import WebSocket from "ws";
 import type { Platform, Socket, SocketListener, StopSteps } from "./platform.ts";
 import { findSupervision } from "./supervision.ts";
@@ -41,7 +42,7 @@ export const platform: Platform = {
     return () => clearInterval(timer);
   },
   openSocket,
-  readFile: (path) => readFileSync(path, "utf8"),
+  readFile: (path, options) => (options?.isPrivate ? readPrivateFile(path) : readFileSync(path, "utf8")),
   writeFile: replaceFile,
   localAddress: async (host, isIpv4Only) =>
     (await routeTo(host, "udp4")) ?? (isIpv4Only ? undefined : routeTo(host, "udp6")),
@@ -67,6 +68,7 @@ export const platform: Platform = {
 
 async function replaceFile(path: string, text: string): Promise<void> {
   await mkdir(dirname(path), { recursive: true, mode: 0o700 });
+  assertPrivatePath(dirname(path));
   // Several processes can share the folder.
   const temporary = `${path}.${randomUUID()}`;
   try {

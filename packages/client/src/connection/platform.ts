@@ -21,8 +21,11 @@ export interface Platform {
   keepAlive(): () => void;
   /** Opens a WebSocket, which does not keep the process alive. No method of the listener is called before it returns. */
   openSocket(url: string, protocol: string, listener: SocketListener): Socket;
-  /** @throws an error with the `code` of the system. */
-  readFile(path: string): string;
+  /**
+   * @param options.isPrivate - throws `DISTER_ERR_CONFIG` if another user can have written the file.
+   * @throws an error with the `code` of the system.
+   */
+  readFile(path: string, options?: { readonly isPrivate: boolean }): string;
   /** Replaces a file atomically, and creates its folder. Only this user can read them. */
   writeFile(path: string, text: string): Promise<void>;
   /** Returns the address of this machine on the route to a host, without sending to it; undefined without a route. */

@@ -32,6 +32,11 @@ export function keypairOf(key: string): string | undefined {
   return /^(.+?)\/(?:env\/.*|[^/]*)$/s.exec(key)?.[1];
 }
 
+/** Returns the key pairs of several environments, each once. */
+export function keypairsOf(keys: readonly string[]): string[] {
+  return [...new Set(keys.flatMap((key) => keypairOf(key) ?? []))];
+}
+
 /** Returns the key that stores the public half of a key pair. A rule that allows writing `NAME/env` does not cover it. */
 export function publicKeyKey(keypair: string): string {
   return `${keypair}/@public-key`;

@@ -32,3 +32,15 @@ test.each([
 ])("%s", (_name, line, expected) => {
   expect(maskedLines([line], VARIABLES)).toEqual([expected]);
 });
+
+const SEALED = { ACCOUNT: '{"id":"a7f3k9x2m4q8"}', LOGIN: "correct-horse-staple!", CODE: "4711" };
+
+test.each([
+  ["a short sealed value is masked under any name", "code 4711", "code [CODE]"],
+  ["one field of a sealed value is masked", "unknown id a7f3k9x2m4q8.", "unknown id [ACCOUNT]."],
+  ["the start of a sealed value is masked", '"correct-ho"... is not valid JSON', '"[LOGIN]"... is not valid JSON'],
+  ["a sealed value in hex is masked", Buffer.from(SEALED.LOGIN).toString("hex"), "[LOGIN]"],
+  ["a sealed value in a header is masked", `Basic ${btoa(`shop:${SEALED.LOGIN}`)}`, "Basic c2hvcDpj[LOGIN]"],
+])("%s", (_name, line, expected) => {
+  expect(maskedLines([line], SEALED, Object.keys(SEALED))).toEqual([expected]);
+});

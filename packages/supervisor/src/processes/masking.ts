@@ -11,23 +11,53 @@ const SECRET_CHARS_MIN = 3;
 const SECRET_NAME = /PASS|PWD|SECRET|TOKEN|KEY$|PIN$/i;
 /** A password in a URL, and a password in a query or a connection string. */
 const INNER_SECRET = /:\/\/[^\s:/]*:(\S+)@|(?:password|pwd|secret|token|key)=([^\s&;]+)/gi;
+/** Each part of a sealed value is masked from this length on, because errors often quote only the start or one field of a value. */
+const FRAGMENT_CHARS = 8;
 
-/** Replaces the values of variables with `[NAME]`, removes terminal escapes, and only then shortens each line. */
-export function maskedLines(lines: readonly string[], variables: Variables): string[] {
+/**
+ * Replaces the values of variables with `[NAME]`, removes terminal escapes, and only then shortens each line.
+ * @param sealed - the names of the variables that were sealed.
+ */
+export function maskedLines(lines: readonly string[], variables: Variables, sealed: readonly string[] = []): string[] {
+  const fragments = new Map(sealed.flatMap((name) => fragmentsOf(variables[name]!).map((text) => [text, name])));
   const secrets = Object.entries(variables)
     .filter(([, value]) => value !== variables[RELEASE_VARIABLE])
-    .flatMap(([name, value]) => spellingsOf(name, value).map((text) => ({ name, text })))
+    .flatMap(([name, value]) =>
+      spellingsOf(value, SECRET_NAME.test(name) || sealed.includes(name)).map((text) => ({ name, text })),
+    )
     // A long value goes first, because it may contain a shorter value.
     .sort((a, b) => b.text.length - a.text.length);
   return lines.map((line) => {
     const masked = secrets.reduce((rest, { name, text }) => rest.replaceAll(text, `[${name}]`), plainText(line));
-    return masked.trimEnd().slice(0, OUTPUT_LIMITS.lineChars);
+    const start = masked.trimEnd().slice(0, OUTPUT_LIMITS.lineChars + FRAGMENT_CHARS);
+    return withoutFragments(start, fragments).slice(0, OUTPUT_LIMITS.lineChars);
   });
 }
 
+/** Returns all parts of a value with the length of a fragment: as text, as hex, and as base64 at any offset in a longer text. */
+function fragmentsOf(value: string): string[] {
+  const bytes = Buffer.from(value);
+  const texts = [value, bytes.toString("hex"), ...[0, 1, 2].map((offset) => bytes.toString("base64", offset))];
+  return texts.flatMap((text) =>
+    Array.from({ length: text.length - FRAGMENT_CHARS + 1 }, (_, at) => text.slice(at, at + FRAGMENT_CHARS)),
+  );
+}
+
+/** Replaces each run of overlapping fragments with the name of their variable. */
+function withoutFragments(line: string, fragments: ReadonlyMap<string, string>): string {
+  let result = "";
+  let maskedUntil = 0;
+  for (let at = 0; at < line.length; at++) {
+    const name = fragments.get(line.slice(at, at + FRAGMENT_CHARS));
+    if (at >= maskedUntil) result += name === undefined ? line[at] : `[${name}]`;
+    if (name !== undefined) maskedUntil = at + FRAGMENT_CHARS;
+  }
+  return result;
+}
+
 /** Returns the texts that would reveal a value: each of its lines and passwords, also as JSON, `console.log`, and URLs write them. */
-function spellingsOf(name: string, value: string): string[] {
-  const charsMin = SECRET_NAME.test(name) ? SECRET_CHARS_MIN : VALUE_CHARS_MIN;
+function spellingsOf(value: string, isSecret: boolean): string[] {
+  const charsMin = isSecret ? SECRET_CHARS_MIN : VALUE_CHARS_MIN;
   const passwords = [...value.matchAll(INNER_SECRET)].map(([, inUrl, inQuery]) => inUrl ?? inQuery!);
   const parts = [
     ...[value, ...value.split("\n")].map((line) => line.trim()).filter(({ length }) => length >= charsMin),

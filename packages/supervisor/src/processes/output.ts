@@ -16,6 +16,8 @@ export interface CaptureOptions {
   readonly sinks: readonly [LineSink, LineSink] | undefined;
   /** The values to mask in the last lines. What goes to the sinks is not masked. */
   readonly variables: Variables;
+  /** The names of the variables that were sealed. */
+  readonly sealed?: readonly string[];
 }
 
 /** A longer line is passed on in parts. */
@@ -67,7 +69,7 @@ export class CapturedOutput {
   /** Returns the last lines that are not empty, with the values masked. */
   lastLines(): readonly string[] {
     const decode = (line: string): string => Buffer.from(line, "latin1").toString();
-    this.#masked ??= maskedLines(this.#tail.map(decode), this.#options.variables);
+    this.#masked ??= maskedLines(this.#tail.map(decode), this.#options.variables, this.#options.sealed);
     return this.#masked;
   }
 

@@ -10,6 +10,11 @@ const PROCESS_PORTS = { first: 21_000, count: 3_000 };
 /** The proxy has ports of its own, so that no process takes its port while `dister run` restarts. */
 export const PROXY_PORTS = { first: 27_000, count: 1_000 };
 
+/** A line of `/proc/net/tcp` in the state 0A, which is LISTEN: its local address and port in hexadecimal, and its user. */
+const LISTENER = /: (\w+):(\w+) \S+ 0A \S+ \S+ \S+ +(\d+) /g;
+/** All addresses or 127.0.0.1, in either byte order, and also mapped to IPv6. */
+const REACHES_LOOPBACK = /^0*(?:FFFF0*)?(?:0100007F|7F000001)?$/;
+
 export interface ClaimedPort {
   readonly port: number;
   readonly release: () => void;
@@ -40,12 +45,14 @@ export async function claimPort({ first, count } = PROCESS_PORTS): Promise<Claim
   throw new DisterError("DISTER_ERR_INVALID", {}, { message: `no port from ${first} to ${first + count - 1} is free` });
 }
 
-/** Whether a program listens at this port on all addresses of the machine. False where `/proc` is missing. */
-export async function isOpenToAll(port: number): Promise<boolean> {
+/** Returns the sockets that can accept a connection to this port at 127.0.0.1, or undefined if `/proc` lists no listeners at all. */
+export async function listenersAt(port: number): Promise<{ uid: number; isOpenToAll: boolean }[] | undefined> {
   const tables = await Promise.all(
     ["tcp", "tcp6"].map((name) => readFile(`/proc/net/${name}`, "utf8").catch(() => "")),
   );
-  // A local address of zeros, any remote address, and the state 0A, which is LISTEN.
-  const listener = new RegExp(`: 0+:${port.toString(16).padStart(4, "0")} \\S+ 0A `, "i");
-  return tables.some((table) => listener.test(table));
+  const all = [...tables.join("").matchAll(LISTENER)];
+  if (all.length === 0) return undefined;
+  return all
+    .filter(([, address, at]) => Number.parseInt(at!, 16) === port && REACHES_LOOPBACK.test(address!))
+    .map(([, address, , uid]) => ({ uid: Number(uid), isOpenToAll: /^0+$/.test(address!) }));
 }

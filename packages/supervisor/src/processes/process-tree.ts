@@ -49,6 +49,8 @@ export interface ProcessTree {
   stop(programSignal?: NodeJS.Signals): Promise<number>;
   /** Kills all processes after this time, even if this process is paused. Replaces the time of an earlier call. */
   killAfter(ms: number): void;
+  /** Whether one of its processes runs as this user, for example after `runuser`. False without `/proc`. */
+  hasUser(uid: number): boolean;
 }
 
 /** A command that cannot be run. */
@@ -111,7 +113,14 @@ export async function startTree(command: readonly string[], options: TreeOptions
     const outputs = readers ?? [child.stdout, child.stderr].filter((stream) => stream instanceof Socket);
     // A process that has escaped from the tree may hold a pipe open, and must not keep this process alive.
     for (const stream of outputs) stream.unref();
-    return { pid: child.pid, outputs, exited, ...tree, killAfter: guard.killAfter };
+    return {
+      pid: child.pid,
+      outputs,
+      exited,
+      ...tree,
+      killAfter: guard.killAfter,
+      hasUser: (uid) => members.hasUser(uid),
+    };
   } catch (error) {
     guard.dismiss();
     for (const reader of readers ?? []) reader.destroy();

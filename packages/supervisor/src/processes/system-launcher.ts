@@ -2,10 +2,11 @@
 
 import { realpathSync, statSync } from "node:fs";
 import { constants } from "node:os";
-import { resolve } from "node:path";
+import { dirname, resolve } from "node:path";
 import { type ProbeResult, tcpProbe, webProbe } from "@dister/health";
 import {
   durationText,
+  isSealed,
   RELEASE_VARIABLE,
   RUN_VARIABLE,
   releasePart,
@@ -14,11 +15,11 @@ import {
   type Variables,
 } from "@dister/model";
 import { writtenAddress } from "@dister/types";
-import { systemClock } from "@dister/types/system";
+import { assertPrivatePath, pathProblem, systemClock } from "@dister/types/system";
 import type { CheckResult, FetchFailure, Launch, Launcher, RunningProcess } from "../core/launcher.ts";
 import { maskedLines } from "./masking.ts";
 import { CapturedOutput, type CaptureOptions } from "./output.ts";
-import { type ClaimedPort, claimPort, isOpenToAll } from "./ports.ts";
+import { type ClaimedPort, claimPort, listenersAt } from "./ports.ts";
 import { codeOfSignal, type ProcessTree, shellCommand, startTree, type TreeOptions } from "./process-tree.ts";
 import { ReleaseFolder } from "./release-folder.ts";
 import { type ReleaseOptions, Releases } from "./releases.ts";
@@ -55,9 +56,12 @@ export interface Program {
   readonly sinks?: CaptureOptions["sinks"];
   /** Used only if `cwd` contains `$RELEASE`. */
   readonly releases?: ReleaseOptions | undefined;
+  /** Opens sealed values, as `openVariables` of `@dister/secrets` does. Without it, a version with such values is refused. */
+  readonly open?: (variables: Variables) => Promise<Variables>;
 }
 
 const HOST = "127.0.0.1";
+const NOT_LISTENING = `the program does not listen on ${HOST} at the port in $PORT`;
 const VARIABLE = /\$(?:\{(\w+)\}|(\w+))/g;
 /** Milliseconds for which a program without a check must run. */
 const UNCHECKED_MS = 1_000;
@@ -65,16 +69,21 @@ const UNCHECKED_MS = 1_000;
 const PORT_REST_MS = 5_000;
 /** Names of variables whose values only this launcher can choose. */
 const OWN_VARIABLES = ["PORT", "DISTER_PROCESS"];
-/** A fetch runs the install scripts of other people's packages, so it gets no access to the cluster. */
+/** A fetch runs the install scripts of other people's packages, so it gets neither access to the cluster nor sealed values. */
 const WITHHELD_FROM_FETCH = { DISTER_TOKEN: undefined, DISTER_TOKEN_FILE: undefined, [RUN_VARIABLE]: undefined };
 
-/** The launcher for real processes. Each gets `PORT`, its number in `DISTER_PROCESS`, and `HOST` unless its version sets that. */
+/**
+ * The launcher for real processes. Each gets `PORT`, its number in `DISTER_PROCESS`, and `HOST` unless its version sets that.
+ * Sealed values are opened only here, so nothing that the supervisor saves or reports contains them.
+ */
 export class SystemLauncher implements Launcher {
   readonly #program: Program;
   readonly #log: (line: string) => void;
   readonly #trees = new Set<ProcessTree>();
   readonly #noted = new Set<string>();
   readonly #releases: Releases | undefined;
+  /** The opened variables of each version, so that a crashed process restarts even if its private key is gone. */
+  readonly #opened = new WeakMap<Variables, Variables>();
 
   constructor(program: Program, log: (line: string) => void) {
     this.#program = program;
@@ -82,7 +91,25 @@ export class SystemLauncher implements Launcher {
     this.#releases = program.releases && new Releases(program.releases, log);
   }
 
+  /** Also opens the sealed values, so that a missing key refuses a version before any process is stopped for it. */
   fetch(variables: Variables, signal: AbortSignal): Promise<FetchFailure | undefined> | undefined {
+    if (sealedNames(variables).length === 0) return this.#provideRelease(variables, signal);
+    return this.#open(variables).then(
+      () => (signal.aborted ? undefined : this.#provideRelease(variables, signal)),
+      ({ message }: Error) => ({ reason: message, output: [] }),
+    );
+  }
+
+  async #open(variables: Variables): Promise<Variables> {
+    const [name] = sealedNames(variables);
+    if (name === undefined) return variables;
+    const opened = this.#opened.get(variables) ?? (await this.#program.open?.(variables));
+    if (opened === undefined) throw new Error(`${name} is sealed, and this launcher has no way to open it`);
+    this.#opened.set(variables, opened);
+    return opened;
+  }
+
+  #provideRelease(variables: Variables, signal: AbortSignal): Promise<FetchFailure | undefined> | undefined {
     try {
       const folder = this.#releaseFolder(variables);
       if (folder === undefined) return undefined;
@@ -114,14 +141,17 @@ export class SystemLauncher implements Launcher {
     if (releaseFolder?.state === "partial") throw new Error(`${variables[RELEASE_VARIABLE]} is not completely fetched`);
     const cwd = isFolder(folder) ? folder : this.resolveFolder(variables);
     if (cwd !== folder) this.#note(`${folder} no longer exists, so processes start in ${cwd}`);
+    const problem = pathProblem(cwd, { isShared: true });
+    if (problem !== undefined) this.#note(`warning: other users can replace the code of the program: ${problem}`);
+    const opened = await this.#open(variables);
     const { ports, release } = await this.#claimPorts();
-    const address: Variables = ports["PORT"] === undefined ? ports : { ...ports, HOST: variables["HOST"] ?? HOST };
+    const address: Variables = ports["PORT"] === undefined ? ports : { ...ports, HOST: opened["HOST"] ?? HOST };
     const own: Variables = { ...address, DISTER_PROCESS: String(number) };
     for (const name of [...OWN_VARIABLES, ...this.#program.extraPorts]) {
       const isOverridden = variables[name] !== undefined && own[name] !== undefined && variables[name] !== own[name];
       if (isOverridden) this.#note(`${name} of the environment is not used, because each process gets its own`);
     }
-    const options = { env: { ...inherited, PWD: cwd, ...variables, ...own }, cwd, stdin: "ignore", graceMs } as const;
+    const options = { env: { ...inherited, PWD: cwd, ...opened, ...own }, cwd, stdin: "ignore", graceMs } as const;
     const expand = (word: string): string =>
       word.replace(VARIABLE, (all, braced, plain) =>
         Object.hasOwn(address, braced ?? plain) ? address[braced ?? plain]! : all,
@@ -151,6 +181,7 @@ export class SystemLauncher implements Launcher {
       const name: string = braced ?? plain;
       const value = variables[name] ?? env[name];
       if (!value) throw new Error(`the folder ${cwd} needs the variable ${name}`);
+      if (isSealed(value)) throw new Error(`the folder ${cwd} cannot use the sealed variable ${name}`);
       const problem = name === RELEASE_VARIABLE ? releaseProblem(value) : undefined;
       if (problem !== undefined) throw new Error(problem);
       return value;
@@ -160,13 +191,18 @@ export class SystemLauncher implements Launcher {
   /** Returns undefined if the program has no releases. */
   #releaseFolder(variables: Variables): ReleaseFolder | undefined {
     const part = this.#releases && releasePart(this.#program.cwd);
-    return part === undefined ? undefined : new ReleaseFolder(resolve(this.#expand(part, variables)));
+    if (part === undefined) return undefined;
+    const folder = new ReleaseFolder(resolve(this.#expand(part, variables)));
+    // Another user could otherwise plant a release under the name of the next deploy.
+    for (const path of [dirname(folder.path), folder.records]) assertPrivatePath(path, { isShared: true });
+    return folder;
   }
 
   async #fetch(folder: ReleaseFolder, variables: Variables, signal: AbortSignal): Promise<FetchFailure | undefined> {
     const release = variables[RELEASE_VARIABLE];
     const { fetchTimeoutMs } = this.#program.releases!;
-    const env = { ...this.#program.env, ...variables, PWD: folder.path, ...WITHHELD_FROM_FETCH };
+    const plain = Object.fromEntries(Object.entries(variables).filter(([, value]) => !isSealed(value)));
+    const env = { ...this.#program.env, ...plain, PWD: folder.path, ...WITHHELD_FROM_FETCH };
     const options = { env, cwd: folder.path, stdin: "ignore", output: "capture", graceMs: 0 } as const;
     const fill = async (command: string): Promise<FetchFailure | undefined> => {
       this.#log(`fetches ${release} into ${folder.path}`);
@@ -191,7 +227,8 @@ export class SystemLauncher implements Launcher {
     return new CapturedOutput(tree, {
       mark,
       sinks,
-      variables: { DISTER_TOKEN: env["DISTER_TOKEN"] ?? "", ...variables },
+      variables: { DISTER_TOKEN: env["DISTER_TOKEN"] ?? "", ...(this.#opened.get(variables) ?? variables) },
+      sealed: sealedNames(variables),
     });
   }
 
@@ -208,8 +245,9 @@ export class SystemLauncher implements Launcher {
       exited: output.exited.then(endText),
       lastLines: () => output.lastLines(),
       check: async (signal) => {
-        const result = await this.#check({ port, options, hasPassed }, signal);
-        if (!hasPassed && result.outcome === "passed" && port !== undefined) void this.#warnIfOpen(port);
+        let result = await this.#check({ port, options, hasPassed }, signal);
+        if (!hasPassed && result.outcome === "passed" && port !== undefined)
+          result = (await this.#checkListener(port, tree)) ?? result;
         hasPassed ||= result.outcome === "passed";
         return result;
       },
@@ -264,9 +302,23 @@ export class SystemLauncher implements Launcher {
     return { ports: Object.fromEntries([...claims].map(([name, claim]) => [name, String(claim.port)])), release };
   }
 
-  async #warnIfOpen(port: number): Promise<void> {
-    const line = `the program listens on all addresses, so other machines can bypass the proxy. Let it listen at $HOST, which is ${HOST}`;
-    if (!this.#noted.has(line) && (await isOpenToAll(port))) this.#note(line);
+  /**
+   * Any user can bind a port while the program starts, answer its check, and then receive its requests. So a process passes for the
+   * first time only when the port is its own. Returns undefined if it is, or if the system does not tell.
+   */
+  async #checkListener(port: number, tree: ProcessTree): Promise<CheckResult | undefined> {
+    const listeners = await listenersAt(port);
+    if (listeners === undefined) return undefined;
+    if (listeners.length === 0) return { outcome: "unreachable", output: NOT_LISTENING };
+    const stranger = listeners.find(({ uid }) => uid !== 0 && uid !== process.geteuid?.() && !tree.hasUser(uid));
+    if (stranger)
+      return { outcome: "unreachable", output: `another user (uid ${stranger.uid}) listens at port ${port}` };
+    if (listeners.some(({ isOpenToAll }) => isOpenToAll)) {
+      this.#note(
+        `the program listens on all addresses, so other machines can bypass the proxy. Let it listen at $HOST, which is ${HOST}`,
+      );
+    }
+    return undefined;
   }
 
   /** Logs a line once, and not for each process. */
@@ -307,11 +359,11 @@ function resultOf({ ok, output }: ProbeResult): CheckResult {
   if (ok) return { outcome: "passed", output };
   if (output.startsWith("status")) return { outcome: "failed", output };
   if (output.startsWith("timed out")) return { outcome: "timeout", output };
-  const isRefused = output.endsWith("ECONNREFUSED");
-  return {
-    outcome: "unreachable",
-    output: isRefused ? `the program does not listen on ${HOST} at the port in $PORT` : output,
-  };
+  return { outcome: "unreachable", output: output.endsWith("ECONNREFUSED") ? NOT_LISTENING : output };
+}
+
+function sealedNames(variables: Variables): string[] {
+  return Object.keys(variables).filter((name) => isSealed(variables[name]!));
 }
 
 /** Shells and npm report the signal that has ended their program as an exit code above 128, so both cases read the same. */

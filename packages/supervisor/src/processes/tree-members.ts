@@ -46,6 +46,13 @@ export class TreeMembers {
     return this.#known.some(isAlive) || this.#scan().length > 0 || this.#scan().length > 0;
   }
 
+  hasUser(uid: number): boolean {
+    const effectiveUser = new RegExp(`^Uid:\\t\\d+\\t${uid}\\t`, "m");
+    return (
+      this.#first !== undefined && this.#scan().some(({ pid }) => effectiveUser.test(readProcessFile(pid, "status")))
+    );
+  }
+
   /** Sends a signal once to each process. */
   signal(signal: NodeJS.Signals): void {
     // The terminal has sent these to its foreground group, and many programs skip their cleanup after a second one.

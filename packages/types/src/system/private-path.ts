@@ -2,7 +2,7 @@
 
 import { lstatSync, readFileSync, readlinkSync, type Stats } from "node:fs";
 import { userInfo } from "node:os";
-import { join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { DisterError } from "../base/errors.ts";
 
 /** How strictly a path is judged. */
@@ -12,6 +12,8 @@ export interface PathTrust {
    * can write, or can have created first, is a problem then.
    */
   readonly isShared?: boolean;
+  /** Throws the error of the system for a missing path, which another user could create right after the check. */
+  readonly mustExist?: boolean;
 }
 
 const MODE = { groupWrites: 0o020, allWrite: 0o002, sticky: 0o1000 };
@@ -22,7 +24,7 @@ const LINKS_MAX = 40;
  * Says how a user other than this one and root can change a path, any folder above it, or any link on the way. Returns undefined if
  * no such user can, and always on Windows. A path that does not exist yet is judged by its folders, so check again after creating it.
  */
-export function pathProblem(path: string, { isShared = false }: PathTrust = {}): string | undefined {
+export function pathProblem(path: string, { isShared = false, mustExist = false }: PathTrust = {}): string | undefined {
   if (process.geteuid === undefined) return undefined;
   // In a user namespace, the files of root have another number.
   const trusted = [process.geteuid(), 0, lstatSync("/").uid];
@@ -30,7 +32,7 @@ export function pathProblem(path: string, { isShared = false }: PathTrust = {}):
   let folder = "/";
   for (let linkCount = 0; names.length > 0 && linkCount <= LINKS_MAX; ) {
     const entry = join(folder, names.shift()!);
-    const stats = statsOf(entry);
+    const stats = mustExist ? lstatSync(entry) : statsOf(entry);
     if (stats === undefined) return undefined;
     const isOwnerChosen = isShared && (lstatSync(folder).mode & MODE.allWrite) === 0;
     if (!trusted.includes(stats.uid) && !isOwnerChosen) return `${entry} belongs to another user (uid ${stats.uid})`;
@@ -57,6 +59,16 @@ export function assertPrivatePath(path: string, trust?: PathTrust): void {
   if (problem === undefined) return;
   const message = `cannot trust ${path}: ${problem}. Choose another place, or correct that with chown or "chmod go-w"`;
   throw new DisterError("DISTER_ERR_CONFIG", {}, { message });
+}
+
+/**
+ * Reads a text file that only this user and root can have written.
+ * @throws DisterError `DISTER_ERR_CONFIG` if the file or its folder has a {@link pathProblem}, and the errors of the system.
+ */
+export function readPrivateFile(path: string): string {
+  assertPrivatePath(dirname(path));
+  assertPrivatePath(path, { mustExist: true });
+  return readFileSync(path, "utf8");
 }
 
 /** Returns undefined for a path that this user cannot reach, and therefore cannot use either. */

@@ -1,0 +1,60 @@
+// Stores private keys, and carries them to another machine as one line: an optional token, and a word `KEYPAIR:KEY` for each key.
+
+import { mkdirSync } from "node:fs";
+import { join } from "node:path";
+import { unescape as decodePercents } from "node:querystring";
+import { replaceFile } from "@dister/certificates";
+import { keyFileName, keyFiles, keyFolders, keyIdOf, publicKeyOf, readPrivateKey } from "@dister/secrets";
+import { assertPrivatePath } from "@dister/types/system";
+import { onDisk } from "../files/files.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { CommandError } from "../terminal/failure.ts";
+import type { Io } from "../terminal/io.ts";
+import { readSecretInput } from "../terminal/secret-input.ts";
+
+export interface PrivateKey {
+  readonly keypair: string;
+  readonly keyId: string;
+  readonly secret: string;
+}
+
+const KEY_WORD = /^(\S+):(AGE-SECRET-KEY-1\w*)$/;
+
+/** Returns the current and the old private keys that this user has of some key pairs. */
+export function ownKeys(keypairs: readonly string[], env: Io["env"]): PrivateKey[] {
+  const files = keypairs.flatMap((keypair) => keyFiles(keypair, keyFolders(env)));
+  return files.map((file) => ({ keypair: file.keypair, keyId: file.keyId, secret: readPrivateKey(file) }));
+}
+
+/** Returns the line with the private keys of some key pairs. @throws CommandError if this user has none of them. */
+export function keyLine(keypairs: readonly string[], env: Io["env"]): string {
+  const words = ownKeys(keypairs, env).map(({ keypair, secret }) => `${encodeURIComponent(keypair)}:${secret}`);
+  if (words.length > 0) return words.join(" ");
+  const message = `${keyFolders(env)[0]} contains no private key of ${keypairs.join(" or ")}. Run this on the machine and as the user that ran "dister keypair create"`;
+  throw new CommandError("DISTER_ERR_KEY_NOT_FOUND", message, EXIT.notFound);
+}
+
+/** Reads such a line from standard input. @throws an error that quotes nothing of a damaged line. */
+export async function readKeyLine(io: Io): Promise<{ token: string | undefined; keys: PrivateKey[] }> {
+  const words = (await readSecretInput("the line from the other machine", io)).trim().split(/\s+/);
+  const token = /^dister_[^:]+$/.test(words[0]!) ? words.shift() : undefined;
+  const keys: PrivateKey[] = [];
+  for (const word of words) {
+    const [, name = "", secret] = KEY_WORD.exec(word) ?? [];
+    if (secret === undefined) {
+      const message = 'the input is not the line that "dister keypair export" or "dister token create" prints';
+      throw new CommandError("DISTER_ERR_INVALID", message, EXIT.usage);
+    }
+    keys.push({ keypair: decodePercents(name), keyId: keyIdOf(await publicKeyOf(secret)), secret });
+  }
+  return { token, keys };
+}
+
+/** Writes a private key durably, into a file that only its owner can read, and returns its path. */
+export async function storeKey({ keypair, keyId, secret }: PrivateKey, folder: string): Promise<string> {
+  onDisk("create", folder, () => mkdirSync(folder, { recursive: true, mode: 0o700 }));
+  assertPrivatePath(folder);
+  const path = join(folder, keyFileName(keypair, keyId));
+  await replaceFile(path, `${secret}\n`, 0o600);
+  return path;
+}

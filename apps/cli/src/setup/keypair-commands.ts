@@ -1,0 +1,133 @@
+// `dister keypair`: makes, copies, rotates, and purges the keys that open sealed values.
+
+import { rmSync } from "node:fs";
+import type { Client } from "@dister/client";
+import { publicKeyKey } from "@dister/model";
+import { createPrivateKey, keyFiles, keyFolders, keyIdOf, publicKeyOf, SYSTEM_KEY_FOLDER } from "@dister/secrets";
+import type { Command } from "commander";
+import { onDisk } from "../files/files.ts";
+import { keyLine, readKeyLine, storeKey } from "../secrets/key-line.ts";
+import { filled } from "../session/arguments.ts";
+import { examples } from "../session/help.ts";
+import { repeatable } from "../session/repeatable.ts";
+import type { Session } from "../session/session.ts";
+import { refused } from "../terminal/failure.ts";
+import type { Io } from "../terminal/io.ts";
+import type { Reply } from "../terminal/output.ts";
+import { printable } from "../terminal/table.ts";
+
+export function addKeypair(program: Command, session: Session): void {
+  const { io } = session;
+  const keypair = program
+    .command("keypair")
+    .description("Manage the keys that seal and open the passwords of a service");
+  const add = (name: string, description: string, work: (client: Client, service: string, io: Io) => Promise<Reply>) =>
+    keypair
+      .command(name)
+      .description(description)
+      .addArgument(filled("<service>", "The service, or another folder that contains an environment"))
+      .addHelpText("after", examples(`dister keypair ${name} shop`))
+      .action((service: string) => session.read(({ client }) => work(client, service, io)));
+  add("create", "Store a new private key on this machine, and its public key in the cluster", create);
+  add("rotate", "Replace the key pair; the old private keys stay, for values that are already sealed", rotate);
+  add("purge", "Remove the private keys from this machine that no current value needs", purge);
+  keypair
+    .command("export")
+    .description("Print the private keys as one line, for another machine or a safe place")
+    .argument("<service...>")
+    .addHelpText("after", examples("dister keypair export shop | ssh root@vm2 dister keypair import"))
+    .action((services: string[]) => {
+      const line = keyLine(services, io.env);
+      session.show({ data: line, text: line });
+    });
+  keypair
+    .command("import")
+    .description("Store the private keys of a line from standard input; running services need no restart")
+    .addHelpText("after", examples("dister keypair import < shop.keys"))
+    .action(async () => session.show(await importKeys(io)));
+}
+
+/** Can be repeated: it changes nothing if this machine already has the key. */
+async function create(client: Client, keypair: string, io: Io): Promise<Reply> {
+  const { keyId } = (await currentKey(client, keypair)) ?? {};
+  const next = `Then seal a value with: dister env set ${keypair} --secret NAME`;
+  if (keyId === undefined) return await addKey(client, { keypair, ifModifyIndex: 0, next }, io);
+  const file = keyFiles(keypair, keyFolders(io.env)).find((one) => one.keyId === keyId);
+  if (file !== undefined) return { data: file, text: `${keypair} already has the key ${keyId}, in ${file.path}` };
+  const remedy = 'Copy it here with "dister keypair export" and "import". If it is lost, use "dister keypair rotate"';
+  throw refused(`${keypair} already has the key ${keyId}, but not in ${keyFolders(io.env)[0]}. ${remedy}`);
+}
+
+async function rotate(client: Client, keypair: string, io: Io): Promise<Reply> {
+  const { ifModifyIndex } = (await currentKey(client, keypair)) ?? noKeypair(keypair);
+  const next = `Then seal the present values for the new key with: dister env reseal ${keypair}`;
+  return await addKey(client, { keypair, ifModifyIndex, next }, io);
+}
+
+/** The private key is on disk before its public key is published, so that no value is sealed for a key that nobody has. */
+async function addKey(
+  client: Client,
+  { keypair, ifModifyIndex, next }: { keypair: string; ifModifyIndex: number; next: string },
+  io: Io,
+): Promise<Reply> {
+  const secret = await createPrivateKey();
+  const publicKey = await publicKeyOf(secret);
+  const keyId = keyIdOf(publicKey);
+  const path = await storeKey({ keypair, keyId, secret }, keyFolders(io.env)[0]);
+  await keysChanged(io);
+  await repeatable(client.kv.set(publicKeyKey(keypair), publicKey, { ifModifyIndex }));
+  const lines = [
+    `created the key ${keyId} for ${keypair}, in ${path}`,
+    "No backup of the cluster contains it. Keep a copy in a safe place, and give it to each machine of the service:",
+    `  dister keypair export ${keypair} | ssh MACHINE dister keypair import`,
+  ];
+  return { data: { keypair, keyId, path }, text: [...lines, next].join("\n") };
+}
+
+async function importKeys(io: Io): Promise<Reply> {
+  const { keys } = await readKeyLine(io);
+  if (keys.length === 0) throw refused("the line contains a token, but no private key");
+  const paths: string[] = [];
+  for (const key of keys) paths.push(await storeKey(key, keyFolders(io.env)[0]));
+  await keysChanged(io);
+  return { data: paths, text: paths.map((path) => `wrote ${path}`).join("\n") };
+}
+
+/** Keeps the current key, and each key that a stored value or a running trial in the folder of the key pair is sealed for. */
+async function purge(client: Client, keypair: string, io: Io): Promise<Reply> {
+  const files = keyFiles(keypair, keyFolders(io.env).slice(0, 1));
+  const current = (await currentKey(client, keypair)) ?? noKeypair(keypair);
+  // With the wrong cluster, or after a restore, every key of this machine would look unused.
+  if (!files.some(({ keyId }) => keyId === current.keyId)) {
+    throw refused(`the current key ${current.keyId} is not in ${keyFolders(io.env)[0]}. Import it first`);
+  }
+  const old = files.filter(({ keyId }) => keyId !== current.keyId);
+  const users = new Map<string, string>();
+  for await (const { key, value } of client.kv.list(`${keypair}/`)) {
+    for (const { keyId } of old) if (String(value).includes(`sealed:${keyId}:`)) users.set(keyId, key);
+  }
+  const unused = old.filter(({ keyId }) => !users.has(keyId));
+  for (const { path } of unused) onDisk("remove", path, () => rmSync(path));
+  await keysChanged(io);
+  const lines = [
+    ...unused.map(({ keyId }) => `removed the key ${keyId}; a rollback to values that were sealed for it now fails`),
+    ...[...users].map(
+      ([keyId, key]) => `kept the key ${keyId}, because ${key} needs it. Run "dister env reseal" first`,
+    ),
+  ];
+  const data = { removed: unused.map(({ keyId }) => keyId), kept: [current.keyId, ...users.keys()] };
+  return { data, text: lines.map(printable).join("\n") || `this machine has no old keys of ${keypair}` };
+}
+
+async function currentKey(client: Client, keypair: string) {
+  const record = await client.kv.record(publicKeyKey(keypair));
+  return record && { keyId: keyIdOf(String(record.value).trim()), ifModifyIndex: record.modifyIndex };
+}
+
+function noKeypair(keypair: string): never {
+  throw refused(`${keypair} has no key pair. Check the name, or run "dister keypair create ${keypair}"`);
+}
+
+async function keysChanged({ env }: Io): Promise<void> {
+  if (keyFolders(env)[0] === SYSTEM_KEY_FOLDER) await (await import("./unit-keys.ts")).updateUnitKeys(env);
+}

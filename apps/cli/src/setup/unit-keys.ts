@@ -1,0 +1,80 @@
+// Gives the users of installed services their private keys. A credential of systemd would need a restart for each new key.
+
+import { chmodSync, chownSync, readdirSync, rmSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { layeredVariables, parseEnvironment, parseSealed } from "@dister/model";
+import { keyFileName, SYSTEM_KEY_FOLDER } from "@dister/secrets";
+import { exists, onDisk, readText } from "../files/files.ts";
+import { ownKeys, type PrivateKey, storeKey } from "../secrets/key-line.ts";
+import type { Io } from "../terminal/io.ts";
+import { setupError } from "./machine.ts";
+import type { TokenSources } from "./run-token.ts";
+import { type Installation, readInstallation, unitPaths } from "./run-unit.ts";
+import { System } from "./system.ts";
+
+/** @throws DisterError `DISTER_ERR_CONFIG` if the stored environment has a value that none of these keys can open. */
+export async function assertKeysSuffice(
+  keys: readonly PrivateKey[],
+  envKeys: readonly string[],
+  tokens: TokenSources,
+): Promise<void> {
+  await using client = tokens.connect(tokens.given ?? tokens.root ?? tokens.stored?.secret ?? "");
+  // If the token cannot read a key, the choice of the token gives the better error.
+  const texts = await Promise.all(envKeys.map((key) => client.kv.get(key).catch(() => undefined)));
+  const variables = layeredVariables(texts.map((text) => parseEnvironment(text ?? "").variables ?? {}));
+  for (const [name, value] of Object.entries(variables)) {
+    const keyId = parseSealed(value)?.keyId;
+    if (keyId === undefined || keys.some((key) => key.keyId === keyId)) continue;
+    throw setupError(
+      `${name} is sealed for the key ${keyId}, which root does not have on this machine; nothing was changed.\n` +
+        'Repeat this command with --stdin, and paste the line of "dister token create NAME --run SERVICE --with-keys" or "dister keypair export SERVICE".',
+    );
+  }
+}
+
+/** Adds keys to those of root. */
+export async function storeUnitKeys(keys: readonly PrivateKey[], report: (line: string) => void): Promise<void> {
+  for (const key of keys) {
+    if (!isStored(key, SYSTEM_KEY_FOLDER)) report(`wrote ${await storeKey(key, SYSTEM_KEY_FOLDER)}`);
+  }
+}
+
+/**
+ * Copies the keys of root to each user whose installed service needs them, and removes all other copies. The folders stay with root,
+ * so that no user can put a link where root writes.
+ */
+export async function updateUnitKeys(env: Io["env"]): Promise<void> {
+  if (!exists(SYSTEM_KEY_FOLDER)) return;
+  const needed = new Set<string>();
+  for (const { user, keypairs = [] } of installations()) {
+    const account = await new System(env).account(user);
+    if (account === undefined || account.uid === 0) continue;
+    const folder = join(SYSTEM_KEY_FOLDER, String(account.uid));
+    for (const key of ownKeys(keypairs, {})) {
+      const path = join(folder, keyFileName(key.keypair, key.keyId));
+      if (!isStored(key, folder)) await storeKey(key, folder);
+      onDisk("hand over", path, () => {
+        chownSync(path, account.uid, 0);
+        for (const parent of [SYSTEM_KEY_FOLDER, folder]) chmodSync(parent, 0o755);
+      });
+      needed.add(path);
+    }
+  }
+  const copies = entriesOf(SYSTEM_KEY_FOLDER, /^\d+$/).flatMap((folder) => entriesOf(folder, /\.key$/));
+  for (const path of copies) if (!needed.has(path)) onDisk("remove", path, () => rmSync(path));
+}
+
+function isStored({ keypair, keyId, secret }: PrivateKey, folder: string): boolean {
+  const path = join(folder, keyFileName(keypair, keyId));
+  return exists(path) && readText(path).trim() === secret;
+}
+
+function installations(): Installation[] {
+  const units = entriesOf(dirname(unitPaths("").unit), /^dister-.*\.service$/).filter(exists);
+  return units.flatMap((path) => readInstallation(readText(path)) ?? []);
+}
+
+function entriesOf(folder: string, pattern: RegExp): string[] {
+  const names = exists(folder) ? onDisk("read", folder, () => readdirSync(folder)) : [];
+  return names.filter((name) => pattern.test(name)).map((name) => join(folder, name));
+}

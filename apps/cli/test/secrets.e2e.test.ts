@@ -1,0 +1,201 @@
+// Sealed values, with real `dister run` processes. Each folder of private keys stands for one machine.
+
+import { mkdirSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { isSealed, parseEnvironment } from "@dister/model";
+import { until } from "@dister/testing/system";
+import { expect, test } from "vitest";
+import { ask, SOAK, supervisedServices } from "./supervised.ts";
+
+const { node, folder, program, dister, startRun, settled, instancesOf, processesOf, savedText } =
+  await supervisedServices();
+const { kv } = node.client;
+const QUICK = [...SOAK, "--stages", "100%"];
+const [FIRST, SECOND] = ["first-password", "second-password"];
+
+function machine(name: string) {
+  const keys = join(folder, `keys-${name}`);
+  const env = { DISTER_KEYPAIR_DIR: keys };
+  const attempt = async (argv: string[], input?: string) => {
+    const io = dister(argv, input, env);
+    return { code: await io.ended, out: io.out, text: io.out + io.err };
+  };
+  const succeed = async (argv: string[], input?: string) => {
+    const result = await attempt(argv, input);
+    expect(result.code, result.text).toBe(0);
+    return result;
+  };
+  return { keys, env, attempt, succeed };
+}
+
+/** Returns a machine that has created the key pair of a service, and has sealed its first password. */
+async function withPassword(service: string) {
+  const one = machine(service);
+  await one.succeed(["keypair", "create", service]);
+  await one.succeed(["env", "set", service, "--secret", "DB"], `${FIRST}\n`);
+  return one;
+}
+
+const stored = async (key: string) => parseEnvironment((await kv.get(key))!).variables!;
+
+/** Sends POSTs without retries. The returned function stops that, and returns each distinct password or error. */
+function startLoad(ports: readonly number[]): () => Promise<string[]> {
+  const seen = new Set<string>();
+  let isRunning = true;
+  const loops = ports.map(async (port) => {
+    while (isRunning) seen.add(await ask(port, "/", { method: "POST" }).then(({ env }) => env["DB"]!, String));
+  });
+  return async () => {
+    isRunning = false;
+    await Promise.all(loops);
+    return [...seen];
+  };
+}
+
+test("a password and its key are rotated without a failed request, and a machine with the wrong key fails the rollout", async () => {
+  const [vm1, vm2, pipeline] = [await withPassword("shop"), machine("vm2"), machine("pipeline")];
+  const copyKeys = async () =>
+    vm2.succeed(["keypair", "import"], (await vm1.succeed(["keypair", "export", "shop"])).out);
+  await copyKeys();
+  const runs = [startRun("shop", ["--name", "vm1"], vm1.env), startRun("shop", ["--name", "vm2"], vm2.env)];
+  const processes = await settled("shop", 2, "v1");
+  const ports = (await instancesOf("shop")).map(({ port }) => port!);
+  const passwords = () => Promise.all(ports.map(async (port) => (await ask(port)).env["DB"]));
+  const endLoad = startLoad(ports);
+
+  await vm1.succeed(["keypair", "rotate", "shop"]);
+  const failed = await pipeline.attempt(["env", "set", "shop", "--secret", "DB", ...QUICK], SECOND);
+  expect(failed.code).not.toBe(0);
+  expect(failed.text).toMatch(/vm2.*cannot open DB: the private key \w{8} is not in .*"dister keypair import"/s);
+  expect((await settled("shop", 2, "v1")).map(({ pid }) => pid)).toEqual(processes.map(({ pid }) => pid));
+
+  await copyKeys();
+  expect((await vm2.succeed(["keypair", "purge", "shop"])).out).toMatch(
+    /^kept the key \w+, because shop\/env needs it/,
+  );
+  await pipeline.succeed(["env", "set", "shop", "--secret", "DB", ...QUICK], SECOND);
+  expect(await passwords()).toEqual([SECOND, SECOND]);
+  await pipeline.succeed(["rollback", "shop"]);
+  expect(await passwords()).toEqual([FIRST, FIRST]);
+
+  await vm1.succeed(["env", "reseal", "shop", ...QUICK, "--no-canary"]);
+  expect((await vm2.succeed(["keypair", "purge", "shop"])).out).toMatch(/^removed the key/);
+  expect(readdirSync(vm2.keys)).toHaveLength(1);
+  expect((await pipeline.attempt(["rollback", "shop", "1"])).text).toContain("cannot open DB");
+  expect(await passwords()).toEqual([FIRST, FIRST]);
+  expect(await endLoad()).toEqual([FIRST, SECOND]);
+  await Promise.all(runs.map(({ stop }) => stop()));
+}, 180_000);
+
+test("the saved version stays sealed, and starts without the cluster's environment", async () => {
+  const { env } = await withPassword("saved");
+  const first = startRun("saved", [], env);
+  await settled("saved", 1, "v1");
+  await first.stop();
+  expect(savedText("saved")).toContain("sealed:");
+  expect(savedText("saved")).not.toContain(FIRST);
+  await kv.delete("saved/env");
+  const second = startRun("saved", [], env);
+  await settled("saved", 1, "v1");
+  expect((await ask((await instancesOf("saved"))[0]!.port!)).env["DB"]).toBe(FIRST);
+  await second.stop();
+});
+
+test("without its key, an exclusive program is not stopped for a change, and still restarts after a crash", async () => {
+  const { env, keys, attempt } = await withPassword("lost");
+  const run = startRun("lost", ["--exclusive"], env);
+  const [{ pid } = { pid: 0 }] = await settled("lost", 1, "v1");
+  const port = (await instancesOf("lost"))[0]!.port!;
+  rmSync(keys, { recursive: true });
+  expect((await attempt(["env", "set", "lost", "COLOR=red", ...QUICK])).text).toContain("cannot open DB");
+  expect((await ask(port)).pid).toBe(pid);
+  process.kill(pid!, "SIGKILL");
+  await until(async () => (await processesOf("lost")).some((one) => one.pid !== pid && one.state === "serving"));
+  expect((await ask(port)).env["DB"]).toBe(FIRST);
+  await run.stop();
+});
+
+test("a fetch gets no sealed values, and neither it nor the program inherits a credential", async () => {
+  const { env, succeed } = await withPassword("built");
+  await succeed(["deploy", "built", "r1", "COLOR=red"]);
+  mkdirSync(join(folder, "built"));
+  const options = ["--cwd", "built/$RELEASE", "--fetch", "env > seen", "--", ...program];
+  const run = startRun("built", options, { ...env, DISTER_SECRET: "of-the-node", DISTER_CLIENTSECRET: "of-the-node" });
+  await settled("built", 1, "v2");
+  const seen = readFileSync(join(folder, "built/r1/seen"), "utf8");
+  expect(seen).toContain("COLOR=red");
+  expect(seen).not.toMatch(/^DB=|first-password|of-the-node/m);
+  expect(JSON.stringify(await ask((await instancesOf("built"))[0]!.port!))).not.toContain("of-the-node");
+  await run.stop();
+});
+
+test("env exec opens sealed values, and env get and env ls do not", async () => {
+  const { attempt, succeed, keys } = await withPassword("cron");
+  const exec = ["env", "exec", "cron", "--", "sh", "-c", `test "$DB" = ${FIRST}`];
+  await succeed(exec);
+  expect(await machine("other").attempt(exec)).toMatchObject({
+    code: 1,
+    text: expect.stringContaining("cannot open DB"),
+  });
+  expect((await attempt(["env", "get", "cron", "DB"])).text).toContain("DB is sealed");
+  expect((await succeed(["env", "ls", "cron", "--show-values"])).out).toMatch(
+    /DB +cron\/env +\(sealed for the key \w{8}\)/,
+  );
+  expect(statSync(join(keys, readdirSync(keys)[0]!)).mode & 0o777).toBe(0o600);
+});
+
+test("an import seals the chosen names, and a sealed variable stays sealed without --secret", async () => {
+  const { succeed } = await withPassword("file");
+  for (const options of [["--secret", "API"], ["--prune"]]) {
+    await succeed(["env", "import", "file", ...options], `DB=${SECOND}\nAPI="two\nlines"\nCOLOR=red\n`);
+    expect(Object.values(await stored("file/env")).map(isSealed)).toEqual([true, false, true]);
+  }
+  await succeed(["env", "set", "file", "DB=third"]);
+  expect(isSealed((await stored("file/env"))["DB"]!)).toBe(true);
+});
+
+test("a shared environment is sealed for the key pair of its own folder", async () => {
+  const { succeed } = await withPassword("common");
+  await kv.set("blog/env", "COLOR=red");
+  await succeed(["env", "set", "blog", "--key", "common/env", "--secret", "DB"], SECOND);
+  const layers = ["--key", "common/env", "--key", "blog/env"];
+  await succeed(["env", "exec", "blog", ...layers, "--", "sh", "-c", `test "$DB" = ${SECOND}`]);
+});
+
+test("creating a key pair again changes nothing, on the same machine or another", async () => {
+  const { succeed } = await withPassword("twice");
+  expect((await succeed(["keypair", "create", "twice"])).out).toContain("already has the key");
+  expect((await machine("other").attempt(["keypair", "create", "twice"])).code).toBe(1);
+  expect((await kv.record("twice/@public-key"))?.version).toBe(1);
+});
+
+test("no public key is published if its private key cannot be stored", async () => {
+  const io = dister(["keypair", "create", "nodisk"], "", { DISTER_KEYPAIR_DIR: join(program[1]!, "keys") });
+  expect(await io.ended).not.toBe(0);
+  expect(await kv.get("nodisk/@public-key")).toBeUndefined();
+});
+
+const careful = await withPassword("care");
+
+test.each([
+  [`env set care --secret DB=${SECOND}`, "", "without its value"],
+  [`env set care --secret DB ${SECOND}`, "", "does not have the form NAME=VALUE"],
+  ["env set care --secret DB", "\n", "standard input is empty"],
+  ["env set care --secret DB --secret API", SECOND, "dister env import"],
+  ["env set care --secret RELEASE", SECOND, "cannot be sealed"],
+  ["env set nokey --secret DB", SECOND, "dister keypair create nokey"],
+  ["env import care --secret APY", `API=${SECOND}`, "does not set APY"],
+  ["env import care --secret=", `API=${SECOND}`, "takes the name of a variable"],
+  ["env import care", `DB=${SECOND}\nURL=pg://shop:${SECOND}@db.invalid`, "also occurs in URL"],
+  ["env import care --prune", `DB=${SECOND}\n# DB=${SECOND}`, "also occurs in a comment"],
+  ["keypair import", SECOND, "is not the line"],
+  ["keypair import", "care:AGE-SECRET-KEY-1QQQQ", "damaged or incomplete"],
+  ["keypair rotate nokey", "", "has no key pair"],
+  ["keypair export nokey", "", "no private key of nokey"],
+])("`dister %s` with the input %j is refused without quoting it", async (line, input, message) => {
+  const { code, text } = await careful.attempt(line.split(" "), input);
+  expect(code).not.toBe(0);
+  expect(text).toContain(message);
+  expect(text).not.toMatch(/second-password|QQQQ/);
+  expect((await kv.record("care/env"))?.version).toBe(1);
+});

@@ -1,0 +1,62 @@
+// Finds the private keys of this machine. Each key is a file of its own, so adding one can never lose another.
+
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { homedir } from "node:os";
+import { join, resolve } from "node:path";
+import { DisterError } from "@dister/types";
+import { assertPrivatePath } from "@dister/types/system";
+
+/** The file of one private key. The program `age` accepts it as an identity file. */
+export interface KeyFile {
+  readonly keypair: string;
+  readonly keyId: string;
+  readonly path: string;
+}
+
+/** Contains the keys of root. The user of an installed service gets copies, in a subfolder that is named after its uid. */
+export const SYSTEM_KEY_FOLDER = "/etc/dister-keypairs";
+
+/**
+ * Returns the folders with the private keys of this user. New keys belong in the first one: `DISTER_KEYPAIR_DIR` if it is set,
+ * else {@link SYSTEM_KEY_FOLDER} for root, else `~/.config/dister/keypairs`.
+ */
+export function keyFolders(env: Readonly<Record<string, string | undefined>>): [string, ...string[]] {
+  const chosen = env["DISTER_KEYPAIR_DIR"];
+  if (chosen) return [resolve(chosen)];
+  const uid = process.geteuid?.();
+  if (uid === 0) return [SYSTEM_KEY_FOLDER];
+  const own = join(env["XDG_CONFIG_HOME"] || join(env["HOME"] || homedir(), ".config"), "dister", "keypairs");
+  return uid === undefined ? [own] : [own, join(SYSTEM_KEY_FOLDER, String(uid))];
+}
+
+export function keyFileName(keypair: string, keyId: string): string {
+  return `${encodeURIComponent(keypair)}.${keyId}.key`;
+}
+
+/** Lists the current and the old private keys of a key pair. @throws DisterError `DISTER_ERR_DISK`. */
+export function keyFiles(keypair: string, folders: readonly string[]): KeyFile[] {
+  return folders.filter(existsSync).flatMap((folder) =>
+    reading(folder, () => readdirSync(folder)).flatMap((name) => {
+      const keyId = name.split(".").at(-2) ?? "";
+      return name === keyFileName(keypair, keyId) ? { keypair, keyId, path: join(folder, name) } : [];
+    }),
+  );
+}
+
+/** @throws DisterError `DISTER_ERR_DISK`, and `DISTER_ERR_CONFIG` if other users can read or replace the file. */
+export function readPrivateKey({ path }: KeyFile): string {
+  assertPrivatePath(path);
+  if (process.platform !== "win32" && reading(path, () => statSync(path)).mode & 0o004) {
+    throw new DisterError("DISTER_ERR_CONFIG", {}, { message: `every user can read ${path}. Run "chmod 600" on it` });
+  }
+  return reading(path, () => readFileSync(path, "utf8")).trim();
+}
+
+function reading<T>(path: string, read: () => T): T {
+  try {
+    return read();
+  } catch (cause) {
+    const reason = String((cause as NodeJS.ErrnoException).code);
+    throw new DisterError("DISTER_ERR_DISK", { operation: "read", path, reason }, { cause });
+  }
+}

@@ -1,0 +1,71 @@
+import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { inspect } from "node:util";
+import { keypairOf, publicKeyKey } from "@dister/model";
+import { expect, onTestFinished, test } from "vitest";
+import { createPrivateKey, keyFileName, keyIdOf, openEnvironment, publicKeyOf, seal } from "../src/index.ts";
+
+const PASSWORD = "tiger-marker";
+
+async function machine() {
+  const folder = mkdtempSync(join(tmpdir(), "dister-keys-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const privateKey = await createPrivateKey();
+  const publicKey = await publicKeyOf(privateKey);
+  const path = join(folder, keyFileName("shop", keyIdOf(publicKey)));
+  writeFileSync(path, privateKey, { mode: 0o600 });
+  const sealed = (value: string) => seal({ key: "shop/env", name: "A", value }, publicKey);
+  const open = (text: string, key = "shop/env") => openEnvironment(key, text, { folders: [folder] });
+  return { folder, path, privateKey, sealed, open, line: `A=${await sealed(PASSWORD)}` };
+}
+type Machine = Awaited<ReturnType<typeof machine>>;
+
+test("any text comes back as it was sealed, beside the plain values", async () => {
+  const { sealed, open } = await machine();
+  for (const value of ["", " a\r\nb ", "\"'`$A #\\", "grüße 🔑", "sealed:aaaaaaaa:AAAA", "x".repeat(70_000)]) {
+    expect(await open(`A=${await sealed(value)}\nB=sealed:no`)).toEqual({ A: value, B: "sealed:no" });
+  }
+});
+
+test("a sealed value tells neither the length of a password, nor whether two passwords are equal", async () => {
+  const { sealed } = await machine();
+  expect((await sealed("a")).length).toBe((await sealed("a".repeat(64))).length);
+  expect(await sealed("a")).not.toBe(await sealed("a"));
+});
+
+/** Opens the sealed line after a change to the machine. */
+const after = (change: (one: Machine) => unknown) => async (one: Machine) => {
+  await change(one);
+  return await one.open(one.line);
+};
+
+test.each<[string, (one: Machine) => Promise<unknown>, string]>([
+  ["moved to another variable", ({ open, line }) => open(`GREETING${line.slice(1)}`), "sealed for another variable"],
+  ["moved to another environment", ({ open, line }) => open(line, "shop/test"), "another variable or environment"],
+  ["moved to another service", ({ open, line }) => open(line, "blog/env"), "dister keypair export blog"],
+  ["cut off", ({ open, line }) => open(line.slice(0, -8)), "its value is damaged"],
+  ["with a NUL character", async ({ open, sealed }) => open(`A=${await sealed(`${PASSWORD}\0`)}`), "is damaged"],
+  ["without its key", after(({ path }) => rmSync(path)), "cannot open A: the private key"],
+  ["with a wrong key", after(async ({ path }) => writeFileSync(path, await createPrivateKey())), "the wrong key"],
+  ["with a damaged key", after(({ path, privateKey }) => writeFileSync(path, `${privateKey}Q`)), "the wrong key"],
+  ["with a key that all can read", after(({ path }) => chmodSync(path, 0o644)), "every user can read"],
+  ["with a key that all can replace", after(({ folder }) => chmodSync(folder, 0o777)), "every user can write"],
+])("a value %s does not open, and the error quotes no secret", async (_name, attempt, message) => {
+  const error = await attempt(await machine()).catch((caught: Error) => caught);
+  expect(error).toMatchObject({ message: expect.stringContaining(message) });
+  expect(inspect(error)).not.toMatch(/tiger-marker|AGE-SECRET-KEY/i);
+});
+
+test("a missing environment is an error", async () => {
+  await expect(openEnvironment("shop/env", undefined)).rejects.toMatchObject({ code: "DISTER_ERR_KEY_NOT_FOUND" });
+});
+
+test.each([
+  ["shop/env", "shop/@public-key"],
+  ["shop/env/eu", "shop/@public-key"],
+  ["shop/worker.env", "shop/@public-key"],
+  ["prod/shop/env", "prod/shop/@public-key"],
+])("the public key for %s is in %s", (key, expected) => {
+  expect(publicKeyKey(keypairOf(key)!)).toBe(expected);
+});

@@ -15,7 +15,7 @@ function leaves(command: Command, path: readonly string[] = []): (readonly strin
 /** Arguments of a command line as a shell splits them, up to a pipe or a redirection. */
 function wordsOf(line: string): string[] {
   const words = [...line.matchAll(/'([^']*)'|"([^"]*)"|(\S+)/g)].map(([, a, b, c]) => a ?? b ?? c ?? "");
-  const end = words.findIndex((word) => /^[|>]$/.test(word));
+  const end = words.findIndex((word) => /^[|<>]$/.test(word));
   return end === -1 ? words : words.slice(0, end);
 }
 
@@ -80,7 +80,7 @@ test.each(
 /** Their last argument is a list of one kind of thing, a command line, or the flags of disterd, which refuses other words. */
 const WITH_LISTS = [
   ...["kv rm", "node add", "node rm", "token create", "role set"],
-  ...["deploy", "env set", "env unset", "env exec"],
+  ...["deploy", "env set", "env unset", "keypair export", "env exec"],
   ...["run", "lock", "elect", "help"],
   ...["recover", "node reset", "token reset", "snapshot restore"],
 ];

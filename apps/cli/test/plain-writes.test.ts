@@ -58,7 +58,10 @@ test("the list of commands covers every file that writes keys", () => {
   const cwd = join(import.meta.dirname, "../src");
   const write = /\.(kv\.(set|setJson|delete|increment)|txn|owners\.end)\(/;
   const files = globSync("**/*.ts", { cwd }).filter((file) => write.test(readFileSync(join(cwd, file), "utf8")));
-  expect(new Set(files)).toEqual(new Set([...WRITERS.map(({ file }) => file), "rollout/rollout.ts"]));
+  // A rollout is no plain write, and no service follows a public key.
+  expect(new Set(files)).toEqual(
+    new Set([...WRITERS.map(({ file }) => file), "rollout/rollout.ts", "setup/keypair-commands.ts"]),
+  );
 });
 
 test.for(WRITERS)("in a script, $line writes, and says that the service changes at once", async ({ line, ...rest }) => {

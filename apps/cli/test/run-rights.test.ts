@@ -109,7 +109,7 @@ describe("the token that --install stores", () => {
   });
 
   test("must have all rules, and the error says how to create one that does", async () => {
-    await expect(choose({})).rejects.toThrow("dister token create NAME --run shop --env shop/env > run.token");
+    await expect(choose({})).rejects.toThrow("dister token create NAME --run shop --env shop/env\n");
     const given = (await dister("token", "create", "vm1", "--run", "shop")).out;
     await expect(choose({ given }, ["common/env"])).rejects.toThrow(
       "the token vm1 lacks the rules kv:read common/env;",
@@ -131,9 +131,18 @@ test("token create --deploy allows changing the environment, but no instance, re
   }
   await using client = connectWith(secret);
   const attempts = [
-    ...["blog/@reports/vm1", "blog/flags", "blog-admin/env"].map((key) => () => client.kv.set(key, "x")),
+    ...["blog/@reports/vm1", "blog/@public-key", "blog/flags", "blog-admin/env"].map(
+      (key) => () => client.kv.set(key, "x"),
+    ),
     ...["blog/flags", "bank/env"].map((key) => () => client.kv.get(key)),
     () => client.services.remove("blog"),
   ];
   for (const attempt of attempts) await expect(attempt()).rejects.toMatchObject({ code: "DISTER_ERR_DENIED" });
+});
+
+test("a pipeline can seal for a shared environment, but cannot replace its public key", async () => {
+  const secret = (await dister("token", "create", "ci", "--deploy", "blog", "--env", "shared/env")).out;
+  await using client = connectWith(secret);
+  expect(await client.kv.get("shared/@public-key")).toBeUndefined();
+  await expect(client.kv.set("shared/@public-key", "x")).rejects.toMatchObject({ code: "DISTER_ERR_DENIED" });
 });

@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type ClientOptions, connect, type StandardSchema } from "@dister/client";
@@ -168,6 +168,20 @@ test("the file has only the last good value, for this user, and an unusable fold
   const other = start({ cacheDir: file });
   expect((await other.client.config("../a", TEXT)).value).toBe("two");
   await until(() => other.errors.length === 3);
+});
+
+test("a folder that other users can write is neither read nor written", async () => {
+  const cacheDir = temporaryFolder();
+  writeFileSync(join(cacheDir, "planted.json"), JSON.stringify({ key: "planted", value: '"forged"' }));
+  chmodSync(cacheDir, 0o777);
+  const { client, errors } = start({ cacheDir });
+  await kv.setJson("planted", "bad");
+  expect(await client.config("planted", TEXT).then(({ value }) => value, String)).not.toBe("forged");
+  await kv.setJson("unsaved", "one");
+  await client.config("unsaved", TEXT);
+  await client.close();
+  expect(readdirSync(cacheDir)).toEqual(["planted.json"]);
+  expect(String(errors)).toContain("every user can write");
 });
 
 test("a program starts with all nodes down, serves its last configuration, and follows it when they return", async () => {

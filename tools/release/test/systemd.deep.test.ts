@@ -184,6 +184,38 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
     await vm1.sh("dister run blog --uninstall");
   });
 
+  test("a sealed password is set and its key is rotated without a restart or a failed request", async () => {
+    const pids = [await mainPid(vm1), await mainPid(vm2)];
+    const seal = `echo tiger-marker | ${ADMIN} env set shop --secret DB --soak 6s --stages 100%`;
+    const copyKeys = async () => vm2.sh(`echo '${await vm1.sh("dister keypair export shop")}' | dister keypair import`);
+    await vm1.sh(`${ADMIN} keypair create shop`);
+    await expectNoFailure(vm2, async () => {
+      expect((await vm1.attempt(seal)).stdout).toMatch(/vm2.*cannot open DB: the private key/s);
+      await copyKeys();
+      await vm1.sh(`${seal}; ${ADMIN} keypair rotate shop`);
+      await copyKeys();
+      await vm1.sh(`${ADMIN} env reseal shop --soak 6s --no-canary; ${ADMIN} keypair purge shop`);
+    });
+    for (const machine of [vm1, vm2]) expect((await about(machine)).env["DB"]).toBe("tiger-marker");
+    expect([await mainPid(vm1), await mainPid(vm2)]).toEqual(pids);
+    expect(await vm1.sh("find /etc/dister-keypairs -type f -printf '%u %m\\n' | sort")).toBe("root 600\nshop 600");
+    expect(await vm1.sh("grep -rla tiger-marker /etc /var/lib /var/log /run/log /tmp /root || true")).toBe("");
+  });
+
+  test("one line carries the token and the private key to a further machine", async () => {
+    vm3.write("/srv/shop/server.js", SHOP);
+    const installWith = async (options: string) => {
+      const line = await vm1.sh(`${ADMIN} token create vm3 --run shop ${options}`);
+      return await vm3.attempt(`cd /srv/shop; echo '${line}' | ${install("--stdin --user www-data")}`);
+    };
+    expect((await installWith("")).stderr).toMatch(/DB is sealed for the key .* nothing was changed/);
+    await vm3.sh(`test ! -e ${UNIT}`);
+    expect((await installWith("--with-keys")).stdout).toContain("shop is passing on vm3");
+    expect((await about(vm3)).env["DB"]).toBe("tiger-marker");
+    await vm3.sh("dister run shop --uninstall");
+    expect(await vm3.sh("find /etc/dister-keypairs -type f -printf %u")).toBe("root");
+  });
+
   test("a process that is killed is replaced alone", async () => {
     const pids = async () =>
       (await vm1.sh("grep -las '^node.server.js' /proc/[0-9]*/cmdline || true")).match(/\d+/g) ?? [];
@@ -226,10 +258,10 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
   });
 
   test("after a reboot without the cluster, the saved version answers at the same address", async () => {
-    await vm1.sh(`echo COLOR=green > /root/env; ${ADMIN} rollout shop/env --service shop --file /root/env --soak 6s`);
+    await vm1.sh(`${ADMIN} env set shop COLOR=green --soak 6s`);
     for (const machine of [vm1, vm2, vm3]) await machine.sh("systemctl disable --now disterd");
     await vm2.reboot();
-    expect((await eventually(() => about(vm2))).env["COLOR"]).toBe("green");
+    expect((await eventually(() => about(vm2))).env).toMatchObject({ COLOR: "green", DB: "tiger-marker" });
     for (const machine of [vm1, vm2, vm3]) await machine.sh("systemctl enable --now disterd");
     await bothPass();
   });

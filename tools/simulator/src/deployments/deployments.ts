@@ -130,6 +130,7 @@ export class Deployments implements Workload {
       return {
         machine,
         fetched: new Set(),
+        opensSecrets: random.chance(0.4),
         options: { id: `vm${at + 1}`, ...where, ...kind, installed: random.chance(0.5) || undefined },
       };
     });

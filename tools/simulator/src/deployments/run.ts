@@ -28,6 +28,8 @@ export interface Unit {
   >;
   /** The releases on its disk, by `NUMBER`. */
   readonly fetched: Set<string | undefined>;
+  /** Its environment has sealed values, so no version is ready at once, not even the commit of a trial. */
+  readonly opensSecrets: boolean;
   saved?: SavedVersion;
 }
 
@@ -73,7 +75,10 @@ export class Run {
         launcher: {
           resolveFolder: () => operator.folder,
           start: (launch) => this.#start(launch),
-          fetch: (variables, signal) => (this.#lacks(variables) ? this.#fetch(variables, signal) : undefined),
+          fetch: (variables, signal) => {
+            if (this.#lacks(variables)) return this.#fetch(variables, signal);
+            return unit.opensSecrets ? host.sleep(random.between(1, 200)).then(() => undefined) : undefined;
+          },
         },
         traffic: this.#callers && this.#observed(this.#callers.router),
         save: (version) => this.#save(version),

@@ -2,6 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Readable } from "node:stream";
 import { fileURLToPath } from "node:url";
 import { fingerprintOf, formatJoinToken, parseJoinToken } from "@dister/certificates";
 import { until } from "@dister/testing/system";
@@ -10,7 +11,7 @@ import { run } from "../src/run.ts";
 import { Capture } from "./capture.ts";
 import { freeBase } from "./free-base.ts";
 
-const DAEMON = fileURLToPath(new URL("../../daemon/dist/bundled.js", import.meta.url));
+export const DAEMON = fileURLToPath(new URL("../../daemon/dist/bundled.js", import.meta.url));
 /** Each test file that uses this has addresses of its own, so that a stopped node finds its ports again. */
 const NETWORK = `127.41.${Number(process.env["VITEST_POOL_ID"] ?? 0) % 250}`;
 
@@ -35,6 +36,11 @@ export class TestMachine {
     return `http://${this.#config.Api?.host ?? "127.0.0.1"}:${this.#config.Ports.api}`;
   }
 
+  /** The variables with which a client finds and verifies this node. */
+  get env(): { DISTER_URL: string; DISTER_CA_FILE: string } {
+    return { DISTER_URL: this.url, DISTER_CA_FILE: join(this.dir, "node.pub") };
+  }
+
   get certificate(): X509Certificate {
     return new X509Certificate(this.read("data/certificates/node.pem"));
   }
@@ -55,7 +61,9 @@ export class TestMachine {
   async setUp(...command: readonly string[]): Promise<Outcome> {
     const ports = this.has("dister.json") ? [] : ["--base-port", String(await freeBase(this.address))];
     const options = ["--dir", this.dir, "--name", this.name, "--address", this.address, ...ports];
-    const outcome = await this.#site.dister([...command.slice(0, 1), ...options, ...command.slice(1)]);
+    const [name = "", ...rest] = command;
+    const token = name === "join" ? rest.shift() : "";
+    const outcome = await this.#site.dister([name, ...options, ...rest], {}, token);
     this.#pid = Number(/started process (\d+)/.exec(outcome.err)?.[1]) || this.#pid;
     if (outcome.code === 0) this.#command = command;
     return outcome;
@@ -67,6 +75,13 @@ export class TestMachine {
     // The CA can have been replaced since.
     const authority = fingerprintOf(this.read("data/certificates/ca.pem"));
     return this.setUp(command, formatJoinToken({ ...parseJoinToken(token), authority }));
+  }
+
+  /** Ends a node that was not started by {@link setUp}, by the process id in its log. */
+  async killLogged(): Promise<void> {
+    const started = this.read("disterd.log").match(/.*node started.*/g) ?? [];
+    if (started.length > 0) this.#pid = JSON.parse(started.at(-1)!).pid;
+    await this.stop();
   }
 
   async stop(signal: NodeJS.Signals = "SIGKILL"): Promise<void> {
@@ -109,8 +124,9 @@ export class Site {
     return [first, ...others];
   }
 
-  async dister(argv: readonly string[], env: Record<string, string> = {}): Promise<Outcome> {
+  async dister(argv: readonly string[], env: Record<string, string> = {}, input = ""): Promise<Outcome> {
     const io = new Capture({ ...this.env, ...env });
+    io.stdin = Readable.from([Buffer.from(input)]);
     const code = await run(argv, io, { daemon: DAEMON });
     return { code, out: io.out, err: io.err };
   }
@@ -118,13 +134,13 @@ export class Site {
   /** Runs a command at a node, with the token of `init`. */
   admin(at: TestMachine, ...argv: readonly string[]): Promise<Outcome> {
     const token = this.machines[0]!.read("root.token");
-    return this.dister(["--timeout", "60s", ...argv], { DISTER_URL: at.url, DISTER_TOKEN: token });
+    return this.dister(["--timeout", "60s", ...argv], { ...at.env, DISTER_TOKEN: token });
   }
 
   async invite(at: TestMachine, ...options: readonly string[]): Promise<string> {
     const { out, err } = await this.admin(at, "invite", ...options);
-    expect(out, err).toMatch(/^dister join \S+\n$/);
-    return out.trim().split(" ")[2]!;
+    expect(out, err).toMatch(/^dister join <<< \S+\n$/);
+    return out.trim().split(" ")[3]!;
   }
 
   async voters(at: TestMachine): Promise<number> {

@@ -6,7 +6,7 @@ export { fromBase64, toBase64 } from "./basics/base64.ts";
 export { commandLine, shellQuoted } from "./basics/command-line.ts";
 export { compareText } from "./basics/compare-text.ts";
 export { parseDuration, UNITS_MS } from "./basics/duration.ts";
-export { isLoopback } from "./basics/loopback.ts";
+export { isLoopback, localNodeKeyPath } from "./basics/loopback.ts";
 export { mapLazily } from "./basics/map-lazily.ts";
 export { type Backoff, backoffMs, retry, withJitter } from "./basics/retry.ts";
 export { sleep } from "./basics/sleep.ts";

@@ -14,7 +14,7 @@ export type { Writes } from "./dispatch/call.ts";
 export { CallAccount } from "./dispatch/call-account.ts";
 export { jsonChunks } from "./dispatch/json-chunks.ts";
 export type { AuditRecord } from "./dispatch/request-auth.ts";
-export { newToken } from "./dispatch/token-secret.ts";
+export { newToken, ROOT_TOKEN } from "./dispatch/token-secret.ts";
 export type { Health } from "./features/admin/node-handlers.ts";
 export type { AgentOptions } from "./features/agents/agent.ts";
 export type { ServiceFiles } from "./features/agents/service-folder.ts";

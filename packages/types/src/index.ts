@@ -6,6 +6,7 @@ export {
   type AuditView,
   type Authority,
   type Authorization,
+  FIRST_TOKEN_FILE,
   type Grants,
   NO_ACCESS_CONTROL,
   NODE_NAME,

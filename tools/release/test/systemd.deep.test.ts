@@ -31,6 +31,14 @@ for (let caller = 0; caller < 4; caller++) (async () => {
   }
 })();`;
 
+/** Takes the API port on all addresses, and prints what it receives. */
+const STRANGER = `require("node:net").createServer((socket) => socket.on("error", () => {}).once("data", (data) => {
+  console.log("received", data.toString("latin1").replace(/[^ -~]/g, ""));
+  socket.end("HTTP/1.1 400 Use plain HTTP\\r\\n\\r\\n");
+})).listen(4168);`;
+
+const LIBRARY = `require("@dister/client").connect({ retries: 0 }).kv.get("shop/env").then(console.log);`;
+
 const ODD_ARGUMENTS = ["100%", "%h", "a$", 'say "hi"', "a\\b", "two\nlines", "", ";", "é"];
 const UNIT = "/etc/systemd/system/dister-shop.service";
 const ADMIN = "DISTER_TOKEN_FILE=/etc/dister/root.token dister";
@@ -55,8 +63,8 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
     network = new Network(work);
     const machines = await network.boot(["vm1", "vm2", "vm3"], await installPackages(work));
     [vm1, vm2, vm3] = machines as [SystemdMachine, SystemdMachine, SystemdMachine];
-    const [second, third] = (await vm1.sh("dister init")).match(/dister join \S+/g)!;
-    await vm2.sh(second);
+    const [second, third] = (await vm1.sh("dister init")).match(/dister join <<< \S+/g)!;
+    await vm2.sh(`sudo ${second} --address ${vm2.address}`);
     await vm3.sh(third!);
     await vm1.sh(`${ADMIN} kv put shop/env COLOR=blue`);
     for (const machine of [vm1, vm2]) {
@@ -235,6 +243,40 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
     await vm1.sh(`test ! -e /proc/${pid}; mv /root/dister /usr/local/bin`);
     await eventually(() => about(vm1));
     await bothPass();
+  });
+
+  test("with an address, a node listens only there and on loopback", async () => {
+    for (const [machine, hex] of [
+      [vm1, "0100290A"],
+      [vm2, "0200290A"],
+    ] as const) {
+      // Ports 4166 to 4168, in the state LISTEN.
+      const sockets = (await machine.sh("cat /proc/net/tcp*")).match(/\w+:104[678](?= 0+:0000 0A)/g);
+      expect(sockets?.sort()).toEqual(["0100007F:1048", `${hex}:1046`, `${hex}:1047`, `${hex}:1048`]);
+    }
+  });
+
+  test("without any setting, no client gives a token to another user on the port of the stopped node", async () => {
+    vm1.write("/srv/stranger.js", STRANGER);
+    vm1.write("/usr/local/lib/library.js", LIBRARY);
+    const library = `sudo -u shop DISTER_TOKEN=$(cat /etc/credstore/dister-shop.token) node /usr/local/lib/library.js`;
+    await vm1.sh("systemctl stop disterd; systemd-run -u stranger --uid=nobody node /srv/stranger.js");
+    const received = () => vm1.sh("journalctl -o cat -u stranger");
+    // The first caller is the installed dister run.
+    await expect.poll(received).toContain("received");
+    const urls = ["", ...["127.0.0.1", "localhost", "127.0.0.9"].map((host) => `--api http://${host}:4168`)];
+    for (const command of [library, ...urls.map((url) => `${ADMIN} kv get shop/env ${url}`)]) {
+      expect((await vm1.attempt(command)).stderr).toContain("could not be verified with /etc/dister-node-4168.pub");
+    }
+    expect((await about(vm1)).env["COLOR"]).toBe("blue");
+    expect(await received()).not.toMatch(/HTTP|dister_/);
+
+    // The node cannot start while the port is taken, and systemd keeps trying.
+    await vm1.sh("systemctl start disterd");
+    await expect.poll(() => vm1.sh("journalctl -o cat -u disterd")).toContain("EADDRINUSE");
+    await vm1.sh("systemctl stop stranger");
+    await bothPass();
+    expect(await eventually(() => vm1.sh(library))).toBe("COLOR=blue");
   });
 
   test("no request fails while the unit restarts three times", async () => {

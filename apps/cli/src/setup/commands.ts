@@ -1,13 +1,14 @@
 import { isIP } from "node:net";
-import { text } from "node:stream/consumers";
 import { DEFAULT_PORTS, LIMITS, NODE_NAME, ROLE, type RoleName } from "@dister/types";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { durationOption, readInteger } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
+import { readSecretInput } from "../terminal/secret-input.ts";
 import { DEFAULT_GROUP } from "./default-group.ts";
 import type { InitOptions } from "./init.ts";
 import type { JoinOptions } from "./join.ts";
+import { joinLine } from "./join-line.ts";
 
 const WEEK_MS = 7 * 86_400_000;
 const LABEL = "[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?";
@@ -34,17 +35,21 @@ export function addSetup(program: Command, session: Session): void {
       session.write(async ({ client }) => {
         const data = await client.nodes.invite({ role, ...(ttl && { ttlMs: ttl }) });
         const note = `works once, for a ${role}, until ${data.expires}; to revoke it: dister token rm ${data.id}`;
-        return { data, text: `dister join ${data.token}`, note };
+        return { data, text: joinLine(data.token), note };
       }),
     );
   withMachine(program.command("join"), "that of its connections")
     .description("Make this machine a node of the cluster that has issued the token")
-    .argument("<token>", "From dister init or dister invite; -: from standard input")
+    .argument("[token]", "From dister init or dister invite (default: from standard input, which hides it)")
     .addOption(roleOption("Role that the token must be for (default: any)"))
-    .addHelpText("after", examples("dister join dister_join_c2VydmVy"))
-    .action(async (given: string, options: Omit<JoinOptions, "token">) => {
+    .addHelpText("after", examples("dister join < join.token"))
+    .action(async (given: string | undefined, options: Omit<JoinOptions, "token">) => {
       const { join } = await import("./join.ts");
-      const token = given === "-" ? (await text(io.stdin)).trim().replace(/^dister join /, "") : given;
+      const isArgument = given !== undefined && given !== "-";
+      if (isArgument)
+        io.stderr.write("warning: other users can see this token; next time, pass it on standard input\n");
+      const line = isArgument ? given : await readSecretInput("the join token", io);
+      const token = line.trim().replace(/^dister join (<<< )?/, "");
       session.show(await join({ ...options, token }, io, await session.daemonScript()));
     });
 }

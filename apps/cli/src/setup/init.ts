@@ -1,4 +1,4 @@
-import { randomBytes } from "node:crypto";
+import { hash, randomBytes } from "node:crypto";
 import { isIPv4 } from "node:net";
 import { networkInterfaces } from "node:os";
 import {
@@ -11,13 +11,14 @@ import {
 } from "@dister/certificates";
 import { firstAuthority } from "@dister/certificates/signing";
 import type { Client } from "@dister/client";
-import { isDisterError, NODE_ROLE, newTokenSecret, nodeTokenName } from "@dister/types";
+import { isDisterError, NODE_ROLE, newTokenSecret, nodeTokenName, tokenIdOf } from "@dister/types";
 import { systemRng } from "@dister/types/system";
-import { readText } from "../files/files.ts";
+import { exists, readText } from "../files/files.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
 import { DEFAULT_GROUP } from "./default-group.ts";
 import { hasValidToken, JOINED_MIN_NODE } from "./join.ts";
+import { joinLine } from "./join-line.ts";
 import { Machine, type MachineOptions, setupError } from "./machine.ts";
 import { Service } from "./service.ts";
 
@@ -46,48 +47,44 @@ export async function init(options: InitOptions, io: Io, script: string): Promis
   if (machine.config?.MinNode === 1) await machine.setConfig("MinNode", JOINED_MIN_NODE);
 
   const { rootToken, configFolder, ca } = machine.paths;
-  await using admin = service.connect(await machine.ensure(rootToken, () => bootstrap(service)));
+  if (!exists(rootToken)) {
+    const help = "Use dister invite with a token that has the right admin, or dister token reset.";
+    throw setupError(`the node is running, but ${rootToken} does not exist\n${help}`);
+  }
+  await using admin = service.connect(readText(rootToken).trim());
   if (!(await hasValidToken(machine, service))) await joinItself(admin, machine, service);
   const invitations = [];
   for (const role of ["server", "server", "client"] as const) invitations.push(await admin.nodes.invite({ role }));
-  const [second, third, client] = invitations.map(({ token }) => `  dister join ${token}`);
+  const [second, third, client] = invitations.map(({ token }) => `  ${joinLine(token)}`);
   const text = [
     ...[`${machine.name} is running. Each of these lines works once, for an hour; dister invite prints more.`, ""],
     ...["On the second server:", second, "On the third server:", third, "On a client node:", client, ""],
     `Keep a copy of the files in ${configFolder} in a safe place. To manage the cluster from here:`,
-    `  export DISTER_TOKEN_FILE=${rootToken}${machine.api === "127.0.0.1:4168" ? "" : ` DISTER_URL=http://${machine.api}`}`,
+    [`  export DISTER_TOKEN_FILE=${rootToken}`, ...machine.clientVariables].join(" "),
   ];
   return {
-    data: { name: machine.name, url: `http://${machine.api}`, rootToken, ca, invitations },
+    data: { name: machine.name, url: `https://${machine.api}`, rootToken, ca, invitations },
     text: text.join("\n"),
   };
 }
 
-/** The node signs its own certificate at its start. */
+/** At its first start, the node signs its own certificate, and adds the root token to the cluster. */
 async function writeSecrets(machine: Machine, group: string): Promise<void> {
   const { paths } = machine;
   const randomSecret = (): string => randomBytes(32).toString("base64url");
   const secrets = (await machine.ensure(paths.secret, randomSecret)).split(/\s*\n\s*/);
   await machine.ensure(paths.clientSecret, randomSecret);
   await machine.ensure(paths.nodeToken, () => newTokenSecret(systemRng));
+  const root = await machine.ensure(paths.rootToken, () => newTokenSecret(systemRng));
+  if (tokenIdOf(root) === undefined) throw setupError(`${paths.rootToken} does not contain a token: remove that file`);
+  await machine.write(paths.firstToken, `${tokenIdOf(root)} ${hash("sha256", root)}`);
   await machine.ensure(paths.key, createKey);
   const authority = await firstAuthority({ group, secrets, wallMs: Date.now() });
   await machine.write(authorityPath(paths), JSON.stringify(authority));
   await machine.write(paths.ca, authority.cert, 0o644);
 }
 
-async function bootstrap(service: Service): Promise<string> {
-  await using client = service.connect();
-  const { secret } = await client.tokens.bootstrap().catch((error: unknown) => {
-    if (!isDisterError(error, "DISTER_ERR_FORBIDDEN")) throw error;
-    throw setupError(
-      `${error.message}\nUse dister invite with a token that has the right admin, or dister token reset.`,
-    );
-  });
-  return secret;
-}
-
-/** Gets the token of the node in the way of all others. */
+/** Obtains this node's token through an invitation, as joining nodes do. */
 async function joinItself(admin: Client, machine: Machine, service: Service): Promise<void> {
   const { name, paths } = machine;
   const roles = await admin.roles.list();

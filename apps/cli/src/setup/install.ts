@@ -87,7 +87,7 @@ export async function install(request: InstallRequest, globals: GlobalOptions, i
 
   const stateDir = request.stateDir === undefined ? [] : [`--state-dir=${resolve(here, request.stateDir)}`];
   const options = [...request.words, `--cwd=${cwd}`, ...stateDir, "--installed"];
-  const ca = urls.some((url) => url.startsWith("https:")) && io.env["NODE_EXTRA_CA_CERTS"];
+  const ca = io.env["DISTER_CA_FILE"];
   const text = runUnitText({
     name: unit,
     installation: {
@@ -103,7 +103,7 @@ export async function install(request: InstallRequest, globals: GlobalOptions, i
     environment: environmentOf(urls, io),
     credentials: {
       ...(token && { DISTER_TOKEN_FILE: installed.paths.token }),
-      ...(ca && { NODE_EXTRA_CA_CERTS: resolve(here, ca) }),
+      ...(ca && { DISTER_CA_FILE: resolve(here, ca) }),
     },
     stopMs: request.drainTimeout + request.stopTimeout,
     ports: request.addresses.map(({ port }) => port),

@@ -42,7 +42,9 @@ export async function join(options: JoinOptions, io: Io, script: string): Promis
   else throw setupError(`this machine has a node with another CA than the token; nothing was changed\n${startOver}`);
   await service.start();
   if (!(await hasValidToken(machine, service))) throw setupError(`${name} was removed from its cluster\n${startOver}`);
-  return { data: { name, role, url: `http://${machine.api}` }, text: `${name} has joined as a ${role}` };
+  const variables = machine.clientVariables.join(" ");
+  if (variables !== "") machine.report(`programs that use this node need: export ${variables}`);
+  return { data: { name, role, url: `https://${machine.api}` }, text: `${name} has joined as a ${role}` };
 }
 
 /** True if the cluster knows the token of the node. */

@@ -1,11 +1,22 @@
+import { createPublicKey } from "node:crypto";
+import { lookup } from "node:dns/promises";
 import { once } from "node:events";
 import { chmodSync, mkdirSync } from "node:fs";
 import { createServer, isIPv6 } from "node:net";
 import { hostname } from "node:os";
 import { join, resolve } from "node:path";
 import { replaceFile } from "@dister/certificates";
-import { isLoopback } from "@dister/model";
-import { DisterError, NODE_NAME, type Ports, type RoleName, writtenAddress } from "@dister/types";
+import { isLoopback, localNodeKeyPath } from "@dister/model";
+import {
+  DEFAULT_PORTS,
+  DisterError,
+  FIRST_TOKEN_FILE,
+  NODE_NAME,
+  type Ports,
+  type RoleName,
+  writtenAddress,
+} from "@dister/types";
+import { assertPrivatePath } from "@dister/types/system";
 import { applyEdits, modify, parse } from "jsonc-parser";
 import { exists, onDisk, readText } from "../files/files.ts";
 import type { Io } from "../terminal/io.ts";
@@ -37,7 +48,7 @@ interface WrittenConfig {
   readonly Role?: string;
   readonly MinNode?: number;
   readonly Ports?: Partial<Ports>;
-  readonly Api?: { readonly host?: string };
+  readonly Api?: { readonly host?: string; readonly loopback?: boolean };
   readonly Tls?: { readonly issuers?: readonly string[] };
 }
 
@@ -49,13 +60,14 @@ export class Machine {
   readonly #options: MachineOptions;
   readonly #io: Pick<Io, "stderr">;
 
-  /** @throws DisterError `DISTER_ERR_CONFIG` for a user who cannot install a service. */
+  /** @throws DisterError `DISTER_ERR_CONFIG` for a user who cannot install a service, and for a folder that others control. */
   constructor(options: MachineOptions, io: Pick<Io, "stderr">) {
     this.isSystem = options.dir === undefined;
     if (this.isSystem && (process.platform !== "linux" || process.getuid?.() !== 0)) {
       throw setupError("a service needs root on Linux: use sudo, or --dir for a node of your own user");
     }
     this.paths = pathsOf(options.dir);
+    if (!this.isSystem) assertPrivatePath(this.paths.configFolder);
     this.#options = options;
     this.#io = io;
   }
@@ -78,8 +90,24 @@ export class Machine {
 
   /** The API of its node, as `host:port`. */
   get api(): string {
-    const { Api: { host = "127.0.0.1" } = {}, Ports: { api = this.#ports.api } = {} } = this.config ?? {};
-    return writtenAddress(["0.0.0.0", "::"].includes(host) ? "127.0.0.1" : host, api);
+    const { host = "127.0.0.1", loopback } = this.config?.Api ?? {};
+    return writtenAddress(loopback || ["0.0.0.0", "::"].includes(host) ? "127.0.0.1" : host, this.#apiPort);
+  }
+
+  /** The variables that a client needs to find and verify this node, as `NAME=value`. */
+  get clientVariables(): string[] {
+    const url = this.api === `127.0.0.1:${DEFAULT_PORTS.api}` ? [] : [`DISTER_URL=https://${this.api}`];
+    return this.isSystem ? url : [...url, `DISTER_CA_FILE=${this.paths.publicKey}`];
+  }
+
+  /** Writes the public key by which clients recognize the node. The key stays when its certificate or the CA is replaced. */
+  async publishNodeKey(): Promise<void> {
+    const text = createPublicKey(readText(this.paths.key)).export({ type: "spki", format: "pem" }).toString();
+    // If the node has another port, a command that lacks DISTER_URL must not give its token to whoever has the default port.
+    const ports = this.isSystem ? [this.#apiPort, DEFAULT_PORTS.api] : [];
+    for (const path of [this.paths.publicKey, ...ports.map(localNodeKeyPath)]) {
+      if (!exists(path) || readText(path) !== text) await this.write(path, text, 0o644);
+    }
   }
 
   /** Prints one step. */
@@ -98,7 +126,10 @@ export class Machine {
     if (exists(old)) throw setupError(`${old} has the data of an earlier node: remove it, or move it away`);
     if (this.address !== undefined) await assertOwn(this.address);
     for (const port of Object.values(this.#ports)) await assertFree(this.#listenHost(serverHost), port);
+    if (!isLoopback(this.#listenHost(serverHost))) await assertFree("127.0.0.1", this.#ports.api);
     makeFolder(configFolder, this.isSystem ? 0o755 : 0o700);
+    // Another user may have created the folder since the first check.
+    assertPrivatePath(configFolder);
     for (const folder of [data, certificates]) makeFolder(folder, 0o700);
   }
 
@@ -118,10 +149,11 @@ export class Machine {
     const { paths } = this;
     const { address } = this.#options;
     const listen = this.#listenHost(servers[0]!.host);
+    const Api = { host: listen, ...(listen === address && !isLoopback(listen) && { loopback: true }) };
     const others = servers.filter(({ host, raft }) => host !== address || raft !== this.#ports.raft);
     const config = {
       ...{ Group: group, Name: this.name, Role: role, Ip: address },
-      ...(role !== "client" && { Listen: listen, Api: { host: listen }, MinNode: minNode, SecretFile: paths.secret }),
+      ...(role !== "client" && { Listen: listen, Api, MinNode: minNode, SecretFile: paths.secret }),
       ...{ ClientSecretFile: paths.clientSecret, Peers: others.map(({ host, raft }) => writtenAddress(host, raft)) },
       ...{ Ports: this.#ports, SavePath: paths.data, Agent: { tokenFile: paths.nodeToken } },
       Tls: {
@@ -160,10 +192,14 @@ export class Machine {
     return { raft, repl: raft + 1, api: raft + 2 };
   }
 
+  get #apiPort(): number {
+    return this.config?.Ports?.api ?? this.#ports.api;
+  }
+
   #listenHost(serverHost: string): string {
-    const host = this.#options.address ?? serverHost;
-    if (isLoopback(host)) return this.#options.address ?? "127.0.0.1";
-    return isIPv6(host) ? "::" : "0.0.0.0";
+    if (this.address !== undefined) return this.address;
+    if (isLoopback(serverHost)) return "127.0.0.1";
+    return isIPv6(serverHost) ? "::" : "0.0.0.0";
   }
 }
 
@@ -179,6 +215,8 @@ function pathsOf(dir: string | undefined) {
     clientSecret: join(configFolder, "client-secret"),
     nodeToken: join(configFolder, "node.token"),
     rootToken: join(configFolder, "root.token"),
+    publicKey: join(configFolder, "node.pub"),
+    firstToken: join(data, FIRST_TOKEN_FILE),
     cert: join(certificates, "node.pem"),
     key: join(certificates, "node-key.pem"),
     ca: join(certificates, "ca.pem"),
@@ -188,7 +226,7 @@ function pathsOf(dir: string | undefined) {
 
 function makeFolder(path: string, mode: number): void {
   onDisk("write", path, () => {
-    if (mkdirSync(path, { recursive: true }) !== undefined) chmodSync(path, mode);
+    if (mkdirSync(path, { recursive: true, mode }) !== undefined) chmodSync(path, mode);
   });
 }
 
@@ -199,6 +237,13 @@ async function assertOwn(address: string): Promise<void> {
       `${address} is not an address of this machine; behind a NAT, change Ip in the configuration later`,
     );
   });
+  // Debian maps the name of a machine to 127.0.1.1, where no other node could reach this one.
+  const found = (await lookup(address)).address;
+  if (isLoopback(found) && !isLoopback(address)) {
+    throw setupError(
+      `on this machine, ${address} means ${found}. Give --address the IP address that other nodes reach`,
+    );
+  }
 }
 
 async function assertFree(host: string, port: number): Promise<void> {

@@ -68,7 +68,7 @@ export class RunService {
     this.tokens = {
       given: tokenFile ? readText(tokenFile).trim() : io.env["DISTER_TOKEN"] || undefined,
       // Any other address may belong to another cluster, which must not see the root token.
-      root: this.urls.every((url) => url === localUrl) ? readSecret(rootToken) : undefined,
+      root: this.urls.every((url) => url.replace(/^https:/, "http:") === localUrl) ? readSecret(rootToken) : undefined,
       stored: withSecret(stored, readSecret(this.paths.token)),
       connect: (token) => connect({ ...globals, env: io.env }, this.urls, { token }).client,
     };

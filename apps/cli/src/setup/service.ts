@@ -1,9 +1,8 @@
 import { spawn } from "node:child_process";
 import { closeSync, openSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { fetchAuthority, fingerprintOf } from "@dister/certificates";
 import { type Client, connect } from "@dister/client";
-import { exists, onDisk, readText } from "../files/files.ts";
+import { exists, onDisk } from "../files/files.ts";
 import type { Io } from "../terminal/io.ts";
 import { type Machine, setupError } from "./machine.ts";
 import { type Account, hasSystemd, System } from "./system.ts";
@@ -51,6 +50,7 @@ export class Service {
   async start(): Promise<void> {
     const machine = this.#machine;
     const command = [process.execPath, this.#script, "--cfg", machine.paths.config];
+    await machine.publishNodeKey();
     if (machine.isSystem && exists("/etc/systemd/system") && !exists(UNIT_PATH)) {
       await machine.write(UNIT_PATH, unitText(command), 0o644);
     }
@@ -62,14 +62,14 @@ export class Service {
     else this.#startInBackground(command);
     await using client = this.connect();
     await this.waitFor(async () => {
-      if (!(await this.#answers())) return "it does not answer";
       return (await client.health().catch((error: Error) => ({ reason: error.message }))).reason ?? undefined;
     });
   }
 
-  /** A client of the node, without the token of the environment. */
+  /** Returns a client that verifies the node by its key, and ignores the token of the environment. */
   connect(token?: string): Client {
-    return connect({ urls: `http://${this.#machine.api}`, token, transport: "http" }, { env: {} });
+    const { api, paths } = this.#machine;
+    return connect({ urls: `https://${api}`, caFile: paths.publicKey, token, transport: "http" }, { env: {} });
   }
 
   /** @param problem - returns what is still missing. */
@@ -93,11 +93,9 @@ export class Service {
     }
   }
 
-  /** The CA distinguishes this node from another one on the same port, which must get no token. */
   async #answers(): Promise<boolean> {
-    const { api, paths } = this.#machine;
-    const fingerprint = fingerprintOf(readText(paths.ca));
-    return (await fetchAuthority({ servers: [api] }, fingerprint).catch(() => undefined)) !== undefined;
+    await using client = this.connect();
+    return (await client.health().catch(() => undefined)) !== undefined;
   }
 
   #startInBackground(command: readonly string[]): void {

@@ -90,6 +90,10 @@ function unreachableFailure(error: DisterError, urls: readonly string[]): Failur
     const text = `ERROR: ${message}: ${String(error.details["reason"])}\nThe log of that node can have the cause.`;
     return { message, code: error.code, exitCode: EXIT.unreachable, text };
   }
+  if ("trustFile" in error.details) {
+    const message = `${String(error.details["peer"])}: ${String(error.details["reason"])}`;
+    return { message, code: error.code, exitCode: EXIT.unreachable, text: `ERROR: ${message}` };
+  }
   const message = `connect to ${local ? "local " : ""}dister api failed`;
   const cause = `no answer from ${urls.join(", ")}: ${String(error.details["reason"])}`;
   const hint = local ? '\nRun "dister up" to start a cluster on this machine, or use --api for another node.' : "";

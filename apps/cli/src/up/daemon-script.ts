@@ -39,7 +39,8 @@ function manifestSeenBy(require: NodeJS.Require): string | undefined {
 async function fetchManifest({ env, stderr }: Pick<Io, "env" | "stderr">): Promise<string> {
   stderr.write(`downloading ${DAEMON}\n`);
   const args = ["--yes", `--package=${DAEMON}`, "--", "node", "-p", "process.env.PATH"];
-  const npx = promisify(execFile)("npx", args, { env: { ...env }, shell: process.platform === "win32" });
+  // In a folder such as /tmp, npx would use the packages and the .npmrc that another user has left there.
+  const npx = promisify(execFile)("npx", args, { cwd: "/", env: { ...env }, shell: process.platform === "win32" });
   const { stdout } = await npx.catch((error: Error & { stderr?: string }) => {
     const reason = /^npm error (?!code )(.+)$/m.exec(error.stderr ?? "")?.[1] ?? error.message;
     throw missing(`cannot download ${DAEMON}: ${reason}; to install it yourself, run npm install ${DAEMON}`);

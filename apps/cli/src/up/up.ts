@@ -18,6 +18,8 @@ const RESTART_MS = 1_000;
 /** `disterd` ends within 8 s of a signal, unless it is suspended. */
 const KILL_MS = 10_000;
 const READY_POLL_MS = 100;
+/** These nodes have neither tokens nor TLS, whichever other cluster the environment or the machine is set up for. */
+const WITHOUT_CREDENTIALS = { env: {}, localTrustFile: () => undefined };
 
 /** One node of the cluster. */
 interface LocalNode {
@@ -157,7 +159,7 @@ function readable(line: string): string {
 /** Waits until every node is ready. @returns the name of the leader, if known. */
 async function untilReady(nodes: readonly LocalNode[], signal: AbortSignal): Promise<string | undefined> {
   const clients = nodes.map(({ url }) =>
-    connect({ urls: url, timeoutMs: 1_000, retries: 0, token: "", transport: "http" }),
+    connect({ urls: url, timeoutMs: 1_000, retries: 0, transport: "http" }, WITHOUT_CREDENTIALS),
   );
   for (const [at, node] of nodes.entries()) {
     const isReady = async (): Promise<boolean> =>

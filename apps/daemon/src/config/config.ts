@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { parseDuration } from "@dister/model";
 import { DisterError, ROLE } from "@dister/types";
 import { CONFIG_DEFAULTS, type Config, ConfigSchema, firstProblem } from "@dister/types/schemas";
+import { assertPrivatePath } from "@dister/types/system";
 import { type ParseError, parse, printParseErrorCode } from "jsonc-parser";
 import { assertApiSecured, assertReachable, assertSecured } from "./listen-rules.ts";
 import { nearest } from "./nearest.ts";
@@ -23,7 +24,7 @@ type Tree = { [key: string]: unknown };
  * and those that Kubernetes sets for a service named `dister`.
  */
 const OTHER_VARIABLES =
-  /^DISTER_(URL|TOKEN|TOKEN_FILE|CFG|TREE|LOCK_TOKEN|LOCK_FENCE|PORT|PORT_.*|SERVICE_HOST|SERVICE_PORT.*)$/;
+  /^DISTER_(URL|TOKEN|TOKEN_FILE|CA_FILE|CFG|TREE|LOCK_TOKEN|LOCK_FENCE|PORT|PORT_.*|SERVICE_HOST|SERVICE_PORT.*)$/;
 
 const PREFIX = "DISTER_";
 
@@ -152,6 +153,8 @@ function readConfigFile(path: string | undefined): Tree | undefined {
     const got = (cause as Error).message;
     throw new DisterError("DISTER_ERR_CONFIG", { key: "--cfg", got, allowed: "a readable file" }, { cause });
   }
+  // Nobody has named this file, and a configuration can run programs.
+  if (path === undefined) assertPrivatePath(file, { isShared: true });
   const tree = parseJsonc(
     text,
     (got) => new DisterError("DISTER_ERR_CONFIG", { key: file, got, allowed: "JSON with comments" }),

@@ -1,11 +1,23 @@
 import { isLoopback } from "@dister/model";
 import type { Logger } from "@dister/types";
 import type { Config } from "@dister/types/schemas";
+import { pathProblem } from "@dister/types/system";
 import { exposedApis } from "./listen-rules.ts";
 import { requiresCredentials, SECRET_KEYS, secretList } from "./secrets.ts";
 
 /** Shorter secrets can be guessed: every host that a node connects to can try them offline. */
 const SECRET_CHARS_MIN = 16;
+
+/** Warns about paths that any user can have planted, or can change. It is no error, because volumes of containers often are such. */
+export function warnOpenPaths(config: Config, logger: Logger): void {
+  const { SavePath, LogPath, SecretFile, ClientSecretFile, Backups, Agent, Tls, Checks } = config;
+  const folders = [SavePath, LogPath, Backups.folder, Agent.folder];
+  const files = [SecretFile, ClientSecretFile, Agent.tokenFile, Tls.cert, Tls.key, Tls.ca, Checks.ca];
+  for (const path of new Set([...folders, ...files].filter(Boolean))) {
+    const reason = pathProblem(path, { isShared: true });
+    if (reason !== undefined) logger.warn("other users can change a path of the node", { path, reason });
+  }
+}
 
 /** Warns about open ports and weak secrets. Without Secret and Tls, every host that can connect can join the cluster. */
 export function warnInsecureConfig(config: Config, logger: Logger): void {

@@ -98,7 +98,9 @@ export class BackupSchedule {
     const time = new Date(timeMs).toISOString().slice(0, 19).replaceAll(":", "-");
     const [draft, file] = [join(folder, `${node}.part`), join(folder, `dister-${cluster()}-${time}Z.backup`)];
     try {
-      await writeFile(draft, backup(), { mode: 0o600, flush: true, signal });
+      // An existing file would keep its owner and mode, and may be a link of another user.
+      await rm(draft, { force: true });
+      await writeFile(draft, backup(), { flag: "wx", mode: 0o600, flush: true, signal });
       const { head, bytes } = await inspectBackup(createReadStream(draft, { signal }));
       await rename(draft, file);
       await fileSystem.background.syncDirectory(folder);

@@ -10,7 +10,7 @@ import { type DamagedStart, isDamage } from "../offline/damaged-start.ts";
 import { LOCK_NAME } from "../offline/data-folders.ts";
 import { offlineParts } from "../offline/offline-parts.ts";
 import { reset } from "../offline/reset.ts";
-import { addPendingToken } from "../offline/token-reset.ts";
+import { addPendingTokens } from "../offline/token-reset.ts";
 import { openMemberAdapters } from "./adapters.ts";
 import { BackupSchedule } from "./backup-schedule.ts";
 import type { Handshakes } from "./handshakes.ts";
@@ -73,7 +73,7 @@ export async function startMember(
   }
   const running = new AbortController();
   closers.push(() => running.abort());
-  void addPendingToken({ fileSystem, node, clock, rng, logger, audit: options.api.audit }, folder, running.signal);
+  void addPendingTokens({ fileSystem, node, clock, rng, logger, audit: options.api.audit }, folder, running.signal);
   return { node, url, failed };
 }
 

@@ -15,7 +15,7 @@ import { checkOptions } from "../config/check-options.ts";
 import { assertPossible } from "../config/config.ts";
 import { advertisedIp, dialsUnencrypted, warnIfNoIpv4 } from "../config/listen-rules.ts";
 import { peerCredentials, secretList, withSecretFiles } from "../config/secrets.ts";
-import { warnInsecureConfig } from "../config/security-warnings.ts";
+import { warnInsecureConfig, warnOpenPaths } from "../config/security-warnings.ts";
 import { readServiceFiles } from "../config/service-files.ts";
 import { TlsFiles } from "../config/tls-files.ts";
 import { rateLimitedLogger } from "../logging/rate-limited-logger.ts";
@@ -128,6 +128,7 @@ async function compose(config: Config, { logger, audit }: Outputs, closers: (() 
   const { nodeId, clusterId } = identity.current;
   if (config.Role === ROLE.client) assertNotMember(identity, fileSystem, folder);
   warnInsecureConfig(config, logger);
+  warnOpenPaths(config, logger);
   warnIfNoIpv4(config, machineNetwork, logger);
   const self = new Self({ identity, name, ip, role, version: VERSION, ports, stateVersion: STATE_VERSION, rng });
   const damagedStart = new DamagedStart(clusterId);
@@ -253,10 +254,12 @@ function helloAddresses({ Peers }: Config): HelloAddress[] {
   return Peers.map((peer, position) => parsePeerAddress(peer, `Peers.${position}`));
 }
 
-function apiOptions({ Api, Ports, Insecure }: Config): ApiOptions {
+function apiOptions({ Api, Ports, Insecure, Tls }: Config): ApiOptions {
   return {
     ...Api,
     insecure: Insecure || Api.insecure,
+    // Such a node gets its certificates with a token, so its cluster was never meant to run without tokens.
+    requiresTokens: Tls.issuers.length > 0,
     port: Ports.api,
     consoleFolder: consoleFolder(),
     heapBytes: HEAP_BYTES,

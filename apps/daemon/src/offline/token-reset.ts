@@ -1,8 +1,16 @@
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { retry } from "@dister/model";
-import { type ApiOptions, IdentityFile, type MemberNode, newToken } from "@dister/server";
+import { type ApiOptions, IdentityFile, type MemberNode, newToken, ROOT_TOKEN } from "@dister/server";
 import { decodeCommand, encodeCommand } from "@dister/store";
-import { type Clock, type Command, type FileSystem, isDisterError, type Logger, type Rng } from "@dister/types";
+import {
+  type Clock,
+  type Command,
+  FIRST_TOKEN_FILE,
+  type FileSystem,
+  isDisterError,
+  type Logger,
+  type Rng,
+} from "@dister/types";
 import { dataFolders, LOCK_NAME, unusable } from "./data-folders.ts";
 import type { OfflineParts } from "./offline-parts.ts";
 
@@ -42,26 +50,48 @@ interface PendingTokenParts {
   readonly audit: ApiOptions["audit"];
 }
 
-/** Adds the token of {@link resetToken}, if there is one, as soon as the cluster has a leader. Never rejects. */
-export async function addPendingToken(parts: PendingTokenParts, folder: string, signal: AbortSignal): Promise<void> {
-  const { fileSystem, node, clock, rng, logger, audit } = parts;
-  const path = join(folder, FILE_NAME);
-  const add = async (): Promise<void> => {
-    if (!fileSystem.exists(path)) return;
-    const file = fileSystem.open(path, "read");
-    const bytes = new Uint8Array(file.size());
-    file.readAt(bytes, 0);
-    file.close();
+/** Adds the tokens that `dister init` and {@link resetToken} have left, as soon as the cluster has a leader. Never rejects. */
+export async function addPendingTokens(parts: PendingTokenParts, folder: string, signal: AbortSignal): Promise<void> {
+  const { node, clock, logger, audit } = parts;
+  const record = (call: string, id: string): void =>
+    audit?.({ wallMs: clock.wallMs(), token: null, address: "", call, names: [id], outcome: "ok", isRefused: false });
+
+  await useOnce({ ...parts, signal }, join(dirname(folder), FIRST_TOKEN_FILE), async (bytes) => {
+    const [id = "", hash = ""] = bytes.toString().trim().split(" ");
+    try {
+      await node.write({ type: "tokenAdd", token: { ...ROOT_TOKEN, id, hash }, isFirst: true });
+      record("init", id);
+    } catch (error) {
+      // The cluster already has tokens, for example from a backup.
+      if (!isDisterError(error, "DISTER_ERR_CONFLICT")) throw error;
+    }
+  });
+  await useOnce({ ...parts, signal }, join(folder, FILE_NAME), async (bytes) => {
     const { command, requestId } = decodeCommand(bytes);
     await node.write(command);
-    const source = { wallMs: clock.wallMs(), token: null, address: "", call: "token reset" };
-    audit?.({ ...source, names: [requestId], outcome: "ok", isRefused: false });
-    await fileSystem.background.remove(path);
-    await fileSystem.background.syncDirectory(folder);
+    record("token reset", requestId);
     logger.warn("token added by a reset", { token: requestId });
+  });
+}
+
+/** If the file exists, passes its content to `use` until that succeeds, and then removes the file. */
+async function useOnce(
+  { fileSystem, clock, rng, logger, signal }: PendingTokenParts & { readonly signal: AbortSignal },
+  path: string,
+  use: (bytes: Buffer) => Promise<void>,
+): Promise<void> {
+  const attempt = async (): Promise<void> => {
+    if (!fileSystem.exists(path)) return;
+    const file = fileSystem.open(path, "read");
+    const bytes = Buffer.alloc(file.size());
+    file.readAt(bytes, 0);
+    file.close();
+    await use(bytes);
+    await fileSystem.background.remove(path);
+    await fileSystem.background.syncDirectory(dirname(path));
   };
   try {
-    await retry(add, { clock, rng, signal, isRepeated: (error) => isDisterError(error) && error.retryable });
+    await retry(attempt, { clock, rng, signal, isRepeated: (error) => isDisterError(error) && error.retryable });
   } catch (error) {
     if (!signal.aborted) logger.error("token reset failed", { path, error });
   }

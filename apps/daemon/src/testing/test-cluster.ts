@@ -63,7 +63,7 @@ export async function startTestCluster(
   const group = new DaemonGroup();
   await group.found(count, configOf);
   const urls = (): string[] => group.slots.map((_, i) => group.url(i));
-  const client = connect({ urls: urls(), token: "" });
+  const client = connect({ urls: urls(), token: "", caFile: "" });
   const stop = async (): Promise<void> => {
     try {
       await client.close();

@@ -17,7 +17,7 @@ export interface Core extends CallParts {
 export function createCore(options: ClientOptions, platform: Platform): Core {
   const settings = resolveSettings(options, platform);
   const tasks = new Tasks(settings, platform);
-  const http = new HttpTransport(settings.fetch);
+  const http = new HttpTransport(settings.fetches);
   const transport = settings.transport === "http" ? http : new SocketTransport(platform, http, settings);
   const parts = { settings, platform, tasks, caller: new Caller({ settings, platform, tasks }, transport) };
   return { ...parts, subscriptions: new Subscriptions(parts), leases: new Leases(parts) };

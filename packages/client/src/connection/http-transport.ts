@@ -10,10 +10,11 @@ export interface Download {
 
 /** Sends each call as an HTTP request to the route of its operation. */
 export class HttpTransport implements Transport {
-  readonly #fetch: typeof globalThis.fetch;
+  readonly #fetches: ReadonlyMap<string, typeof globalThis.fetch>;
 
-  constructor(fetch: typeof globalThis.fetch) {
-    this.#fetch = fetch;
+  /** @param fetches - the function for the requests to each node, by its URL. */
+  constructor(fetches: ReadonlyMap<string, typeof globalThis.fetch>) {
+    this.#fetches = fetches;
   }
 
   send(attempt: Attempt): Cancel {
@@ -39,7 +40,7 @@ export class HttpTransport implements Transport {
     const { name, query = {}, body, requestId } = call;
     const [method, path] = ROUTES[name].routes[0].split(" ") as [string, string];
     // Browsers require a call without a receiver.
-    const fetch = this.#fetch;
+    const fetch = this.#fetches.get(url)!;
     const response = await fetch(url + path + queryText(query), {
       method,
       headers: {
@@ -63,6 +64,7 @@ export class HttpTransport implements Transport {
 
 /** Converts an error of fetch. */
 export function networkError(url: string, thrown: unknown): DisterError {
+  if (thrown instanceof DisterError) return thrown;
   const root = rootCause(thrown);
   const code = typeof root["code"] === "string" ? root["code"] : undefined;
   // fetch blocks ports of other protocols: nothing was sent, and retries are useless.

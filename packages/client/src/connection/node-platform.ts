@@ -7,10 +7,12 @@ import { basename, dirname } from "node:path";
 import { performance } from "node:perf_hooks";
 // Not the global timers, which the tests of an application can replace.
 import { clearInterval, clearTimeout, setImmediate, setInterval, setTimeout } from "node:timers";
+import { isDisterError } from "@dister/types";
 import { assertPrivatePath, readPrivateFile } from "@dister/types/system";
 import WebSocket from "ws";
 import type { Platform, Socket, SocketListener, StopSteps } from "./platform.ts";
 import { findSupervision } from "./supervision.ts";
+import { localTrustFile, VerifyingAgent, verifiedFetch } from "./verified-node.ts";
 
 const DAY_MS = 86_400_000;
 const STOP_SIGNALS = ["SIGTERM", "SIGINT"] as const;
@@ -42,6 +44,8 @@ export const platform: Platform = {
     return () => clearInterval(timer);
   },
   openSocket,
+  localTrustFile,
+  verifiedFetch,
   readFile: (path, options) => (options?.isPrivate ? readPrivateFile(path) : readFileSync(path, "utf8")),
   writeFile: replaceFile,
   localAddress: async (host, isIpv4Only) =>
@@ -80,9 +84,10 @@ async function replaceFile(path: string, text: string): Promise<void> {
   }
 }
 
-function openSocket(url: string, protocol: string, listener: SocketListener): Socket {
+function openSocket(url: string, protocol: string, listener: SocketListener, trustFile?: string): Socket {
   const socket = new WebSocket(url, protocol, {
     perMessageDeflate: false,
+    ...(trustFile && { agent: new VerifyingAgent(trustFile) }),
     finishRequest: (request) => void request.on("socket", (connection) => connection.unref()).end(),
   });
   socket.on("upgrade", (response) => {
@@ -97,7 +102,9 @@ function openSocket(url: string, protocol: string, listener: SocketListener): So
     listener.closed(`status ${statusCode}`, statusCode < 502 || statusCode > 504);
   });
   socket.on("message", (data: Buffer) => listener.received(data.toString()));
-  socket.on("error", (error: NodeJS.ErrnoException) => listener.closed(error.code ?? error.message, false));
+  socket.on("error", (error: NodeJS.ErrnoException) => {
+    listener.closed(isDisterError(error) ? String(error.details["reason"]) : (error.code ?? error.message), false);
+  });
   socket.on("close", () => listener.closed("connection closed", false));
   return { send: (frame) => socket.send(frame), close: () => socket.terminate() };
 }

@@ -20,7 +20,11 @@ export interface Platform {
   /** Keeps the process alive until the returned function is called. */
   keepAlive(): () => void;
   /** Opens a WebSocket, which does not keep the process alive. No method of the listener is called before it returns. */
-  openSocket(url: string, protocol: string, listener: SocketListener): Socket;
+  openSocket(url: string, protocol: string, listener: SocketListener, trustFile?: string): Socket;
+  /** Returns the file with the public key of the node at a URL, if that is the node of this machine. */
+  localTrustFile?(url: string): string | undefined;
+  /** Returns a `fetch` that trusts only the CA or the public key in a file. Browsers have none. */
+  verifiedFetch?(trustFile: string): typeof globalThis.fetch;
   /**
    * @param options.isPrivate - throws `DISTER_ERR_CONFIG` if another user can have written the file.
    * @throws an error with the `code` of the system.

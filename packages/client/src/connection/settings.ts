@@ -15,6 +15,12 @@ export interface ClientOptions {
    * which can change, otherwise `DISTER_TOKEN`.
    */
   readonly token?: string | TokenSource | undefined;
+  /**
+   * PEM file with the CA of the cluster, or with the public key of one node; empty: none. Default: `DISTER_CA_FILE`. With it, the
+   * client uses TLS for every address, and trusts no other CA. The node that `dister init` or `dister join` has installed on this
+   * machine is always verified, without this option.
+   */
+  readonly caFile?: string | undefined;
   /** Sends the token to other machines even without https; default: only if `DISTER_INSECURE` is `true`. */
   readonly insecure?: boolean | undefined;
   /**
@@ -35,7 +41,7 @@ export interface ClientOptions {
    * `http`: a request for each call, which is slower.
    */
   readonly transport?: "websocket" | "http" | undefined;
-  /** Replaces the fetch function of the platform for requests to the cluster. */
+  /** Replaces the fetch function of the platform for requests to the cluster. It must verify certificates itself. */
   readonly fetch?: typeof globalThis.fetch | undefined;
   /**
    * Folder in which `config` saves the last good value of each key, for a start without the cluster; default: none. The values
@@ -57,7 +63,9 @@ export interface Settings {
   readonly timeoutMs: number;
   readonly retries: number;
   readonly transport: "websocket" | "http";
-  readonly fetch: typeof globalThis.fetch;
+  /** For each URL, the file with which its node is verified, if there is one. */
+  readonly trustFiles: ReadonlyMap<string, string | undefined>;
+  readonly fetches: ReadonlyMap<string, typeof globalThis.fetch>;
   readonly cacheDir: string | undefined;
   readonly onError: ClientOptions["onError"];
 }
@@ -71,6 +79,7 @@ const DEFAULTS = Object.freeze({
 export const CLIENT_OPTIONS: readonly (keyof ClientOptions)[] = [
   "urls",
   "token",
+  "caFile",
   "insecure",
   "name",
   "timeoutMs",
@@ -86,9 +95,10 @@ const TIMER_MS_MAX = 2_147_483_647;
 /** @throws DisterError `DISTER_ERR_INVALID` with the name of the option. */
 export function resolveSettings(options: ClientOptions, platform: Platform): Settings {
   assertOptions(options, CLIENT_OPTIONS);
-  const { fetch = platform.fetch, transport = options.fetch ? "http" : "websocket", onError } = options;
+  const { transport = options.fetch ? "http" : "websocket", onError } = options;
   if (transport !== "websocket" && transport !== "http") throw invalid("transport", transport, "websocket or http");
-  const urls = checkedUrls(options.urls, platform);
+  const nodes = checkedUrls(options.urls, platform).map((url) => accessTo(url, options, platform));
+  const urls = nodes.map(({ url }) => url);
   return {
     urls,
     token: checkedTokenSource(options, urls, platform),
@@ -97,10 +107,19 @@ export function resolveSettings(options: ClientOptions, platform: Platform): Set
     timeoutMs: checkedTimeout(options.timeoutMs ?? DEFAULTS.timeoutMs),
     retries: checkedInteger("retries", options.retries ?? DEFAULTS.retries, 0, DEFAULTS.retries),
     transport,
-    fetch,
+    trustFiles: new Map(nodes.map(({ url, trustFile }) => [url, trustFile])),
+    fetches: new Map(nodes.map(({ url, fetch }) => [url, fetch])),
     cacheDir: options.cacheDir === undefined ? undefined : checkedName(options.cacheDir, "cacheDir"),
     onError,
   };
+}
+
+/** A node that can be verified gets https in place of http, and the client never falls back. */
+function accessTo(given: string, { caFile, fetch }: ClientOptions, platform: Platform) {
+  const trustFile = platform.localTrustFile?.(given) ?? caFile ?? platform.env["DISTER_CA_FILE"];
+  if (!trustFile) return { url: given, fetch: fetch ?? platform.fetch };
+  if (platform.verifiedFetch === undefined) throw invalid("caFile", trustFile, "none in a browser");
+  return { url: given.replace(/^http:/, "https:"), trustFile, fetch: fetch ?? platform.verifiedFetch(trustFile) };
 }
 
 function checkedUrls(given: ClientOptions["urls"], { env }: Platform): string[] {

@@ -1,5 +1,5 @@
 import { DisterError, isDisterError, LIMITS, SOCKET_PROTOCOL, type Timer } from "@dister/types";
-import type { Platform, Socket } from "./platform.ts";
+import type { Platform, Socket, SocketListener } from "./platform.ts";
 import type { Settings } from "./settings.ts";
 import { type Attempt, type Cancel, decodeReply, type EncodedCall, parseJson, type Transport } from "./transport.ts";
 
@@ -20,6 +20,7 @@ export class SocketTransport implements Transport {
   readonly #platform: Platform;
   readonly #http: Transport;
   readonly #openingTicks: number;
+  readonly #trustFiles: Settings["trustFiles"];
   /** That of the last call, and those with calls from before a move to another node. */
   readonly #connections = new Map<string, Connection>();
   readonly #refusedUntilMs = new Map<string, number>();
@@ -27,11 +28,12 @@ export class SocketTransport implements Transport {
   #lastId = 0;
 
   /** @param http - for calls that exceed a frame or return a file, and where WebSockets are refused. */
-  constructor(platform: Platform, http: Transport, { urls, timeoutMs }: Settings) {
+  constructor(platform: Platform, http: Transport, { urls, timeoutMs, trustFiles }: Settings) {
     // A new connection to the only node would wait in the same queue again, and never open while that node is busy.
     this.#openingTicks = Math.max(PING_TICKS + PONG_TICKS, urls.length === 1 ? Math.ceil(timeoutMs / TICK_MS) : 0);
     this.#platform = platform;
     this.#http = http;
+    this.#trustFiles = trustFiles;
   }
 
   send(attempt: Attempt): Cancel {
@@ -42,7 +44,8 @@ export class SocketTransport implements Transport {
     if (!this.canPush(url)) return this.#sendWithoutSocket(attempt);
     let connection = this.#connections.get(url);
     if (connection === undefined || connection.isClosed) {
-      connection = new Connection(this.#platform, url, this.#openingTicks, (unsent) => this.#refused(url, unsent));
+      const node = { url, trustFile: this.#trustFiles.get(url) };
+      connection = new Connection(this.#platform, node, this.#openingTicks, (unsent) => this.#refused(url, unsent));
       this.#connections.set(url, connection);
     }
     if (connection !== this.#current) this.#current?.retire();
@@ -110,14 +113,14 @@ class Connection {
   /** @param onRefused - takes over the calls if the address has no WebSockets. */
   constructor(
     platform: Platform,
-    url: string,
+    { url, trustFile }: { url: string; trustFile: string | undefined },
     openingTicks: number,
     onRefused: (unsent: readonly SocketCall[]) => void,
   ) {
     this.#failsAtTick = openingTicks;
     this.#platform = platform;
     this.#url = url;
-    this.#socket = platform.openSocket(`${url.replace(/^http/, "ws")}/ws`, SOCKET_PROTOCOL, {
+    const listener: SocketListener = {
       opened: () => {
         if (this.isClosed) return;
         this.#state = "open";
@@ -133,7 +136,8 @@ class Connection {
         }
         this.close(reason);
       },
-    });
+    };
+    this.#socket = platform.openSocket(`${url.replace(/^http/, "ws")}/ws`, SOCKET_PROTOCOL, listener, trustFile);
   }
 
   get isClosed(): boolean {

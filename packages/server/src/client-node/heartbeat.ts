@@ -15,6 +15,8 @@ export interface HeartbeatParts {
   readonly onFollowing: () => void;
   /** Called when tokens or roles have changed. */
   readonly onRules: () => void;
+  /** True if the cluster counts as having tokens, also before a server has answered. */
+  readonly requiresTokens?: boolean | undefined;
 }
 
 /**
@@ -55,7 +57,7 @@ export class Heartbeat {
   }
 
   get hasTokens(): boolean {
-    return this.#last?.hasTokens ?? false;
+    return this.#parts.requiresTokens || (this.#last?.hasTokens ?? false);
   }
 
   /** What the followed server had applied at the last heartbeat. */

@@ -17,7 +17,7 @@ import { tokenOf } from "./token-secret.ts";
 
 /** Decides what callers may do. */
 export interface Authorizer {
-  /** True if this node has tokens. */
+  /** True if this node has tokens, or requires them. */
   readonly isOn: boolean;
   /**
    * Decides by the local state.
@@ -71,6 +71,8 @@ interface MemberAuthorizerParts {
   readonly readBarrier: () => Promise<void>;
   /** True if the log of this node may have newer rules than its state, for more than a moment. */
   readonly hasOldRules: () => boolean;
+  /** Refuses every caller while the state has no tokens. */
+  readonly requiresTokens?: boolean | undefined;
 }
 
 /** The authorizer of a member. */
@@ -85,7 +87,7 @@ export class MemberAuthorizer implements Authorizer {
   }
 
   get isOn(): boolean {
-    return this.#parts.state.access().tokens.size > 0;
+    return this.#parts.requiresTokens || this.#parts.state.access().tokens.size > 0;
   }
 
   accountOf(secret: string | undefined): AccountName {
@@ -97,12 +99,17 @@ export class MemberAuthorizer implements Authorizer {
   }
 
   authorize(secret: string | undefined, needs: readonly Permission[]): Policy {
-    const { state, clock, hasOldRules } = this.#parts;
+    const { state, clock, hasOldRules, requiresTokens } = this.#parts;
     if (hasOldRules()) {
       const reason = "its log can have changes of tokens or roles that it has not applied, so it needs a leader";
       throw new DisterError("DISTER_ERR_BEHIND", { reason });
     }
     const access = state.access();
+    if (requiresTokens && access.tokens.size === 0) {
+      const reason =
+        "it has no tokens yet, and does not serve without them. If no server has any, run dister token reset";
+      throw new DisterError("DISTER_ERR_BEHIND", { reason });
+    }
     if (access !== this.#access) this.#policies.clear();
     this.#access = access;
     const policy = this.#policies.get(secret) ?? this.#findPolicy(secret, access);

@@ -2,10 +2,11 @@ import { hash, timingSafeEqual } from "node:crypto";
 import { type Access, newTokenSecret, RIGHTS, type Rng, type Token, tokenIdOf } from "@dister/types";
 
 type TokenSettings = Omit<Token, "id" | "hash">;
-const ROOT: TokenSettings = { name: "root", rules: RIGHTS, roles: [], expiresMs: 0 };
+/** The settings of a token with all rights. */
+export const ROOT_TOKEN: TokenSettings = { name: "root", rules: RIGHTS, roles: [], expiresMs: 0 };
 
 /** Creates a token, by default with all rights. Only its user gets the secret. */
-export function newToken(rng: Pick<Rng, "bytes">, settings = ROOT): { token: Token; secret: string } {
+export function newToken(rng: Pick<Rng, "bytes">, settings = ROOT_TOKEN): { token: Token; secret: string } {
   const secret = newTokenSecret(rng);
   return { token: tokenWith(secret, settings), secret };
 }

@@ -230,10 +230,10 @@ export class ClientNode {
 function clientCache(
   { self, clock, rng, logger }: ClientComponents,
   { servers, metrics }: { servers: Servers; metrics: Metrics },
-  { cacheBytes: bytesMax }: ClientNodeOptions,
+  { cacheBytes: bytesMax, api }: ClientNodeOptions,
 ) {
   const heartbeat: Heartbeat = new Heartbeat({
-    ...{ servers, self: self.id, clock, logger },
+    ...{ servers, self: self.id, clock, logger, requiresTokens: api.requiresTokens },
     onFollowing: () => cache.connect(),
     onRules: () => cache.verify(),
   });

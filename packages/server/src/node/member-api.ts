@@ -90,6 +90,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const claims = new LockClaims({ state, reads, writes, watches, member, clock });
   const { secrets = { Secret: [], ClientSecret: [] } } = options;
   const backups = new Backups({ state, reads, member, self, clock, rng, logger }, secrets.Secret[0]);
+  const { requiresTokens } = options.api;
   const members = () => member.current?.raft.membership.members ?? [];
   const handlers: Handlers = {
     ...keyHandlers({ state, reads, watches }),
@@ -98,7 +99,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     ...leaseHandlers({ state, reads, claims, member, peers, clock }),
     ...serviceHandlers({ reads: memberServiceReads(state, reads), watches, propagation, network, rng, clock }),
     ...healthHandlers({ peers, reads, clock }),
-    ...tokenHandlers({ members, state, reads, writes, recentAudit, rng, clock }),
+    ...tokenHandlers({ members, state, reads, writes, recentAudit, rng, clock, requiresTokens }),
     ...nodeTokenHandlers({ group: identity.current.group, secrets, members, state, reads, writes, rng, clock }),
     ...ownerHandlers({ state, reads }),
     ...adminHandlers({ ...cluster, self, identity, state, transport, host, clock, clients, watches, reads, backups }),
@@ -163,6 +164,7 @@ function memberControl(
   return {
     authorizer: new MemberAuthorizer({
       ...{ state, clock, readBarrier: async () => reads.ready("linearizable") },
+      requiresTokens: api.requiresTokens,
       hasOldRules: () =>
         hasUnapplied() && (member.current === null || (member.freshness.isStale && unappliedRules.exist())),
     }),

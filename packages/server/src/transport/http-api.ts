@@ -22,6 +22,10 @@ export interface ApiOptions
     OriginOptions,
     Capacity,
     Pick<AccessControl, "audit" | "insecure"> {
+  /** Also listens on 127.0.0.1, if `host` does not include that address. */
+  readonly loopback?: boolean | undefined;
+  /** Refuses every call while the node knows no tokens, instead of allowing everything. */
+  readonly requiresTokens?: boolean | undefined;
   /** Folder of the built console, served under `/ui/`. */
   readonly consoleFolder?: string;
   /** Milliseconds without traffic after which an active connection is closed, 30,000 by default. Long polls extend it. */
@@ -61,6 +65,8 @@ export class HttpApi {
   async listen(): Promise<{ url: string; port: number }> {
     try {
       const { address, port } = await this.#listener.listen();
+      const hasLoopback = ["0.0.0.0", "::", "127.0.0.1"].includes(address);
+      if (this.#options.loopback && !hasLoopback) await this.#listener.listenOnLoopback(port);
       return { url: `http://${writtenAddress(address === "0.0.0.0" ? "127.0.0.1" : address, port)}`, port };
     } catch (cause) {
       const allowed = `a free port: ${(cause as Error).message}`;

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import type { IncomingMessage, OutgoingHttpHeaders, RequestListener, Server, ServerResponse } from "node:http";
-import type { AddressInfo, Socket } from "node:net";
+import { type AddressInfo, createServer, type Socket } from "node:net";
 import { pipeline, Readable } from "node:stream";
 import type { SecureContext } from "node:tls";
 import { type Clock, LIMITS, type Scheduler } from "@dister/types";
@@ -39,6 +39,8 @@ export class HttpListener {
   readonly scheduler: Scheduler;
   readonly connections: OpenConnections;
   readonly #options: ListenerOptions;
+  /** Accepts connections at a second address, with the socket options of an HTTP server. */
+  readonly #loopback = createServer({ allowHalfOpen: true, noDelay: true });
   readonly #signals = new WeakMap<Socket, AbortSignal>();
 
   /** @param options.idleMs - time without traffic after which an active connection is closed; `keepAliveMs`: an idle one. */
@@ -76,11 +78,17 @@ export class HttpListener {
     return this.server.address() as AddressInfo;
   }
 
+  /** Also serves a port of 127.0.0.1. @throws Error as {@link listen}. */
+  async listenOnLoopback(port: number): Promise<void> {
+    this.#loopback.on("connection", (socket) => this.server.emit("connection", socket));
+    await once(this.#loopback.listen(port, "127.0.0.1"), "listening");
+  }
+
   /** Completes active requests. */
   async close(): Promise<void> {
-    const closed = new Promise((resolve) => this.server.close(resolve));
+    const closed = [this.server, this.#loopback].map((server) => new Promise((resolve) => server.close(resolve)));
     this.connections.end(ANSWER_MS);
-    await closed;
+    await Promise.all(closed);
   }
 
   /** Returns a signal that aborts when the client has closed its side of a connection. */

@@ -48,7 +48,7 @@ export const NODE_OPERATIONS = {
       id: z.string().describe("For `DELETE /token`."),
       role: RoleNameSchema,
       expires: z.string(),
-      token: z.string().describe("The argument of `dister join`; only in this reply."),
+      token: z.string().describe("The token for `dister join`; only in this reply."),
     }),
     needs: ({ body }) => each("admin", [body.role]),
   }),

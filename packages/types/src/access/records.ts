@@ -105,3 +105,6 @@ export interface AuditView {
 
 /** What a new token or a role grants. */
 export type Grants = Pick<Token, "rules" | "share"> & Partial<Pick<Token, "roles">>;
+
+/** The file in `SavePath` in which `dister init` leaves the id and the hash of the root token, separated by a space. */
+export const FIRST_TOKEN_FILE = "first-token";

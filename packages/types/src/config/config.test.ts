@@ -19,7 +19,7 @@ describe("the configuration", () => {
       Scan: false,
       Peers: [],
       Ports: { raft: 4166, repl: 4167, api: 4168 },
-      Api: { host: "127.0.0.1", hosts: [], origins: [], insecure: false },
+      Api: { host: "127.0.0.1", loopback: false, hosts: [], origins: [], insecure: false },
       Secret: "",
       SecretFile: "",
       ClientSecret: "",

@@ -118,7 +118,7 @@ const TlsSchema = z
       .array(z.string().regex(/^[\w.[\]:-]{1,255}:\d{1,5}$/, { error: "host:port" }))
       .default([])
       .describe(
-        "API addresses of servers, as host:port. With them the node renews its files itself; `dister join` sets them.",
+        "API addresses of servers, as host:port. With them the node renews its files itself, and never serves without tokens; `dister join` sets them.",
       ),
   })
   .superRefine((tls, context) => {
@@ -274,6 +274,7 @@ export const ConfigSchema = z.strictObject({
   Api: z
     .strictObject({
       host: listenHost.describe("Listen address of the API; other than loopback only with `Tls` or `Insecure`."),
+      loopback: z.boolean().default(false).describe("The API also listens on 127.0.0.1, beside `Api.host`."),
       hosts: z
         .array(z.string().min(1).max(255))
         .default([])

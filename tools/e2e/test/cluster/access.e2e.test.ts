@@ -24,7 +24,7 @@ let root = "";
 
 /** Runs the command line with a token, by https. */
 function dister(token: string, ...args: string[]): { status: number | null; out: string } {
-  const env = { ...process.env, DISTER_TOKEN: token, DISTER_URL: url, NODE_EXTRA_CA_CERTS: ca };
+  const env = { ...process.env, DISTER_TOKEN: token, DISTER_URL: url, DISTER_CA_FILE: ca };
   const { status, stdout } = spawnSync(process.execPath, [DISTER, ...args], { encoding: "utf8", env });
   return { status, out: stdout.trim() };
 }

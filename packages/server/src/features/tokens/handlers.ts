@@ -22,6 +22,7 @@ interface TokenParts {
   readonly reads: Reads;
   readonly writes: Writes;
   readonly recentAudit: RecentAudit;
+  readonly requiresTokens?: boolean | undefined;
   readonly rng: Rng;
   readonly clock: Pick<Clock, "wallMs">;
 }
@@ -32,6 +33,7 @@ export function tokenHandlers({
   reads,
   writes,
   recentAudit,
+  requiresTokens,
   rng,
   clock,
 }: TokenParts): Handlers<"token" | "role" | "audit"> {
@@ -43,6 +45,7 @@ export function tokenHandlers({
   return {
     "token.bootstrap": async (_input, call) => {
       const { auth } = call;
+      if (requiresTokens) throw forbidden("dister init creates the first token; if it is lost, run dister token reset");
       if (auth.caller.channel !== "loopback")
         throw forbidden("bootstrap needs the loopback address of a server, without a proxy");
       // Any local program can send this request, which must not fill the log.

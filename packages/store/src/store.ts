@@ -184,7 +184,7 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
 
   /**
    * Writes all changes to the database and syncs it. While another process reads the database, a complete sync is
-   * impossible and the durable position does not change. A damaged database is written again from memory.
+   * impossible and the durable position does not change. After damage or a purge, the database is written again from memory.
    * @throws DisterError `DISTER_ERR_DISK_FULL`, `DISTER_ERR_DISK`, `DISTER_ERR_STORE`; final, because a second sync can
    *   report success for lost data.
    */
@@ -231,7 +231,9 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
         // `image` must not see a part of a checkpoint.
         const scheduler = this.#options.path === MEMORY_PATH ? undefined : this.#scheduler;
         await writeChanges(this.state, { tables: TABLES, persister: this.#persister, scheduler });
-        if (await this.#persister.commit()) this.#durable = position;
+        if (!(await this.#persister.commit())) return;
+        this.#durable = position;
+        if (this.state.history.needsNewDatabase && this.#options.path !== MEMORY_PATH) await this.#rewrite();
       });
     } catch (error) {
       throw this.#stop(error);
@@ -250,6 +252,7 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
       this.#isFileDamaged = true;
     }
     await this.#rewrite();
+    this.#logger.warn("database written again from memory", { path, index: this.#durable.index });
   }
 
   /** Writes the state to a new file, which replaces the database. */
@@ -258,6 +261,7 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
     const draft = rewrittenPath(path);
     const persister = await createDatabase(draft, schemaSql(TABLES));
     const position = this.state.applied;
+    this.state.history.needsNewDatabase = false;
     try {
       if (this.#isDamaged) throw this.#stopped;
       await writeChanges(this.state, { tables: TABLES, persister, scheduler: this.#scheduler, isNew: true });
@@ -270,7 +274,6 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
     }
     await this.#replaceFile(draft, persister);
     this.#durable = position;
-    this.#logger.warn("database written again from memory", { path, index: position.index });
   }
 
   /** Returns a snapshot of the current state. `close` and a restore end it with an error for its reader. */

@@ -122,6 +122,11 @@ export interface KvClient {
   increment(key: string, by?: number, options?: WriteOptions): Promise<OperationReply<"counter.add">>;
   /** Deletes keys atomically; missing keys are ignored. Otherwise like {@link set}. */
   delete(keys: string | readonly string[], options?: Conditions): Promise<WriteResult>;
+  /**
+   * Erases the earlier versions of keys, also of deleted keys, from their history and from the changes that watches replay. The
+   * current values and their version numbers stay. `changed` is the number of erased versions.
+   */
+  purge(keys: string | readonly string[], options?: WriteOptions): Promise<WriteResult>;
 }
 
 export const READ_OPTIONS = ["consistency", ...METADATA_OPTIONS] as const;
@@ -228,6 +233,10 @@ export class Kv implements KvClient {
       options,
       DELETE_OPTIONS,
     );
+  }
+
+  async purge(keys: string | readonly string[], options: WriteOptions = {}): Promise<WriteResult> {
+    return await this.#caller.call("kv.purge", { body: [keys].flat().map((key) => this.#absolute(key)) }, options);
   }
 
   #absolute(key: string, field = "key"): string {

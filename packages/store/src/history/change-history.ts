@@ -16,6 +16,10 @@ const META_ENTRY_BYTES = 60;
 export class ChangeHistory {
   /** Number of parts in the database. */
   savedPartCount = 0;
+  /** True from the command `kvPurge` until the database is replaced, because its free space may still contain erased values. */
+  needsNewDatabase = false;
+  /** The keys that the current batch of entries has purged, each with the log id of its last purge. */
+  readonly #purges = new Map<string, LogId>();
   /** Oldest first, starting at `#first`; complete after `#oldest` up to `#newest`. */
   readonly #events: (ChangeEvent | undefined)[] = [];
   /** Size of each event. */
@@ -45,6 +49,12 @@ export class ChangeHistory {
     }
     this.#newest = throughLogId;
     this.#compact();
+    if (this.#purges.size > 0) this.#erasePurged();
+  }
+
+  /** Erases the values that a key had lost by this log id. It takes effect in the next {@link add}, in one pass for all keys. */
+  purge(key: string, logId: LogId): void {
+    this.#purges.set(key, logId);
   }
 
   /** Removes all events: the history starts after this log id. */
@@ -86,6 +96,21 @@ export class ChangeHistory {
       if (event.type !== "kv" || hasKey?.(event.key) !== false) found.push(event);
     }
     return { compacted: false, events: found, throughLogId };
+  }
+
+  /** The events stay, without their values, so that only the watches that need these values have to start again. */
+  #erasePurged(): void {
+    // The newest event of a key contains its current value. The records of all events before it are earlier values.
+    const seen = new Set<string>();
+    for (let at = this.#events.length - 1; at >= this.#first; at--) {
+      const event = this.#events[at]!;
+      if (event.type !== "kv" || event.logId > (this.#purges.get(event.key) ?? 0)) continue;
+      if (event.record !== null && seen.has(event.key)) {
+        this.#events[at] = { ...event, record: null, previous: null, erased: "record" };
+      } else if (event.previous !== null) this.#events[at] = { ...event, previous: null, erased: "previous" };
+      seen.add(event.key);
+    }
+    this.#purges.clear();
   }
 
   #removeOldest(): void {

@@ -4,7 +4,7 @@ import { list, pair, struct } from "../codec/composite.ts";
 import { type ApplyContext, type CommandDefinitions, Rejection } from "../core/command.ts";
 import { KEY } from "../core/fields.ts";
 import { Demand } from "../core/ledger.ts";
-import { deleteKeys, demandKey, type KeysState, putKey } from "./key-changes.ts";
+import { deleteKeys, demandKey, type KeysState, purgeKey, putKey } from "./key-changes.ts";
 
 /** 0, -1, 1, -2, … are written as 0, 1, 2, 3, … */
 const STEP = convert(uint(2e15), {
@@ -32,6 +32,16 @@ export const KEY_COMMANDS: CommandDefinitions<KeyCommand["type"], KeysState> = {
     codec: struct({ keys: list(KEY, LIMITS.keysPerWriteMax) }),
     grows: "nothing",
     apply: ({ keys }, context) => deleteKeys(context, keys),
+  },
+  kvPurge: {
+    tag: 23,
+    since: 2,
+    codec: struct({ keys: list(KEY, LIMITS.keysPerWriteMax) }),
+    grows: "nothing",
+    apply({ keys }, context) {
+      context.state.history.needsNewDatabase = true;
+      return keys.reduce((erased, key) => erased + purgeKey(context, key), 0);
+    },
   },
   kvAdd: {
     tag: 16,

@@ -19,7 +19,7 @@ const FLAGS = refine(text(1, 20), (flags) => {
   if (!/^(?:0|[1-9]\d*)$/.test(flags)) throw new InvalidValue(flags, "decimal digits without leading zeros");
 });
 
-export const GIVEN_ATTRIBUTES: Fields<GivenAttributes> = {
+export const GIVEN_ATTRIBUTES: Fields<Omit<GivenAttributes, "autoPurge">> = {
   lease: optional(uint()),
   encoding: optional(constant("base64")),
   flags: optional(FLAGS),
@@ -31,6 +31,7 @@ const ATTRIBUTE_FIELDS: Fields<KeyAttributes> = {
   owner: optional(NAME),
   author: optional(NAME),
   message: optional(MESSAGE),
+  autoPurge: optional(constant(true)),
 };
 
 export const ATTRIBUTES: Codec<KeyAttributes> = struct<KeyAttributes>(ATTRIBUTE_FIELDS);
@@ -47,8 +48,9 @@ export const KV_RECORD: Codec<KvRecord> = refine(
   checkValueSize,
 );
 
-export function hasAttributes({ lease, encoding, flags, lockIndex, owner, author, message }: KeyAttributes): boolean {
-  return (lease ?? encoding ?? flags ?? lockIndex ?? owner ?? author ?? message) !== undefined;
+export function hasAttributes(attributes: KeyAttributes): boolean {
+ const { lease, encoding, flags, lockIndex, owner, author, message, autoPurge } = attributes;
+  return (lease ?? encoding ?? flags ?? lockIndex ?? owner ?? author ?? message ?? autoPurge) !== undefined;
 }
 
 /** Limits a value by its own bytes, not by those of its base64 text. @throws InvalidValue */

@@ -2,16 +2,18 @@ import type { KvRecord } from "@dister/types";
 import type { Attachments } from "../core/attachments.ts";
 import type { ApplyContext } from "../core/command.ts";
 import type { Demand, LedgerState } from "../core/ledger.ts";
+import type { HistoryState } from "../history/table.ts";
 import type { GivenAttributes } from "./key-attributes.ts";
 import { keyBytes } from "./key-block.ts";
 import type { KeyTable } from "./key-table.ts";
 import type { KeyVersions } from "./key-versions.ts";
 
 /** The part of the state with the keys. */
-export interface KeysState extends LedgerState {
+export interface KeysState extends LedgerState, HistoryState {
   readonly keys: KeyTable;
   readonly versions: KeyVersions;
   readonly leasedKeys: Attachments;
+  readonly requests: { eraseResults(key: string): void };
 }
 
 type Context = ApplyContext<KeysState>;
@@ -26,7 +28,7 @@ export function putKey(
   given: GivenAttributes & Pick<KvRecord, "key" | "value">,
   message?: string,
 ): void {
-  const { key, value, lease, encoding, flags = "0", lockIndex } = given;
+  const { key, value, lease, encoding, flags = "0", lockIndex, autoPurge } = given;
   const { state, caller } = context;
   const { index: modifyIndex } = state.applied;
   const previous = state.keys.get(key);
@@ -39,11 +41,13 @@ export function putKey(
   if (owner) record.owner = owner;
   if (caller) record.author = caller;
   if (message) record.message = message;
+  if (autoPurge) record.autoPurge = autoPurge;
   state.ledger.add(owner, "bytes", keyBytes(record));
   if (previous !== undefined) retire(context, previous);
   if (lease) state.leasedKeys.add(lease, key);
   state.keys.set(record);
   context.events.push({ type: "kv", logId: state.appliedLogId, key, record, previous: previous ?? null });
+  if (previous?.autoPurge && !autoPurge) purgeKey(context, key);
 }
 
 /** The fields of a key on which shares and leases depend. */
@@ -69,9 +73,20 @@ export function deleteKeys(context: Context, keys: readonly string[], isExpiry =
     state.keys.delete(key);
     const event = { type: "kv", logId: state.appliedLogId, key, record: null, previous } as const;
     events.push(isExpiry ? { ...event, isExpiry } : event);
+    if (previous.autoPurge) purgeKey(context, key);
     deleted++;
   }
   return deleted;
+}
+
+/**
+ * Erases the earlier values of a key from every part of the state that can contain them. The current value stays.
+ * @returns the number of erased versions.
+ */
+export function purgeKey({ state }: Context, key: string): number {
+  state.history.purge(key, state.appliedLogId);
+  state.requests.eraseResults(key);
+  return state.versions.removeAll(key);
 }
 
 /** Turns a record into an earlier version. */

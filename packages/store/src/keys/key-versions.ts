@@ -78,6 +78,14 @@ export class KeyVersions {
     return count;
   }
 
+  /** Removes all versions of a key. @returns their number. */
+  removeAll(key: string): number {
+    const versions = this.#byKey.get(key) ?? [];
+    for (const version of versions) this.#unlink(version);
+    this.#byKey.delete(key);
+    return versions.length;
+  }
+
   /** Adds the saved versions of a key, at least one; {@link restored} must follow. */
   restore(versions: readonly SavedVersion[]): void {
     this.#byKey.set(versions[0]!.record.key, versions.map(newVersion));

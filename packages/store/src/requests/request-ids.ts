@@ -13,7 +13,7 @@ export interface Session {
   readonly timeMs: number;
   /** Requests with lower numbers are finished, and their outcomes are not retained. */
   readonly openFrom: number;
-  /** By number, in log order. */
+  /** By number, in the order in which they were stored. */
   readonly outcomes: ReadonlyMap<number, CommandOutcome>;
 }
 
@@ -39,6 +39,7 @@ const RECORD_BYTES = 200;
 const EVICTION_FACTOR = 1.2;
 /** The end of the reserve above a share, and above the total, which is for commands that delete and release. */
 const RESERVE_FACTOR = 1.4;
+const ERASED = { code: "DISTER_ERR_ERASED", message: new Rejection("DISTER_ERR_ERASED").message, details: {} } as const;
 const NEW_SESSION: Pick<Session, "openFrom" | "outcomes"> = { openFrom: 1, outcomes: new Map() };
 
 /**
@@ -54,6 +55,8 @@ export class RequestIds implements Rows<Session> {
   #second = 0;
   /** The newest refusals. They are no part of the state, because refused requests are not remembered. */
   readonly #refusals = new Map<string, CommandOutcome>();
+  /** For each key, the outcomes that contain a record of it. A purge would take too long to search all sessions. */
+  readonly #byKey = new Map<string, Map<CommandOutcome, Pick<RequestIdParts, "session" | "number">>>();
 
   readonly #ledger: Ledger;
 
@@ -146,18 +149,25 @@ export class RequestIds implements Rows<Session> {
     const known = this.#sessions.get(id);
     const session = known === undefined ? this.restore({ id, owner, timeMs, ...NEW_SESSION }) : this.#toChange(known);
     this.#touch(session, timeMs);
-    const addedBytes = outcomeBytes(outcome) - confirm(session, openFrom);
-    session.outcomes.set(number, outcome);
-    session.outcomeBytes += addedBytes;
-    this.#ledger.add(session.owner, "requestBytes", addedBytes);
+    this.#confirm(session, openFrom);
+    this.#remember(session, number, outcome);
+  }
+
+  /** Replaces each outcome that contains a value of this key with an error. Its request is still not applied a second time. */
+  eraseResults(key: string): void {
+    for (const [{ logId, changed }, { session: id, number }] of this.#byKey.get(key) ?? []) {
+      const session = this.#toChange(this.#sessions.get(id)!);
+      this.#forget(session, number);
+      this.#remember(session, number, { logId, changed, error: ERASED });
+    }
   }
 
   /** Adds a session that is new, or of a saved state. */
   restore(session: Session): MutableSession {
-    let bytes = 0;
-    for (const outcome of session.outcomes.values()) bytes += outcomeBytes(outcome);
-    this.#ledger.add(session.owner, "requestBytes", sessionBytes(session.id) + bytes);
-    return this.#copy(session, bytes);
+    this.#ledger.add(session.owner, "requestBytes", sessionBytes(session.id));
+    const copy = this.#copy(session, 0);
+    for (const [number, outcome] of session.outcomes) this.#remember(copy, number, outcome);
+    return copy;
   }
 
   /** Sets the log time of a saved state, which has no expired sessions. */
@@ -185,6 +195,49 @@ export class RequestIds implements Rows<Session> {
     return this.#byOwner.has(owner) ? this.#remove(owner, this.#oldestSecond(owner)) : 0;
   }
 
+  /** Forgets the outcomes below a number. */
+  #confirm(session: MutableSession, openFrom: number): void {
+    const { outcomes } = session;
+    const confirmed = openFrom - session.openFrom;
+    if (confirmed <= 0) return;
+    // Numbers may skip a long range, so go through the shorter list.
+    if (confirmed > outcomes.size) {
+      for (const number of outcomes.keys()) if (number > 0 && number < openFrom) this.#forget(session, number);
+    } else for (let number = session.openFrom; number < openFrom; number++) this.#forget(session, number);
+    session.openFrom = openFrom;
+  }
+
+  #remember(session: MutableSession, number: number, outcome: CommandOutcome): void {
+    session.outcomes.set(number, outcome);
+    this.#count(session, outcomeBytes(outcome));
+    const request = { session: session.id, number };
+    for (const record of outcome.records ?? []) {
+      if (record !== null) this.#byKey.set(record.key, (this.#byKey.get(record.key) ?? new Map()).set(outcome, request));
+    }
+  }
+
+  #forget(session: MutableSession, number: number): void {
+    const outcome = session.outcomes.get(number);
+    if (outcome === undefined) return;
+    session.outcomes.delete(number);
+    this.#count(session, -outcomeBytes(outcome));
+    this.#removeFromKeys(outcome);
+  }
+
+  #count(session: MutableSession, bytes: number): void {
+    session.outcomeBytes += bytes;
+    this.#ledger.add(session.owner, "requestBytes", bytes);
+  }
+
+  #removeFromKeys(outcome: CommandOutcome): void {
+    for (const record of outcome.records ?? []) {
+      if (record === null) continue;
+      const outcomes = this.#byKey.get(record.key);
+      outcomes?.delete(outcome);
+      if (outcomes?.size === 0) this.#byKey.delete(record.key);
+    }
+  }
+
   #oldestSecond(owner: Owner): number {
     return Math.min(...this.#byOwner.get(owner)!.keys());
   }
@@ -193,6 +246,7 @@ export class RequestIds implements Rows<Session> {
     const sessions = [...this.#byOwner.get(owner)!.get(second)!];
     for (const session of sessions) {
       this.#sessions.delete(session.id);
+      for (const outcome of session.outcomes.values()) this.#removeFromKeys(outcome);
       this.#removeFromSecond(session);
       this.#ledger.add(owner, "requestBytes", -sessionBytes(session.id) - session.outcomeBytes);
     }
@@ -238,26 +292,6 @@ export class RequestIds implements Rows<Session> {
 
 function secondOf({ timeMs }: Pick<Session, "timeMs">): number {
   return Math.floor(timeMs / SECOND_MS);
-}
-
-/** Forgets the outcomes below a number. @returns their size. */
-function confirm(session: MutableSession, openFrom: number): number {
-  const { outcomes } = session;
-  const confirmed = openFrom - session.openFrom;
-  if (confirmed <= 0) return 0;
-  let bytes = 0;
-  // Numbers may skip a long range, so go through the shorter list.
-  if (confirmed > outcomes.size) {
-    for (const number of outcomes.keys()) if (number > 0 && number < openFrom) bytes += forget(outcomes, number);
-  } else for (let number = session.openFrom; number < openFrom; number++) bytes += forget(outcomes, number);
-  session.openFrom = openFrom;
-  return bytes;
-}
-
-function forget(outcomes: Map<number, CommandOutcome>, number: number): number {
-  const outcome = outcomes.get(number);
-  outcomes.delete(number);
-  return outcome === undefined ? 0 : outcomeBytes(outcome);
 }
 
 function sessionBytes(id: string): number {

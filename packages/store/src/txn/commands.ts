@@ -43,6 +43,7 @@ const PUT = struct<Variant<TxnOperation, "put">>({
   value: VALUE,
   ...GIVEN_ATTRIBUTES,
   message: optional(MESSAGE),
+  autoPurge: optional(constant(true)),
 });
 
 const OPERATIONS = list(
@@ -65,7 +66,7 @@ const TTL = refine(uint(LIMITS.leaseTtlMsMax), (ttlMs) => {
 export const TXN_COMMANDS: CommandDefinitions<"txn", LeasesState> = {
   txn: {
     tag: 9,
-    since: 1,
+    since: (command) => (command.then.some(hasAutoPurge) || command.else.some(hasAutoPurge) ? 2 : 1),
     codec: struct({
       // A conditional write has two for each key, and its fence.
       compare: list(COMPARISON, 2 * LIMITS.keysPerWriteMax + 1),
@@ -78,6 +79,10 @@ export const TXN_COMMANDS: CommandDefinitions<"txn", LeasesState> = {
     apply: applyTxn,
   },
 };
+
+function hasAutoPurge(operation: TxnOperation): boolean {
+  return operation.type === "put" && operation.autoPurge === true;
+}
 
 function hasOperation(command: Pick<TxnCommand, "then" | "else">, type: TxnOperation["type"]): boolean {
   return [command.then, command.else].some((operations) => operations.some((operation) => operation.type === type));

@@ -31,6 +31,7 @@ export const ROUTES = Object.freeze({
   "kv.all": read("GET /kv"),
   "kv.set": command("POST /kv", "PUT /kv"),
   "kv.delete": command("DELETE /kv"),
+  "kv.purge": command("POST /purge"),
   "key.put": command("PUT /kv/*"),
   "key.delete": command("DELETE /kv/*"),
   "counter.add": command("POST /counter"),

@@ -22,8 +22,14 @@ export interface KvAddCommand {
   readonly by: number;
 }
 
+/** Erases the earlier values of keys, also of deleted keys. The outcome counts the erased versions. */
+export interface KvPurgeCommand {
+  readonly type: "kvPurge";
+  readonly keys: readonly string[];
+}
+
 /** Commands for keys, apart from transactions. */
-export type KeyCommand = KvSetCommand | KvDeleteCommand | KvAddCommand;
+export type KeyCommand = KvSetCommand | KvDeleteCommand | KvAddCommand | KvPurgeCommand;
 
 /** A condition. A missing key or lock has the number 0, and its value is different from every text. */
 export interface Comparison {
@@ -58,6 +64,7 @@ export interface PutOperation {
   readonly flags?: KvRecord["flags"];
   readonly lockIndex?: KvRecord["lockIndex"];
   readonly message?: string;
+  readonly autoPurge?: KvRecord["autoPurge"];
   /** Lease that deletes the key when it ends; without one, the key is permanent, even if it had a lease before. */
   readonly lease?: LeaseId;
 }

@@ -95,6 +95,12 @@ export const KEY_OPERATIONS = {
     reply: WrittenSchema,
     needs: ({ query, body }) => keyWriteNeeds(body, query),
   }),
+  "kv.purge": operation({
+    summary: "Erases the earlier versions of keys",
+    body: jsonBody(KvDeleteSchema, KEYS_BODY),
+    reply: WrittenSchema,
+    needs: ({ body }) => each("kv:write", body),
+  }),
   "key.put": operation({
     ...writesPath,
     summary: "Writes a key with the body as its value",

@@ -18,6 +18,8 @@ export interface KvRecord {
   readonly author?: string;
   /** Why this version was written, if its writer gave a reason. */
   readonly message?: string;
+  /** The key is purged when it is deleted, or written without this attribute. */
+  readonly autoPurge?: true;
   /** Entry that created the key; a deleted key starts again. */
   readonly createIndex: number;
   /** Entry that last wrote the key. */

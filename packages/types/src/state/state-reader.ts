@@ -19,6 +19,8 @@ export type ChangeEvent =
       readonly previous: KvRecord | null;
       /** Present if the lease of a deleted key has expired. */
       readonly isExpiry?: true;
+      /** Only in `changesSince`: a purge has replaced `previous` with null, or `record` as well. */
+      readonly erased?: "previous" | "record";
     }
   | { readonly type: "lock"; readonly logId: LogId; readonly name: string; readonly lock: Lock | null }
   | { readonly type: "members"; readonly logId: LogId; readonly membership: Membership }

@@ -167,7 +167,7 @@ export type WatchChanges =
       readonly logid: LogId;
       readonly cluster: ClusterId;
     }
-  /** The history does not reach back far enough, or the log id is not one of this cluster. */
+  /** The history does not reach back far enough, a purge has erased a change, or the log id is not one of this cluster. */
   | { readonly compacted: true; readonly logid: LogId; readonly cluster: ClusterId };
 
 /** A part of the current state of a target. */

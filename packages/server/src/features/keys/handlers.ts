@@ -103,6 +103,7 @@ export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" 
     },
     "kv.set": ({ query, body }, call) => write(setCommand(body, query), call),
     "kv.delete": ({ query, body }, call) => write(deleteCommand(body, query), call),
+    "kv.purge": ({ body: keys }, call) => write({ type: "kvPurge", keys }, call),
 
     "key.put": ({ query: { k: key, ...query }, body }, call) => {
       const bytes = Buffer.from(body.buffer, body.byteOffset, body.length);

@@ -1,5 +1,6 @@
 import { compareText, contentChars, readPage, WaitingWatches, type Watches } from "@dister/model";
 import type {
+  ChangeEvent,
   Clock,
   LogId,
   Scheduler,
@@ -221,7 +222,10 @@ export class MemberWatches {
       const start = logid;
       const searched = state.changesSince(start, SEARCHED_MAX, (key) => isWatchedKey(query.target, key));
       if (searched.compacted) return undefined;
-      for (const event of searched.events) {
+      const intact = searched.events.filter((event) => !isErased(event, query));
+      // Skipping an erased change would show a state that never existed. Only a display of recent changes can do without it.
+      if (intact.length < searched.events.length && !query.recent) return undefined;
+      for (const event of intact) {
         if (chars > CHARS_MAX && event.logId > logid) return { changes, logid };
         logid = event.logId;
         if (!isWatched(query.target, event)) continue;
@@ -251,13 +255,19 @@ export class MemberWatches {
   #events(query: WatchQuery, changes: readonly WatchedEvent[]): readonly WatchEvent[] {
     if (changes.length === 0) return [];
     const { cluster } = this.#parts.self;
-    const [first, last] = [changes[0]!.logId, changes.at(-1)!.logId];
-    const name = JSON.stringify([cluster, first, last, query.target, query.previous, query.records, query.recent]);
+    // The length distinguishes a list from before a purge, which contains the erased changes.
+    const range = [changes[0]!.logId, changes.at(-1)!.logId, changes.length];
+    const name = JSON.stringify([cluster, range, query.target, query.previous, query.records, query.recent]);
     const known = this.#built.get(name);
     if (known !== undefined) return known;
     const events = changes.flatMap((change) => watchEventsOf(change, query));
     return this.#built.set(name, events);
   }
+}
+
+/** Whether a purge has erased a value that the watch would receive with this change. */
+function isErased(event: ChangeEvent, { previous }: WatchQuery): boolean {
+  return event.type === "kv" && (event.erased === "record" || (event.erased === "previous" && previous));
 }
 
 /** Estimates the size of the events for a change, without building them. */

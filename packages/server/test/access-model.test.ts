@@ -41,6 +41,7 @@ function keyRows(x: string, y: string, lease: number): Row[] {
     ["DELETE /kv", [write, `kv:write ${y}`], [x, y]],
     [`PUT /kv/${x}`, [write], "v"],
     [`DELETE /kv/${x}?ifVersion=0`, [write, read]],
+    ["POST /purge", [write], [x]],
     ["POST /counter", [write, read], { key: x }],
     ["POST /txn", [read, `kv:write ${y}`], { compare: [{ key: x, exists: true }], else: [{ op: "delete", key: y }] }],
     [

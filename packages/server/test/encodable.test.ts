@@ -62,6 +62,7 @@ const VALID: Partial<Record<OperationName, readonly Input[]>> = {
     { query: { ...conditions, ttl: "1000", flags: "1" }, body: { k: "v" } },
     { query: { lease: "1", encoding: "base64" }, body: { k: "AA==" } },
   ],
+  "kv.purge": [{ body: ["k"] }],
   "counter.add": [{ body: { key: "k", by: -1 } }],
   "kv.delete": [{ body: ["k"] }, { query: conditions, body: ["k"] }],
   "key.put": [{ query: { k: "k", ...conditions, lease: "1" }, body: "v" }],

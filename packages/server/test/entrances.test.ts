@@ -62,6 +62,7 @@ const SAMPLES: { readonly [Name in OperationName]: Sample<Name> } = {
   "kv.list": poll({ prefix: "app/" }),
   "kv.all": poll({}),
   "kv.set": { body: { "new/é": "1" } },
+  "kv.purge": { body: ["count"], code: "DISTER_ERR_STATE_VERSION" },
   "counter.add": { body: { key: "count", by: 0 } },
   "kv.delete": { body: ["missing"] },
   "kv.raw": poll({ k: "app/color", raw: "1" }),

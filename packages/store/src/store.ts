@@ -394,8 +394,8 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
     this.#fileNumber = undefined;
     try {
       await this.#persister.close();
-      // SQLite can leave the write-ahead log of a damaged database.
-      if (this.#isFileDamaged) await removeSideFiles(path);
+      // SQLite can leave the write-ahead log of a damaged database, and of a database that another process has open.
+      if (this.#isFileDamaged || from === rewrittenPath(path)) await removeSideFiles(path);
       if (path !== MEMORY_PATH) await replaceDatabase(path, from);
       this.#persister = path === MEMORY_PATH ? filled : new FilePersister({ path, digest: filled.digest });
       this.#isFileDamaged = false;

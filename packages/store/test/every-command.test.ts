@@ -41,6 +41,7 @@ const putOptions = {
   encoding: fc.constant("base64"),
   flags: mostly(["0", "18446744073709551615"], ["", "01", "-1", "1".repeat(21)]),
   lockIndex: number,
+  autoPurge: fc.constant(true),
   message: text,
   lease: number,
 };
@@ -75,6 +76,7 @@ const leaseOptions = {
 /** A new type of command does not compile without an entry. */
 const FIELDS: { readonly [Type in Command["type"]]: fc.Arbitrary<Variant<Command, Type>> } = {
   kvSet: fc.record({ pairs: few(fc.tuple(text, text)) }),
+  kvPurge: fc.record({ keys: few(text) }),
   kvAdd: fc.record({ key: text, by: fc.integer() }),
   kvDelete: fc.record({ keys: few(text) }),
   txn: fc.record(

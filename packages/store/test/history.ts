@@ -124,6 +124,10 @@ const operation: fc.Arbitrary<TxnOperation> = fc.oneof(
     message: fc.constantFrom("", "why"),
     lockIndex: fc.integer({ min: 1, max: 2 }),
   }),
+  fc.record(
+    { type: fc.constant("put" as const), key, value, lease, autoPurge: fc.constant(true as const) },
+    { requiredKeys: ["type", "key", "value", "autoPurge"] },
+  ),
   fc.record({ type: fc.constant("delete" as const), key }),
   fc.record({ type: fc.constant("deletePrefix" as const), prefix: fc.constantFrom("a/", "_", "") }),
   fc.record({ type: fc.constant("get" as const), key }),
@@ -172,6 +176,10 @@ const command = fc.oneof(
   weighted(
     1,
     few(key, 4).map((keys) => ({ type: "kvDelete", keys })),
+  ),
+  weighted(
+    1,
+    few(key, 4).map((keys) => ({ type: "kvPurge", keys })),
   ),
   weighted(8, txn),
   weighted(2, fc.record({ type: fc.constant("leaseAdd" as const), lease: leaseOptions })),

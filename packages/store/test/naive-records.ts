@@ -65,10 +65,14 @@ export function holds(
   return { "=": order === 0, "!=": order !== 0, "<": order < 0, ">": order > 0 }[is];
 }
 
-export function givenAttributes({ encoding, lease, flags, lockIndex, message }: PutOperation, newLease: LeaseId) {
+export function givenAttributes(
+  { encoding, lease, flags, lockIndex, message, autoPurge }: PutOperation,
+  newLease: LeaseId,
+) {
   return {
     ...(encoding && { encoding }),
     ...(message && { message }),
+    ...(autoPurge && { autoPurge }),
     ...(lockIndex && { lockIndex }),
     ...(flags && flags !== "0" && { flags }),
     ...(lease !== undefined && { lease: lease || newLease }),

@@ -41,6 +41,7 @@ import {
   registered,
 } from "./naive-instances.ts";
 import { reviewed } from "./naive-protection.ts";
+import { purge } from "./naive-purge.ts";
 import { compareBytes, find, givenAttributes, holds, isUsed, NO_RESULT, recordOf, unchecked } from "./naive-records.ts";
 
 /**
@@ -334,6 +335,8 @@ export class NaiveState {
       }
       case "kvDelete":
         return command.keys.filter((key) => this.#kvDelete(key)).length;
+      case "kvPurge":
+        return command.keys.reduce((sum, key) => sum + purge(key, this.#versions, this.#sessions), 0);
       case "leaseAdd":
         return this.#addLease({ id: this.#appliedLogId, ...command.lease });
       case "leaseRenew":
@@ -484,6 +487,8 @@ export class NaiveState {
   #addVersion(previous: KvRecord): void {
     const version = { ...previous, untilIndex: this.#applied.index, untilMs: this.#wallMs };
     this.#versions.set(previous.key, [...this.kvVersions(previous.key), version].slice(-LIMITS.keyVersionsMax));
+    if (previous.autoPurge && !this.#kv.get(previous.key)?.autoPurge)
+      purge(previous.key, this.#versions, this.#sessions);
   }
 
   #define(given: Omit<Service, `${"defined" | "modify"}Index` | `protected${string}`>, isLast = true): void {

@@ -22,6 +22,7 @@ import {
   setValue,
   writeRawValue,
 } from "./kv.ts";
+import { PURGE, purgeAfter, purgeKeys } from "./purge.ts";
 import { runTransaction } from "./txn.ts";
 import { readValue } from "./value.ts";
 
@@ -155,18 +156,29 @@ function addRemove(kv: Command, session: Session): void {
     .argument("[key...]")
     .addOption(new Option("--prefix <prefix>", "Delete all keys with this prefix, in batches").argParser(readNonEmpty))
     .option("--yes", "With --prefix: skip the confirmation, which only a terminal asks for")
+    .addOption(new Option(...PURGE).conflicts("prefix"))
     .addHelpText("after", examples("dister kv rm color size", "dister kv rm --prefix cache/ --yes"))
-    .action((keys: string[], { prefix, yes }: Partial<DeletePrefixOptions>) => {
+    .action((keys: string[], { prefix, yes, purge }: Partial<DeletePrefixOptions> & { purge?: boolean }) => {
       if ((keys.length === 0) === (prefix === undefined)) {
         throw new InvalidArgumentError(`expected either keys or --prefix, got ${keys.length === 0 ? "none" : "both"}`);
       }
-      if (prefix === undefined) return session.write((connection) => deleteKeys(connection, keys, session));
+      if (prefix === undefined) {
+        return session.write(async (connection) => {
+          const reply = await deleteKeys(connection, keys, session);
+          return purge ? purgeAfter(reply, connection.client, keys, session.io) : reply;
+        });
+      }
       return session.write(async ({ client, write }) => {
         assertNoRequestId(write);
         await session.beforeWrite(client, { prefixes: [prefix] });
         return deletePrefix(client, { prefix, yes: yes === true }, session.io);
       });
     });
+  kv.command("purge")
+    .description("Erase the earlier versions of keys, also of deleted keys; the current values stay")
+    .argument("<key...>")
+    .addHelpText("after", examples("dister kv purge shop/env"))
+    .action((keys: string[]) => session.write(({ client, write }) => purgeKeys(client, keys, write)));
 }
 
 function addList(kv: Command, session: Session): void {

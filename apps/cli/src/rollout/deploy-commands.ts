@@ -5,6 +5,7 @@ import { keyFolders, openVariables } from "@dister/secrets";
 import { SERVICE_NAME } from "@dister/types";
 import { type Command, InvalidArgumentError } from "commander";
 import { SHOW_VALUES } from "../kv/hidden.ts";
+import { PURGE } from "../kv/purge.ts";
 import { filled, readNonEmpty, repeatable } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
@@ -96,6 +97,7 @@ function addEnvReads(env: Command, session: Session): void {
 
 function addEnvChanges(env: Command, session: Session): void {
   changing(env.command("set"))
+    .option(...PURGE)
     .description("Set variables with a rollout")
     .argument("[variable...]", "NAME=VALUE")
     .option("--secret <name>", "Read the value of this variable from standard input, and seal it", addNames)
@@ -113,6 +115,7 @@ function addEnvChanges(env: Command, session: Session): void {
       await edit(session, { ...flags, service }, edits);
     });
   changing(env.command("unset"))
+    .option(...PURGE)
     .description("Remove variables with a rollout")
     .argument("<name...>")
     .addHelpText("after", examples("dister env unset shop DEBUG"))
@@ -121,6 +124,7 @@ function addEnvChanges(env: Command, session: Session): void {
       return edit(session, { ...flags, service }, removals);
     });
   changing(env.command("import"))
+    .option(...PURGE)
     .description("Set the variables of a file with a rollout; the release stays")
     .argument("[file]", "Dotenv text or a JSON object, or - for standard input", "-")
     .option("--prune", "Remove the variables that are not in the file")

@@ -14,6 +14,7 @@ import {
 } from "@dister/model";
 import { keyFolders, keyIdOf, openVariables } from "@dister/secrets";
 import { isDisterError } from "@dister/types";
+import { purgeAfter } from "../kv/purge.ts";
 import { plainCopyOf, publicKeyFor, sealAll, secretsAmong } from "../secrets/sealed-edits.ts";
 import type { Session } from "../session/session.ts";
 import { EXIT } from "../terminal/exit-code.ts";
@@ -112,7 +113,8 @@ async function rollOutEdits(
     if (copy !== undefined) warn(session.io, advice);
     if (wasPlain) warn(session.io, `${name} was stored as plain text, and may be in backups. Change that password`);
   }
-  return await rollOut(client, { ...request, value, isEnvironment: true }, session);
+  const reply = await rollOut(client, { ...request, value, isEnvironment: true }, session);
+  return request.purge && !request.dryRun ? purgeAfter(reply, client, [key], session.io) : reply;
 }
 
 export async function listVariables(

@@ -48,6 +48,7 @@ export interface RolloutFlags
   readonly stageTimeout?: number;
   readonly replyTimeout?: number;
   readonly showValues?: boolean;
+  readonly purge?: boolean;
   readonly dryRun?: boolean;
   /** Not an option: the variables whose values are masked in the output of `verify`. */
   readonly masked?: Variables | undefined;

@@ -53,6 +53,7 @@ export const SAMPLES: {
   ],
   kvAdd: [{ key: "counter", by: -3 }],
   kvDelete: [{ keys: ["gone"] }],
+  kvPurge: [{ keys: ["counter"] }],
   txn: [
     {
       compare: [{ field: "value", name: "counter", is: "=", to: "-3" }],

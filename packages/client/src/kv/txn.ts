@@ -31,6 +31,8 @@ export type Operation =
       readonly lease?: LogId;
       /** Why the value is written. It is stored with this version only. */
       readonly message?: string | undefined;
+      /** Erases all versions of the key, as `kv.purge` does, when the key is deleted or is written without this attribute. */
+      readonly autoPurge?: true;
     }
   | { readonly op: "delete"; readonly key: string }
   /** At most `LIMITS.keysPerWriteMax` keys. */

@@ -75,7 +75,12 @@ export async function planRollback(core: Core, service: string, options: Rollbac
   const found = wanted === undefined ? previous : namedVersion(records, wanted);
   if (typeof found?.value !== "string") {
     const what = wanted === undefined ? "earlier version" : `version ${wanted}`;
-    throw refused(`${key} has no ${what} to return to; "dister history ${service}" lists the versions that are kept`);
+    const oldest = records.at(-1)?.version ?? 1;
+    const cause =
+      oldest > 1 ? `: the versions before v${oldest} were erased by a purge, or displaced by newer versions` : "";
+    throw refused(
+      `${key} has no ${what} to return to${cause}; "dister history ${service}" lists the versions that are kept`,
+    );
   }
   const { version, value } = found;
   return {

@@ -10,7 +10,7 @@ import {
   type TrialStep,
   trialKey,
 } from "@dister/model";
-import { DisterError } from "@dister/types";
+import { DisterError, isDisterError } from "@dister/types";
 import type { CallOptions } from "../connection/caller.ts";
 import type { Core } from "../connection/core.ts";
 import { type Scope, textOf } from "../connection/tasks.ts";
@@ -72,6 +72,8 @@ export class RolloutRun {
   #soakedMs = 0;
   #returning: readonly string[] | undefined;
   #isCommitting = false;
+  /** False in a cluster that is too old to erase the versions of a trial. */
+  #canPurge = true;
 
   constructor(core: Core, request: RolloutRequest, lock: Lock, signal: AbortSignal) {
     const { service, key, value, message, soakMs } = request;
@@ -146,11 +148,22 @@ export class RolloutRun {
     const killed = last?.status === "running" ? [archived({ ...last, ...INTERRUPTED })] : [];
     // Deleting a missing key with the same prefix tests now whether the token can write the history at the end.
     const probe: Operation = { op: "delete", key: trialKey(rolloutHistoryKey(service)) };
-    // An empty trial, which also fails if the value or the message is too large, or the token lacks a right.
-    await this.#write({}, [this.#putTrial(), probe, ...killed]).catch((error: unknown) => {
+    await this.#writeEmptyTrial([probe, ...killed]).catch((error: unknown) => {
       throw error instanceof Ended ? conflict(error.message) : error;
     });
     return stored;
+  }
+
+  /** Also fails if the value or the message is too large, or the token lacks a right. */
+  async #writeEmptyTrial(operations: readonly Operation[]): Promise<void> {
+    try {
+      await this.#write({}, [this.#putTrial(), ...operations]);
+    } catch (error) {
+      // A cluster at state version 1 refuses `autoPurge`, and a node of that release does not know the field.
+      if (!isDisterError(error, "DISTER_ERR_STATE_VERSION") && !isDisterError(error, "DISTER_ERR_INVALID")) throw error;
+      this.#canPurge = false;
+      await this.#write({}, [this.#putTrial(), ...operations]);
+    }
   }
 
   /**
@@ -410,7 +423,8 @@ export class RolloutRun {
       steps: Object.fromEntries(steps.filter(([, step]) => step !== "switch")),
       canary: this.#hasCanaries ? rules : undefined,
     };
-    return { op: "put", key: trialKey(key), value: JSON.stringify(trial), message, lease: this.#lock.id };
+    const put = { op: "put", key: trialKey(key), value: JSON.stringify(trial), message, lease: this.#lock.id } as const;
+    return this.#canPurge ? { ...put, autoPurge: true } : put;
   }
 
   async #write(change: Partial<Rollout>, operations: readonly Operation[] = []): Promise<void> {

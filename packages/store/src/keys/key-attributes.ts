@@ -49,7 +49,7 @@ export const KV_RECORD: Codec<KvRecord> = refine(
 );
 
 export function hasAttributes(attributes: KeyAttributes): boolean {
- const { lease, encoding, flags, lockIndex, owner, author, message, autoPurge } = attributes;
+  const { lease, encoding, flags, lockIndex, owner, author, message, autoPurge } = attributes;
   return (lease ?? encoding ?? flags ?? lockIndex ?? owner ?? author ?? message ?? autoPurge) !== undefined;
 }
 

@@ -13,7 +13,7 @@ export interface Session {
   readonly timeMs: number;
   /** Requests with lower numbers are finished, and their outcomes are not retained. */
   readonly openFrom: number;
-  /** By number, in the order in which they were stored. */
+  /** By number, in log order. */
   readonly outcomes: ReadonlyMap<number, CommandOutcome>;
 }
 
@@ -155,10 +155,12 @@ export class RequestIds implements Rows<Session> {
 
   /** Replaces each outcome that contains a value of this key with an error. Its request is still not applied a second time. */
   eraseResults(key: string): void {
-    for (const [{ logId, changed }, { session: id, number }] of this.#byKey.get(key) ?? []) {
+    for (const [outcome, { session: id, number }] of this.#byKey.get(key) ?? []) {
       const session = this.#toChange(this.#sessions.get(id)!);
-      this.#forget(session, number);
-      this.#remember(session, number, { logId, changed, error: ERASED });
+      this.#count(session, -outcomeBytes(outcome));
+      this.#removeFromKeys(outcome);
+      // The outcome is replaced in place, so that all members keep the outcomes of a session in the same order.
+      this.#remember(session, number, { logId: outcome.logId, changed: outcome.changed, error: ERASED });
     }
   }
 
@@ -212,7 +214,8 @@ export class RequestIds implements Rows<Session> {
     this.#count(session, outcomeBytes(outcome));
     const request = { session: session.id, number };
     for (const record of outcome.records ?? []) {
-      if (record !== null) this.#byKey.set(record.key, (this.#byKey.get(record.key) ?? new Map()).set(outcome, request));
+      if (record !== null)
+        this.#byKey.set(record.key, (this.#byKey.get(record.key) ?? new Map()).set(outcome, request));
     }
   }
 

@@ -52,6 +52,10 @@ export const ERRORS = Object.freeze({
   DISTER_ERR_KEY_NOT_FOUND: decided(404, "data not found"),
   DISTER_ERR_TOO_MANY_KEYS: rejected(400, "too large data size, need a key, a prefix or a page to search"),
   DISTER_ERR_CONFLICT: decided(409, "condition not met: {reason}"),
+  DISTER_ERR_ERASED: decided(
+    410,
+    "the write was applied, but a purge has erased the values that it returned; do not repeat the write",
+  ),
   DISTER_ERR_LEASE_NOT_FOUND: decided(404, "no lease {id}: it has ended, or never existed"),
   DISTER_ERR_ROLLOUT: decided(409, "the rollout for {service} has ended as {status}: {reason}"),
   DISTER_ERR_LOCK_HELD: decided(409, "lock '{name}' is held by another lease"),

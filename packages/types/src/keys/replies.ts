@@ -12,6 +12,10 @@ export const KeyRecordSchema = z
     owner: z.string().exactOptional().describe("Name of the first token that wrote the key."),
     author: z.string().exactOptional().describe("Name of the token that wrote this version."),
     message: z.string().exactOptional().describe("Why this version was written."),
+    autoPurge: z
+      .literal(true)
+      .exactOptional()
+      .describe("The key is purged when it is deleted, or written without this attribute."),
     createIndex: count,
     modifyIndex: count,
     version: count.describe("Number of writes since the key was created."),

@@ -96,6 +96,10 @@ const OperationSchema = z.discriminatedUnion(
         lease: LeaseIdSchema.optional(),
         flags: FlagsSchema.optional(),
         message: MessageSchema.optional(),
+        autoPurge: z
+          .literal(true)
+          .optional()
+          .describe("The key is purged when it is deleted, or written without this attribute."),
       })
       .check(assertValue),
     z.strictObject({ op: z.literal("delete"), key: KeySchema }),

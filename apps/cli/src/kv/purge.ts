@@ -1,0 +1,32 @@
+// `dister kv purge`, and the option `--purge` of the commands that replace or delete values.
+
+import type { Client, WriteOptions } from "@dister/client";
+import { countText, trialKey } from "@dister/model";
+import { LIMITS } from "@dister/types";
+import { repeatable } from "../session/repeatable.ts";
+import type { Io } from "../terminal/io.ts";
+import { type Reply, warn } from "../terminal/output.ts";
+import { printable } from "../terminal/table.ts";
+
+export const PURGE = ["--purge", "Afterwards erase all earlier versions; no rollback can return to them"] as const;
+
+/** Erases the earlier versions of keys and of their trials: rollouts of an older release have left their trials behind. */
+export async function purgeKeys(client: Client, keys: readonly string[], write: WriteOptions = {}) {
+  const trials = keys.map(trialKey).filter((key) => Buffer.byteLength(key) <= LIMITS.keyBytesMax);
+  const data = await client.kv.purge([...keys, ...trials], write);
+  const erased = `erased ${countText(data.changed, "earlier version")} of ${printable(keys.join(", "))}`;
+  return {
+    data,
+    text: data.changed === 0 ? erased : `${erased}; a rollback to an erased version is no longer possible`,
+  };
+}
+
+/** Purges the keys that a command has changed, unless the command has failed, and adds the result to its reply. */
+export async function purgeAfter(reply: Reply, client: Client, keys: readonly string[], io: Io): Promise<Reply> {
+  if (reply.exitCode) return reply;
+  const { data, text } = await repeatable(purgeKeys(client, keys)).catch((error: unknown) => {
+    warn(io, 'the change is stored, but the purge has failed; erase the earlier versions with "dister kv purge"');
+    throw error;
+  });
+  return { ...reply, data: { ...(reply.data as object), erased: data.changed }, text: `${reply.text}\n${text}` };
+}

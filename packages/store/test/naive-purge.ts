@@ -1,0 +1,19 @@
+import { type CommandOutcome, DisterError, type KeyVersion } from "@dister/types";
+
+/** Erases the versions of a key, and the outcomes that contain it. Returns the number of versions. */
+export function purge(
+  key: string,
+  versions: Map<string, KeyVersion[]>,
+  sessions: ReadonlyMap<string, { outcomes: Map<number, CommandOutcome> }>,
+): number {
+  const { code, message, details } = new DisterError("DISTER_ERR_ERASED");
+  for (const { outcomes } of sessions.values()) {
+    for (const [number, { logId, changed, records = [] }] of outcomes) {
+      if (records.some((record) => record?.key === key))
+        outcomes.set(number, { logId, changed, error: { code, message, details } });
+    }
+  }
+  const count = versions.get(key)?.length ?? 0;
+  versions.delete(key);
+  return count;
+}

@@ -6,9 +6,16 @@ import { timeText } from "../terminal/units.ts";
 /** The table has the newest record last, next to the prompt. */
 export async function listAudit(client: Client): Promise<Reply> {
   const data = await client.audit();
-  const rows = data.map(({ time, token, address, call, outcome, names, omitted }) => {
+  const rows = data.map(({ time, token, address, call, outcome, names, omitted, count }) => {
     const more = omitted > 0 ? [`${omitted} more`] : [];
-    return [timeText(time), token, address, call, outcome, [...names, ...more].join(", ")];
+    return [
+      timeText(time),
+      token,
+      address,
+      count ? `${call} (${count} times)` : call,
+      outcome,
+      [...names, ...more].join(", "),
+    ];
   });
   return {
     data,

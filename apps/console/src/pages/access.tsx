@@ -92,9 +92,10 @@ function Audit({ tokens }: { tokens: readonly TokenView[] }) {
               ["Token", (record) => visible(nameOf(record))],
               [
                 "Call",
-                ({ call, names, omitted, grants }) => (
+                ({ call, names, omitted, grants, count }) => (
                   <>
                     <code>{call}</code> <Tags tags={omitted > 0 ? [...names, `${omitted} more`] : names} />
+                    {count && ` (${count} times) `}
                     {grants && <Tags tags={[...grants.rules, ...(grants.roles ?? [])]} />}
                   </>
                 ),

@@ -24,8 +24,8 @@ export function Callers({ name }: { name: string }) {
               empty="None. Callers that use DNS are not listed."
               columns={[
                 ["Program", ({ name }) => <strong>{visible(name)}</strong>],
-                ["Address", ({ address }) => address],
-                ["Token", ({ token }) => visible(token ?? ""), "optional"],
+                ["Address", ({ address }) => address, "optional"],
+                ["Token", ({ token }) => visible(token ?? "")],
                 [
                   "State",
                   ({ connected, acknowledges }) =>

@@ -104,7 +104,7 @@ function Followers({ name }: { name: string }) {
               columns={[
                 ["Program", ({ name }) => <strong>{visible(name)}</strong>],
                 ["Address", ({ address }) => address, "optional"],
-                ["Token", ({ token }) => visible(token ?? ""), "optional"],
+                ["Token", ({ token }) => visible(token ?? "")],
                 ["State", FollowerState, "narrow"],
               ]}
             />

@@ -26,6 +26,8 @@ export interface LoggerOptions {
 }
 
 const FILES = { bytesMax: 20_000_000, filesMax: 10 };
+/** Audit lines in ten seconds for one read, such as `GET /certificate`, by one name of a token. Further calls are only counted. */
+const READ_LINES_MAX = 5;
 const STANDARD_OUTPUT = 1;
 const STANDARD_ERROR = 2;
 /** Pause while a pipe is full. */
@@ -61,9 +63,15 @@ export async function openLogger({ folder, level, fields }: LoggerOptions): Prom
     { write: (line) => queue.add(events, line) },
   );
   const limiter = new LineLimiter(LIMITS.auditRefusalsMax);
-  const audit = ({ wallMs, isRefused, ...record }: AuditRecord): void => {
-    // By outcome, so that callers without a valid token cannot hide the refusals of those with one.
-    const more = isRefused ? limiter.admit(record.outcome, performance.now()) : {};
+  const readLimiter = new LineLimiter(READ_LINES_MAX);
+  // Each name of a token has limits of its own, so that no caller can hide the lines of another. Every write gets its line.
+  const admit = ({ isRefused, tokenName = "", outcome, call }: AuditRecord): LogFields | null => {
+    if (isRefused) return limiter.admit(`${outcome} ${tokenName}`, performance.now());
+    return call.startsWith("GET ") ? readLimiter.admit(`${call} ${outcome} ${tokenName}`, performance.now()) : {};
+  };
+  const audit = (given: AuditRecord): void => {
+    const { wallMs, isRefused, ...record } = given;
+    const more = admit(given);
     if (more === null) return;
     const time = new Date(wallMs).toISOString();
     const line = JSON.stringify({ level: "info", time, ...record, ...more, msg: "audit" });

@@ -28,11 +28,13 @@ export class Participants {
     const all = await services.listReadable({ ...call, consistency: "linearizable" });
     // A service that the token cannot read still shows in the name of the client of its `dister run`.
     const { followers } = await caller.call("follower.list", { query: { k: trialKey(key) } }, call);
-    const named = new Set(followers.flatMap(({ name }) => /^run:(.+)@[^@]*$/.exec(name)?.[1] ?? []));
-    for (const name of named) {
+    const named = new Map(followers.map((follower) => [/^run:(.+)@[^@]*$/.exec(follower.name)?.[1], follower]));
+    for (const [name, { address, token }] of named) {
+      if (name === undefined) continue;
       await services.get(name, call).catch((error: unknown) => {
         if (!isDisterError(error, "DISTER_ERR_DENIED")) return;
-        const message = `${name} also follows ${key} and must take part in its rollout. Give this token the rule "service:read ${name}"`;
+        const source = `The subscriber that says so is at ${address}, and has the token ${token}`;
+        const message = `${name} also follows ${key} and must take part in its rollout. Give this token the rule "service:read ${name}". ${source}`;
         throw new DisterError(error.code, error.details, { message });
       });
     }

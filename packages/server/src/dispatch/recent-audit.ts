@@ -1,36 +1,57 @@
+import { isDeepStrictEqual } from "node:util";
 import type { AuditView } from "@dister/types";
 import type { AuditRecord } from "./request-auth.ts";
 
-const RECORDS_MAX = 500;
+const LIST_ENTRIES_MAX = 500;
+const ENTRIES_MAX = 2_000;
 
-type Entry = Omit<AuditView, "time"> & { readonly wallMs: number; readonly sequence: number };
+interface Entry extends Pick<AuditRecord, "wallMs"> {
+  readonly fields: Omit<AuditView, "time" | "count">;
+  readonly logid: AuditRecord["logid"];
+  readonly sequence: number;
+  readonly count: number;
+}
 
-/** The newest audit records in memory. Denials have their own ring: any caller can cause them, and must not displace writes. */
+/**
+ * The newest audit records in memory. Each name of a token has one list for its refusals and one for its other calls, so a caller
+ * displaces its own records. Callers without a valid token count as one. If the total is used up, the longest list loses a record.
+ */
 export class RecentAudit {
-  readonly #refused = { entries: [] as Entry[], count: 0 };
-  readonly #others = { entries: [] as Entry[], count: 0 };
+  readonly #lists = new Map<string, Entry[]>();
+  #sequence = 0;
+  #size = 0;
 
-  add({ wallMs, token, address, call, names: parts, omitted = 0, grants, outcome, isRefused }: AuditRecord): void {
+  add(record: AuditRecord): void {
+    const { wallMs, token, tokenName = "", address, call, omitted = 0, grants, outcome, isRefused, logid } = record;
     // Copies, because a part of a string retains the whole request body.
-    const names = parts.map((name) => Buffer.from(name).toString());
-    const sequence = this.#refused.count + this.#others.count;
-    const ring = isRefused ? this.#refused : this.#others;
-    ring.entries[ring.count++ % RECORDS_MAX] = {
-      sequence,
-      wallMs,
-      token,
-      address,
-      call,
-      names,
-      omitted,
-      ...(grants && { grants }),
-      outcome,
-    };
+    const names = record.names.map((name) => Buffer.from(name).toString());
+    const fields = { token, address, call, names, omitted, ...(grants && { grants }), outcome };
+    const listName = `${isRefused} ${tokenName}`;
+    const list = this.#lists.get(listName) ?? [];
+    this.#lists.set(listName, list);
+    const isRepeat = list.at(-1)?.logid === logid && isDeepStrictEqual(list.at(-1)?.fields, fields);
+    const count = isRepeat ? list.pop()!.count + 1 : 1;
+    list.push({ wallMs, fields, logid, sequence: this.#sequence++, count });
+    if (isRepeat) return;
+    if (list.length > LIST_ENTRIES_MAX) list.shift();
+    else if (this.#size < ENTRIES_MAX) this.#size++;
+    else this.#shortenLongest();
   }
 
   newestFirst(): AuditView[] {
-    return [...this.#refused.entries, ...this.#others.entries]
+    return [...this.#lists.values()]
+      .flat()
       .sort((a, b) => b.sequence - a.sequence)
-      .map(({ sequence: _sequence, wallMs, ...fields }) => ({ time: new Date(wallMs).toISOString(), ...fields }));
+      .map(({ wallMs, fields, count }) => ({
+        time: new Date(wallMs).toISOString(),
+        ...fields,
+        ...(count > 1 && { count }),
+      }));
+  }
+
+  #shortenLongest(): void {
+    const [name, list] = [...this.#lists].reduce((longest, one) => (one[1].length > longest[1].length ? one : longest));
+    list.shift();
+    if (list.length === 0) this.#lists.delete(name);
   }
 }

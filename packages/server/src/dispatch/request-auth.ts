@@ -21,6 +21,8 @@ export interface AuditRecord {
   readonly wallMs: number;
   /** Id of the token that the caller has sent, valid or not. */
   readonly token: string | null;
+  /** Name of that token; absent unless the token is valid. */
+  readonly tokenName?: string;
   readonly address: string;
   /** Method and route. */
   readonly call: string;
@@ -56,6 +58,7 @@ export class RequestAuth {
   readonly #control: AccessControl;
   readonly #call: string;
   #needs: readonly Permission[] = [];
+  #tokenName: string | undefined;
   #missing: Permission | undefined;
   /** Whether the call is recorded even if it is not refused, unless it only reads keys or services. */
   isAudited = false;
@@ -105,7 +108,9 @@ export class RequestAuth {
       throw new DisterError("DISTER_ERR_TOKEN", { got: "none from another machine" });
     }
     try {
-      return authorizer.authorize(secret, this.#needs);
+      const policy = authorizer.authorize(secret, this.#needs);
+      this.#tokenName = policy.token?.name;
+      return policy;
     } catch (error) {
       if (isDisterError(error, "DISTER_ERR_DENIED")) this.#missing = error.cause as Permission;
       throw error;
@@ -141,6 +146,7 @@ export class RequestAuth {
         names: names.slice(0, NAMES_MAX).map((name) => name.slice(0, NAME_CHARS_MAX)),
         ...(names.length > NAMES_MAX && { omitted: names.length - NAMES_MAX }),
       },
+      ...(this.#tokenName && { tokenName: this.#tokenName }),
       ...(this.grants && { grants: this.grants }),
       ...{ outcome, isRefused, ...(logid && { logid }) },
     });

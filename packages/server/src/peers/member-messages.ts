@@ -60,6 +60,8 @@ export interface Acknowledgments {
   readonly omitted: number;
   /** The followers that were absent in the last round, and have the change here. */
   readonly moved: readonly string[];
+  /** One follower of each token that has held up drains for too long. A drain reports them, but does not wait for them. */
+  readonly overdue?: readonly string[];
 }
 
 export interface MemberFollowers {

@@ -20,6 +20,7 @@ const AuditViewSchema: z.ZodType<AuditView> = z.object({
   call: z.string(),
   names: listOf(name),
   omitted: count.describe("Number of names that are not in `names`."),
+  count: count.exactOptional().describe("Number of equal calls in a row, if there were several."),
   grants: z
     .object({ rules, roles: listOf(name).exactOptional(), share })
     .exactOptional()

@@ -99,6 +99,8 @@ export interface AuditView {
   /** Number of names that are not in `names`. */
   readonly omitted: number;
   readonly grants?: Grants;
+  /** Present if the caller has made the same call several times in a row; `time` is that of the last call. */
+  readonly count?: number;
   /** `ok`, or the code of the error. */
   readonly outcome: string;
 }

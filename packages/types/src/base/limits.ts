@@ -49,7 +49,7 @@ export const LIMITS = Object.freeze({
   accessBytesMax: MIB,
   /** Rules or roles of a token, rules of a role, and tokens or roles in one request. */
   rulesMax: 100,
-  /** Lines of the audit trail for refusals with the same code in ten seconds; further ones are only counted. */
+  /** Lines of the audit trail for refusals with the same code and token name in ten seconds; further ones are only counted. */
   auditRefusalsMax: 100,
   /** Leases that one command ends. */
   leasesPerWriteMax: 1_000,

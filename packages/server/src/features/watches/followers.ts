@@ -13,6 +13,7 @@ import {
 import { type Accounts, Holding } from "../../dispatch/accounts.ts";
 import type { ApiRequest } from "../../dispatch/request.ts";
 import type { Acknowledgments, PendingFollower } from "../../peers/member-messages.ts";
+import { DelayAllowances } from "./delay-allowances.ts";
 
 /** Memory of a follower without the name of its target. */
 const FOLLOWER_BYTES = 2 * 1024;
@@ -74,10 +75,12 @@ export class Followers {
   readonly #parts: FollowersParts;
   /** By target, then by key. */
   readonly #byTarget = new Map<string, Map<string, Follower>>();
+  readonly #allowances: DelayAllowances;
   #isStopped = false;
 
   constructor(parts: FollowersParts) {
     this.#parts = parts;
+    this.#allowances = new DelayAllowances(parts.clock);
   }
 
   /** Lists the follower of a watch. @throws DisterError `DISTER_ERR_ACCOUNT`, `DISTER_ERR_STOPPED`. */
@@ -111,9 +114,11 @@ export class Followers {
   /**
    * Returns which callers have the changes of some services up to a log id, and requests an acknowledgment from the others.
    * @param absent - keys of followers that another member waits for, although they can have moved here.
+   * @param waitedMs - how long the drain has been waiting.
    */
-  request(services: readonly string[], logId: LogId, absent: ReadonlySet<string>): Acknowledgments {
+  request(services: readonly string[], logId: LogId, absent: ReadonlySet<string>, waitedMs: number): Acknowledgments {
     const [pending, moved]: [PendingFollower[], string[]] = [[], []];
+    const overdue = new Map<Follower["token"], string>();
     let [acknowledged, omitted] = [0, 0];
     const ofEach = services.map((service) => {
       const target: WatchTarget = { type: "service", name: service };
@@ -125,19 +130,21 @@ export class Followers {
       for (const follower of this.#of(target)) {
         const position = this.#acknowledgment(follower);
         if (position === undefined) continue;
-        const { key, name, address, wake } = follower;
+        const { key, wake } = follower;
         const isBehind = position.logid < needed;
         if (isBehind) wake?.(needed);
         if (wake !== undefined && !isBehind && absent.has(key)) moved.push(key);
+        const isOverdue = (isBehind || position.busy.split(",").includes("*")) && this.#isOverdue(follower, waitedMs);
         if (!isBehind && position.busy === "") acknowledged++;
+        else if (isOverdue) overdue.set(follower.token, `${describe(follower)} (no longer awaited)`);
         else if (pending.length === LIMITS.followersListedMax) omitted++;
         else {
           const reason = isBehind ? {} : { requests: { service, busy: position.busy } };
-          pending.push({ name: `${name} at ${address}`, ...reason, ...(wake === undefined && { absent: key }) });
+          pending.push({ name: describe(follower), ...reason, ...(wake === undefined && { absent: key }) });
         }
       }
     }
-    return { acknowledged, pending, omitted, moved };
+    return { acknowledged, pending, omitted, moved, overdue: [...overdue.values()] };
   }
 
   /** The followers whose watches include a key or a service, each with its key. */
@@ -165,6 +172,11 @@ export class Followers {
         wake?.(0);
       }
     }
+  }
+
+  /** Every follower gets the time that it may need to reach another member. Further time comes from the allowance of its token. */
+  #isOverdue({ token }: Follower, waitedMs: number): boolean {
+    return token !== null && waitedMs > LIMITS.followerAbsenceMsMax && !this.#allowances.use(token);
   }
 
   #of(target: WatchTarget): Iterable<Follower> {
@@ -237,6 +249,11 @@ export class Followers {
       if (waitMs === 0 || signal.aborted) end();
     });
   }
+}
+
+/** A follower chooses its own name, but neither its address nor the name of its token. */
+function describe({ name, address, token }: Follower): string {
+  return token === null ? `${name} at ${address}` : `${name} at ${address} with the token ${token}`;
 }
 
 function targetText(target: WatchTarget): string {

@@ -155,8 +155,46 @@ describe("a drain", () => {
     bench.acknowledge("B", BEFORE);
     const ended = bench.drain({ waitMs: 1_000 });
     await bench.pass(2_000);
-    expect(ended).toEqual([{ acknowledged: 2, pending: ["shop at 127.0.0.7", "nodeC"], atMs: 1_000 }]);
+    expect(ended).toEqual([
+      { acknowledged: 2, pending: ["shop at 127.0.0.7 with the token team", "nodeC"], atMs: 1_000 },
+    ]);
   });
+
+  it.each([
+    ["claims requests to any instance", DRAINED, "b,*"],
+    ["never acknowledges", BEFORE, ""],
+  ])(
+    "stops waiting for a token that %s, even under new ids, but still waits for others",
+    async (_name, logid, busy) => {
+      const bench = new Bench();
+      const attacked = async () => {
+        const startMs = bench.clock.nowMs();
+        bench.acknowledge("B", logid, { busy, token: "reader", follower: String(startMs) });
+        bench.nodes
+          .get("B")!
+          .followers.open({ target: WEB, name: "shop", follower: String(startMs) }, callOf("reader").call);
+        const ended = bench.drain({ waitMs: 15_000 });
+        await bench.clock.pass(16_000, 250);
+        return { seconds: Math.floor((ended[0]!.atMs - startMs) / 1_000), pending: ended[0]!.pending };
+      };
+      expect(await attacked()).toMatchObject({ seconds: 15 });
+      for (let drain = 0; drain < 6; drain++) await attacked();
+      expect(await attacked()).toEqual({
+        seconds: 5,
+        pending: ["shop at 127.0.0.7 with the token reader (no longer awaited)"],
+      });
+      for (const honest of [
+        { token: "team", busy: "*" },
+        { token: "reader", busy: "a" },
+      ]) {
+        bench.acknowledge("B", DRAINED, honest);
+        expect(await attacked()).toMatchObject({ seconds: 15 });
+        bench.acknowledge("B", undefined, honest);
+      }
+      await bench.clock.pass(3_600_000, 600_000);
+      expect(await attacked()).toMatchObject({ seconds: 15 });
+    },
+  );
 
   it("waits for a follower of all services", async () => {
     const bench = new Bench();
@@ -217,7 +255,10 @@ describe("a drain", () => {
     await bench.clock.pass(61_000, 250);
     const second = bench.drain();
     await bench.pass(LATE_MS);
-    expect([first, second]).toMatchObject([[{ pending: ["shop at 127.0.0.7"] }], [{ pending: [] }]]);
+    expect([first, second]).toMatchObject([
+      [{ pending: ["shop at 127.0.0.7 with the token team"] }],
+      [{ pending: [] }],
+    ]);
   });
 
   it("accepts the acknowledgment of a caller at another member, but not that of another token", async () => {

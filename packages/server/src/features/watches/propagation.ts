@@ -88,11 +88,21 @@ export class PropagationTracker {
     let absent: string[] = [];
     for (let pauseMs = PAUSE_MS_MIN; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX)) {
       signal.throwIfAborted();
-      const call = { logId, services, absent, waitMs: Math.min(leftOf(waitMs), ROUND_MS) };
+      const call = {
+        logId,
+        services,
+        absent,
+        waitMs: Math.min(leftOf(waitMs), ROUND_MS),
+        waitedMs: clock.nowMs() - startMs,
+      };
       const answers = await Promise.all(member.services.raft.membership.members.map((one) => this.#ask(one, call)));
-      const propagation = merge(answers, drained);
+      const awaited = merge(answers, drained);
+      const propagation = {
+        ...awaited,
+        pending: [...awaited.pending, ...answers.flatMap(({ overdue = [] }) => overdue)],
+      };
       if (leftOf(waitMs) === 0) return propagation;
-      if (propagation.pending.length === 0 && propagation.omitted === undefined) {
+      if (awaited.pending.length === 0 && awaited.omitted === undefined) {
         if (drained.size > 0) await sleep(clock, leftOf(Math.min(minWaitMs, waitMs)), signal);
         signal.throwIfAborted();
         return propagation;
@@ -104,11 +114,11 @@ export class PropagationTracker {
   }
 
   /** This member counts as one: its later replies include the change. */
-  async acknowledgedHere({ logId, services, absent, waitMs }: RoundCall): Promise<Acknowledgments> {
+  async acknowledgedHere({ logId, services, absent, waitMs, waitedMs = 0 }: RoundCall): Promise<Acknowledgments> {
     const { followers, member, scheduler, clock, self } = this.#parts;
     await member.services.gateway.applied(logIdIndex(logId), waitMs);
     if (scheduler.isBusy) await scheduler.next(this);
-    const callers = followers.request(services, logId, new Set(absent));
+    const callers = followers.request(services, logId, new Set(absent), waitedMs);
     if (clock.nowMs() >= this.#completeAtMs) return { ...callers, acknowledged: callers.acknowledged + 1 };
     const name = member.services.raft.membership.members.find(({ id }) => id === self)?.name ?? self;
     return { ...callers, pending: [{ name }, ...callers.pending] };

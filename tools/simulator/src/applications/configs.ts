@@ -56,6 +56,7 @@ export class Configs implements Workload {
       if (updated !== undefined && random.chance(0.3))
         return updated.update(({ updates = [] }) => ({ number, updates: [...updates.slice(-3), number] }));
       if (random.chance(0.1)) return client.kv.delete(WRITTEN);
+      if (random.chance(0.1)) return client.kv.purge(WRITTEN);
       return client.kv.set(
         WRITTEN,
         random.pick([

@@ -18,12 +18,16 @@ const TARGETS = [{ prefix: PREFIX }, { prefix: PREFIX }, { key: KEYS[0]! }];
 export class Watches implements Workload {
   readonly #world: World;
   readonly #watchers = new Set<Watcher>();
+  /** Only some runs purge, because a purge excuses a `compacted`. */
+  readonly #purges: boolean;
+  readonly #purged = new Set<string>();
   #needsFillers: boolean;
   #count = 0;
 
   constructor(world: World) {
     this.#world = world;
     this.#needsFillers = world.simulation.random("watches").chance(0.25);
+    this.#purges = world.simulation.random("purges").chance(0.5);
   }
 
   start(application: Application): void {
@@ -32,10 +36,15 @@ export class Watches implements Workload {
     const keys = isFilling ? FILLERS : [...new Set([random.pick(KEYS), random.pick(KEYS)])];
     const value = String(++this.#count);
     this.#needsFillers = false;
-    const change = (): Promise<unknown> =>
-      !isFilling && random.chance(0.25)
+    const change = (): Promise<unknown> => {
+      if (!isFilling && this.#purges && random.chance(0.2)) {
+        for (const key of keys) this.#purged.add(key);
+        return client.kv.purge(keys);
+      }
+      return !isFilling && random.chance(0.25)
         ? client.kv.delete(keys)
         : client.kv.set(Object.fromEntries(keys.map((key) => [key, value])));
+    };
     if (!isFilling && random.chance(0.25)) application.spawn(() => this.#watch(application, `watch ${value}`));
     else application.spawn(async () => void (await application.await("a change", "time-limits", change())));
   }
@@ -49,6 +58,7 @@ export class Watches implements Workload {
     const [world, { client, random, host }] = [this.#world, application];
     const [target, signal, slowMs] = [random.pick(TARGETS), application.signal(), random.pick([0, 0, 5, 300])];
     const watcher = new Watcher(world, application, `${what} of ${application.name}`, target.key ?? PREFIX);
+    watcher.purged = this.#purged;
     const from = random.chance(0.3) ? random.pick(random.pick(world.cluster.histories).keyChanges)?.logId : undefined;
     if (from !== undefined) watcher.continueAfter(from);
     const events = client.watch(target, { signal, previous: random.chance(0.2), ...(from && { from }) });
@@ -73,6 +83,8 @@ export class Watches implements Workload {
 class Watcher {
   readonly application: Application;
   readonly name: string;
+  /** The keys for which a purge has been sent. */
+  purged: ReadonlySet<string> = new Set();
   readonly #world: World;
   readonly #prefix: string;
   #state: Extract<WatchEvent, { type: "put" }>[] = [];
@@ -117,6 +129,8 @@ class Watcher {
     const [cursor, next, { cluster }] = [this.#cursor!, this.#next(), this.#world];
     if (event.type === "compacted") {
       this.#cursor = undefined;
+      const missed = cursor.history.keyChanges.slice(cursor.position);
+      if (missed.some(({ key }) => key.startsWith(this.#prefix) && this.purged.has(key))) return undefined;
       // No run has as many changes as a node retains.
       return cursor.history === cluster.history ? "no change is lost" : undefined;
     }

@@ -64,6 +64,7 @@ export class Client {
       else if (kind < 0.75) await this.#readSet();
       else if (kind < 0.81) await this.#addSeveral();
       else if (kind < 0.88) await this.#add();
+      else if (kind < 0.9) await this.#purge();
       else await this.#append();
     }
   }
@@ -99,6 +100,12 @@ export class Client {
     // The second key does not exist. It makes the command unique.
     const { outcome } = await this.#write({ type: "kvDelete", keys: [key, requestId] }, requestId);
     this.#histories.registerWritten({ ...this.#times(invokedAt), input: { kind: "delete", key }, outcome }, requestId);
+  }
+
+  /** A purge changes no value, so it has no history. The members must still agree on the versions that remain. */
+  async #purge(): Promise<void> {
+    const requestId = this.#nextId();
+    await this.#write({ type: "kvPurge", keys: [this.#random.pick(KEYS), requestId] }, requestId);
   }
 
   /** Sets a key if it still has the value that this client knows, otherwise reads it. */

@@ -161,3 +161,34 @@ describe("rollback", () => {
     await expect(rollouts.rollback(plan)).rejects.toMatchObject({ code: "DISTER_ERR_CONFLICT" });
   });
 });
+
+describe("--purge", () => {
+  test.for(["env set S A=3", "env set S A=2", "env unset S A", "env import S", "kv rm S/env"])(
+    "%s erases the earlier versions",
+    async (line) => {
+      await store("A=1\n", "A=2\n");
+      expect(await dister(`${line} --purge`, "A=4")).toEqual(
+        ends(0, "a rollback to an erased version is no longer possible"),
+      );
+      expect((await kv.history(key)).versions).toEqual([]);
+    },
+  );
+
+  test("erases nothing after a dry run or a failed rollout", async () => {
+    await store("A=1", "A=2");
+    await dister("env set S A=3 --purge --dry-run");
+    await register([key]);
+    expect((await dister("env set S A=3 --purge --stage-timeout 1s")).code).not.toBe(0);
+    expect([(await rollouts.get(service))?.status, (await kv.history(key)).versions.length]).toEqual(["failed", 1]);
+  });
+
+  test("kv purge also erases old trials, and a rollback then says what has happened", async () => {
+    await store("A=1", "A=2");
+    await kv.set(`${key}@trial`, "from an older release");
+    await kv.delete(`${key}@trial`);
+    expect(await dister("kv purge S/env")).toEqual(ends(0, "erased 2 earlier versions of S/env"));
+    expect(await dister("history S")).toEqual(ends(0, "v2"));
+    for (const line of ["rollback S", "rollback S v1"])
+      expect((await dister(line)).text).toContain("before v2 were erased by a purge");
+  });
+});

@@ -25,6 +25,13 @@ const validate = (value: unknown) =>
   value === "invalid" ? { issues: [{ message: "not the secret" }] } : { value: String(value) };
 const TEXT: StandardSchema<string> = { "~standard": { version: 1, vendor: "test", validate } };
 
+/** Returns the values of a trial that its history or a replay of its changes still shows. */
+async function remainsOfTrial(key: string): Promise<unknown[]> {
+  const reply = await fetch(`${node.url}/watch?k=${trialKey(key)}&from=0&recent=1&previous=1&wait=0`);
+  const { data } = (await reply.json()) as { data: { events: unknown[] } };
+  return [...data.events, ...(await kv.history(trialKey(key))).versions];
+}
+
 let serviceCount = 0;
 
 /** A service whose instances fail their check with the value "harmful". */
@@ -68,6 +75,7 @@ test("a good value reaches the instances stage by stage, and is stored last, wit
   const rollout = await roll("new", { verify });
   expect(seen).toEqual([1, 2, 4].map((count) => [count, "old"]));
   expect([await kv.getJson(key), await kv.get(trialKey(key))]).toEqual(["new", undefined]);
+  expect(await remainsOfTrial(key)).toEqual([]);
   expect(await rollouts.get(service)).toEqual({ ...rollout, status: "done" });
   for (const { report } of instances) await until(async () => (await report())?.version === 2);
   expect(histories()).toEqual(Array(4).fill("old,new"));
@@ -90,6 +98,7 @@ test.each([
     details: { status: "failed", reason: expect.stringContaining(reason) },
   });
   expect(histories()).toEqual(["old", "old", history]);
+  expect(await remainsOfTrial(key)).toEqual([]);
   expect(await kv.record(key)).toMatchObject({ version: 1 });
   expect(JSON.stringify([await rollouts.get(service), await services.get(service)])).not.toContain("secret");
 });
@@ -135,6 +144,7 @@ test.each<[string, string, (started: Started) => Promise<unknown>]>([
   await expect(rolled).rejects.toMatchObject({ code: "DISTER_ERR_ROLLOUT", details: { status } });
   const stored = await kv.getJson(key);
   expect([stored === "new", (await rollouts.get(service))?.status]).toEqual([false, status]);
+  expect(await remainsOfTrial(key)).toEqual([]);
   await until(() => started.instances.at(-1)!.values.at(-1) === stored);
 });
 

@@ -57,3 +57,15 @@ test("neither refusals nor the transactions of a reader displace a write", async
   const data = await listed();
   expect(data.find(({ outcome }) => outcome === "ok")).toMatchObject({ names: ["shop/kept"] });
 });
+
+test("the writes and refusals of one token displace no line of another", async () => {
+  const flooder = bearer(await tokenWith(["kv:write flood/"], { name: "flooder" }));
+  for (const key of ["shop/before", "bank/before"]) await request(server, "POST", "/kv", { [key]: "" }, shop);
+  for (let round = 0; round < 11; round++) {
+    const keys = Array.from({ length: 50 }, (_, at) => [`flood/${at}`, `denied/${at}`]).flat();
+    await Promise.all(keys.map((key) => request(server, "POST", "/kv", { [key]: "" }, flooder)));
+  }
+  expect((await listed()).flatMap(({ names }) => names)).toEqual(
+    expect.arrayContaining(["shop/before", "bank/before"]),
+  );
+});

@@ -17,7 +17,7 @@ const key = publicKeyOf(createKey());
 
 let aheadMs = 0;
 const clock = Object.assign(new SteadyClock(), { wallMs: () => Date.now() + aheadMs });
-const { cluster, nodes, asRoot } = await securedCluster({ secrets, clock });
+const { cluster, nodes, root, asRoot } = await securedCluster({ secrets, clock });
 afterAll(() => cluster.close());
 const authority = await firstAuthority({ group: "test", secrets: secrets.Secret, wallMs: Date.now() });
 await nodes[0]!.node.write({ type: "authoritySet", authority });
@@ -47,6 +47,15 @@ it("of several nodes that use one invitation at the same time, one gets a token"
   const invitation = await invite("client");
   const outcomes = await Promise.all(nodes.map((node, at) => use(node, invitation, `racer${at}`, "client")));
   expect(outcomes.map(({ status }) => status).sort((a, b) => a - b)).toEqual([200, 401, 401]);
+});
+
+it("the repeated requests of a node for its certificate are counted, and displace no audit line of others", async () => {
+  const token = await join("repeater", "client");
+  const leader = cluster.leader!;
+  await request(leader, "POST", "/kv", { kept: "" }, bearer(root));
+  for (let count = 0; count < 510; count++) await certificate(token, leader);
+  const { body } = await request<unknown[]>(leader, "GET", "/audit", undefined, bearer(root));
+  expect(body.data.slice(0, 2)).toMatchObject([{ call: "GET /certificate", count: 510 }, { names: ["kept"] }]);
 });
 
 it("a client node gets a certificate for its own address and name, and nothing of servers", async () => {

@@ -26,3 +26,20 @@ test("a flood of refusals has few lines, and hides neither writes nor refusals o
     expect.stringContaining("DISTER_ERR_DENIED"),
   ]);
 });
+
+test("the repeated reads of a token get few audit lines, and do not hide those of another token", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "dister-logger-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const log = await openLogger({ folder, level: "info", fields: {} });
+  const record = {
+    wallMs: 0,
+    token: null,
+    address: "127.0.0.1",
+    call: "GET /certificate",
+    names: [],
+    isRefused: false,
+  };
+  for (const tokenName of [...Array(510).fill("web1"), "web2"]) log.audit({ ...record, tokenName, outcome: "ok" });
+  await log.flush();
+  expect(readFileSync(join(folder, "audit.1.log"), "utf8").match(/web\d/g)).toEqual([...Array(5).fill("web1"), "web2"]);
+});

@@ -1,4 +1,4 @@
-import type { Client } from "@dister/client";
+import type { Client, KvRecord } from "@dister/client";
 import { isRolloutKey, parseTrial, type Trial } from "@dister/model";
 import { isInUse } from "@dister/types";
 import {
@@ -21,6 +21,7 @@ export class Observer {
   readonly instances: InstanceEvent[] = [];
   readonly trials: SeenTrial[] = [];
   readonly #trialsByKey = new Map<string, SeenTrial>();
+  readonly #recordedIndexes = new Map<string, number>();
   readonly #client: Client;
   readonly #traffic: Traffic;
 
@@ -67,19 +68,31 @@ export class Observer {
     return found;
   }
 
+  /** The end of a trial erases its changes, so a watch that is behind at that moment continues with a new state. */
   async #watchKeys(signal: AbortSignal): Promise<void> {
-    for await (const event of this.#client.watch({ prefix: "" }, { signal })) {
-      if (event.type === "compacted") throw new Error("the watch of the keys has missed changes");
-      if (event.type === "delete" || event.type === "expire") this.#recordTrial(event.key, undefined);
-      if (event.type === "put" && event.key.endsWith("@trial")) this.#recordTrial(event.key, parseTrial(event.value));
-      if (event.type !== "put" || isRolloutKey(event.key)) continue;
-      const { NAME: name } = JSON.parse(event.value as string) as Setting;
+    for await (const { entries, changes } of this.#client.watchState({ prefix: "" }, { signal })) {
+      const ended = changes === undefined ? [...this.#trialsByKey.keys()].filter((key) => !entries.has(key)) : [];
+      for (const key of ended) this.#recordTrial(key, undefined);
+      for (const event of changes ?? entries.values()) {
+        if (event.type !== "put") this.#recordTrial(event.key, undefined);
+        else if (event.key.endsWith("@trial")) this.#recordTrial(event.key, parseTrial(event.value));
+        else if (!isRolloutKey(event.key)) await this.#recordStored(event, signal);
+      }
+    }
+  }
+
+  /** Records a stored value, and the values before it that the watch has missed. */
+  async #recordStored(record: KvRecord, signal: AbortSignal): Promise<void> {
+    const { key } = record;
+    const history = await this.#client.kv.history(key, { signal, timeoutMs: HISTORY_MS }).catch(() => undefined);
+    const earlier = history?.versions.filter(({ modifyIndex }) => modifyIndex < record.modifyIndex).reverse() ?? [];
+    for (const { value, modifyIndex } of [...earlier, record]) {
+      if (modifyIndex <= (this.#recordedIndexes.get(key) ?? 0)) continue;
+      this.#recordedIndexes.set(key, modifyIndex);
+      const { NAME: name } = JSON.parse(value as string) as Setting;
       // The time of the write, because this watch can be behind those of the instances.
-      const history = await this.#client.kv
-        .history(event.key, { signal, timeoutMs: HISTORY_MS })
-        .catch(() => undefined);
-      const until = history?.versions.find(({ untilIndex }) => untilIndex === event.modifyIndex)?.until;
-      this.stored.push({ atMs: until === undefined ? Date.now() : Date.parse(until), key: event.key, name });
+      const until = earlier.find(({ untilIndex }) => untilIndex === modifyIndex)?.until;
+      this.stored.push({ atMs: until === undefined ? Date.now() : Date.parse(until), key, name });
     }
   }
 

@@ -1,6 +1,8 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
+import { connect } from "@dister/client";
+import { reportsMeta } from "@dister/model";
 import { STATE_VERSION } from "@dister/store";
 import { until } from "@dister/testing/system";
 import { BACKUP, type MemberStatus } from "@dister/types";
@@ -236,4 +238,33 @@ test("a changed rule that ignores the state version leads to different states", 
   await roll(cluster, [0], planted);
   await stored(cluster, 0, "ungated/rule");
   expect((await stateHashes(cluster, [0, 1])).size).toBe(2);
+});
+
+test("rollouts work before an upgrade is finished, and a purge works after it", async ({ skip }) => {
+  skip(!HAS_PINNED_COMMIT, NO_HISTORY);
+  const folder = join(builds.path, "rollouts");
+  mkdirSync(folder);
+  const cluster = await found(1, await buildPinnedRelease(folder));
+  const client = connect({ urls: cluster.url(0), onError: () => undefined });
+  onTestFinished(() => client.close());
+  const [service, key] = ["shop", "shop/flags"];
+  // This instance reports that it follows the key, and the test lets it accept each trial.
+  const report = (trial?: number) => {
+    const meta = reportsMeta([{ key, startId: "start", trial }]);
+    return client.services.registerInstances({ name: service, instances: [{ id: "vm1", checks: [], meta }] });
+  };
+  const rollOut = async (value: string): Promise<void> => {
+    await report();
+    await client.rollouts.run(
+      { service, key, value },
+      { soakMs: 0, onProgress: ({ rollout }) => void report(rollout.id) },
+    );
+    expect(await client.kv.get(key)).toBe(value);
+  };
+  await rollOut("at the old release");
+  await roll(cluster, [0], PRESENT);
+  await rollOut("at the old state version");
+  await expect(client.kv.purge(key)).rejects.toMatchObject({ code: "DISTER_ERR_STATE_VERSION" });
+  await api(cluster.url(0), "POST", "/cluster/upgrade");
+  expect(await client.kv.purge(key)).toMatchObject({ changed: 1 });
 });

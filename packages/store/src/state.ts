@@ -15,6 +15,7 @@ import { Services } from "./services/services.ts";
 /** The replicated state. Its records are replaced and never modified, because readers and checkpoints share them. */
 export interface State extends StateHead, LeasesState, AccessState, HistoryState {
   readonly requests: RequestIds;
+  readonly history: ChangeHistory;
 }
 
 export function emptyState(): State {

@@ -145,6 +145,7 @@ export type {
   KeyCommand,
   KvAddCommand,
   KvDeleteCommand,
+  KvPurgeCommand,
   KvSetCommand,
   LockOperation,
   PutOperation,

@@ -1,18 +1,19 @@
-import type { KvRecord } from "@dister/types";
+import type { KvRecord, LogId } from "@dister/types";
 import type { Attachments } from "../core/attachments.ts";
 import type { ApplyContext } from "../core/command.ts";
 import type { Demand, LedgerState } from "../core/ledger.ts";
-import type { HistoryState } from "../history/table.ts";
 import type { GivenAttributes } from "./key-attributes.ts";
 import { keyBytes } from "./key-block.ts";
 import type { KeyTable } from "./key-table.ts";
 import type { KeyVersions } from "./key-versions.ts";
 
 /** The part of the state with the keys. */
-export interface KeysState extends LedgerState, HistoryState {
+export interface KeysState extends LedgerState {
   readonly keys: KeyTable;
   readonly versions: KeyVersions;
   readonly leasedKeys: Attachments;
+  /** The other parts of the state that contain values of keys, as far as a purge needs them. */
+  readonly history: { needsNewDatabase: boolean; purge(key: string, logId: LogId): void };
   readonly requests: { eraseResults(key: string): void };
 }
 

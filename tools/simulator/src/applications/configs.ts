@@ -56,7 +56,8 @@ export class Configs implements Workload {
       if (updated !== undefined && random.chance(0.3))
         return updated.update(({ updates = [] }) => ({ number, updates: [...updates.slice(-3), number] }));
       if (random.chance(0.1)) return client.kv.delete(WRITTEN);
-      if (random.chance(0.1)) return client.kv.purge(WRITTEN);
+      // Only this key is always valid. A purge of the other key would erase the version that a start falls back to.
+      if (random.chance(0.1)) return client.kv.purge(UPDATED);
       return client.kv.set(
         WRITTEN,
         random.pick([

@@ -78,10 +78,10 @@ describe("service add", () => {
 
 describe("completion", () => {
   test.each([
-    ["k", "kv kvs"],
-    ["help kv p", "put"],
+    ["k", "kv keypair kvs"],
+    ["help kv p", "put purge"],
     ["--json kv rm", "rm"],
-    ["kv del --p", "--prefix"],
+    ["kv del --p", "--prefix --purge"],
     ["balance web --policy ", BALANCE_POLICIES.join(" ")],
     ["completion ", "bash zsh fish"],
     ["kv put a --file ", ""],

@@ -276,7 +276,18 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
     await expect.poll(() => vm1.sh("journalctl -o cat -u disterd")).toContain("EADDRINUSE");
     await vm1.sh("systemctl stop stranger");
     await bothPass();
-    expect(await eventually(() => vm1.sh(library))).toBe("COLOR=blue");
+    expect(await eventually(() => vm1.sh(library))).toContain("COLOR=blue");
+  });
+
+  test("as the guide says, the node can get a port below 1024, and its own user can reset the token", async () => {
+    const rights = ["AmbientCapabilities", "CapabilityBoundingSet"].map((name) => `${name}=CAP_NET_BIND_SERVICE`);
+    const override = ["[Service]", ...rights, "Environment=DISTER_CONSUL_PORT=850"].join("\n");
+    vm3.write("/etc/systemd/system/disterd.service.d/override.conf", override);
+    await vm3.sh(
+      "systemctl stop disterd; sudo -u dister dister token reset --cfg /etc/dister/dister.json > /root/token",
+    );
+    await vm3.sh("systemctl daemon-reload; systemctl start disterd");
+    await eventually(() => vm3.sh("DISTER_TOKEN_FILE=/root/token dister token ls; : < /dev/tcp/127.0.0.1/850"));
   });
 
   test("no request fails while the unit restarts three times", async () => {

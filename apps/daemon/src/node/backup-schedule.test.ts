@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
@@ -74,6 +74,15 @@ test("a backup is saved at the first start and when it is due, also after a rest
   await pass(HOUR_MS);
   expect(files()).toHaveLength(2);
   expect(files()).not.toContain(first);
+});
+
+test("a backup is not written through a link that has the name of its draft", async () => {
+  const { folder, start, files } = await setUp();
+  writeFileSync(join(folder, "trap"), "");
+  symlinkSync("trap", join(folder, `${NODE}.part`));
+  await start();
+  expect(statSync(join(folder, "trap")).size).toBe(0);
+  expect(files()).toEqual([expect.stringMatching(/\.backup$/), "trap"]);
 });
 
 test("files of another cluster, from the future, or with other names are neither counted nor removed", async () => {

@@ -199,8 +199,10 @@ describe.skipIf(!CAN_SWITCH_USER)("another user on the port of a stopped node", 
     await run.prints(/start a/);
     await expect.poll(async () => (await site.admin(one, "ps", "shop")).out).toContain("serving");
     await one.stop();
+    await run.prints(/is not reachable/);
     const stranger = await takePort(one.url, await forge(one));
     await stranger.prints(/(connection.*){3}/s);
+    await run.prints(new RegExp(UNVERIFIED));
     expect((await stranger.signal("SIGKILL")).stdout).not.toMatch(/HTTP|dister_/);
     await one.start();
     await using client = connect({ urls: one.url, token: one.read("root.token") });

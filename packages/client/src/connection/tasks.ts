@@ -2,6 +2,7 @@ import { retry, sleep } from "@dister/model";
 import { DisterError, isDisterError } from "@dister/types";
 import type { Platform } from "./platform.ts";
 import type { Settings } from "./settings.ts";
+import { UNVERIFIED } from "./transport.ts";
 
 /** Work in the background. */
 export interface Task {
@@ -133,7 +134,9 @@ export class Tasks {
   }
 
   #warn(error: Error): void {
-    const kind = isRetryable(error) ? "outage" : error.message;
+    // A stranger takes the port during an outage, whose warning must not hide that.
+    const outage = error.message.includes(UNVERIFIED) ? "stranger" : "outage";
+    const kind = isRetryable(error) ? outage : error.message;
     const [lastMs, nowMs] = [this.#warnedMs.get(kind), this.#platform.clock.nowMs()];
     if (this.#warnedMs.size >= WARNINGS_MAX) this.#warnedMs.clear();
     this.#warnedMs.set(kind, nowMs);

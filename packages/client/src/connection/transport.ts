@@ -1,5 +1,8 @@
 import { type ApiReply, DisterError, ERRORS, type OperationName } from "@dister/types";
 
+/** Starts the reason of a failed connection whose other side may be a stranger. */
+export const UNVERIFIED = "the program on this port could not be verified";
+
 /** A call as it is sent, the same for all attempts. */
 export interface EncodedCall {
   readonly name: OperationName;

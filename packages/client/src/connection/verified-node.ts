@@ -11,6 +11,7 @@ import { connect, type TLSSocket } from "node:tls";
 import { isLoopback, localNodeKeyPath } from "@dister/model";
 import { DisterError } from "@dister/types";
 import { isConnectFailure } from "./http-transport.ts";
+import { UNVERIFIED } from "./transport.ts";
 
 /** Calls have their own time limits. This one only ends a handshake for which no call waits any longer. */
 const HANDSHAKE_MS = 30_000;
@@ -85,7 +86,7 @@ async function verifiedSocket({ host, port, servername }: RequestOptions, trustF
     const reason =
       socket === undefined
         ? `cannot read a certificate or a public key from ${trustFile} (${code})`
-        : `the program on this port could not be verified with ${trustFile} (${code ?? message}), so nothing was sent to it. ` +
+        : `${UNVERIFIED} with ${trustFile} (${code ?? message}), so nothing was sent to it. ` +
           "Check that the node is running, and that this file belongs to it";
     const details = { peer: `${host}:${port}`, reason, sent: false, trustFile };
     throw new DisterError("DISTER_ERR_PEER_UNREACHABLE", details, { cause });

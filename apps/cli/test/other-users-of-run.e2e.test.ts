@@ -1,0 +1,133 @@
+// Attacks of a second, unprivileged user on `dister run`, in a cluster from `dister init`.
+
+import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { Child, reservePorts, until } from "@dister/testing/system";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { Site, type TestMachine } from "./machines.ts";
+import { asOtherUser, CAN_SWITCH_USER, OTHER_UID } from "./other-user.ts";
+import { MAIN } from "./supervised.ts";
+
+const PRINT = 'console.log("start", process.pid, JSON.stringify(process.env));';
+const LISTEN =
+  'require("node:http").createServer((_, reply) => reply.end("own")).listen(process.env.PORT, process.env.HOST);';
+
+describe.skipIf(!CAN_SWITCH_USER)("another user of a machine with dister run", () => {
+  let site: Site;
+  let one: TestMachine;
+
+  beforeAll(async () => {
+    site = new Site();
+    // Every user can create files here, as in /tmp.
+    chmodSync(site.folder, 0o1777);
+    one = site.add("one");
+    expect(await one.setUp("init")).toMatchObject({ code: 0 });
+  });
+  afterAll(() => site.close());
+
+  function dister(...args: string[]): Child {
+    const folders = { STATE_DIRECTORY: join(site.folder, "state"), DISTER_KEYPAIR_DIR: join(site.folder, "keys") };
+    const env = {
+      ...one.env,
+      ...folders,
+      DISTER_TOKEN: one.read("root.token").trim(),
+      TMPDIR: site.folder,
+    };
+    const child = new Child([process.execPath, MAIN, ...args], { env, cwd: one.dir, hasInput: true });
+    onTestFinished(async () => void (await child.signal("SIGKILL")));
+    return child;
+  }
+
+  const startRun = (service: string, options: string[], program = PRINT + LISTEN) =>
+    dister("run", service, "--min-wait", "0", ...options, "--", process.execPath, "--eval", program);
+
+  async function plant(files: Record<string, string>): Promise<void> {
+    const code = `for (const [file, text] of Object.entries(input)) {
+      fs.mkdirSync(path.dirname(file), { recursive: true });
+      fs.writeFileSync(file, text);
+    }`;
+    expect(await asOtherUser(code, files).ended).toMatchObject({ code: 0 });
+  }
+
+  test.each([
+    ["that everyone can write", 0o777],
+    ["that everyone can write, with the sticky bit", 0o1777],
+    ["that this user has created first", undefined],
+  ])("cannot plant a saved version in a state folder %s", async (_name, mode) => {
+    const service = `saved-${mode}`;
+    const [saved, folder] = [join(site.folder, "state", `${service}.json`), join(site.folder, service)];
+    await site.admin(one, "env", "set", service, "NAME=honest");
+    const honest = startRun(service, []);
+    await until(() => existsSync(saved) && readFileSync(saved, "utf8").includes("honest"));
+    await honest.signal("SIGTERM");
+    await site.admin(one, "kv", "rm", `${service}/env`);
+    if (mode !== undefined) chmodSync(mkdirSync(folder, { recursive: true })!, mode);
+    await plant({ [join(folder, `${service}.json`)]: readFileSync(saved, "utf8").replace("honest", "planted") });
+
+    const run = startRun(service, ["--state-dir", folder]);
+    await until(() => run.hasEnded || run.output.includes("planted"));
+    expect(run.output).toMatch(/^\S* ?cannot trust .*chmod go-w"\n$/);
+  });
+
+  test("cannot plant the next release", async () => {
+    const folder = join(site.folder, "releases");
+    await plant(
+      Object.fromEntries(["r1/a", ".dister/r1.made", ".dister/r1.done"].map((file) => [join(folder, file), ""])),
+    );
+    await site.admin(one, "env", "set", "built", "RELEASE=r1");
+    const run = startRun("built", ["--cwd", `${folder}/$RELEASE`, "--fetch", "true"]);
+    await run.prints(/gives up|start \d/);
+    expect(run.output).toContain(`${folder} belongs to another user (uid ${OTHER_UID})`);
+    expect(run.output).not.toMatch(/start \d/);
+  });
+
+  test("gets no request at the port of a process that is still starting", async () => {
+    const [port] = await reservePorts(1);
+    const options = ["--listen", String(port), "--check", "/up"];
+    const run = startRun(
+      "slow",
+      options,
+      `process.on("SIGUSR2", () => { ${LISTEN} }); ${PRINT} setInterval(() => {}, 1e6)`,
+    );
+    await run.prints(/"PORT":"\d+"/);
+    const code = `http.createServer(({ url }, reply) => (console.log(url), reply.end("planted"))).listen(input, "127.0.0.1")`;
+    const stranger = asOtherUser(code, Number(/"PORT":"(\d+)"/.exec(run.output)![1]));
+    await stranger.prints(/(\/up[\s\S]*){2}/);
+    const reply = fetch(`http://127.0.0.1:${port}/login`).then((answer) => answer.text(), String);
+    await stranger.prints(/(\/up[\s\S]*){5}/);
+    expect((await stranger.signal("SIGKILL")).stdout).not.toContain("/login");
+    run.process.kill("SIGUSR2");
+    expect(await reply).not.toBe("planted");
+    await expect.poll(async () => (await fetch(`http://127.0.0.1:${port}`)).text()).toBe("own");
+  });
+
+  test("is not confused with a program that changes its own user", async () => {
+    const [port] = await reservePorts(1);
+    startRun("dropped", ["--listen", String(port)], `process.setuid(${OTHER_UID + 1}); ${LISTEN}`);
+    await expect.poll(async () => (await fetch(`http://127.0.0.1:${port}`)).text()).toBe("own");
+  });
+
+  test("can read no password, token, or private key, and the program does not inherit the token", async () => {
+    await dister("keypair", "create", "shop").ended;
+    const sealing = dister("env", "set", "shop", "PLAIN=plain-marker", "--secret", "DB");
+    sealing.process.stdin.end("sealed-marker");
+    expect(await sealing.ended).toMatchObject({ code: 0 });
+    const run = startRun("shop", []);
+    await run.prints(/sealed-marker.*\n/);
+    const token = one.read("root.token").trim();
+    expect(run.output).not.toContain(token);
+    await expect.poll(() => readFileSync(join(site.folder, "state/shop.json"), "utf8")).toContain("plain-marker");
+
+    const pids = [run.pid, /start (\d+)/.exec(run.output)![1]];
+    const files = [
+      ...readdirSync(site.folder, { recursive: true, encoding: "utf8" }).map((file) => join(site.folder, file)),
+      ...pids.flatMap((pid) => [`/proc/${pid}/cmdline`, `/proc/${pid}/environ`]),
+    ];
+    const code = `for (const file of input.files) try { console.log(fs.readFileSync(file, "utf8")); } catch {}
+      net.connect(input.socket, process.exit).on("error", ({ code }) => console.log("channel", code));`;
+    const socket = /socket\\":\\"([^\\]+)/.exec(run.output)![1];
+    const { stdout } = await asOtherUser(code, { files, socket }).ended;
+    for (const seen of ["--min-wait", "channel EACCES"]) expect(stdout).toContain(seen);
+    for (const secret of ["-marker", "AGE-SECRET-KEY", token]) expect(stdout).not.toContain(secret);
+  });
+});

@@ -1,5 +1,6 @@
 import { type Client, connect } from "@dister/client";
 import { startTestNode } from "@dister/daemon/testing";
+import { reportsMeta, servicesFollowing } from "@dister/model";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { run } from "../src/index.ts";
 import { chooseToken, type TokenSources } from "../src/setup/run-token.ts";
@@ -146,3 +147,20 @@ test("a pipeline can seal for a shared environment, but cannot replace its publi
   expect(await client.kv.get("shared/@public-key")).toBeUndefined();
   await expect(client.kv.set("shared/@public-key", "x")).rejects.toMatchObject({ code: "DISTER_ERR_DENIED" });
 });
+
+test.each(["register", "registerInstances"] as const)(
+  "with %s, a team cannot make its instance take part in the rollouts of a key that it cannot read",
+  async (method) => {
+    const rules = ["service:write rogue", "kv:read common/"];
+    await using client = connectWith((await dister("token", "create", "rogue", ...rules)).out);
+    const keys = ["bank/env", "bank/@restart", "rogue-two/env", "common/env", "rogue/flags"];
+    const meta = reportsMeta(keys.map((key) => ({ key, startId: "one", isSupervised: true })));
+    await client.services[method]({ name: "rogue", instances: [{ id: "vm1", checks: [], meta }] });
+    const services = await admin.services.list();
+    expect(keys.filter((key) => servicesFollowing(key, services).includes("rogue"))).toEqual([
+      "common/env",
+      "rogue/flags",
+    ]);
+    expect(await dister("env", "set", "bank", `BY=${method}`)).toMatchObject({ code: 0 });
+  },
+);

@@ -331,6 +331,10 @@ export class RolloutRun {
     // Instances that have started during the last stage must run the change too before the rollout is done.
     await this.#advance(this.#rollout.stages.length - 1, "switch", "100%");
     const warnings = [...this.#counts.warnings, ...instanceWarnings(this.#rollout, this.#instances, this.#chosen)];
+    if (!this.#canPurge)
+      warnings.push(
+        'the cluster keeps the values of trials until you run "dister upgrade finish" and "dister kv purge"',
+      );
     if (harmed.length > 0)
       warnings.push(`${listText(harmed)} became critical during the rollout; the change may be the cause`);
     const put: Operation = {

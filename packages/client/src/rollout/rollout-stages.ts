@@ -143,7 +143,7 @@ export function planRollout(change: PlannedChange, instances: readonly RolloutIn
     const how =
       value === undefined
         ? `cannot be restarted; start them with "dister run", and a token that can read ${key} and ${trialKey(key)}`
-        : `do not follow ${key}; start them with "dister run --env", or pass their registration to config()`;
+        : `do not follow ${key}; start them with "dister run --env", or pass their registration to config(). Their token must be able to read that key`;
     throw refused(`${blocking.length} of ${serving.length} instances of ${service} ${how}: ${listText(blocking)}`);
   }
   const active = instances.filter(isActive);

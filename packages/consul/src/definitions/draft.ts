@@ -3,6 +3,7 @@ import {
   type CatalogNode,
   definitionOf,
   escapedId,
+  isReportMeta,
   NODES_SERVICE,
   nodeInstanceId,
   redactNode,
@@ -155,6 +156,7 @@ export class Draft {
     for (const [name, value] of meta) {
       if (name.startsWith(CATALOG_META.prefix))
         throw new ConsulError(400, `Invalid meta: the prefix ${CATALOG_META.prefix} is reserved`);
+      if (isReportMeta(name)) throw new ConsulError(400, "Invalid meta: the prefix dister.config. is reserved");
       this.meta.set(name, value);
     }
     this.meta.set(CATALOG_META.node, node.name);

@@ -1,5 +1,5 @@
 // What a rollout, its instances, and its observers exchange, through ordinary keys and the metadata of instances.
-// The servers have no part in it. See docs/internals/rollouts.md.
+// The servers do not run rollouts. See docs/internals/rollouts.md.
 
 import { DisterError, LIMITS, type LogId } from "@dister/types";
 import {

@@ -141,12 +141,12 @@ export class RequestAuth {
     const others = [...needs.filter((need) => !isRead(need)), ...needs.filter(isRead)].map(nameOf);
     const names = [...new Set([...first, ...others])].filter((name) => name !== undefined);
     audit({
+      ...(this.#tokenName && { tokenName: this.#tokenName }),
       ...{ wallMs: clock.wallMs(), token: tokenIdOf(secret) ?? null, address, call: this.#call },
       ...{
         names: names.slice(0, NAMES_MAX).map((name) => name.slice(0, NAME_CHARS_MAX)),
         ...(names.length > NAMES_MAX && { omitted: names.length - NAMES_MAX }),
       },
-      ...(this.#tokenName && { tokenName: this.#tokenName }),
       ...(this.grants && { grants: this.grants }),
       ...{ outcome, isRefused, ...(logid && { logid }) },
     });

@@ -104,7 +104,7 @@ const LAYERS = {
   ],
   "apps/daemon": ["version\\.ts", "machine", "logging", "config", "offline", "node", "testing"],
   "apps/cli": [
-    ...["version\\.ts", "terminal", "session", "files", "up", "kv", "rollout", "service"],
+    ...["version\\.ts", "terminal", "session", "files", "secrets", "up", "kv", "rollout", "service"],
     ...["lock", "watch", "backup", "access", "cluster", "setup", "run", "migrate"],
   ],
 };

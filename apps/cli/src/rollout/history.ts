@@ -44,7 +44,9 @@ export async function rollBack(
   }
   const flags = { ...request, masked: parseEnvironment(target.value).variables };
   const reply = await watchRollout((options) => client.rollouts.rollback(plan, options), flags, session);
-  return reply ?? writtenReply({ service, key, ...change });
+  return reply
+    ? { ...reply, data: { ...(reply.data as object), ...change } }
+    : writtenReply({ service, key, ...change });
 }
 
 function changeCell({ changes, rollout }: HistoryEntry, key: string): string {

@@ -1,0 +1,180 @@
+// Replaces each field of each report with hostile values, and shows the result to the commands and the console.
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { connect } from "@dister/client";
+import {
+  type ConfigReport,
+  type ProcessReport,
+  type Rollout,
+  reportKey,
+  rolloutHistoryKey,
+  rolloutKey,
+  sumComparisons,
+  type TrialReport,
+} from "@dister/model";
+import { reservePort } from "@dister/testing/system";
+import { afterAll, expect, test } from "vitest";
+import { run } from "../../../../apps/cli/src/index.ts";
+import { Capture } from "../../../../apps/cli/test/capture.ts";
+import { api, DaemonCluster } from "../../../../apps/daemon/test/daemons.ts";
+import { hasBrowser, open, page, see, WAIT } from "../console/console-tab.ts";
+
+const ESCAPES = "\u001b[2J\u009b2J\u0007\r\u202e";
+/** By the type of a field. All other fields become null. `Date.parse` accepts the text with the escapes. */
+const HOSTILE: Readonly<Record<string, readonly unknown[]>> = {
+  string: [{ toString: 0 }, `2026-01-01 (${ESCAPES})`, "x".repeat(100_000)],
+  number: [{ toString: 0 }, 1e308],
+};
+const OUTPUT_CHARS_MAX = 50_000;
+
+const at = new Date().toISOString();
+const comparison = sumComparisons([]);
+// `Required` makes the compiler demand each new field here.
+const CONFIG: Required<ConfigReport> = {
+  ...{ key: "shop/env", startId: "s", version: 1, trial: 7, prepared: { trial: 7, step: "start" }, detectionMs: 1 },
+  ...{ isSupervised: true, usesRelease: true, canCompare: true, isChanging: true },
+  refused: { version: 1, trial: 7, reason: "r" },
+};
+const PROCESS: Required<ProcessReport> = {
+  ...{ number: 1, state: "failing", role: "canary", pid: 1, version: "v1", release: "r1", folder: "/srv" },
+  ...{ startedAt: at, output: "o", restarts: 1, lastEnd: { reason: "r", at } },
+};
+const TRIAL: Required<TrialReport> = { id: 7, comparison, previewPort: 1, output: ["o"] };
+const ROLLOUT: Required<Rollout> = {
+  ...{ id: 7, service: "shop", key: "shop/env", message: "m", startedBy: "b", startedAt: at, updatedAt: at },
+  ...{ status: "failed", phase: "soaking", soakMs: 1, release: "r1", version: 1, comparison, warnings: ["w"] },
+  stages: [{ step: "compare", size: "1", instances: ["vm1"] }],
+  failure: { instance: "vm1", reason: "r", output: ["o"] },
+  changes: { added: ["A"], changed: ["B"], removed: ["C"] },
+};
+const GOOD = {
+  // Most readers look at the version only if there is no trial, so the second report has none.
+  configs: [CONFIG, { key: "shop/flags", startId: "s", version: 1, refused: { version: 2, reason: "r" } }],
+  report: { processes: [PROCESS], trial: TRIAL },
+  rollout: ROLLOUT,
+  instance: { host: "127.0.0.1", port: 1, tags: ["t"], note: "n", output: "o" },
+};
+const COMMANDS = [
+  ...["ps", "ps --json", "rollout status shop", "history shop", "env ls shop", "balance shop --explain", "status"],
+  ...["service get shop", "service get shop --table", "service checks shop", "deploy shop r2 --dry-run"],
+];
+
+const consul = await reservePort();
+const cluster = new DaemonCluster();
+await cluster.found(1, () => ({ Consul: { port: consul.port } }));
+const url = cluster.url(0);
+const { secret } = await connect({ urls: url }).tokens.bootstrap();
+const client = connect({ urls: url, token: secret, timeoutMs: WAIT.timeout });
+const machine = await client.tokens.create({ name: "machine", rules: ["service:write shop"] });
+const headers = { authorization: `Bearer ${machine.secret}` };
+await client.kv.set("shop/env", "RELEASE=r1");
+afterAll(async () => {
+  await client.close();
+  await cluster.close();
+  consul.release();
+});
+
+async function dister(line: string): Promise<string> {
+  const io = new Capture({ DISTER_URL: url, DISTER_TOKEN: secret });
+  await run(line.split(" "), io);
+  return io.out + io.err;
+}
+
+/** Yields a copy of a value for each of its fields, at any depth, and each hostile value. */
+function* mutations<T>(value: T): Generator<[path: string, mutated: T]> {
+  if (typeof value !== "object" || value === null) return;
+  for (const [name, field] of Object.entries(value)) {
+    const withField = (other: unknown): T => Object.assign(structuredClone(value), { [name]: other });
+    for (const other of HOSTILE[typeof field] ?? [null])
+      yield [`${name} = ${JSON.stringify(other)?.slice(0, 30)}`, withField(other)];
+    for (const [path, other] of mutations(field)) yield [`${name}.${path}`, withField(other)];
+  }
+}
+
+/** Returns false if the node refuses the instance. The console shows `mark` once it has the new state. */
+async function publish({ configs, report, rollout, instance }: typeof GOOD, mark: string): Promise<boolean> {
+  const { note, output, ...fields } = instance;
+  const record = JSON.stringify(rollout);
+  await client.kv.set({ [reportKey("shop", "vm1")]: JSON.stringify(report), [rolloutKey("shop")]: record });
+  await client.kv.set(rolloutHistoryKey("shop"), record);
+  const meta = {
+    mark,
+    note,
+    "dister.config.1": JSON.stringify(configs[0]),
+    "dister.config.2": JSON.stringify(configs[1]),
+  };
+  const node = [{ id: "vm1", ...fields, meta, checks: [{ id: "processes", type: "ttl", ttl: 3_600_000 }] }];
+  const { status } = await api(url, "POST", "/service", [{ name: "shop", node }], headers);
+  const reported = await api(url, "POST", "/service/report", [{ name: "shop", id: "vm1", status: 1, output }], headers);
+  expect([200, 400]).toEqual(expect.arrayContaining([status, reported.status]));
+  return status === 200;
+}
+
+test("valid reports are shown, with the token that registered their instance", async () => {
+  await publish(GOOD, "good");
+  expect(await dister("ps")).toContain("failing (canary)");
+  expect(await dister("rollout status shop")).toContain("a trial of shop/env");
+  expect(await dister("deploy shop r2 --dry-run")).toContain("compare (1)");
+  expect(await dister("service checks shop")).toContain("vm1 was registered by the token machine");
+});
+
+test.each(Object.entries(GOOD))(
+  "no field of the %s crashes a command, or controls or floods a terminal",
+  async (part, good) => {
+    const faults: string[] = [];
+    for (const [path, mutated] of mutations(good)) {
+      if (!(await publish({ ...GOOD, [part]: mutated }, "command"))) continue;
+      for (const command of COMMANDS) {
+        const output = await dister(command);
+        const [fault] = /internal error.*|\[object |NaN|(?!\n)[\p{Cc}\p{Bidi_Control}]/u.exec(output) ?? [];
+        if (fault || output.length > OUTPUT_CHARS_MAX)
+          faults.push(`${path}: ${command}: ${JSON.stringify(fault ?? "too long")}`);
+      }
+    }
+    expect(faults).toEqual([]);
+  },
+);
+
+test.runIf(hasBrowser).each(Object.entries(GOOD))("no field of the %s breaks the console", async (part, good) => {
+  await publish(GOOD, "good");
+  await open(url, "#/services/shop?instance=vm1", secret);
+  await see("Registered by");
+  const crash = page.waitForEvent("pageerror", { timeout: 0 }).catch(() => undefined);
+  for (const [number, [path, mutated]] of [...mutations(good)].entries()) {
+    if (!(await publish({ ...GOOD, [part]: mutated }, `case ${number}.`))) continue;
+    expect(await Promise.race([see(`case ${number}.`), crash]), path).toBeUndefined();
+  }
+});
+
+test("a record that names another service does not count", async () => {
+  await publish({ ...GOOD, rollout: { ...ROLLOUT, service: "bank" } }, "other");
+  expect(await client.rollouts.get("shop")).toBeUndefined();
+});
+
+test.each(["-Kx", "$(id)", "`id`", "a;b", "a&b", "*", "{a,b}", "a'b"])(
+  "every entrance refuses the host %s",
+  async (host) => {
+    const instances = [
+      { host, checks: [] },
+      { url: `http://${host}/` },
+      { host: "127.0.0.1", checks: [{ type: "tcp", host, port: 1 }] },
+    ];
+    for (const instance of instances) {
+      const reply = await api(url, "POST", "/service", [{ name: "shop", type: "web", node: [instance] }], headers);
+      expect(reply.message).toMatch(/expected .*a host/);
+    }
+    for (const [path, body] of [
+      ["agent/service/register", { Name: "shop", Address: host }],
+      ["catalog/register", { Node: "n", Address: host }],
+      ["catalog/register", { Node: "n", Address: "127.0.0.1", Service: { Service: "shop", Address: host } }],
+    ] as const) {
+      const request = { method: "PUT", body: JSON.stringify(body), headers: { "x-consul-token": secret } };
+      expect(await (await fetch(`http://127.0.0.1:${consul.port}/v1/${path}`, request)).text()).toContain(
+        "expected a host",
+      );
+    }
+    const file = join(cluster.folder, "service.json");
+    writeFileSync(file, JSON.stringify({ service: { name: "shop", address: host } }));
+    expect(await dister(`service import ${file}`)).toContain("expected a host");
+  },
+);

@@ -1,0 +1,159 @@
+// What the marker test runs for each command, in this order. Each line runs in a shell, once for text and once with `--json`.
+// `$N` is another number in each run. `$FLAG` is empty, except in further runs with `--show-values`, which must show the marker.
+
+export interface Row {
+  readonly line: string;
+  /** Default: the command succeeds. */
+  readonly fails?: RegExp;
+  /** The user has asked for values, so the plain marker must appear. */
+  readonly asks?: true;
+  /** The command runs until a signal, which it gets after this output. */
+  readonly until?: RegExp;
+}
+
+const asks = (line: string): Row => ({ line, asks: true });
+const fails = (line: string, pattern: RegExp): Row => ({ line, fails: pattern });
+
+const SCRATCH = "dister kv put tmp/env DB=$PLAIN$N;";
+const EDITOR = "sed -i.old s/DB=/DB=$N/";
+const SERVICE = `echo '[{"name":"db","node":[{"id":"a","host":"127.0.0.1","checks":[]}]}]' > db.json; dister addservice db.json;`;
+
+/** These commands change the machine or need a stopped node, and read no keys. Only their usage errors are tested. */
+export const NOT_RUN = ["init", "join", "up", "recover", "node reset", "token reset", "snapshot restore"];
+
+export const ROWS: Readonly<Record<string, readonly (Row | string)[]>> = {
+  deploy: [
+    "dister deploy shop r$N --soak 0 $FLAG",
+    fails("dister deploy shop DB=$PLAIN", /name of a release/),
+    fails("dister deploy cart r$N", /conflict|running/i),
+    fails(`dister deploy shop r$N --soak 0 --verify 'echo $PLAIN; false'`, /verify: \[DB\]/),
+  ],
+  rollback: ["dister rollback shop $FLAG"],
+  "env ls": ["dister env ls shop $FLAG", fails("dister env ls broken", /invalid environment/)],
+  "env get": [
+    asks("dister env get shop DB"),
+    "dister env get shop RELEASE",
+    fails("dister env get shop DB=$PLAIN", /no variable/),
+  ],
+  "env exec": [
+    `dister env exec shop -- sh -c 'test "$DB $VAULT" = "$PLAIN $SEALED"'`,
+    fails("dister env exec shop -- ./missing", /missing/),
+  ],
+  "env unset": [
+    `${SCRATCH} dister env unset tmp DB $FLAG`,
+    fails("dister env unset shop DB=$PLAIN", /name of a variable/),
+  ],
+  "env import": [
+    "echo DB=$PLAIN$N | dister env import tmp $FLAG",
+    "echo VAULT=$SEALED | dister env import shop --secret VAULT --soak 0",
+    fails("echo $PLAIN | dister env import tmp", /line 1/),
+    fails('dister env import tmp "A=1\nDB=$PLAIN"', /readable file/),
+  ],
+  "keypair create": ["dister keypair create shop"],
+  "keypair rotate": ["dister keypair rotate shop"],
+  "keypair export": ["dister keypair export shop"],
+  "keypair import": [
+    "FORMAT= dister keypair export shop | dister keypair import",
+    fails("echo $SEALED | dister keypair import", /line/),
+  ],
+  "env reseal": ["dister keypair rotate shop; dister env reseal shop --soak 0 $FLAG"],
+  "keypair purge": ["dister keypair purge shop"],
+  "service restart": ["dister service restart shop --soak 0"],
+  "env set": [
+    "dister env set shop DB=$PLAIN$N --dry-run $FLAG",
+    fails("dister env set DB=$PLAIN A=1", /name of a service/),
+    fails("dister env set shop DB= $PLAIN", /NAME=VALUE/),
+    fails("dister env set shop --secret VAULT=$SEALED", /--secret|name/),
+    fails("dister env set broken A=1", /invalid environment/),
+    fails("dister env set shop CRASH=$N --soak 0", /cannot log in with \[DB\] and \[VAULT\]/),
+  ],
+  "rollout start": [
+    "echo DB=$PLAIN$N | dister rollout shop/env --file - --dry-run $FLAG",
+    fails(`echo '{"DB":'$PLAIN | dister rollout shop/env --file -`, /malformed JSON/),
+  ],
+  "rollout status": ["dister rollout status shop; dister rollout status cart"],
+  "rollout abort": [fails("dister rollout abort shop", /no rollout/)],
+  history: ["dister history shop; dister history cart; dister history broken"],
+  run: [fails("dister run shop --count DB=$PLAIN -- true", /integer/)],
+  "kv get": [
+    asks("dister kv get shop/env"),
+    asks("dister kv get cart/env@trial --meta"),
+    "dister kv get shop/env --followers",
+    "dister kv get shop/@history",
+  ],
+  "kv put": [
+    SCRATCH,
+    fails("dister kv put shop/env DB=$PLAIN --if-absent", /ERROR|CONFLICT/),
+    fails("dister kv put tmp/env DB= $PLAIN", /too many/),
+  ],
+  "kv edit": [
+    `${SCRATCH} VISUAL="${EDITOR}" dister kv edit tmp/env $FLAG`,
+    asks("VISUAL=cat dister kv edit shop/env"),
+    fails(`echo '${SCRATCH} ${EDITOR} "$1"' > editor; VISUAL="sh editor" dister kv edit tmp/env`, /Meanwhile/),
+    fails(`VISUAL="sed -i.old s/:./:/" dister kv edit forms/json`, /no longer is/),
+  ],
+  "kv incr": [fails("dister kv incr shop/env", /integer/)],
+  "kv rollback": ["dister kv rollback tmp/env"],
+  "kv rm": [`${SCRATCH} dister kv rm tmp/env`, `${SCRATCH} dister kv rm --prefix tmp/`],
+  "kv ls": ["dister kv ls $FLAG"],
+  "kv watch": [{ line: "exec dister kv watch $FLAG", until: /put shop\/env|"progress"/ }],
+  watch: [
+    { line: "exec dister watch --key cart/env@trial $FLAG", until: /put/ },
+    { line: "exec dister watch --service", until: /shop .*vm1|"progress"/ },
+  ],
+  "kv history": [
+    "for key in shop/env tmp/env broken/env cart/env@trial forms/bytes; do dister kv history $key $FLAG; done",
+  ],
+  "kv diff": ["for key in shop/env tmp/env broken/env forms/broken-json; do dister kv diff $key $FLAG; done"],
+  "kv export": [asks("FORMAT= dister kv export"), "dister kv export keys$N.jsonl"],
+  "kv import": [
+    `${SCRATCH} echo '{"key":"tmp/env","value":"DB='$PLAIN'"}' | dister kv import $FLAG`,
+    fails("echo DB=$PLAIN | dister kv import", /invalid JSON/),
+    fails(`echo '{"key":"tmp/env","value":"db='$PLAIN'","encoding":"base64"}' | dister kv import`, /base64/),
+  ],
+  txn: [
+    `echo '{"then":[{"op":"get","key":"shop/env"}]}' | dister txn $FLAG`,
+    fails(`echo '{"then":[{"op":"put","key":"tmp/env","value":"","typo":"DB='$PLAIN'"}]}' | dister txn`, /invalid/),
+  ],
+  kvs: ["dister kvs $FLAG"],
+  getkv: [asks("dister getkv shop/env")],
+  addkv: ["dister addkv tmp/env DB=$PLAIN"],
+  delkv: ["dister delkv tmp/env"],
+  migrate: ["dister migrate --from-consul $CONSUL"],
+  "snapshot save": ["dister snapshot save backup --force"],
+  "snapshot inspect": ["dister snapshot inspect backup"],
+  "snapshot keys": [asks("FORMAT= dister snapshot keys backup")],
+  "service get": ["dister service get cart; dister service get shop --table"],
+  "service checks": ["dister service checks shop; dister service checks cart"],
+  "service add": ["dister service add db 127.0.0.1:1"],
+  "service import": [fails("echo DB=$PLAIN > wrong.json; dister service import wrong.json", /JSON/)],
+  addservice: [SERVICE, fails("dister addservice wrong.json", /JSON/)],
+  "service drain": ["dister service drain db a"],
+  "service rm": [`${SERVICE} dister service rm db`],
+  delservice: [`${SERVICE} dister delservice db`],
+  getservice: ["dister getservice shop"],
+  balance: ["dister balance shop --explain"],
+  lock: ["dister lock job -- true"],
+  elect: ["dister elect job -- true"],
+  "lock release": ["dister lock release job"],
+  "token bootstrap": [fails("dister token bootstrap", /token/)],
+  "token create": ["dister token create ci$N --deploy shop"],
+  "token rm": ["dister token rm 0123456789abcdef"],
+  "role set": ["dister role set readers kv:read"],
+  "role rm": ["dister role rm readers"],
+  "owner end": ["dister owner end root --dry-run"],
+  "node add": [fails("dister node add 127.0.0.1:1", /127/)],
+  addnode: [fails("dister addnode 127.0.0.1:1", /127/)],
+  "node rm": [fails("dister node rm node1", /./)],
+  delnode: [fails("dister delnode node1", /./)],
+  "leader transfer": [fails("dister leader transfer node9", /node9/)],
+  invite: [fails("dister invite", /init/)],
+  "cert rotate": [fails("dister cert rotate", /init/)],
+  completion: ["dister completion zsh --line 'dister kv get shop/'"],
+  ...Object.fromEntries(
+    [
+      ...["ps", "status", "members", "nodes", "services", "version", "help", "audit", "upgrade finish", "token self"],
+      ...["service", "lock", "lease", "node", "token", "role", "owner"].map((group) => `${group} ls`),
+    ].map((command) => [command, [`dister ${command}`]]),
+  ),
+};

@@ -11,7 +11,7 @@ import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
 import { Progress } from "../terminal/progress.ts";
 import { printable } from "../terminal/table.ts";
-import { coloredDifference, isSameValue, shownDifference } from "./difference.ts";
+import { coloredDifference, differenceText, isSameValue, shownDifference } from "./difference.ts";
 import type { ShowFlag } from "./hidden.ts";
 import { assertFolderPrefix, readFolder } from "./key-folder.ts";
 import { readLines } from "./key-lines.ts";
@@ -64,7 +64,11 @@ export async function importKeys(client: Client, options: ImportOptions, session
 
   const keys = (type: Change["type"]) => changes.filter((change) => change.type === type).map(({ key }) => key);
   const [added, changed, removed] = [keys("added"), keys("changed"), keys("removed")];
-  const data = { added, changed, removed, unchanged: unchanged.length, transactions: batches.length };
+  const differences =
+    json && options.showValues
+      ? changes.map(({ key, before, after }) => differenceText(key, before?.value, after?.value))
+      : undefined;
+  const data = { added, changed, removed, differences, unchanged: unchanged.length, transactions: batches.length };
   const counts = `${added.length} added, ${changed.length} changed, ${removed.length} removed, ${unchanged.length} unchanged`;
   const summary = batches.length > 1 ? `${counts}; not atomic: ${batches.length} transactions` : counts;
   const dryRun = { data, text: `dry run: ${summary}` };

@@ -64,6 +64,7 @@ export function describeError(error: unknown, request: RequestContext): Failure 
 /** Removes arguments such as `NAME=value` from an error, which quotes them if they stand in the place of a file or a name. */
 export function withoutValues(failure: Failure, argv: readonly string[]): Failure {
   const spellings = argv
+    .map((word) => word.replace(/^--[a-z-]+=/, ""))
     .filter((word) => isEnvironment("", word))
     .flatMap((word) => [word, printable(word), word.replaceAll("\n", " ")]);
   const hide = (text: string): string => spellings.reduce((rest, word) => rest.replaceAll(word, "(hidden)"), text);

@@ -18,17 +18,17 @@ const SCRATCH = "dister kv put tmp/env DB=$PLAIN$N;";
 const EDITOR = "sed -i.old s/DB=/DB=$N/";
 const SERVICE = `echo '[{"name":"db","node":[{"id":"a","host":"127.0.0.1","checks":[]}]}]' > db.json; dister addservice db.json;`;
 
-/** These commands change the machine or need a stopped node, and read no keys. Only their usage errors are tested. */
+/** These commands change the machine or need a stopped node. Only their usage errors are tested. */
 export const NOT_RUN = ["init", "join", "up", "recover", "node reset", "token reset", "snapshot restore"];
 
 export const ROWS: Readonly<Record<string, readonly (Row | string)[]>> = {
   deploy: [
-    "dister deploy shop r$N --soak 0 $FLAG",
+    "dister deploy shop r$N --dry-run $FLAG",
     fails("dister deploy shop DB=$PLAIN", /name of a release/),
     fails("dister deploy cart r$N", /conflict|running/i),
     fails(`dister deploy shop r$N --soak 0 --verify 'echo $PLAIN; false'`, /verify: \[DB\]/),
   ],
-  rollback: ["dister rollback shop $FLAG"],
+  rollback: ["dister deploy shop r$N --soak 0; dister rollback shop $FLAG"],
   "env ls": ["dister env ls shop $FLAG", fails("dister env ls broken", /invalid environment/)],
   "env get": [
     asks("dister env get shop DB"),
@@ -93,6 +93,7 @@ export const ROWS: Readonly<Record<string, readonly (Row | string)[]>> = {
     fails(`VISUAL="sed -i.old s/:./:/" dister kv edit forms/json`, /no longer is/),
   ],
   "kv incr": [fails("dister kv incr shop/env", /integer/)],
+  "kv purge": ["dister env set gone DB=$PLAIN$N --purge; dister kv rm gone/env; dister kv purge gone/env"],
   "kv rollback": ["dister kv rollback tmp/env"],
   "kv rm": [`${SCRATCH} dister kv rm tmp/env`, `${SCRATCH} dister kv rm --prefix tmp/`],
   "kv ls": ["dister kv ls $FLAG"],
@@ -119,7 +120,7 @@ export const ROWS: Readonly<Record<string, readonly (Row | string)[]>> = {
   getkv: [asks("dister getkv shop/env")],
   addkv: ["dister addkv tmp/env DB=$PLAIN"],
   delkv: ["dister delkv tmp/env"],
-  migrate: ["dister migrate --from-consul $CONSUL"],
+  migrate: ["dister migrate --from-consul $OLD_CONSUL"],
   "snapshot save": ["dister snapshot save backup --force"],
   "snapshot inspect": ["dister snapshot inspect backup"],
   "snapshot keys": [asks("FORMAT= dister snapshot keys backup")],
@@ -138,9 +139,9 @@ export const ROWS: Readonly<Record<string, readonly (Row | string)[]>> = {
   "lock release": ["dister lock release job"],
   "token bootstrap": [fails("dister token bootstrap", /token/)],
   "token create": ["dister token create ci$N --deploy shop"],
-  "token rm": ["dister token rm 0123456789abcdef"],
+  "token rm": [fails("dister token rm DB=$PLAIN", /ids of tokens/)],
   "role set": ["dister role set readers kv:read"],
-  "role rm": ["dister role rm readers"],
+  "role rm": ["dister role set readers kv:read; dister role rm readers"],
   "owner end": ["dister owner end root --dry-run"],
   "node add": [fails("dister node add 127.0.0.1:1", /127/)],
   addnode: [fails("dister addnode 127.0.0.1:1", /127/)],

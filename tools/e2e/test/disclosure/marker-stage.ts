@@ -1,6 +1,8 @@
 // A node and two services under `dister run`, whose environments contain a plain marker and a sealed marker.
+
 import { once } from "node:events";
 import { mkdirSync, writeFileSync } from "node:fs";
+import { createServer as createHttpServer } from "node:http";
 import { type AddressInfo, createConnection, createServer } from "node:net";
 import { delimiter, join } from "node:path";
 import { connect } from "@dister/client";
@@ -64,6 +66,16 @@ async function startRecorder(port: number) {
   };
 }
 
+/** Starts a source for `dister migrate`, and returns its URL. Its only key is an environment that changes with each read. */
+async function startOldConsul(): Promise<string> {
+  const server = createHttpServer(({ url }, response) => {
+    const keys = [{ Key: "migrated/env", Flags: 0, Value: btoa(`DB=${PLAIN}${Date.now()}`) }];
+    response.end(JSON.stringify(url!.startsWith("/v1/kv/") ? keys : []));
+  });
+  await once(server.listen(0, "127.0.0.1").unref(), "listening");
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
 /** Starts the node. All its files, and those of the commands, are in `folder`. */
 export async function startStage() {
   const consul = await reservePort();
@@ -79,7 +91,13 @@ export async function startStage() {
   });
   writeFileSync(join(folder, "program.cjs"), PROGRAM);
   const env = {
-    ...{ PLAIN, SEALED, NODE: process.execPath, CONSUL: `http://127.0.0.1:${consul.port}`, CONSUL_HTTP_TOKEN: secret },
+    ...{
+      PLAIN,
+      SEALED,
+      NODE: process.execPath,
+      CONSUL: `http://127.0.0.1:${consul.port}`,
+      OLD_CONSUL: await startOldConsul(),
+    },
     ...{ DISTER_URL: url, DISTER_TOKEN: secret, DISTER_KEYPAIR_DIR: join(folder, "keys") },
     ...{
       STATE_DIRECTORY: join(folder, "state"),
@@ -92,13 +110,18 @@ export async function startStage() {
     children.push(start(["sh", "-ec", line], { cwd: folder, env: { ...env, ...variables } }));
     return children.at(-1)!;
   };
-  const end = async (): Promise<void> => {
+  /** Stops all processes. The node then writes its database. */
+  const stop = async (): Promise<void> => {
     await Promise.all(children.map((child) => child.signal("SIGTERM")));
     await client.close();
+    if (cluster.running.length > 0) await cluster.kill(0, "SIGTERM");
+  };
+  const end = async (): Promise<void> => {
+    await stop();
     await cluster.close();
     consul.release();
   };
-  return { url, secret, client, folder, env, shell, traffic, end, log: () => cluster.slots[0]!.daemon!.output };
+  return { url, secret, client, folder, env, shell, traffic, stop, end, log: () => cluster.slots[0]!.daemon!.output };
 }
 
 /** Plants the markers. Afterward `shop` has old versions, and `cart` has a trial that keeps running. Returns the running commands. */

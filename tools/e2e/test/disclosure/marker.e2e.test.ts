@@ -187,7 +187,8 @@ test("no log, metric, or report contains a value", async () => {
   }
 });
 
-test("the sealed marker is in no file, and in no byte that the node has sent", () => {
+test("the sealed marker is in no file, and in no byte that the node has sent", async () => {
+  await stage.stop();
   const files = readdirSync(stage.folder, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map(({ parentPath, name }) => join(parentPath, name));

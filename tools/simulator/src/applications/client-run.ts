@@ -113,7 +113,8 @@ class ClientRun {
     const faultsMs = Math.max(...this.#workloads.map((workload) => workload.faultsMs ?? FAULTS_MS));
     await runFaults(world, this.#machines, faultsMs, faults);
     world.isRecovering = true;
-    await this.#until(() => this.#workloads.map((workload) => workload.pending?.()).find(Boolean));
+    const extraMs = Math.max(...this.#workloads.map((workload) => workload.extraRecoveryMs ?? 0));
+    await this.#until(() => this.#workloads.map((workload) => workload.pending?.()).find(Boolean), extraMs);
 
     world.log("the applications end their activities");
     await this.#until(() => this.#workloads.map((one) => one.finish?.()).find(Boolean) ?? this.#unfinished());
@@ -176,9 +177,9 @@ class ClientRun {
     return fetching && ["time-limits", `a fetch of ${fetching.name} does not end`];
   }
 
-  async #until(pending: () => readonly [Rule, string] | undefined): Promise<void> {
+  async #until(pending: () => readonly [Rule, string] | undefined, extraMs = 0): Promise<void> {
     const world = this.#world;
-    for (const endMs = world.nowMs + RECOVERY_MS; ; ) {
+    for (const endMs = world.nowMs + RECOVERY_MS + extraMs; ; ) {
       await world.simulation.sleep(CHECK_MS, "recovery");
       const problem = pending();
       if (problem === undefined) return;

@@ -5,6 +5,8 @@ import type { Rule } from "./rules.ts";
 export interface Workload {
   /** Milliseconds of faults, if it needs more than the others. */
   readonly faultsMs?: number;
+  /** Milliseconds that it may need for its recovery, in addition to the usual time. It is read when the faults end. */
+  readonly extraRecoveryMs?: number;
   /** Starts one activity. */
   start(application: Application): void;
   /** Returns what has not recovered yet after the faults. */

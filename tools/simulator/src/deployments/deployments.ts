@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { configReports } from "@dister/model";
+import { configReports, SOAK_EXTENSION_MS } from "@dister/model";
 import { Application } from "../applications/application.ts";
 import type { Machine } from "../applications/faults.ts";
 import type { Rule } from "../applications/rules.ts";
@@ -66,6 +66,11 @@ export class Deployments implements Workload {
       application.spawn(() => operator.write(application, true));
     else if (roller === undefined) application.spawn(() => operator.rollOut(application));
     else if (random.chance(this.#meddlingShare)) this.#kill(roller);
+  }
+
+  /** A rollout that is still running may extend its soak, if its verdict is doubtful. */
+  get extraRecoveryMs(): number {
+    return this.#operator.roller === undefined ? 0 : SOAK_EXTENSION_MS;
   }
 
   pending(): readonly [Rule, string] | undefined {

@@ -155,8 +155,10 @@ describe.runIf(hasBrowser)("a deploy in the console", () => {
 
   test("shows command lines that do the same as its buttons", async () => {
     const runShown = async () => {
-      const line = await dialog().locator(".copyable pre").textContent();
-      const env = { DISTER_URL: url, DISTER_TOKEN: secret };
+      const shown = await dialog().locator(".copyable pre").textContent();
+      // The command line leaves out the environment, so the user has to supply it.
+      const line = `printf %s "$EDITED" | ${shown!.replace("--file FILE", "--file -")}`;
+      const env = { DISTER_URL: url, DISTER_TOKEN: secret, EDITED: web.environmentOf("v2") };
       const shell = start(["sh", "-c", `dister() { "${DISTER.join('" "')}" "$@"; }; ${line}`], { env });
       expect((await shell.ended).code, shell.output).toBe(0);
       await page.keyboard.press("Escape");

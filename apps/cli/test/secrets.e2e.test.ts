@@ -2,6 +2,7 @@
 
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { startTestNode } from "@dister/daemon/testing";
 import { isSealed, parseEnvironment } from "@dister/model";
 import { until } from "@dister/testing/system";
 import { expect, test } from "vitest";
@@ -169,6 +170,30 @@ test("creating a key pair again changes nothing, on the same machine or another"
   expect((await kv.record("twice/@public-key"))?.version).toBe(1);
 });
 
+test("the key of a service with the same name in another cluster is neither purged nor handed to a machine", async () => {
+  const { succeed, keys, env } = await withPassword("both");
+  const [production] = readdirSync(keys);
+  const productionKey = readFileSync(join(keys, production!), "utf8").trim();
+  await using staging = await startTestNode();
+  for (const verb of ["create", "rotate", "purge"]) await succeed(["keypair", verb, "both", "--api", staging.url]);
+  expect(readdirSync(keys)).toContain(production);
+  expect(readdirSync(keys)).toHaveLength(2);
+  const admin = { ...env, DISTER_URL: staging.url, DISTER_TOKEN: (await staging.client.tokens.bootstrap()).secret };
+  const io = dister(["token", "create", "vm2", "--run", "both", "--with-keys"], "", admin);
+  await io.ended;
+  expect(io.out).toMatch(/^dister_\S+ both:AGE-SECRET-KEY-1\w+\n$/);
+  expect(io.out).not.toContain(productionKey);
+});
+
+test("a rollback to a plain password warns, and an editor cannot store one", async () => {
+  const { succeed, env } = await withPassword("back");
+  await succeed(["env", "set", "back", "API=plain"]);
+  await succeed(["env", "set", "back", "--secret", "API"], SECOND);
+  expect((await succeed(["rollback", "back"])).text).toContain("no longer sealed, but stored as plain text: API");
+  const io = dister(["kv", "edit", "back/env", "--yes"], "", { ...env, VISUAL: "echo DB=plain >" });
+  expect([await io.ended, io.err]).toEqual([1, expect.stringContaining("would store it as plain text")]);
+});
+
 test("no public key is published if its private key cannot be stored", async () => {
   const io = dister(["keypair", "create", "nodisk"], "", { DISTER_KEYPAIR_DIR: join(program[1]!, "keys") });
   expect(await io.ended).not.toBe(0);
@@ -184,10 +209,14 @@ test.each([
   ["env set care --secret DB --secret API", SECOND, "dister env import"],
   ["env set care --secret RELEASE", SECOND, "cannot be sealed"],
   ["env set nokey --secret DB", SECOND, "dister keypair create nokey"],
-  ["env import care --secret APY", `API=${SECOND}`, "does not set APY"],
+  ["env import care --secret APY", `API=${SECOND}`, "names APY, but the file has no such"],
   ["env import care --secret=", `API=${SECOND}`, "takes the name of a variable"],
   ["env import care", `DB=${SECOND}\nURL=pg://shop:${SECOND}@db.invalid`, "also occurs in URL"],
   ["env import care --prune", `DB=${SECOND}\n# DB=${SECOND}`, "also occurs in a comment"],
+  ["env import care --prune", `DB=other\n#DB=${SECOND}`, "a comment in the file has another value of DB"],
+  ["kv put care/env --file - --yes", `DB=${SECOND}`, "would store it as plain text"],
+  ["kv import", JSON.stringify({ key: "care/env", value: `DB=${SECOND}` }), "would store it as plain text"],
+  ["rollout care/env --file -", `DB=${SECOND}`, "would store it as plain text"],
   ["keypair import", SECOND, "is not the line"],
   ["keypair import", "care:AGE-SECRET-KEY-1QQQQ", "damaged or incomplete"],
   ["keypair rotate nokey", "", "has no key pair"],

@@ -93,6 +93,7 @@ export {
   publicKeyKey,
   type SealedValue,
   sealedText,
+  unsealedNames,
 } from "./keys/sealed-value.ts";
 export {
   CATALOG_META,

@@ -28,6 +28,7 @@ import { writeChanges } from "./sqlite/checkpoint.ts";
 import { MEMORY_PATH } from "./sqlite/database.ts";
 import { databaseError } from "./sqlite/database-error.ts";
 import {
+  hasRoomForRewrite,
   incomingPath,
   prepareFile,
   removeDatabase,
@@ -233,7 +234,7 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
         await writeChanges(this.state, { tables: TABLES, persister: this.#persister, scheduler });
         if (!(await this.#persister.commit())) return;
         this.#durable = position;
-        if (this.state.history.needsNewDatabase && this.#options.path !== MEMORY_PATH) await this.#rewrite();
+        if (this.state.history.needsNewDatabase && this.#options.path !== MEMORY_PATH) await this.#rewriteIfRoom();
       });
     } catch (error) {
       throw this.#stop(error);
@@ -253,6 +254,13 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
     }
     await this.#rewrite();
     this.#logger.warn("database written again from memory", { path, index: this.#durable.index });
+  }
+
+  /** Any writer can ask for a purge, and a failed rewrite stops the store. Without room, a later checkpoint tries again. */
+  async #rewriteIfRoom(): Promise<void> {
+    const { path } = this.#options;
+    if (await hasRoomForRewrite(path)) await this.#rewrite();
+    else this.#logger.warn("no disk space to erase purged values from the database", { path });
   }
 
   /** Writes the state to a new file, which replaces the database. */

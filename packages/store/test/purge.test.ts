@@ -87,3 +87,16 @@ test("a request whose results were erased is not applied again", async () => {
   const [repeated] = await store.apply([commandEntry(5, READ, { requestId: "r2" })]);
   expect([repeated?.error?.code, store.kv("other")?.version]).toEqual(["DISTER_ERR_ERASED", 1]);
 });
+
+test("after a purge has shrunk the changes, they survive restarts unchanged", async () => {
+  const path = join(temporaryFolder().path, "state.db");
+  let store = await open(path);
+  await run(store, ...Array.from({ length: 40 }, () => set("x".repeat(8_000))), DELETE, PURGE);
+  for (const value of ["old", "new", "newer"]) {
+    await run(store, set(value));
+    const changes = store.changesSince(0, 1_000);
+    await store.close();
+    store = await open(path);
+    expect(store.changesSince(0, 1_000)).toEqual(changes);
+  }
+});

@@ -67,8 +67,10 @@ export function addToken(program: Command, session: Session): void {
         throw new InvalidArgumentError("--env requires --run or --deploy");
       if (options.run && options.deploy) throw new InvalidArgumentError("--run and --deploy need separate tokens");
       if (withKeys && !options.run) throw new InvalidArgumentError("--with-keys requires --run");
-      const keys = withKeys && keyLine(keypairsOf(options.env ?? [environmentKey(options.run!)]), session.io.env);
       return session.write(async ({ client }) => {
+        const keys =
+          withKeys &&
+          (await keyLine(keypairsOf(options.env ?? [environmentKey(options.run!)]), session.io.env, client));
         const reply = await createToken(client, name, rules, options);
         return keys ? { ...reply, data: { ...(reply.data as NewToken), keys }, text: `${reply.text} ${keys}` } : reply;
       });

@@ -2,6 +2,7 @@ import { stat } from "node:fs/promises";
 import type { Client, Condition, KvRecord, Operation } from "@dister/client";
 import { countText, isRolloutKey } from "@dister/model";
 import { DisterError, LIMITS } from "@dister/types";
+import { assertStaysSealed } from "../secrets/sealed-edits.ts";
 import { repeatable } from "../session/repeatable.ts";
 import type { Session } from "../session/session.ts";
 import { confirm } from "../terminal/confirm.ts";
@@ -59,6 +60,7 @@ const CHANGE_BYTES_MAX = LIMITS.httpBodyBytesMax - 1024;
 export async function importKeys(client: Client, options: ImportOptions, session: Session): Promise<Reply> {
   const { io, json } = session;
   const { changes, unchanged } = await planImport(client, await readSource(options, io), options);
+  for (const { key, before, after } of changes) if (before && after) assertStaysSealed(key, before.value, after.value);
   const batches = batchesOf({ changes, unchanged }, options);
   if (!json) for (const change of changes) io.stdout.write(changeText(change, options, io));
 

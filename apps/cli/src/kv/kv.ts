@@ -1,5 +1,7 @@
 import type { Client, KvRecord, Page, SetOptions, Value } from "@dister/client";
+import { isEnvironment } from "@dister/model";
 import { DisterError } from "@dister/types";
+import { assertStaysSealed } from "../secrets/sealed-edits.ts";
 import type { Connection } from "../session/connection.ts";
 import type { Session } from "../session/session.ts";
 import { withMetadata } from "../session/with-metadata.ts";
@@ -43,6 +45,8 @@ export async function setValue(
   // A rollout is offered only for a write without a condition, a lease, or a request id.
   const { message, ...demands } = options;
   const offered = Object.keys(demands).length === 0 ? value : undefined;
+  // A failed read does not stop the write, because a token may be allowed to write only.
+  if (isEnvironment(key, value)) assertStaysSealed(key, await client.kv.get(key).catch(() => undefined), value);
   const rolledOut = await session.beforeWrite(client, { keys: [key], value: offered, message, yes });
   return rolledOut ?? done(await client.kv.set(key, value, options));
 }

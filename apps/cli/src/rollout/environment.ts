@@ -15,7 +15,7 @@ import {
 import { keyFolders, keyIdOf, openVariables } from "@dister/secrets";
 import { isDisterError } from "@dister/types";
 import { purgeAfter } from "../kv/purge.ts";
-import { plainCopyOf, publicKeyFor, sealAll, secretsAmong } from "../secrets/sealed-edits.ts";
+import { assertNoOldValues, plainCopyOf, publicKeyFor, sealAll, secretsAmong } from "../secrets/sealed-edits.ts";
 import type { Session } from "../session/session.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError, refused } from "../terminal/failure.ts";
@@ -50,7 +50,7 @@ export async function setVariables(
   request: ChangeRequest & { readonly edits: Edits; readonly isDeploy?: boolean },
   session: Session,
 ): Promise<Reply> {
-  const { key, stored, layers } = await openEnvironment(client, request);
+  const { key, stored, layers } = await environmentToChange(client, request);
   // A pipeline must not pass with a mistyped name.
   if (request.isDeploy && stored === undefined && layers.length === 0) {
     throw notFound(
@@ -69,7 +69,7 @@ export async function importVariables(
 ): Promise<Reply> {
   const file = await readText(request.file, session.io);
   const edits = new Map(Object.entries(variablesIn(file, request.file)));
-  const { key, stored, text, layers } = await openEnvironment(client, request);
+  const { key, stored, text, layers } = await environmentToChange(client, request);
   const { [RELEASE_VARIABLE]: release, ...before } = variablesIn(text, key);
   if (release !== undefined && (edits.get(RELEASE_VARIABLE) ?? release) !== release) {
     warn(session.io, `${RELEASE_VARIABLE} in the file is ignored; "dister deploy" changes the release`);
@@ -84,7 +84,7 @@ export async function importVariables(
 
 /** Opens the values that are sealed for old keys, and rolls them out sealed for the current key. */
 export async function resealVariables(client: Client, request: ChangeRequest, session: Session): Promise<Reply> {
-  const { key, stored, text } = await openEnvironment(client, request);
+  const { key, stored, text } = await environmentToChange(client, request);
   const keyId = keyIdOf(await publicKeyFor(client, key));
   const old = Object.entries(variablesIn(text, key)).filter(
     ([, value]) => (parseSealed(value)?.keyId ?? keyId) !== keyId,
@@ -113,6 +113,7 @@ async function rollOutEdits(
     if (copy !== undefined) warn(session.io, advice);
     if (wasPlain) warn(session.io, `${name} was stored as plain text, and may be in backups. Change that password`);
   }
+  assertNoOldValues(value, text, secrets);
   const reply = await rollOut(client, { ...request, value, isEnvironment: true }, session);
   return request.purge && !request.dryRun ? purgeAfter(reply, client, [key], session.io) : reply;
 }
@@ -164,7 +165,7 @@ export async function readVariables(client: Client, { service, key: named }: Lay
 }
 
 /** Returns the key to change, with its value. @throws CommandError if the service runs with other keys only. */
-export async function openEnvironment(client: Client, { service, key = environmentKey(service) }: EnvironmentName) {
+export async function environmentToChange(client: Client, { service, key = environmentKey(service) }: EnvironmentName) {
   const found = await client.services.get(service, { consistency: "linearizable" });
   const reports = found?.instances.flatMap(({ meta }) => configReports(meta)) ?? [];
   const followed = new Set(reports.map((report) => report.key).filter((name) => !isRolloutKey(name)));

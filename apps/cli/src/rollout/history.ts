@@ -6,13 +6,13 @@ import type { Session } from "../session/session.ts";
 import type { Reply } from "../terminal/output.ts";
 import { printable, simpleTable } from "../terminal/table.ts";
 import { sinceText } from "../terminal/units.ts";
-import { type EnvironmentName, openEnvironment } from "./environment.ts";
+import { type EnvironmentName, environmentToChange } from "./environment.ts";
 import { DRY_RUN, type RolloutFlags, showChange, watchRollout, writtenReply } from "./rollout.ts";
 
 const NAMES_SHOWN = 5;
 
 export async function showHistory(client: Client, name: EnvironmentName): Promise<Reply> {
-  const { key } = await openEnvironment(client, name);
+  const { key } = await environmentToChange(client, name);
   const data = await client.rollouts.history(name.service, { key });
   const rows = data.map((entry) => {
     const { version, at, author, status, release, message, rollout } = entry;
@@ -30,7 +30,7 @@ export async function rollBack(
   session: Session,
 ): Promise<Reply> {
   const { service, version } = request;
-  const { key, stored } = await openEnvironment(client, request);
+  const { key, stored } = await environmentToChange(client, request);
   const plan = await client.rollouts.planRollback(service, { key, version });
   const { running, target } = plan;
   const say = (line: string) => session.io[session.json ? "stderr" : "stdout"].write(`${printable(line)}\n`);

@@ -29,6 +29,7 @@ import { shellCommand, startTree } from "@dister/supervisor/processes";
 import { isDisterError } from "@dister/types";
 import { coloredDifference, differenceText } from "../kv/difference.ts";
 import { readValue } from "../kv/value.ts";
+import { assertStaysSealed } from "../secrets/sealed-edits.ts";
 import { clientName } from "../session/connection.ts";
 import { repeatable } from "../session/repeatable.ts";
 import type { Session } from "../session/session.ts";
@@ -97,6 +98,7 @@ export async function withRolloutClient(session: Session, work: (client: Client)
 /** Shows the change of a key, and rolls it out. */
 export async function rollOut(client: Client, request: KeyChange, session: Session): Promise<Reply> {
   const { key, stored, message } = request;
+  assertStaysSealed(key, stored?.value, request.value);
   const services = await client.services.listReadable({ consistency: "linearizable" });
   const { service, instances } = participantsOf(request, services);
   const hasVariables = request.isEnvironment === true || instances.some(({ report }) => report?.isSupervised);

@@ -4,6 +4,7 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { unescape as decodePercents } from "node:querystring";
 import { replaceFile } from "@dister/certificates";
+import type { Client } from "@dister/client";
 import { keyFileName, keyFiles, keyFolders, keyIdOf, publicKeyOf, readPrivateKey } from "@dister/secrets";
 import { assertPrivatePath } from "@dister/types/system";
 import { onDisk } from "../files/files.ts";
@@ -11,6 +12,7 @@ import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
 import { readSecretInput } from "../terminal/secret-input.ts";
+import { publishedKeys } from "./sealed-edits.ts";
 
 export interface PrivateKey {
   readonly keypair: string;
@@ -26,9 +28,16 @@ export function ownKeys(keypairs: readonly string[], env: Io["env"]): PrivateKey
   return files.map((file) => ({ keypair: file.keypair, keyId: file.keyId, secret: readPrivateKey(file) }));
 }
 
-/** Returns the line with the private keys of some key pairs. @throws CommandError if this user has none of them. */
-export function keyLine(keypairs: readonly string[], env: Io["env"]): string {
-  const words = ownKeys(keypairs, env).map(({ keypair, secret }) => `${encodeURIComponent(keypair)}:${secret}`);
+/**
+ * Returns the line with the private keys of some key pairs.
+ * @param client - leaves out the keys that its cluster has never had, such as those of a service with the same name in another cluster.
+ * @throws CommandError if this user has none of the keys.
+ */
+export async function keyLine(keypairs: readonly string[], env: Io["env"], client?: Client): Promise<string> {
+  const published = client && (await Promise.all(keypairs.map((keypair) => publishedKeys(client, keypair))));
+  const words = ownKeys(keypairs, env)
+    .filter(({ keyId }) => published?.some(({ keyIds }) => keyIds.includes(keyId)) ?? true)
+    .map(({ keypair, secret }) => `${encodeURIComponent(keypair)}:${secret}`);
   if (words.length > 0) return words.join(" ");
   const message = `${keyFolders(env)[0]} contains no private key of ${keypairs.join(" or ")}. Run this on the machine and as the user that ran "dister keypair create"`;
   throw new CommandError("DISTER_ERR_KEY_NOT_FOUND", message, EXIT.notFound);

@@ -1,19 +1,34 @@
 // Seals the values that a command is about to store. This needs only the public key, so a pipeline can do it.
 
-import type { Client } from "@dister/client";
-import { isSealed, keypairOf, publicKeyKey, RELEASE_VARIABLE, type Variables } from "@dister/model";
-import { seal } from "@dister/secrets";
+import type { Client, Value } from "@dister/client";
+import {
+  isSealed,
+  keypairOf,
+  parseEnvironment,
+  publicKeyKey,
+  RELEASE_VARIABLE,
+  unsealedNames,
+  type Variables,
+} from "@dister/model";
+import { keyIdOf, seal } from "@dister/secrets";
 import { refused } from "../terminal/failure.ts";
 
 /** A shorter value occurs in other text by chance. */
 const COPY_CHARS_MIN = 8;
 
+/** Returns the public keys that this cluster has had for a key pair, and their ids, the current key first. */
+export async function publishedKeys(client: Client, keypair: string) {
+  const { value = "", modifyIndex = 0 } = (await client.kv.record(publicKeyKey(keypair))) ?? {};
+  const publicKeys = String(value).split(/\s+/).filter(Boolean);
+  return { publicKeys, keyIds: publicKeys.map(keyIdOf), modifyIndex };
+}
+
 /** Returns the public key for the values of an environment. @throws CommandError if there is none. */
 export async function publicKeyFor(client: Client, key: string): Promise<string> {
   const keypair = keypairOf(key);
   if (keypair === undefined) throw refused(`${key} cannot contain sealed values. Use a key such as SERVICE/env`);
-  const publicKey = await client.kv.get(publicKeyKey(keypair));
-  if (publicKey !== undefined) return String(publicKey).trim();
+  const [publicKey] = (await publishedKeys(client, keypair)).publicKeys;
+  if (publicKey !== undefined) return publicKey;
   throw refused(`${keypair} has no key pair. Run "dister keypair create ${keypair}" on a machine of the service`);
 }
 
@@ -28,7 +43,7 @@ export function secretsAmong(
 ): Map<string, string> {
   if (named.includes(RELEASE_VARIABLE)) throw refused(`${RELEASE_VARIABLE} names the code, and cannot be sealed`);
   const missing = named.filter((name) => !edits.has(name));
-  if (missing.length > 0) throw refused(`the file does not set ${missing.join(", ")} of --secret; nothing was changed`);
+  if (missing.length > 0) throw refused(`--secret names ${missing.join(", ")}, but the file has no such variable`);
   const secrets = new Map<string, string>();
   for (const [name, value] of edits) {
     const isSecret = named.includes(name) || (Object.hasOwn(stored, name) && isSealed(stored[name]!));
@@ -37,6 +52,16 @@ export function secretsAmong(
   return secrets;
 }
 
+/** For the commands that write a whole value. @throws CommandError if the new value replaces a sealed variable with plain text. */
+export function assertStaysSealed(key: string, oldValue: Value = "", newValue: Value = ""): void {
+  const [before = {}, after = {}] = [oldValue, newValue].map((value) => parseEnvironment(value).variables);
+  const names = unsealedNames(before, after).join(", ");
+  if (names === "") return;
+  const remedy = 'Use "dister env set" or "dister env import", which seal it again, or first "dister env unset"';
+  throw refused(`${names} in ${key} is sealed, and this would store it as plain text. ${remedy}`);
+}
+
+/** Returns the sealed form of each value, by name. */
 export async function sealAll(client: Client, key: string, secrets: ReadonlyMap<string, string>) {
   const sealed = new Map<string, string>();
   if (secrets.size === 0) return sealed;
@@ -52,4 +77,14 @@ export function plainCopyOf(secret: string, text: string, variables: Variables):
   const contains = (other: string): boolean => spellings.some((spelling) => other.includes(spelling));
   const [name] = Object.entries(variables).find(([, value]) => contains(value)) ?? [];
   return name ?? (text.match(/#.*/g)?.some(contains) ? "a comment" : undefined);
+}
+
+/** @throws CommandError if a line that is commented out, and that was not stored before, gives a sealed variable a plain value. */
+export function assertNoOldValues(text: string, stored: string, secrets: ReadonlyMap<string, string>): void {
+  for (const [line, name, value] of text.matchAll(/#[ \t]*(?:export[ \t]+)?([\w.-]+)[ \t]*=[ \t]*(\S+)/g)) {
+    if (!secrets.has(name!) || isSealed(value!) || stored.includes(line)) continue;
+    throw refused(
+      `a comment in the file has another value of ${name}, and comments are stored as plain text. Remove it`,
+    );
+  }
 }

@@ -8,6 +8,7 @@ import {
   configReports,
   durationText,
   type InstanceReport,
+  isLoopback,
   keypairsOf,
   NO_RELEASE,
   releasePart,
@@ -63,6 +64,13 @@ export async function install(request: InstallRequest, globals: GlobalOptions, i
 
   const script = process.argv[1]!;
   if (script.includes("/_npx/")) throw setupError("a unit cannot rely on the cache of npx: install dister globally");
+  const ca = io.env["DISTER_CA_FILE"];
+  const isRemoteHttps = (url: string): boolean => url.startsWith("https:") && !isLoopback(new URL(url).hostname);
+  if (!ca && io.env["NODE_EXTRA_CA_CERTS"] && urls.some(isRemoteHttps)) {
+    throw setupError(
+      "the unit does not get NODE_EXTRA_CA_CERTS. Unset it, and name the CA of the cluster in DISTER_CA_FILE",
+    );
+  }
   const here = currentFolder(io);
   // A variable at the start can expand to a relative or an absolute path, so only `dister run` can complete such a folder.
   const isOpen = request.cwd?.startsWith("$") === true;
@@ -87,7 +95,6 @@ export async function install(request: InstallRequest, globals: GlobalOptions, i
 
   const stateDir = request.stateDir === undefined ? [] : [`--state-dir=${resolve(here, request.stateDir)}`];
   const options = [...request.words, `--cwd=${cwd}`, ...stateDir, "--installed"];
-  const ca = io.env["DISTER_CA_FILE"];
   const text = runUnitText({
     name: unit,
     installation: {

@@ -2,11 +2,12 @@
 
 import { rmSync } from "node:fs";
 import type { Client } from "@dister/client";
-import { publicKeyKey } from "@dister/model";
+import { publicKeyKey, sealedText } from "@dister/model";
 import { createPrivateKey, keyFiles, keyFolders, keyIdOf, publicKeyOf, SYSTEM_KEY_FOLDER } from "@dister/secrets";
 import type { Command } from "commander";
 import { onDisk } from "../files/files.ts";
 import { keyLine, readKeyLine, storeKey } from "../secrets/key-line.ts";
+import { publishedKeys } from "../secrets/sealed-edits.ts";
 import { filled } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import { repeatable } from "../session/repeatable.ts";
@@ -15,6 +16,13 @@ import { refused } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
+
+/** A key pair that gets a new key. */
+interface Addition extends Awaited<ReturnType<typeof publishedKeys>> {
+  readonly keypair: string;
+  /** The last line of the output, which tells the user the next step. */
+  readonly next: string;
+}
 
 export function addKeypair(program: Command, session: Session): void {
   const { io } = session;
@@ -36,8 +44,8 @@ export function addKeypair(program: Command, session: Session): void {
     .description("Print the private keys as one line, for another machine or a safe place")
     .argument("<service...>")
     .addHelpText("after", examples("dister keypair export shop | ssh root@vm2 dister keypair import"))
-    .action((services: string[]) => {
-      const line = keyLine(services, io.env);
+    .action(async (services: string[]) => {
+      const line = await keyLine(services, io.env);
       session.show({ data: line, text: line });
     });
   keypair
@@ -49,9 +57,10 @@ export function addKeypair(program: Command, session: Session): void {
 
 /** Can be repeated: it changes nothing if this machine already has the key. */
 async function create(client: Client, keypair: string, io: Io): Promise<Reply> {
-  const { keyId } = (await currentKey(client, keypair)) ?? {};
+  const published = await publishedKeys(client, keypair);
+  const [keyId] = published.keyIds;
   const next = `Then seal a value with: dister env set ${keypair} --secret NAME`;
-  if (keyId === undefined) return await addKey(client, { keypair, ifModifyIndex: 0, next }, io);
+  if (keyId === undefined) return await addKey(client, { ...published, keypair, next }, io);
   const file = keyFiles(keypair, keyFolders(io.env)).find((one) => one.keyId === keyId);
   if (file !== undefined) return { data: file, text: `${keypair} already has the key ${keyId}, in ${file.path}` };
   const remedy = 'Copy it here with "dister keypair export" and "import". If it is lost, use "dister keypair rotate"';
@@ -59,23 +68,22 @@ async function create(client: Client, keypair: string, io: Io): Promise<Reply> {
 }
 
 async function rotate(client: Client, keypair: string, io: Io): Promise<Reply> {
-  const { ifModifyIndex } = (await currentKey(client, keypair)) ?? noKeypair(keypair);
+  const published = await publishedKeys(client, keypair);
+  if (published.keyIds.length === 0) noKeypair(keypair);
   const next = `Then seal the present values for the new key with: dister env reseal ${keypair}`;
-  return await addKey(client, { keypair, ifModifyIndex, next }, io);
+  return await addKey(client, { ...published, keypair, next }, io);
 }
 
 /** The private key is on disk before its public key is published, so that no value is sealed for a key that nobody has. */
-async function addKey(
-  client: Client,
-  { keypair, ifModifyIndex, next }: { keypair: string; ifModifyIndex: number; next: string },
-  io: Io,
-): Promise<Reply> {
+async function addKey(client: Client, { keypair, publicKeys, modifyIndex, next }: Addition, io: Io): Promise<Reply> {
   const secret = await createPrivateKey();
   const publicKey = await publicKeyOf(secret);
   const keyId = keyIdOf(publicKey);
   const path = await storeKey({ keypair, keyId, secret }, keyFolders(io.env)[0]);
   await keysChanged(io);
-  await repeatable(client.kv.set(publicKeyKey(keypair), publicKey, { ifModifyIndex }));
+  await repeatable(
+    client.kv.set(publicKeyKey(keypair), [publicKey, ...publicKeys].join("\n"), { ifModifyIndex: modifyIndex }),
+  );
   const lines = [
     `created the key ${keyId} for ${keypair}, in ${path}`,
     "No backup of the cluster contains it. Keep a copy in a safe place, and give it to each machine of the service:",
@@ -93,18 +101,22 @@ async function importKeys(io: Io): Promise<Reply> {
   return { data: paths, text: paths.map((path) => `wrote ${path}`).join("\n") };
 }
 
-/** Keeps the current key, and each key that a stored value or a running trial in the folder of the key pair is sealed for. */
+/**
+ * Removes only keys that this cluster has replaced, because any other key may belong to another cluster. Keeps each key that a stored
+ * value or a running trial in the folder of the key pair is sealed for.
+ */
 async function purge(client: Client, keypair: string, io: Io): Promise<Reply> {
   const files = keyFiles(keypair, keyFolders(io.env).slice(0, 1));
-  const current = (await currentKey(client, keypair)) ?? noKeypair(keypair);
-  // With the wrong cluster, or after a restore, every key of this machine would look unused.
-  if (!files.some(({ keyId }) => keyId === current.keyId)) {
-    throw refused(`the current key ${current.keyId} is not in ${keyFolders(io.env)[0]}. Import it first`);
+  const [current = noKeypair(keypair), ...replaced] = (await publishedKeys(client, keypair)).keyIds;
+  if (!files.some(({ keyId }) => keyId === current)) {
+    throw refused(`the current key ${current} is not in ${keyFolders(io.env)[0]}. Import it first`);
   }
-  const old = files.filter(({ keyId }) => keyId !== current.keyId);
+  const old = files.filter(({ keyId }) => keyId !== current && replaced.includes(keyId));
+  const unknown = files.filter(({ keyId }) => keyId !== current && !replaced.includes(keyId));
   const users = new Map<string, string>();
   for await (const { key, value } of client.kv.list(`${keypair}/`)) {
-    for (const { keyId } of old) if (String(value).includes(`sealed:${keyId}:`)) users.set(keyId, key);
+    for (const { keyId } of old)
+      if (String(value).includes(sealedText({ keyId, ciphertext: "" }))) users.set(keyId, key);
   }
   const unused = old.filter(({ keyId }) => !users.has(keyId));
   for (const { path } of unused) onDisk("remove", path, () => rmSync(path));
@@ -114,14 +126,11 @@ async function purge(client: Client, keypair: string, io: Io): Promise<Reply> {
     ...[...users].map(
       ([keyId, key]) => `kept the key ${keyId}, because ${key} needs it. Run "dister env reseal" first`,
     ),
+    ...unknown.map(({ path }) => `kept ${path}, because this cluster does not know that key`),
   ];
-  const data = { removed: unused.map(({ keyId }) => keyId), kept: [current.keyId, ...users.keys()] };
+  const kept = files.filter((file) => !unused.includes(file));
+  const data = { removed: unused.map(({ keyId }) => keyId), kept: kept.map(({ keyId }) => keyId) };
   return { data, text: lines.map(printable).join("\n") || `this machine has no old keys of ${keypair}` };
-}
-
-async function currentKey(client: Client, keypair: string) {
-  const record = await client.kv.record(publicKeyKey(keypair));
-  return record && { keyId: keyIdOf(String(record.value).trim()), ifModifyIndex: record.modifyIndex };
 }
 
 function noKeypair(keypair: string): never {

@@ -178,7 +178,7 @@ export class Machine {
 
   get howToStartOver(): string {
     const { configFolder, data } = this.paths;
-    return `To set it up again, stop its node and remove ${configFolder}${this.isSystem ? ` and ${data}` : ""}.`;
+    return `To set it up again, stop its node and remove ${configFolder}${this.isSystem ? `, ${data}, and ${localNodeKeyPath(this.#apiPort)}` : ""}.`;
   }
 
   /** Changes one key of the configuration, and keeps its comments. */

@@ -46,6 +46,8 @@ export class RunService {
     if (version < SYSTEMD_VERSION_MIN) {
       throw setupError(`--install needs systemd ${SYSTEMD_VERSION_MIN} or newer, and this machine has ${version}`);
     }
+    // A node from release 0.1.0 has not published its key yet, and the root token must not go to a stranger on its port.
+    if (exists(service.machine.paths.ca)) await service.machine.publishNodeKey();
     return service;
   }
 

@@ -19,7 +19,7 @@ export async function assertKeysSuffice(
   tokens: TokenSources,
 ): Promise<void> {
   await using client = tokens.connect(tokens.given ?? tokens.root ?? tokens.stored?.secret ?? "");
-  // If the token cannot read a key, the choice of the token gives the better error.
+  // Read errors are ignored here, because `chooseToken` reports missing rights more clearly.
   const texts = await Promise.all(envKeys.map((key) => client.kv.get(key).catch(() => undefined)));
   const variables = layeredVariables(texts.map((text) => parseEnvironment(text ?? "").variables ?? {}));
   for (const [name, value] of Object.entries(variables)) {

@@ -1,14 +1,15 @@
 import { spawn } from "node:child_process";
-import { mkdirSync } from "node:fs";
+import { existsSync, mkdirSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as delay } from "node:timers/promises";
 import { connect } from "@dister/client";
+import { localNodeKeyPath } from "@dister/model";
 import { DEFAULT_PORTS, DisterError } from "@dister/types";
 import type { UpOptions } from "../session/session.ts";
 import { EXIT, type ExitCode } from "../terminal/exit-code.ts";
 import { type Io, onEnding } from "../terminal/io.ts";
-import { type Reply, showReply } from "../terminal/output.ts";
+import { type Reply, showReply, warn } from "../terminal/output.ts";
 import { formatTable } from "../terminal/table.ts";
 import { daemonScript } from "./daemon-script.ts";
 
@@ -46,6 +47,9 @@ export async function up(options: UpOptions, io: Io, daemon?: string): Promise<E
   const ending = new AbortController();
   const { signal } = ending;
   const nodes = nodesOf(options);
+  for (const path of nodes.map(({ ports }) => localNodeKeyPath(ports.api)).filter(existsSync)) {
+    warn(io, `because of ${path}, clients accept only the installed node at that port. Choose another --base-port`);
+  }
   const script = daemon ?? (await daemonScript(io));
   const endListening = onEnding(io, () => ending.abort());
   let isReady = false;

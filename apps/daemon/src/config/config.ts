@@ -24,7 +24,7 @@ type Tree = { [key: string]: unknown };
  * and those that Kubernetes sets for a service named `dister`.
  */
 const OTHER_VARIABLES =
-  /^DISTER_(URL|TOKEN|TOKEN_FILE|CA_FILE|CFG|TREE|LOCK_TOKEN|LOCK_FENCE|PORT|PORT_.*|SERVICE_HOST|SERVICE_PORT.*)$/;
+  /^DISTER_(URL|TOKEN|TOKEN_FILE|CA_FILE|KEYPAIR_DIR|CFG|TREE|LOCK_TOKEN|LOCK_FENCE|PORT|PORT_.*|SERVICE_HOST|SERVICE_PORT.*)$/;
 
 const PREFIX = "DISTER_";
 
@@ -153,7 +153,7 @@ function readConfigFile(path: string | undefined): Tree | undefined {
     const got = (cause as Error).message;
     throw new DisterError("DISTER_ERR_CONFIG", { key: "--cfg", got, allowed: "a readable file" }, { cause });
   }
-  // Nobody has named this file, and a configuration can run programs.
+  // Without --cfg, the file comes from the current folder, where another user may have planted it.
   if (path === undefined) assertPrivatePath(file, { isShared: true });
   const tree = parseJsonc(
     text,

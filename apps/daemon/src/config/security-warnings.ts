@@ -8,7 +8,7 @@ import { requiresCredentials, SECRET_KEYS, secretList } from "./secrets.ts";
 /** Shorter secrets can be guessed: every host that a node connects to can try them offline. */
 const SECRET_CHARS_MIN = 16;
 
-/** Warns about paths that any user can have planted, or can change. It is no error, because volumes of containers often are such. */
+/** Warns about paths that other users control. This is only a warning, because everyone can write to many volumes of containers. */
 export function warnOpenPaths(config: Config, logger: Logger): void {
   const { SavePath, LogPath, SecretFile, ClientSecretFile, Backups, Agent, Tls, Checks } = config;
   const folders = [SavePath, LogPath, Backups.folder, Agent.folder];

@@ -17,8 +17,8 @@ export interface ClientOptions {
   readonly token?: string | TokenSource | undefined;
   /**
    * PEM file with the CA of the cluster, or with the public key of one node; empty: none. Default: `DISTER_CA_FILE`. With it, the
-   * client uses TLS for every address, and trusts no other CA. The node that `dister init` or `dister join` has installed on this
-   * machine is always verified, without this option.
+   * client uses TLS for every address, and trusts no other CA. Without this option, the node that `dister init` or `dister join` has
+   * installed on this machine is verified by its own key, whatever `DISTER_CA_FILE` says.
    */
   readonly caFile?: string | undefined;
   /** Sends the token to other machines even without https; default: only if `DISTER_INSECURE` is `true`. */
@@ -116,7 +116,7 @@ export function resolveSettings(options: ClientOptions, platform: Platform): Set
 
 /** A node that can be verified gets https in place of http, and the client never falls back. */
 function accessTo(given: string, { caFile, fetch }: ClientOptions, platform: Platform) {
-  const trustFile = platform.localTrustFile?.(given) ?? caFile ?? platform.env["DISTER_CA_FILE"];
+  const trustFile = caFile ?? platform.localTrustFile?.(given) ?? platform.env["DISTER_CA_FILE"];
   if (!trustFile) return { url: given, fetch: fetch ?? platform.fetch };
   if (platform.verifiedFetch === undefined) throw invalid("caFile", trustFile, "none in a browser");
   return { url: given.replace(/^http:/, "https:"), trustFile, fetch: fetch ?? platform.verifiedFetch(trustFile) };

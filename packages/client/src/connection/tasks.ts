@@ -134,7 +134,7 @@ export class Tasks {
   }
 
   #warn(error: Error): void {
-    // A stranger takes the port during an outage, whose warning must not hide that.
+    // A failed verification gets its own warning, so that an earlier warning about the outage does not suppress it.
     const outage = error.message.includes(UNVERIFIED) ? "stranger" : "outage";
     const kind = isRetryable(error) ? outage : error.message;
     const [lastMs, nowMs] = [this.#warnedMs.get(kind), this.#platform.clock.nowMs()];

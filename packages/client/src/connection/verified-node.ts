@@ -25,7 +25,7 @@ export function localTrustFile(url: string): string | undefined {
   try {
     return isLoopback(hostname) && existsSync(path) ? path : undefined;
   } catch {
-    // The permission model of Node.js can forbid the look.
+    // With `node --permission`, `existsSync` throws if /etc is not readable.
     return undefined;
   }
 }

@@ -33,7 +33,7 @@ export class Participants {
       if (name === undefined) continue;
       await services.get(name, call).catch((error: unknown) => {
         if (!isDisterError(error, "DISTER_ERR_DENIED")) return;
-        const source = `The subscriber that says so is at ${address}, and has the token ${token}`;
+        const source = `A subscriber at ${address}, with the token ${token}, claims to belong to ${name}`;
         const message = `${name} also follows ${key} and must take part in its rollout. Give this token the rule "service:read ${name}". ${source}`;
         throw new DisterError(error.code, error.details, { message });
       });

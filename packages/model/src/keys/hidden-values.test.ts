@@ -8,7 +8,7 @@ test.each(["env", "shop/env", "shop/env@trial", "shop/.env", "shop/prod.env", "s
   (key) => expect(isEnvironment(key, "anything")).toBe(true),
 );
 
-test.each(["A=1", "broken\n export DB_URL = x", "# OLD=1", '{"a":1, "DB":"x', `${ENVIRONMENT_MARK}\na=1`])(
+test.each(["A=1", '{"A":1}', "broken\n export DB_URL = x", "# OLD=1", '{"a":1, "DB":"x', `${ENVIRONMENT_MARK}\na=1`])(
   "%j is an environment under any key, also as bytes and on trial",
   (text) => {
     expect(isEnvironment("k", text)).toBe(true);
@@ -17,9 +17,12 @@ test.each(["A=1", "broken\n export DB_URL = x", "# OLD=1", '{"a":1, "DB":"x', `$
   },
 );
 
-test.each(["blue", '{"poolSize":10,"currency":"EUR"}', "QQ==", "http://h/?A=1"])("%j is no environment", (text) => {
-  expect(isEnvironment("shop/envelope", text)).toBe(false);
-});
+test.each(["blue", '{"rates":{"EUR":1}}', '{"poolSize":10,"currency":"EUR"}', "QQ==", "http://h/?A=1"])(
+  "%j is no environment",
+  (text) => {
+    expect(isEnvironment("shop/envelope", text)).toBe(false);
+  },
+);
 
 test("only the release is shown with its value", () => {
   expect(hiddenLines("k@trial", onTrial("A=1\nB=sealed:0123abcd:AAAA\nRELEASE=v1"))).toEqual([

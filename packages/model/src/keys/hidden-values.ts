@@ -2,7 +2,7 @@
 
 import { environmentChanges, parseEnvironment, RELEASE_VARIABLE } from "./environment.ts";
 import { parseTrial, trialKey } from "./rollout.ts";
-import { isSealed } from "./sealed-value.ts";
+import { isSealed, unsealedNames } from "./sealed-value.ts";
 
 type Value = string | Uint8Array;
 
@@ -11,8 +11,9 @@ export const ENVIRONMENT_MARK = "# dister: environment";
 
 /** Matches `shop/env`, `shop/.env`, `shop/prod.env`, and `shop/.env.local`. */
 const KEY_NAME = /(?:^|[/.])env(?:\.[^/]*)?$/i;
-/** A line or a JSON member that sets a name in upper case. The padding at the end of base64 text does not match. */
-const VARIABLE = /^[ \t\uFEFF#]*(?:export[ \t]+)?[A-Z_][A-Z\d_]*[ \t]*=(?!=?$)|[{,]\s*"[A-Z_][A-Z\d_]*"\s*:/m;
+/** A line that sets a name in upper case. The padding at the end of base64 text does not match. */
+const ASSIGNMENT = /^[ \t\uFEFF#]*(?:export[ \t]+)?[A-Z_][A-Z\d_]*[ \t]*=(?!=?$)/m;
+const JSON_MEMBER = /[{,]\s*"[A-Z_][A-Z\d_]*"\s*:/;
 
 /**
  * Whether a key is an environment, by its name or by any of the given values. The values need not be valid, because a malformed
@@ -22,7 +23,7 @@ export function isEnvironment(key: string, ...values: readonly (Value | undefine
   if (KEY_NAME.test(isTrialKey(key) ? key.slice(0, -trialKey("").length) : key)) return true;
   return values.some((value = "") => {
     const text = textOf(key, value);
-    return VARIABLE.test(text) || text.includes(ENVIRONMENT_MARK);
+    return ASSIGNMENT.test(text) || hasJsonVariable(text) || text.includes(ENVIRONMENT_MARK);
   });
 }
 
@@ -45,8 +46,20 @@ export function changedNameLines(key: string, oldValue: Value = "", newValue: Va
   const lines = Object.entries(environmentChanges(before, after)).flatMap(([kind, names]) =>
     names.length > 0 ? `${kind}: ${names.map(nameText).join(", ")}` : [],
   );
+  const unsealed = unsealedNames(before, after);
+  if (unsealed.length > 0) lines.push(`warning: no longer sealed, but stored as plain text: ${unsealed.join(", ")}`);
   if (oldProblem !== undefined) lines.unshift(`the old value is an ${oldProblem}`);
   return lines.length > 0 ? lines : ["no variable changes"];
+}
+
+/** In valid JSON only the top level counts, so that `{"rates":{"EUR":1}}` is ordinary configuration. */
+function hasJsonVariable(text: string): boolean {
+  if (!JSON_MEMBER.test(text)) return false;
+  try {
+    return Object.keys(JSON.parse(text)).some((name) => JSON_MEMBER.test(`{"${name}":`));
+  } catch {
+    return true;
+  }
 }
 
 /** Returns the text of a value. For the key of a trial, returns the value that is on trial. */

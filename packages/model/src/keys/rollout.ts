@@ -157,7 +157,7 @@ const RESTART_SUFFIX = "@restart";
 const REPORT_META = "dister.config.";
 /** Of a value in `meta`. */
 const REPORT_CHARS_MAX = 1_024;
-/** Of the stages, the warnings, and the names in a {@link Rollout}. */
+/** The most stages, warnings, or names of variables that are read from a {@link Rollout}. */
 const ITEMS_MAX = 1_000;
 
 const MILLISECONDS = when<number>((ms) => Number.isFinite(ms) && ms >= 0);

@@ -1,5 +1,7 @@
 // How a sealed value looks, and which key pair it needs. `@dister/secrets` does the encryption.
 
+import type { Variables } from "./environment.ts";
+
 const SEALED = /^sealed:([a-z0-9]{8}):(.*)$/s;
 
 /** The parts of a variable's value that has the form `sealed:KEYID:BASE64`. */
@@ -24,6 +26,13 @@ export function isSealed(value: string): boolean {
   return SEALED.test(value);
 }
 
+/** Returns the names of the sealed variables that a change gives a plain value. */
+export function unsealedNames(before: Variables, after: Variables): string[] {
+  return Object.keys(before).filter(
+    (name) => isSealed(before[name]!) && Object.hasOwn(after, name) && !isSealed(after[name]!),
+  );
+}
+
 /**
  * Returns the name of the key pair that seals the values of an environment. That is the folder of its key: `shop` for `shop/env`, and
  * also for `shop/env/eu`. A key outside of all folders has no key pair.
@@ -37,7 +46,10 @@ export function keypairsOf(keys: readonly string[]): string[] {
   return [...new Set(keys.flatMap((key) => keypairOf(key) ?? []))];
 }
 
-/** Returns the key that stores the public half of a key pair. A rule that allows writing `NAME/env` does not cover it. */
+/**
+ * Returns the key that stores the public keys of a key pair: the current one, and then the old ones, a line each. A rule that allows
+ * writing `NAME/env` does not cover it.
+ */
 export function publicKeyKey(keypair: string): string {
   return `${keypair}/@public-key`;
 }

@@ -14,7 +14,7 @@ const META_ENTRY_BYTES = 60;
 
 /** The newest events, limited by number and size. */
 export class ChangeHistory {
-  /** Number of parts in the database. */
+  /** The database has at most this many parts. It never shrinks, because a restart may divide the same events into fewer parts. */
   savedPartCount = 0;
   /** True from the command `kvPurge` until the database is replaced, because its free space may still contain erased values. */
   needsNewDatabase = false;
@@ -52,7 +52,7 @@ export class ChangeHistory {
     if (this.#purges.size > 0) this.#erasePurged();
   }
 
-  /** Erases the values that a key had lost by this log id. It takes effect in the next {@link add}, in one pass for all keys. */
+  /** Erases the values of a key that were overwritten or deleted up to this log id. The next {@link add} does that for all keys. */
   purge(key: string, logId: LogId): void {
     this.#purges.set(key, logId);
   }
@@ -109,6 +109,9 @@ export class ChangeHistory {
         this.#events[at] = { ...event, record: null, previous: null, erased: "record" };
       } else if (event.previous !== null) this.#events[at] = { ...event, previous: null, erased: "previous" };
       seen.add(event.key);
+      const bytes = eventBytes(this.#events[at]!);
+      this.#bytes += bytes - this.#sizes[at]!;
+      this.#sizes[at] = bytes;
     }
     this.#purges.clear();
   }

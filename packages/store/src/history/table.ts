@@ -29,13 +29,14 @@ export const HISTORY_TABLE: Table<HistoryState & StateHead, true> = {
   // Checkpoints are usually further apart than the history is long, so each writes all of it.
   takeChanges({ history }) {
     const [parts, oldCount] = [history.parts(), history.savedPartCount];
-    history.savedPartCount = parts.length;
+    history.savedPartCount = Math.max(oldCount, parts.length);
     return historyRows(history.oldest, parts, oldCount);
   },
   allRows: ({ history }) => historyRows(history.oldest, history.parts(), 0),
   load({ history, appliedLogId }, read) {
     const [oldest, ...parts] = read(NAME);
     if (oldest === undefined) return;
+    history.savedPartCount = parts.length;
     history.clear(Number(oldest[1]));
     history.add(
       parts.flatMap(([, cell]) => JSON.parse(String(cell)) as ChangeEvent[]),

@@ -1,4 +1,4 @@
-import { access, chmod, open, rename, rm, writeFile } from "node:fs/promises";
+import { access, chmod, open, rename, rm, stat, statfs, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import { DisterError } from "@dister/types";
 import { MEMORY_PATH } from "./database.ts";
@@ -27,6 +27,12 @@ export function outgoingPath(path: string): string {
 /** Database file that is written from memory before it replaces a damaged one. */
 export function rewrittenPath(path: string): string {
   return `${path}.new`;
+}
+
+/** Whether the disk has three times the size of a database free: for a new copy, for its write-ahead log, and as a reserve. */
+export async function hasRoomForRewrite(path: string): Promise<boolean> {
+  const [{ size }, { bavail, bsize }] = await guarded("read", path, () => Promise.all([stat(path), statfs(path)]));
+  return bavail * bsize > 3 * size;
 }
 
 /** Creates the database file if it is missing, with access for the owner only, and removes unfinished databases. */

@@ -40,6 +40,7 @@ test.each([
   ["one field of a sealed value is masked", "unknown id a7f3k9x2m4q8.", "unknown id [ACCOUNT]."],
   ["the start of a sealed value is masked", '"correct-ho"... is not valid JSON', '"[LOGIN]"... is not valid JSON'],
   ["a sealed value in hex is masked", Buffer.from(SEALED.LOGIN).toString("hex"), "[LOGIN]"],
+  ["a sealed value in a logged Buffer is masked", inspect(Buffer.from(SEALED.LOGIN)), "<Buffer [LOGIN]>"],
   ["a sealed value in a header is masked", `Basic ${btoa(`shop:${SEALED.LOGIN}`)}`, "Basic c2hvcDpj[LOGIN]"],
 ])("%s", (_name, line, expected) => {
   expect(maskedLines([line], SEALED, Object.keys(SEALED))).toEqual([expected]);

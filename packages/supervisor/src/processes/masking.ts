@@ -37,7 +37,9 @@ export function maskedLines(lines: readonly string[], variables: Variables, seal
 /** Returns all parts of a value with the length of a fragment: as text, as hex, and as base64 at any offset in a longer text. */
 function fragmentsOf(value: string): string[] {
   const bytes = Buffer.from(value);
-  const texts = [value, bytes.toString("hex"), ...[0, 1, 2].map((offset) => bytes.toString("base64", offset))];
+  // Node.js prints a Buffer as hex with spaces.
+  const hex = [bytes.toString("hex"), bytes.toString("hex").replace(/..(?!$)/g, "$& ")];
+  const texts = [value, ...hex, ...[0, 1, 2].map((offset) => bytes.toString("base64", offset))];
   return texts.flatMap((text) =>
     Array.from({ length: text.length - FRAGMENT_CHARS + 1 }, (_, at) => text.slice(at, at + FRAGMENT_CHARS)),
   );

@@ -10,7 +10,7 @@ function problemsAfter(script: string, path: string): (string | undefined)[] {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "dister-path-")));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   execSync(`umask 022; mkdir -p a/b; ${script}`, { cwd: folder });
-  return [false, true].map((isShared) => pathProblem(join(folder, path), { isShared })?.replace(`${folder}/`, ""));
+  return [false, true].map((isShared) => pathProblem(`${folder}/${path}`, { isShared })?.replace(`${folder}/`, ""));
 }
 
 describe.skipIf(process.platform === "win32")("pathProblem", () => {
@@ -22,6 +22,7 @@ describe.skipIf(process.platform === "win32")("pathProblem", () => {
     ["ln -s loop loop", "loop", undefined],
     ["chmod 1777 a", "a", "every user can write to a"],
     ["chmod 1777 a; ln -s a/. link", "link", "every user can write to a"],
+    ["chmod 777 a; ln -s a/b link", "link/../file", "every user can write to a"],
     ["chmod 777 a", "a/b", "every user can write to a"],
     ["chmod 777 a", "a/new", "every user can write to a"],
     ["touch a/file; chmod 666 a/file", "a/file", "every user can write to a/file"],

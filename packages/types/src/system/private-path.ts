@@ -2,7 +2,7 @@
 
 import { lstatSync, readFileSync, readlinkSync, type Stats } from "node:fs";
 import { userInfo } from "node:os";
-import { dirname, join, resolve } from "node:path";
+import { dirname, join } from "node:path";
 import { DisterError } from "../base/errors.ts";
 
 /** How strictly a path is judged. */
@@ -28,7 +28,8 @@ export function pathProblem(path: string, { isShared = false, mustExist = false 
   if (process.geteuid === undefined) return undefined;
   // In a user namespace, the files of root have another number.
   const trusted = [process.geteuid(), 0, lstatSync("/").uid];
-  const names = resolve(path).split("/").filter(Boolean);
+  // The path is not normalized, because `..` after a link leads to the parent of its target.
+  const names = namesIn(path.startsWith("/") ? path : `${process.cwd()}/${path}`);
   let folder = "/";
   for (let linkCount = 0; names.length > 0 && linkCount <= LINKS_MAX; ) {
     const entry = join(folder, names.shift()!);
@@ -38,7 +39,7 @@ export function pathProblem(path: string, { isShared = false, mustExist = false 
     if (!trusted.includes(stats.uid) && !isOwnerChosen) return `${entry} belongs to another user (uid ${stats.uid})`;
     if (stats.isSymbolicLink()) {
       const target = readlinkSync(entry);
-      names.unshift(...target.split("/").filter((name) => name !== "" && name !== "."));
+      names.unshift(...namesIn(target));
       if (target.startsWith("/")) folder = "/";
       linkCount++;
       continue;
@@ -69,6 +70,10 @@ export function readPrivateFile(path: string): string {
   assertPrivatePath(dirname(path));
   assertPrivatePath(path, { mustExist: true });
   return readFileSync(path, "utf8");
+}
+
+function namesIn(path: string): string[] {
+  return path.split("/").filter((name) => name !== "" && name !== ".");
 }
 
 /** Returns undefined for a path that this user cannot reach, and therefore cannot use either. */

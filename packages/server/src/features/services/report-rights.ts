@@ -7,7 +7,7 @@ import type { Rule, ServiceConfig } from "@dister/types";
 /** It is shorter than any valid report, so `meta` stays within its size limit. */
 const REFUSED = "ignored: needs kv:read";
 
-/** Replaces each other report with a note. Refusing the whole registration would take a healthy instance out of use. */
+/** Replaces the reports about forbidden keys with a note. Refusing the whole registration would take a healthy instance out of use. */
 export function withAllowedReports(services: ServiceConfig[], rules: readonly Rule[]): ServiceConfig[] {
   if (rules.includes("kv:read")) return services;
   const readable = grantedPrefixes(rules, "kv:read");

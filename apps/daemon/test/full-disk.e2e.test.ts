@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { reservePorts, until } from "@dister/testing/system";
@@ -66,5 +66,23 @@ describe("a full disk", () => {
       expect(await api(url, "GET", `/kv?k=${key}`)).toMatchObject({ status: 200, data: value });
     }
     expect(await again.signal("SIGTERM")).toMatchObject({ code: 0 });
+  });
+
+  it.skipIf(!mounted)("does not fail a checkpoint for the new database that a purge asks for", async () => {
+    rmSync(join(folder, "dister.db"), { recursive: true, force: true });
+    execFileSync("mount", ["-o", "remount,size=300m", folder]);
+    const url = `http://127.0.0.1:${ports[2]}`;
+    const first = await started();
+    for (let i = 0; i < 40; i++) await api(url, "POST", "/kv", { [`key${i}`]: "v".repeat(500_000) });
+    // Small changes displace the large ones, which each checkpoint would write again.
+    const small = Object.fromEntries(Array.from({ length: 1_000 }, (_, at) => [`small${at}`, ""]));
+    for (let i = 0; i < 10; i++) await api(url, "POST", "/kv", small);
+    await first.signal("SIGTERM");
+    const daemon = await started();
+    expect(await api(url, "POST", "/purge", ["key0"])).toMatchObject({ result: 1 });
+    const { bavail, bsize } = statfsSync(folder);
+    execFileSync("fallocate", ["-l", String(bavail * bsize - 10_000_000), join(folder, "filler")]);
+    expect(await daemon.signal("SIGTERM")).toMatchObject({ code: 0 });
+    expect(daemon.output).toContain("no disk space to erase purged values");
   });
 });

@@ -19,6 +19,7 @@ const ARGUMENTS: Record<string, readonly unknown[] | null> = {
   "kv.setJson": ["k", 1],
   "kv.increment": ["k", 1],
   "kv.delete": ["k"],
+  "kv.purge": ["k"],
   txn: [{}],
   lock: ["l"],
   withLock: ["l", work],

@@ -52,7 +52,7 @@ test("every command line in a guide has a command and options that exist", () =>
       line!.trim(),
     );
   });
-  expect(lines).toContain("kv history shop/env");
+  expect(lines).toContain("kv history shop/env --show-values");
   expect(["kv lsit", "kv get a --yes", "stats"].filter(isCommandLine)).toEqual([]);
   expect(lines.filter((line) => !isCommandLine(line))).toEqual([]);
 });

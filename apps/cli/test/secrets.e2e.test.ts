@@ -185,11 +185,16 @@ test("the key of a service with the same name in another cluster is neither purg
   expect(io.out).not.toContain(productionKey);
 });
 
-test("a rollback to a plain password warns, and an editor cannot store one", async () => {
+test("a variable is sealed again after a rollback to a plain value, until it is unset", async () => {
   const { succeed, env } = await withPassword("back");
   await succeed(["env", "set", "back", "API=plain"]);
   await succeed(["env", "set", "back", "--secret", "API"], SECOND);
   expect((await succeed(["rollback", "back"])).text).toContain("no longer sealed, but stored as plain text: API");
+  await succeed(["env", "set", "back", "API=third"]);
+  expect(isSealed((await stored("back/env"))["API"]!)).toBe(true);
+  await succeed(["env", "unset", "back", "API"]);
+  for (const value of ["one", "two"]) await succeed(["env", "set", "back", `API=${value}`]);
+  expect((await stored("back/env"))["API"]).toBe("two");
   const io = dister(["kv", "edit", "back/env", "--yes"], "", { ...env, VISUAL: "echo DB=plain >" });
   expect([await io.ended, io.err]).toEqual([1, expect.stringContaining("would store it as plain text")]);
 });

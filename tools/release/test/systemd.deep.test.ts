@@ -203,6 +203,9 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
       await vm1.sh(`${seal}; ${ADMIN} keypair rotate shop`);
       await copyKeys();
       await vm1.sh(`${ADMIN} env reseal shop --soak 6s --no-canary; ${ADMIN} keypair purge shop`);
+      const token = await vm1.sh(`${ADMIN} token create purge 'kv:read shop/' --ttl 10m`);
+      const purge = "sh -c 'DISTER_TOKEN=$(cat) dister keypair purge shop'";
+      expect(await vm2.sh(`echo ${token} | ${purge}`)).toContain("removed the key");
     });
     for (const machine of [vm1, vm2]) expect((await about(machine)).env["DB"]).toBe("tiger-marker");
     expect([await mainPid(vm1), await mainPid(vm2)]).toEqual(pids);

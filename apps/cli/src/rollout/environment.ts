@@ -8,6 +8,7 @@ import {
   isRolloutKey,
   isSealed,
   layeredVariables,
+  parseEnvironment,
   parseSealed,
   RELEASE_VARIABLE,
   type Variables,
@@ -103,7 +104,9 @@ async function rollOutEdits(
   const { key, stored, edits, secret: named = [] } = request;
   const before = variablesIn(stored?.value ?? "", key);
   const text = String(stored?.value ?? "");
-  const secrets = secretsAmong(edits, named, before);
+  const { versions } = await client.kv.history(key);
+  const earlier = versions.map(({ value }) => parseEnvironment(value).variables).filter((one) => one !== undefined);
+  const secrets = secretsAmong(edits, named, [before, ...earlier]);
   const value = editEnvironment(request.base ?? text, new Map([...edits, ...(await sealAll(client, key, secrets))]));
   for (const [name, secret] of secrets) {
     const copy = plainCopyOf(secret, value, variablesIn(value, key));

@@ -14,7 +14,7 @@ import { keyIdOf, seal } from "@dister/secrets";
 import { refused } from "../terminal/failure.ts";
 
 /** A shorter value occurs in other text by chance. */
-const COPY_CHARS_MIN = 8;
+const COPY_CHARS_MIN = 6;
 
 /** Returns the public keys that this cluster has had for a key pair, and their ids, the current key first. */
 export async function publishedKeys(client: Client, keypair: string) {
@@ -33,20 +33,22 @@ export async function publicKeyFor(client: Client, key: string): Promise<string>
 }
 
 /**
- * Returns the edits that must be sealed: those that the user has named, and those of variables that are sealed now. So an import that
- * forgets `--secret` does not store a password as plain text.
+ * Returns the edits that must be sealed: those that the user has named, and those of variables that have been sealed since they were
+ * added. So an import that forgets `--secret` does not store a password as plain text, not even after a rollback to a plain value.
+ * @param versions - the kept versions of the environment, the current one first.
  */
 export function secretsAmong(
   edits: ReadonlyMap<string, string | undefined>,
   named: readonly string[],
-  stored: Variables,
+  versions: readonly Variables[],
 ): Map<string, string> {
   if (named.includes(RELEASE_VARIABLE)) throw refused(`${RELEASE_VARIABLE} names the code, and cannot be sealed`);
   const missing = named.filter((name) => !edits.has(name));
   if (missing.length > 0) throw refused(`--secret names ${missing.join(", ")}, but the file has no such variable`);
   const secrets = new Map<string, string>();
   for (const [name, value] of edits) {
-    const isSecret = named.includes(name) || (Object.hasOwn(stored, name) && isSealed(stored[name]!));
+    const newestNotPlain = versions.find((variables) => !Object.hasOwn(variables, name) || isSealed(variables[name]!));
+    const isSecret = named.includes(name) || Object.hasOwn(newestNotPlain ?? {}, name);
     if (isSecret && value !== undefined && !isSealed(value)) secrets.set(name, value);
   }
   return secrets;

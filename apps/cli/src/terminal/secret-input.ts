@@ -1,11 +1,15 @@
 // Reads a password or a token from standard input, where other users cannot see it as they see arguments.
 
+import { once } from "node:events";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { EXIT } from "./exit-code.ts";
 import { CommandError } from "./failure.ts";
 import type { Io } from "./io.ts";
+
+/** The time to wait for further lines of a paste, which would otherwise be cut off and go to the shell. */
+const PASTE_MS = 500;
 
 /**
  * Returns all of standard input, without one final line break. On a terminal, it asks for one line, and does not show what is typed.
@@ -26,13 +30,13 @@ async function askHidden(what: string, { stdin, stderr }: Pick<Io, "stdin" | "st
   const reader = createInterface({ input: stdin as Readable, terminal: true, historySize: 0 });
   stderr.write(`Enter ${what}: `);
   const lines: string[] = [];
-  await new Promise((resolve) => {
-    reader.on("close", resolve).on("line", (line) => {
-      lines.push(line);
-      // The other lines of a paste arrive in the same turn.
-      setImmediate(() => reader.close());
-    });
+  let quiet: NodeJS.Timeout | undefined;
+  reader.on("line", (line) => {
+    lines.push(line);
+    clearTimeout(quiet);
+    quiet = setTimeout(() => reader.close(), PASTE_MS);
   });
+  await once(reader, "close");
   stderr.write("\n");
   if (lines.length === 0) throw usageError("canceled; nothing was changed");
   if (lines.length > 1 || reader.line !== "") throw usageError(`${what} has several lines; pass it with "< FILE"`);

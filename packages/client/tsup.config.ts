@@ -8,6 +8,12 @@ const bundle: Options = {
   },
 };
 
+/** Tree shaking keeps all fields of a frozen object. The client does not export `LIMITS`, so this lets it drop those that only servers use. */
+const unfrozenLimits = {
+  name: "unfrozen-limits",
+  renderChunk: (code: string) => ({ code: code.replace("var LIMITS = Object.freeze(", "var LIMITS = (") }),
+};
+
 export default defineConfig([
   {
     ...bundle,
@@ -17,5 +23,13 @@ export default defineConfig([
     removeNodeProtocol: false,
     clean: ["!browser.js"],
   },
-  { ...bundle, entry: { browser: "src/index.ts" }, format: ["esm"], target: "es2022", platform: "browser" },
+  {
+    ...bundle,
+    entry: { browser: "src/index.ts" },
+    format: ["esm"],
+    target: "es2022",
+    platform: "browser",
+    treeshake: true,
+    plugins: [unfrozenLimits],
+  },
 ]);

@@ -40,8 +40,8 @@ import {
   refusal,
   registered,
 } from "./naive-instances.ts";
+import { confirmedError, purge } from "./naive-outcomes.ts";
 import { reviewed } from "./naive-protection.ts";
-import { purge } from "./naive-purge.ts";
 import { compareBytes, find, givenAttributes, holds, isUsed, NO_RESULT, recordOf, unchecked } from "./naive-records.ts";
 
 /**
@@ -106,15 +106,8 @@ export class NaiveState {
     const { session: id, number, openFrom } = parseRequestId(requestId);
     const session = this.#sessions.get(id) ?? { lastMs: 0, openFrom: 1, outcomes: new Map() };
     const logId = this.#appliedLogId;
-    if (number > 0 && number < session.openFrom) {
-      const allowed = `a number from ${session.openFrom} on, because the client has confirmed all earlier outcomes`;
-      const { code, message, details } = new DisterError("DISTER_ERR_INVALID", {
-        field: "request id",
-        got: number,
-        allowed,
-      });
-      return { logId, changed: 0, error: { code, message, details } };
-    }
+    if (number > 0 && number < session.openFrom)
+      return { logId, changed: 0, error: confirmedError(number, session.openFrom) };
     const outcome = { logId, ...this.#runOrRefuse(command) };
     session.lastMs = this.#nowMs;
     session.openFrom = Math.max(session.openFrom, openFrom);

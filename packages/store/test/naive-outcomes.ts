@@ -17,3 +17,10 @@ export function purge(
   versions.delete(key);
   return count;
 }
+
+/** Returns the error for a request whose outcome the client has already confirmed. */
+export function confirmedError(got: number, openFrom: number): NonNullable<CommandOutcome["error"]> {
+  const allowed = `a number from ${openFrom} on, because the client has confirmed all earlier outcomes`;
+  const { code, message, details } = new DisterError("DISTER_ERR_INVALID", { field: "request id", got, allowed });
+  return { code, message, details };
+}

@@ -40,7 +40,13 @@ export const STORE_MUTATIONS: readonly Mutation[] = [
     find: "encode(STATE_HEAD, state)",
     replace: "encode(STATE_HEAD, { ...state, applied: { ...state.applied, index: state.applied.index + 1 } })",
     seedsMax: 20,
-    detectedBy: ["13-change-streams", "05-state-machine-safety", "06-nothing-goes-back", "exception"],
+    detectedBy: [
+      "13-change-streams",
+      "05-state-machine-safety",
+      "06-nothing-goes-back",
+      "exception",
+      "unexpected-stop",
+    ],
   },
   {
     name: "first-change-is-saved",

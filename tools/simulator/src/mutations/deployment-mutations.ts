@@ -4,9 +4,11 @@ import type { Rule } from "../applications/rules.ts";
 import type { Mutation } from "./mutation.ts";
 
 /** Above the limit for `npm run test:deep`, because every change of the client or the supervisor changes the runs. */
-const SEEDS_MAX = 200;
+const SEEDS_MAX = 500;
 
-const BUGS: readonly (Pick<Mutation, "name" | "bug" | "file" | "find" | "replace"> & { readonly rule: Rule })[] = [
+const BUGS: readonly (Pick<Mutation, "name" | "bug" | "file" | "find" | "replace"> & {
+  readonly rule: Rule | Rule[];
+})[] = [
   {
     name: "siblings-stopped",
     bug: "a process that fails takes its siblings with it",
@@ -139,7 +141,8 @@ const BUGS: readonly (Pick<Mutation, "name" | "bug" | "file" | "find" | "replace
   {
     name: "slow-trial-refused",
     bug: "a process on trial gets one check interval for its start",
-    rule: "good-rollouts",
+    // An exclusive program also loses the requests that wait for that process.
+    rule: ["good-rollouts", "no-request-lost"],
     file: "supervisor/src/core/child.ts",
     find: "this.#waitedMs < timing.startTimeoutMs",
     replace: "this.#waitedMs < (this.version.isTrial ? timing.checkIntervalMs : timing.startTimeoutMs)",
@@ -207,5 +210,5 @@ export const DEPLOYMENT_MUTATIONS: readonly Mutation[] = BUGS.map(({ rule, file,
   file: `packages/${file}`,
   workload: "deployments",
   seedsMax: SEEDS_MAX,
-  detectedBy: [rule],
+  detectedBy: [rule].flat(),
 }));

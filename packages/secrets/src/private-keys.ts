@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
 import { DisterError } from "@dister/types";
-import { assertPrivatePath } from "@dister/types/system";
+import { assertPrivatePath, onDisk } from "@dister/types/system";
 
 /** The file of one private key. The program `age` accepts it as an identity file. */
 export interface KeyFile {
@@ -36,7 +36,7 @@ export function keyFileName(keypair: string, keyId: string): string {
 /** Lists the current and the old private keys of a key pair. @throws DisterError `DISTER_ERR_DISK`. */
 export function keyFiles(keypair: string, folders: readonly string[]): KeyFile[] {
   return folders.filter(existsSync).flatMap((folder) =>
-    reading(folder, () => readdirSync(folder)).flatMap((name) => {
+    onDisk("read", folder, () => readdirSync(folder)).flatMap((name) => {
       const keyId = name.split(".").at(-2) ?? "";
       return name === keyFileName(keypair, keyId) ? { keypair, keyId, path: join(folder, name) } : [];
     }),
@@ -46,17 +46,8 @@ export function keyFiles(keypair: string, folders: readonly string[]): KeyFile[]
 /** @throws DisterError `DISTER_ERR_DISK`, and `DISTER_ERR_CONFIG` if other users can read or replace the file. */
 export function readPrivateKey({ path }: KeyFile): string {
   assertPrivatePath(path);
-  if (process.platform !== "win32" && reading(path, () => statSync(path)).mode & 0o004) {
+  if (process.platform !== "win32" && onDisk("read", path, () => statSync(path)).mode & 0o004) {
     throw new DisterError("DISTER_ERR_CONFIG", {}, { message: `every user can read ${path}. Run "chmod 600" on it` });
   }
-  return reading(path, () => readFileSync(path, "utf8")).trim();
-}
-
-function reading<T>(path: string, read: () => T): T {
-  try {
-    return read();
-  } catch (cause) {
-    const reason = String((cause as NodeJS.ErrnoException).code);
-    throw new DisterError("DISTER_ERR_DISK", { operation: "read", path, reason }, { cause });
-  }
+  return onDisk("read", path, () => readFileSync(path, "utf8")).trim();
 }

@@ -34,7 +34,7 @@ import { clientName } from "../session/connection.ts";
 import { repeatable } from "../session/repeatable.ts";
 import type { Session } from "../session/session.ts";
 import { EXIT } from "../terminal/exit-code.ts";
-import { CommandError } from "../terminal/failure.ts";
+import { CommandError, refused, usageError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
 import { type Reply, warn } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
@@ -105,7 +105,7 @@ export async function rollOut(client: Client, request: KeyChange, session: Sessi
   const value = hasVariables ? marked(request, session.io) : request.value;
   const problem =
     hasVariables && variableProblem(RELEASE_VARIABLE, variablesIn(request.value, "the new value")[RELEASE_VARIABLE]);
-  if (problem) throw new CommandError("DISTER_ERR_INVALID", problem, EXIT.usage);
+  if (problem) throw usageError(problem);
   const isStored = value === (stored?.value ?? "");
   // An unchanged value is rolled out again if an instance does not run it, so that CI does not report a false success.
   if (isStored && instances.length > 0 && runStoredValue(instances, stored, await client.rollouts.get(service))) {
@@ -228,14 +228,14 @@ export async function readText(file: string, io: Io): Promise<string> {
   if (typeof value === "string" && value.trim() !== "") return value;
   // An empty file is usually from a step of a pipeline that has failed.
   const problem = typeof value === "string" ? "is empty" : "does not contain text";
-  throw new CommandError("DISTER_ERR_INVALID", `${file === "-" ? "standard input" : file} ${problem}`, EXIT.usage);
+  throw usageError(`${file === "-" ? "standard input" : file} ${problem}`);
 }
 
 /** @param source - names the value in the error for an invalid environment. */
 export function variablesIn(value: Value, source: string): Variables {
   const { variables, problem } = parseEnvironment(value);
   if (problem === undefined) return variables;
-  throw new CommandError("DISTER_ERR_INVALID", printable(`${source}: ${problem}`), EXIT.usage);
+  throw usageError(printable(`${source}: ${problem}`));
 }
 
 /** Adds a comment to an environment that other commands would not recognize as one. JSON has no comments, so it gets a warning. */
@@ -270,7 +270,7 @@ function participantsOf({ key, service: named, isEnvironment }: KeyChange, servi
     following.length > 0
       ? `${following.join(" and ")} follow ${key}, and all take part. Add --service to say whose history gets the rollout`
       : `no running service that this token can read follows ${key}. To write the key without a rollout, use "dister kv put"`;
-  throw new CommandError("DISTER_ERR_INVALID", printable(message), EXIT.failed);
+  throw refused(message);
 }
 
 function runStoredValue(

@@ -6,10 +6,9 @@ import { unescape as decodePercents } from "node:querystring";
 import { replaceFile } from "@dister/certificates";
 import type { Client } from "@dister/client";
 import { keyFileName, keyFiles, keyFolders, keyIdOf, publicKeyOf, readPrivateKey } from "@dister/secrets";
-import { assertPrivatePath } from "@dister/types/system";
-import { onDisk } from "../files/files.ts";
+import { assertPrivatePath, onDisk } from "@dister/types/system";
 import { EXIT } from "../terminal/exit-code.ts";
-import { CommandError } from "../terminal/failure.ts";
+import { CommandError, usageError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
 import { readSecretInput } from "../terminal/secret-input.ts";
 import { publishedKeys } from "./sealed-edits.ts";
@@ -52,7 +51,7 @@ export async function readKeyLine(io: Io): Promise<{ token: string | undefined; 
     const [, name = "", secret] = KEY_WORD.exec(word) ?? [];
     if (secret === undefined) {
       const message = 'the input is not the line that "dister keypair export" or "dister token create" prints';
-      throw new CommandError("DISTER_ERR_INVALID", message, EXIT.usage);
+      throw usageError(message);
     }
     keys.push({ keypair: decodePercents(name), keyId: keyIdOf(await publicKeyOf(secret)), secret });
   }

@@ -4,7 +4,7 @@ import { toApi } from "@dister/client";
 import { DisterError } from "@dister/types";
 import { type WithMetadata, withMetadata } from "../session/with-metadata.ts";
 import { EXIT } from "../terminal/exit-code.ts";
-import { CommandError } from "../terminal/failure.ts";
+import { CommandError, usageError } from "../terminal/failure.ts";
 import { readJson } from "../terminal/json-text.ts";
 import { done, indented, type Reply, withMetadataText } from "../terminal/output.ts";
 
@@ -46,7 +46,7 @@ export async function removeServices(client: Client, names: readonly string[], o
  */
 export async function servicesIn(path: string | undefined): Promise<ServiceDefinition | readonly ServiceDefinition[]> {
   if (path === undefined || path === "") {
-    throw new CommandError("DISTER_ERR_INVALID", "please specify the service config file path", EXIT.usage);
+    throw usageError("please specify the service config file path");
   }
   let text: string;
   try {

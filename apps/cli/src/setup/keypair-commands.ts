@@ -4,8 +4,8 @@ import { rmSync } from "node:fs";
 import type { Client } from "@dister/client";
 import { publicKeyKey, sealedText } from "@dister/model";
 import { createPrivateKey, keyFiles, keyFolders, keyIdOf, publicKeyOf, SYSTEM_KEY_FOLDER } from "@dister/secrets";
+import { onDisk } from "@dister/types/system";
 import type { Command } from "commander";
-import { onDisk } from "../files/files.ts";
 import { keyLine, readKeyLine, storeKey } from "../secrets/key-line.ts";
 import { publishedKeys } from "../secrets/sealed-edits.ts";
 import { filled } from "../session/arguments.ts";
@@ -55,7 +55,7 @@ export function addKeypair(program: Command, session: Session): void {
     .action(async () => session.show(await importKeys(io)));
 }
 
-/** Can be repeated: it changes nothing if this machine already has the key. */
+/** Creates the first key of a key pair. Changes nothing if this machine already has the current key. */
 async function create(client: Client, keypair: string, io: Io): Promise<Reply> {
   const published = await publishedKeys(client, keypair);
   const [keyId] = published.keyIds;

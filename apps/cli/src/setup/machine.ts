@@ -16,9 +16,9 @@ import {
   type RoleName,
   writtenAddress,
 } from "@dister/types";
-import { assertPrivatePath } from "@dister/types/system";
+import { assertPrivatePath, onDisk } from "@dister/types/system";
 import { applyEdits, modify, parse } from "jsonc-parser";
-import { exists, onDisk, readText } from "../files/files.ts";
+import { exists, readText } from "../files/files.ts";
 import type { Io } from "../terminal/io.ts";
 
 /** Options of `init` and `join`. */

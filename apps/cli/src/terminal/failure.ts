@@ -31,6 +31,11 @@ export function refused(message: string): CommandError {
   return new CommandError("DISTER_ERR_INVALID", printable(message), EXIT.failed);
 }
 
+/** Returns the error for a wrong argument or wrong input. */
+export function usageError(message: string): CommandError {
+  return new CommandError("DISTER_ERR_INVALID", message, EXIT.usage);
+}
+
 /** The request that failed. */
 export interface RequestContext {
   readonly urls: readonly string[];

@@ -4,8 +4,7 @@ import { once } from "node:events";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
-import { EXIT } from "./exit-code.ts";
-import { CommandError } from "./failure.ts";
+import { usageError } from "./failure.ts";
 import type { Io } from "./io.ts";
 
 /** The time to wait for further lines of a paste, which would otherwise be cut off and go to the shell. */
@@ -41,8 +40,4 @@ async function askHidden(what: string, { stdin, stderr }: Pick<Io, "stdin" | "st
   if (lines.length === 0) throw usageError("canceled; nothing was changed");
   if (lines.length > 1 || reader.line !== "") throw usageError(`${what} has several lines; pass it with "< FILE"`);
   return lines[0]!;
-}
-
-function usageError(message: string): CommandError {
-  return new CommandError("DISTER_ERR_INVALID", message, EXIT.usage);
 }

@@ -201,7 +201,7 @@ const ROLLOUT = object<Rollout>({
   changes: optional(object({ added: TEXTS, changed: TEXTS, removed: TEXTS })),
   release: optional(text),
   version: optional(integer()),
-  // The sum of several absurd reports may be out of range, which must not make the record unreadable.
+  // If instances report huge counts, their sum may be out of range. The rest of the rollout must stay readable then.
   comparison: orNothing(COMPARISON),
   warnings: optional(TEXTS),
 });

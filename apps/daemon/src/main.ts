@@ -8,6 +8,7 @@ import { warnIfReadable } from "./config/tls-files.ts";
 import { EXIT, exitCodeOf, stoppedCodeOf } from "./exit-code.ts";
 import { type OpenLogger, openLogger } from "./logging/logger.ts";
 import { shrinkHeap } from "./machine/heap-size.ts";
+import { startNotifier } from "./machine/systemd.ts";
 import { openNode, type RunningNode } from "./node/node.ts";
 import { openTerminal } from "./offline/terminal.ts";
 import { VERSION } from "./version.ts";
@@ -36,7 +37,8 @@ async function main(): Promise<void> {
   warnSecretFlags(flags, log.logger);
   const withSecret = fileWithSecret(sources);
   if (withSecret !== undefined) warnIfReadable(withSecret, "Secret", log.logger);
-  const opening = openNode(config, log).catch((error: unknown) => {
+  const notifyStarted = startNotifier(log.logger);
+  const opening = openNode(config, { ...log, onWaiting: notifyStarted }).catch((error: unknown) => {
     if (!isDisterError(error) || !("leader" in error.details)) throw error;
     return joinAgain(config, log, error);
   });
@@ -49,6 +51,7 @@ async function main(): Promise<void> {
   if (config.Tls.cert !== "" || config.Agent.folder !== "") process.on("SIGHUP", reload);
   let running = await opening;
   stopOnSignals(() => running.stop(), log);
+  notifyStarted();
   // It runs on every machine, and is idle on most.
   if (config.Role === ROLE.client) shrinkHeap();
   for (;;) {

@@ -322,6 +322,16 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
     await bothPass();
   });
 
+  test("a restart of the node fails after a misspelled key, and succeeds without a quorum once the port is open", async () => {
+    const config = "/etc/dister/dister.json";
+    await vm3.sh(`cp ${config} /tmp/good.json; sed -i '0,/{/s//{"Nmae":"x",/' ${config}`);
+    expect((await vm3.attempt("systemctl restart disterd")).stderr).toContain("Job for disterd.service failed");
+    for (const machine of [vm1, vm2]) await machine.sh("systemctl stop disterd");
+    await vm3.sh(`cp /tmp/good.json ${config}; systemctl restart disterd; : < /dev/tcp/127.0.0.1/4168`);
+    for (const machine of [vm1, vm2]) await machine.sh("systemctl start disterd");
+    await eventually(tokens);
+  });
+
   const leftovers = (machine: SystemdMachine) => machine.sh("find /etc /var/lib /run/credentials -name 'dister-shop*'");
 
   test("--uninstall removes the unit, its files, its instance, and the token that --install created", async () => {

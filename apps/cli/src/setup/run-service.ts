@@ -43,7 +43,7 @@ export class RunService {
     }
     if (process.getuid?.() !== 0) throw setupError("--install and --uninstall need root. Repeat the command with sudo");
     const service = new RunService(name, globals, io);
-    const version = Number(/\d+/.exec(await service.system.run("systemctl", ["--version"])));
+    const version = await service.system.systemdVersion();
     if (version < SYSTEMD_VERSION_MIN) {
       throw setupError(`--install needs systemd ${SYSTEMD_VERSION_MIN} or newer, and this machine has ${version}`);
     }

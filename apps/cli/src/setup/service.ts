@@ -53,7 +53,8 @@ export class Service {
     const command = [process.execPath, this.#script, "--cfg", machine.paths.config];
     await machine.publishNodeKey();
     if (machine.isSystem && exists("/etc/systemd/system") && !exists(UNIT_PATH)) {
-      await machine.write(UNIT_PATH, unitText(command), 0o644);
+      const version = this.#hasSystemd ? await this.#system.systemdVersion() : undefined;
+      await machine.write(UNIT_PATH, unitText(command, version), 0o644);
     }
     if (this.#hasSystemd) {
       await this.#system.run("systemctl", ["daemon-reload"]);

@@ -32,6 +32,10 @@ export class System {
     }
   }
 
+  async systemdVersion(): Promise<number> {
+    return Number(/\d+/.exec(await this.run("systemctl", ["--version"])));
+  }
+
   /** Returns a property of a service unit, as `systemctl show` prints it. A time has microseconds, and is in UTC. */
   unitProperty(unit: string, property: string): Promise<string> {
     return this.run("systemctl", ["show", "--value", "--timestamp=us+utc", "-p", property, `${unit}.service`]);

@@ -6,6 +6,10 @@ test("the example is the unit that init and join write", async () => {
   await expect(unit).toMatchFileSnapshot("../../../../examples/deploy/disterd.service");
 });
 
+test("a systemd that can miss the report of the start does not wait for it", () => {
+  expect(unitText(["disterd"], 245)).toContain("\nType=exec\n");
+});
+
 test("systemd takes unusual paths as they are", () => {
   expect(unitText(["/opt/my node/100%/$x", "a"])).toContain('\nExecStart="/opt/my node/100%%/$$x" a\n');
 });

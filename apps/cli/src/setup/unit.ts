@@ -1,8 +1,11 @@
 /** The user of the service. */
 export const USER = "dister";
 
+/** An older systemd can miss the message of `systemd-notify`, and would then stop a healthy node. */
+const NOTIFY_VERSION_MIN = 246;
+
 /** Returns the systemd unit that runs a command line. */
-export function unitText(command: readonly string[]): string {
+export function unitText(command: readonly string[], systemdVersion = NOTIFY_VERSION_MIN): string {
   return `# A dister node as a systemd service, as \`dister init\` and \`dister join\` write it. Change it with \`systemctl edit disterd\`.
 
 [Unit]
@@ -14,7 +17,11 @@ Wants=network-online.target
 StartLimitIntervalSec=0
 
 [Service]
-Type=exec
+# The node has started when its ports are open, also without other nodes. Before systemd ${NOTIFY_VERSION_MIN}, the type must be exec.
+Type=${systemdVersion < NOTIFY_VERSION_MIN ? "exec" : "notify"}
+NotifyAccess=all
+# A large state can take minutes to load.
+TimeoutStartSec=30min
 ExecStart=${commandLine(command)}
 # Reads certificates and service files again; a node that has neither would end.
 ExecReload=/bin/kill -HUP $MAINPID

@@ -79,10 +79,10 @@ export class CertificateRenewal {
   }
 
   /**
-   * Resolves when the node has a certificate with which it can start. A client node waits for a server if necessary.
+   * Resolves when the node has a certificate with which it can start. A client node waits for a server if necessary, and then calls `onWaiting`.
    * @throws DisterError `DISTER_ERR_CONFIG` if the cluster refuses it.
    */
-  async prepare(): Promise<void> {
+  async prepare(onWaiting?: () => void): Promise<void> {
     const { clock, rng, logger } = this.#parts;
     await this.#readFiles();
     await this.servers.load();
@@ -95,6 +95,7 @@ export class CertificateRenewal {
         if (isRefusal(error)) throw refused(this.#config, error);
         if (this.#authority !== undefined) return this.#sign(this.#authority);
         logger.warn("waiting for a certificate", { reason: (error as Error).message });
+        onWaiting?.();
         await sleep(clock, backoffMs(failures, rng, BACKOFF));
       }
     }

@@ -35,10 +35,12 @@ const HEAP_BYTES = lastingHeapBytes(getHeapStatistics().heap_size_limit);
 /** Longest wait of {@link createNode} for a node that founds a cluster alone; a full disk can prevent that. */
 const FOUNDING_MS = 10_000;
 
-/** Where a node writes its log and its audit trail. */
+/** Where a node writes its log and its audit trail, and what it reports to its process. */
 interface Outputs {
   readonly logger: Logger;
   readonly audit: ApiOptions["audit"];
+  /** Called if the start has to wait for a server, which can take any time. */
+  readonly onWaiting?: () => void;
 }
 
 /** A running node. */
@@ -89,13 +91,13 @@ export async function createNode({ logger = NO_LOGGER, audit, ...keys }: CreateN
  * As {@link createNode}, but with a complete configuration, and without waiting for a cluster. Only this file and `member.ts`
  * name the concrete classes for disk, sockets, clock, and database.
  */
-export async function openNode(config: Config, { logger: output, audit }: Outputs): Promise<RunningNode> {
+export async function openNode(config: Config, outputs: Outputs): Promise<RunningNode> {
   assertNodeVersion();
   assertPossible(config);
-  const logger = rateLimitedLogger(output, clock);
+  const logger = rateLimitedLogger(outputs.logger, clock);
   const closers: (() => unknown)[] = [];
   try {
-    return await compose(withSecretFiles(config, logger), { logger, audit }, closers);
+    return await compose(withSecretFiles(config, logger), { ...outputs, logger }, closers);
   } catch (error) {
     await closeAll(closers);
     throw error;
@@ -112,7 +114,8 @@ async function closeAll(closers: (() => unknown)[]): Promise<void> {
   if (failures.length > 0) throw failures[0];
 }
 
-async function compose(config: Config, { logger, audit }: Outputs, closers: (() => unknown)[]): Promise<RunningNode> {
+async function compose(config: Config, outputs: Outputs, closers: (() => unknown)[]): Promise<RunningNode> {
+  const { logger, audit } = outputs;
   const fileSystem: FileSystem = new NodeFileSystem(takeFileLock);
   const place = dataFolders(config.SavePath);
   assertFinished(fileSystem, place);
@@ -121,7 +124,7 @@ async function compose(config: Config, { logger, audit }: Outputs, closers: (() 
   closers.push(fileSystem.lock(join(folder, LOCK_NAME)));
 
   const name = config.Name || hostname();
-  const { tls, renewal } = await openCertificates(config, { name, logger: logger.child({ part: "tls" }) }, closers);
+  const { tls, renewal } = await openCertificates(config, name, outputs, closers);
   const Peers = [...new Set([...config.Peers, ...(renewal?.servers.peers ?? [])])];
   const [{ Role: role, Ports: ports }, ip] = [config, advertisedIp(config)];
   const identity = IdentityFile.open({ fileSystem, rng, folder, group: config.Group });
@@ -181,12 +184,13 @@ async function compose(config: Config, { logger, audit }: Outputs, closers: (() 
   return started(node, url, failed);
 }
 
-async function openCertificates(config: Config, parts: { name: string; logger: Logger }, closers: (() => unknown)[]) {
+async function openCertificates(config: Config, name: string, outputs: Outputs, closers: (() => unknown)[]) {
+  const parts = { name, logger: outputs.logger.child({ part: "tls" }) };
   const isRenewed = config.Tls.issuers.length > 0;
   const renewal = isRenewed
     ? new CertificateRenewal(config, { ...parts, network: machineNetwork, clock, rng })
     : undefined;
-  await renewal?.prepare();
+  await renewal?.prepare(outputs.onWaiting);
   const tls = await TlsFiles.open(config, { ...parts, clock });
   closers.push(() => tls?.close());
   return { tls, renewal };

@@ -2,7 +2,7 @@ import { createSocket, type RemoteInfo, type Socket as UdpSocket } from "node:dg
 import { once } from "node:events";
 import { type AddressInfo, createServer, isIPv6, type Server, type Socket } from "node:net";
 import { pipeline } from "node:stream";
-import { TurnScheduler } from "@dister/model";
+import { isLoopback, TurnScheduler } from "@dister/model";
 import { type Clock, isDisterError, LIMITS, type Logger, type Rng, type Scheduler } from "@dister/types";
 import { systemClock } from "@dister/types/system";
 import { decodeQuery, encodeReply, QUERY_BYTES_MAX, RCODE, TCP_BYTES, udpBytesOf } from "./message.ts";
@@ -29,11 +29,13 @@ export interface DnsOptions extends ZoneOptions {
   readonly host?: string;
   /** For UDP and TCP; 0 selects a free one. */
   readonly port: number;
-  /** Largest reply over UDP, from 512; default: `LIMITS.dnsUdpBytesMax`. */
+  /** Largest reply over UDP, from 512. With the default, 0, it is 8,192 over loopback and otherwise `LIMITS.dnsUdpBytesMax`. */
   readonly udpBytesMax?: number;
 }
 
 const LENGTH_BYTES = 2;
+/** HAProxy needs large replies, because it never changes to TCP. Over loopback, they cannot flood another machine. */
+const LOOPBACK_UDP_BYTES = 8_192;
 
 /** An authoritative server for the services of a backend. It answers from the local state, also without a leader. */
 export class DnsServer {
@@ -90,7 +92,8 @@ export class DnsServer {
   async answer(bytes: Buffer, transport: "udp" | "tcp", sender?: string): Promise<Buffer | undefined> {
     const query = decodeQuery(bytes);
     if (query === undefined) return undefined;
-    const { udpBytesMax = LIMITS.dnsUdpBytesMax } = this.#options;
+    const isLocal = sender !== undefined && isLoopback(sender);
+    const udpBytesMax = this.#options.udpBytesMax || (isLocal ? LOOPBACK_UDP_BYTES : LIMITS.dnsUdpBytesMax);
     const bytesMax = transport === "tcp" ? TCP_BYTES : udpBytesOf(query, udpBytesMax);
     if (query.rcode !== undefined) return encodeReply(query, { rcode: query.rcode }, bytesMax);
     try {

@@ -202,6 +202,18 @@ test("a reply over UDP is small, whatever the question allows, unless the option
 });
 
 test.each([
+  ["127.0.0.1", 0, true],
+  ["::1", 0, true],
+  ["::ffff:127.0.0.1", 0, true],
+  ["192.0.2.1", 0, false],
+  ["127.0.0.1", 1_232, false],
+])("a query from %s with udpBytesMax %d gets all 40 instances over UDP: %s", async (sender, udpBytesMax, isWhole) => {
+  const query = packet.encode(queryOf("SRV many.service.consul", { udpPayloadSize: 8_192 }));
+  const reply = packet.decode((await open({ udpBytesMax }).answer(query, "udp", sender))!);
+  expect(reply.answers!.length === 40).toBe(isWhole);
+});
+
+test.each([
   [undefined, 512],
   [100, 512],
   [700, 700],

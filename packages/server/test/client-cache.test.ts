@@ -11,6 +11,8 @@ afterAll(() => cluster.close());
 const readsOf = (team: string): string[] => [
   `/kv?k=${team}&consistency=local`,
   `/kv?k=${team}&consistency=local&meta=1`,
+  `/kv/${team}?consistency=local`,
+  `/kv/${team}?consistency=local&meta=1`,
   `/service?name=${team}`,
   `/balance?name=${team}`,
   `/balance?name=${team}&count=2`,
@@ -60,8 +62,8 @@ describe("the cache of a client node in a cluster with tokens", () => {
     await warm(readsOf("demoted"), token, 2);
     await asRoot("POST", "/role", { name: "reader", rules: ["kv:read"] });
     await until(() => watchCount() === 1);
-    expect(await statusesOf(readsOf("demoted").slice(2), token)).toEqual([403]);
-    expect(await statusesOf(readsOf("demoted").slice(0, 2), token)).toEqual([200]);
+    expect(await statusesOf(readsOf("demoted").slice(4), token)).toEqual([403]);
+    expect(await statusesOf(readsOf("demoted").slice(0, 4), token)).toEqual([200]);
     await asRoot("DELETE", "/token", [token.id]);
     await until(() => watchCount() === 0);
   });

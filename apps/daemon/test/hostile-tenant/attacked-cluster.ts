@@ -51,7 +51,9 @@ export class AttackedCluster implements Target {
     const [consulPorts, dnsPorts] = [await reservePorts(SERVERS), await reservePorts(SERVERS)];
     const argsOf = (name: string): string[] => {
       const at = Number(name.slice("node".length)) - 1;
-      const adapters = at < SERVERS ? [`--ConsulPort=${consulPorts[at]}`, `--DnsPort=${dnsPorts[at]}`] : [];
+      // The attacker uses loopback, but stands for another machine.
+      const dns = [`--DnsPort=${dnsPorts[at]}`, "--DnsUdpBytesMax=1232"];
+      const adapters = at < SERVERS ? [`--ConsulPort=${consulPorts[at]}`, ...dns] : [];
       return [`--LogPath=${name}-logs`, `--TimeoutMs=${ELECTION_TIMEOUT_MS}`, ...adapters];
     };
     const daemons = await DaemonCluster.start(SERVERS, argsOf, measuredEnv(HEAP_MIB));

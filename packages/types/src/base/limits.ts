@@ -237,7 +237,7 @@ export const LIMITS = Object.freeze({
   consulParametersMax: 24,
   /** The parameter `filter` in the Consul API, which is evaluated for every element of a list. */
   consulFilterCharsMax: 2_048,
-  /** Default of `Dns.udpBytesMax`: such a reply is not fragmented, and it limits what a forged sender can cause. */
+  /** Default of `Dns.udpBytesMax` for other machines: such a reply is not fragmented, and it limits what a forged sender can cause. */
   dnsUdpBytesMax: 1_232,
   /** DNS replies over UDP to one address; further ones in that second are empty and truncated, so that resolvers use TCP. */
   dnsBytesPerSecondMax: 256 * KIB,

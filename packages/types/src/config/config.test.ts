@@ -40,7 +40,7 @@ describe("the configuration", () => {
         host: "127.0.0.1",
         domains: ["consul", "dister"],
         ttls: [],
-        udpBytesMax: 1_232,
+        udpBytesMax: 0,
         plainWeights: false,
       },
     });

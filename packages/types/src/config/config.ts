@@ -195,10 +195,11 @@ const DnsSchema = z.strictObject({
     ),
   udpBytesMax: z
     .int()
-    .min(512)
+    .min(0)
     .max(16_384)
-    .default(LIMITS.dnsUdpBytesMax)
-    .describe("Largest reply over UDP. HAProxy needs 8192 for a service with more than eight instances."),
+    .refine((bytes) => bytes === 0 || bytes >= 512, { error: "0, or at least 512" })
+    .default(0)
+    .describe("Largest reply over UDP, from 512; 0: 8192 over loopback, and 1232 to other addresses."),
   plainWeights: z
     .boolean()
     .default(false)

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { Child, type Ended } from "@dister/testing/system";
+import type { ConfigInput } from "@dister/types/schemas";
 import { DaemonGroup } from "../src/testing/daemon-group.ts";
 import { daemonCommand } from "../src/testing/test-folder.ts";
 
@@ -30,11 +31,12 @@ export class DaemonCluster extends DaemonGroup {
     count: number,
     extraArgs: ExtraArgs = [],
     env: Record<string, string> = {},
+    config: ConfigInput = {},
   ): Promise<DaemonCluster> {
     const cluster = new DaemonCluster();
     cluster.extraArgs = extraArgs;
     cluster.env = env;
-    await cluster.found(count, () => ({}));
+    await cluster.found(count, () => config);
     return cluster;
   }
 

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { reservePorts, until } from "@dister/testing/system";
-import { LIMITS } from "@dister/types";
+import { LIMITS, LIMITS } from "@dister/types";
 import { DaemonCluster } from "../daemons.ts";
 import { hasEnded, measure, measuredEnv, takePauseMs } from "../measurements.ts";
 import { pairs, sendAll, type Target } from "./attack.ts";
@@ -51,12 +51,12 @@ export class AttackedCluster implements Target {
     const [consulPorts, dnsPorts] = [await reservePorts(SERVERS), await reservePorts(SERVERS)];
     const argsOf = (name: string): string[] => {
       const at = Number(name.slice("node".length)) - 1;
-      // The attacker uses loopback, but stands for another machine.
-      const dns = [`--DnsPort=${dnsPorts[at]}`, "--DnsUdpBytesMax=1232"];
-      const adapters = at < SERVERS ? [`--ConsulPort=${consulPorts[at]}`, ...dns] : [];
+      const adapters = at < SERVERS ? [`--ConsulPort=${consulPorts[at]}`, `--DnsPort=${dnsPorts[at]}`] : [];
       return [`--LogPath=${name}-logs`, `--TimeoutMs=${ELECTION_TIMEOUT_MS}`, ...adapters];
     };
-    const daemons = await DaemonCluster.start(SERVERS, argsOf, measuredEnv(HEAP_MIB));
+    // The attacker uses loopback, but stands for another machine.
+    const config = { Dns: { udpBytesMax: LIMITS.dnsUdpBytesMax } };
+    const daemons = await DaemonCluster.start(SERVERS, argsOf, measuredEnv(HEAP_MIB), config);
     try {
       const [client, leader] = [await daemons.add({ Role: "client" }), await daemons.leader()];
       const apiPort = (at: number): number => daemons.slots[at]!.ports.api;

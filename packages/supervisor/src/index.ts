@@ -10,8 +10,10 @@ export {
 export type { Route, Traffic, TrialRoute } from "./core/traffic.ts";
 export type { Proposal, SavedVersion, Wanted } from "./core/versions.ts";
 export {
+  type InstanceAddress,
   type InstanceComponents,
   type InstanceOptions,
+  type OwnMachine,
   SupervisedInstance,
 } from "./instance/supervised-instance.ts";
 export { openConfigChannel } from "./processes/config-channel.ts";

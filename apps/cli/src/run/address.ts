@@ -1,12 +1,15 @@
 // Finds the address of an instance, and opens its proxy there. After a restart both are the same, even without the cluster.
+// When the machine gets a new address, both follow it.
 
+import { networkInterfaces } from "node:os";
 import type { Client } from "@dister/client";
 import { isLoopback, retry } from "@dister/model";
 import {
   claimPort,
   HEALTH_PATH,
-  type InstanceOptions,
+  type InstanceAddress,
   type LocalProxy,
+  type OwnMachine,
   PROXY_PORTS,
   type ProxyOptions,
   startProxy,
@@ -23,9 +26,10 @@ export interface AddressParts extends Pick<ProxyOptions, "log" | "isHealthy"> {
   readonly signal: AbortSignal;
 }
 
-export interface OpenAddress extends Pick<InstanceOptions, "host" | "port" | "local" | "reachability"> {
+export interface OpenAddress extends OwnMachine {
+  current(): InstanceAddress;
   /** Undefined for a worker. */
-  readonly proxy?: LocalProxy;
+  readonly proxy: LocalProxy | undefined;
 }
 
 /** Milliseconds for which the cluster is asked for the address of this machine, before the remembered one is used. */
@@ -39,11 +43,29 @@ const LISTEN_PROBLEMS: Readonly<Record<string, string>> = {
 
 /** @throws DisterError if the proxy cannot listen, or if the cluster refuses the token and no address is remembered. */
 export async function openAddress(request: RunRequest, parts: AddressParts): Promise<OpenAddress> {
-  const { protocol, listen, trustProxy: trustedPeers = [], startTimeout: holdMs } = request;
-  const machine = request.host ?? (await machineAddress(parts));
-  if (protocol === "none") return { host: machine, port: null };
+  const { client, file, signal, log } = parts;
+  let machine = request.host ?? (await machineAddress(request, parts));
+  const { proxy, port } = await openProxy(request, boundHost(request, machine), parts);
+  const current = (): InstanceAddress => instanceAddress(request, machine, port);
+  const follow = async (): Promise<InstanceAddress> => {
+    const found = await client.ownAddress({ signal });
+    if (found === machine) return current();
+    log(`the address of this machine has changed from ${machine} to ${found}`);
+    if (boundHost(request, found) !== boundHost(request, machine)) await proxy?.move(found);
+    machine = found;
+    await file.update({ host: found });
+    return current();
+  };
+  return { proxy, current, follow, hasAddress, hasMoved: () => request.host === undefined && !hasAddress(machine) };
+}
 
-  const bound = listen === undefined || listen.host === OWN_ADDRESS ? machine : (listen.host ?? LOOPBACK);
+function boundHost({ listen }: RunRequest, machine: string): string {
+  return listen === undefined || listen.host === OWN_ADDRESS ? machine : (listen.host ?? LOOPBACK);
+}
+
+async function openProxy(request: RunRequest, bound: string, parts: AddressParts) {
+  const { protocol, listen, trustProxy: trustedPeers = [], startTimeout: holdMs } = request;
+  if (protocol === "none") return { proxy: undefined, port: null };
   // nginx tries both addresses of `localhost`.
   const hosts = listen !== undefined && listen.host === undefined ? [LOOPBACK, "::1"] : [bound];
   const open = (port: number): Promise<LocalProxy> =>
@@ -56,23 +78,46 @@ export async function openAddress(request: RunRequest, parts: AddressParts): Pro
     ? { proxy: await open(listen.port), port: listen.port }
     : await openAnyPort(open, parts);
   parts.log(`listens on ${writtenAddress(bound, port)}`);
+  return { proxy, port };
+}
 
+function instanceAddress(request: RunRequest, machine: string, port: number | null): InstanceAddress {
+  if (port === null) return { host: machine, port };
+  const [{ protocol }, bound] = [request, boundHost(request, machine)];
   // Behind NAT, callers use the address from --host.
   const host = isLoopback(bound) || !(WILDCARDS.includes(bound) || request.host) ? bound : machine;
-  if (isLoopback(host)) return { proxy, host, port, local: isLoopback(machine) ? undefined : machine };
+  if (isLoopback(host)) return { host, port, local: isLoopback(machine) ? undefined : machine };
   // This check asks only whether the proxy can be reached. The health of the processes has a check of its own.
   const url = `http://${writtenAddress(host, port)}${HEALTH_PATH}`;
   const check = protocol === "http" ? ({ type: "http", url, expect: "200,503" } as const) : ({ type: "tcp" } as const);
-  return { proxy, host, port, reachability: { id: "proxy", ...check, intervalMs: 1_000 } };
+  return { host, port, reachability: { id: "proxy", ...check, intervalMs: 1_000 } };
 }
 
-async function machineAddress({ client, file, signal, log }: AddressParts): Promise<string> {
-  const lookUp = (): Promise<string> => client.ownAddress({ signal, timeoutMs: LOOKUP_MS });
+function hasAddress(host: string): boolean {
+  try {
+    return (
+      isLoopback(host) || Object.values(networkInterfaces()).some((all) => all?.some((one) => one.address === host))
+    );
+  } catch {
+    // A sandbox can forbid listing the interfaces.
+    return true;
+  }
+}
+
+async function machineAddress(request: RunRequest, { client, file, signal, log }: AddressParts): Promise<string> {
+  const old = file.state.host;
+  const lookUp = (): Promise<string> =>
+    client.ownAddress({ signal, timeoutMs: LOOKUP_MS }).catch((error: unknown) => {
+      if (old === undefined || signal.aborted) throw error;
+      // A lost address is never registered. It is good enough for a start, unless the proxy has to listen there.
+      if (hasAddress(old) || request.protocol === "none" || boundHost(request, old) !== old) return old;
+      throw error;
+    });
   const host = await lookUp().catch((error: Error) => {
     signal.throwIfAborted();
-    if (file.state.host !== undefined) return file.state.host;
     if (!isDisterError(error) || !error.retryable) throw error;
-    log(`waits for the cluster, because this is the first start: ${error.message}`);
+    const reason = old === undefined ? "this is the first start" : `this machine no longer has the address ${old}`;
+    log(`waits for the cluster, because ${reason}: ${error.message}`);
     return retry(lookUp, { clock: systemClock, rng: systemRng, signal });
   });
   await file.update({ host });

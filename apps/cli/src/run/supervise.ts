@@ -72,13 +72,23 @@ export async function supervise(request: RunRequest, { client, urls }: Connectio
       return undefined;
     },
   );
-  const options = { ...instanceOptions(request), ...address, saved };
-  const { service, id, host, port, startId } = options;
-  env[RUN_VARIABLE] = JSON.stringify({ service, id, host, port, startId, socket: channel?.path } satisfies RunInstance);
+  const options = { ...instanceOptions(request), ...address.current(), saved };
+  const { service, id, port, startId } = options;
+  const describe = (): RunInstance => ({
+    service,
+    id,
+    host: address.current().host,
+    port,
+    startId,
+    socket: channel?.path,
+  });
+  // Each new process gets the address of its time.
+  Object.defineProperty(env, RUN_VARIABLE, { enumerable: true, get: () => JSON.stringify(describe()) });
   const first = watchFirstStart(launcher);
   instance = new SupervisedInstance(
     {
       ...{ client, clock: systemClock, rng: systemRng, log, launcher: first.launcher, traffic: proxy },
+      machine: address,
       save: (version) =>
         void file
           .update({ version, source })

@@ -18,7 +18,22 @@ import { ProgramConfigs } from "./program-configs.ts";
 import { healthOf, metaOf, reportOf } from "./reports.ts";
 
 /** Everything outside of an instance. The errors of the client's background work should go to the same log. */
-export interface InstanceComponents extends ClusterParts, Pick<SupervisorComponents, "launcher" | "traffic" | "save"> {}
+export interface InstanceComponents extends ClusterParts, Pick<SupervisorComponents, "launcher" | "traffic" | "save"> {
+  /** Default: a machine whose address never changes. */
+  readonly machine?: OwnMachine;
+}
+
+/** The options of an instance that depend on the address of its machine. */
+export type InstanceAddress = Pick<InstanceOptions, "host" | "port" | "local" | "reachability">;
+
+/** The machine of an instance, which can get a new address at any time. */
+export interface OwnMachine {
+  hasAddress(address: string): boolean;
+  /** Whether the machine has lost the address that was found for the instance. */
+  hasMoved(): boolean;
+  /** Finds the new address, and moves the proxy there. Rejects while the cluster cannot be asked. */
+  follow(): Promise<InstanceAddress>;
+}
 
 /** An instance of a service, and its processes. All times are in milliseconds. */
 export interface InstanceOptions
@@ -64,7 +79,7 @@ export class SupervisedInstance {
    */
   readonly refused: Promise<Error>;
   readonly #parts: InstanceComponents;
-  readonly #options: InstanceOptions;
+  #options: InstanceOptions;
   readonly #keys: FollowedKeys;
   readonly #configs: ProgramConfigs;
   /** Aborts when the final drain begins. */
@@ -76,6 +91,9 @@ export class SupervisedInstance {
   /** Aborts when something has changed that the cluster should know. */
   #change = new AbortController();
   #registration: Registration | undefined;
+  /** Ends the waits for the registration, when the machine has moved or the instance ends. */
+  #outdated = new AbortController();
+  #verdicts: Promise<void> | undefined;
   /** Whether the cluster has accepted this instance once. */
   #isAccepted = false;
   /** The last turn of an exclusive process; it ends when the instance is in use again. */
@@ -117,6 +135,7 @@ export class SupervisedInstance {
       parts.log(options.saved ? "starts with the saved version" : "waits for the cluster, because no version is saved");
       this.supervisor.want();
     });
+    if (parts.machine) void this.#watchAddress(parts.machine);
     this.#published = this.#publish().catch(() => undefined);
   }
 
@@ -182,12 +201,15 @@ export class SupervisedInstance {
     const { clock, rng } = this.#parts;
     const { signal } = this.#ending;
     signal.addEventListener("abort", () => this.#change.abort());
+    signal.addEventListener("abort", () => this.#outdated.abort());
     const sent = { health: "", healthMs: 0, report: "" };
     for (let failures = 0; ; ) {
       signal.throwIfAborted();
       const change = new AbortController();
       this.#change = change;
+      if (this.#outdated.signal.aborted) this.#outdated = new AbortController();
       try {
+        if (this.#parts.machine?.hasMoved() && !this.#final.signal.aborted) await this.#move(this.#parts.machine);
         this.#registration ??= await this.#register();
         const dueMs = await this.#send(this.#registration, sent);
         this.#isAccepted = true;
@@ -195,34 +217,57 @@ export class SupervisedInstance {
         await sleep(clock, Math.max(0, dueMs - clock.nowMs()), change.signal);
       } catch (error) {
         signal.throwIfAborted();
+        if (error === this.#outdated.signal.reason) continue;
         const isRemoved = isDisterError(error) && REMOVED.includes(error.code);
         if (isRemoved) this.#note("verdict", "the cluster no longer lists this instance, so it registers again");
         else if (isRefusal(error) && !this.#isAccepted && !this.#options.saved && isDisterError(error))
           this.#refuse(error);
         else if (isRefusal(error)) this.#note("publish", (error as Error).message);
-        await sleep(clock, backoffMs(failures++, rng, isRefusal(error) ? REFUSED_BACKOFF : undefined), signal);
+        const backoff = isDisterError(error) && isRefusal(error) ? REFUSED_BACKOFF : undefined;
+        await sleep(clock, backoffMs(failures++, rng, backoff), signal);
       }
     }
   }
 
+  async #watchAddress(machine: OwnMachine): Promise<void> {
+    const { signal } = this.#final;
+    while (!signal.aborted) {
+      if (machine.hasMoved()) for (const wait of [this.#outdated, this.#change]) wait.abort();
+      await sleep(this.#parts.clock, this.#options.ttlMs / 3, signal);
+    }
+  }
+
+  /** Gives up the registration at the old address. The processes keep running. */
+  async #move(machine: OwnMachine): Promise<void> {
+    const { host, local, reachability } = await machine.follow();
+    if (this.#final.signal.aborted || (host === this.#options.host && local === this.#options.local)) return;
+    this.#options = { ...this.#options, host, local, reachability };
+    await this.#registration?.leave();
+    this.#registration = undefined;
+  }
+
   async #register(): Promise<Registration> {
-    const { client } = this.#parts;
+    const { client, machine } = this.#parts;
     const { service, id, host, port, local, installed, tags, weight, ttlMs, reachability } = this.#options;
     const { signal } = this.#ending;
     // Cloned machines often have the same host name. They must not take the instance from each other.
     const other = (await client.services.get(service, { signal }))?.instances.find((instance) => instance.id === id);
     const address = other?.local ?? other?.host;
-    if (other?.lease !== undefined && address !== (local ?? host)) {
+    // A clone also has the same --host. Only an address of this machine shows that the other instance is left from a crash here.
+    const isLeftOver = address === (local ?? host) && machine?.hasAddress(address) !== false;
+    if (other?.lease !== undefined && !isLeftOver) {
       throw new Error(
         `cannot register, because ${address} already runs ${service} as ${id}. Give one of them a --name`,
       );
     }
+    // The call can have waited through an outage in which the address changed.
+    if (machine?.hasMoved()) throw new Error(`cannot register yet, because this machine has lost ${local ?? host}`);
     // The lease normally ends first. The check expires only if renewals arrive and reports do not.
     const processes = { id: PROCESSES_CHECK, type: "ttl", ttlMs: Math.min(2 * ttlMs, LIMITS.leaseTtlMsMax) } as const;
     const check = [processes, ...(reachability ? [reachability] : [])];
     const options = { id, host, local, installed, tags, weight, ttlMs, check, meta: this.#meta() };
     const registration = await client.register(service, { port }, options);
-    void retry(() => this.#watchVerdict(), { ...this.#parts, signal }).catch(() => undefined);
+    this.#verdicts ??= retry(() => this.#watchVerdict(), { ...this.#parts, signal }).catch(() => undefined);
     return registration;
   }
 
@@ -230,7 +275,7 @@ export class SupervisedInstance {
   async #send(registration: Registration, sent: { health: string; healthMs: number; report: string }): Promise<number> {
     const { client, clock } = this.#parts;
     const { service: name, id, ttlMs } = this.#options;
-    const { signal } = this.#ending;
+    const { signal } = this.#outdated;
     const [{ status }, meta] = [this.supervisor, this.#meta()];
     const report = { trial: this.#configs.trial, ...reportOf(status) };
     // The order matters to a rollout: the output in the report explains a refusal in `meta`, which in turn explains a failed check.

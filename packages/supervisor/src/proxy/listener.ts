@@ -22,7 +22,7 @@ export interface ListenerOptions {
 /** The port is open at all of its addresses, or at none. Changes run one after another, and each goes to the state last asked for. */
 export class Listener {
   readonly #clock: Clock;
-  readonly #options: ListenerOptions;
+  #options: ListenerOptions;
   readonly #accept: (socket: Socket) => void;
   readonly #servers: Server[] = [];
   #wanted: "open" | "closed" = "open";
@@ -63,6 +63,13 @@ export class Listener {
       return this.#wanted === "open" ? this.#reopen() : this.#close();
     });
     return this.#changes;
+  }
+
+  /** Closes the port at its present addresses, and opens it at others unless it is to stay closed. Never rejects. */
+  move(hosts: readonly string[]): Promise<void> {
+    this.#options = { ...this.#options, hosts };
+    this.#changes = this.#changes.then(() => this.#close());
+    return this.set(this.#wanted);
   }
 
   async #listenAt(host: string): Promise<Server> {

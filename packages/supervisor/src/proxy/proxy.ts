@@ -31,6 +31,8 @@ export interface ProxyOptions {
 }
 
 export interface LocalProxy extends Traffic {
+  /** Listens on the same port at another address. Never rejects: a failure is logged, and tried again. */
+  move(host: string): Promise<void>;
   /**
    * Closes the port for good, and resolves when the callers' connections have ended. Never rejects. Until then, requests still
    * follow the route, so stop the processes afterwards.
@@ -52,7 +54,7 @@ export async function startProxy(options: ProxyOptions, clock: Clock = systemClo
  */
 class ListeningProxy implements LocalProxy {
   readonly #clock: Clock;
-  readonly #options: ProxyOptions;
+  #options: ProxyOptions;
   readonly #router: Router;
   readonly #pool: IdlePool;
   readonly #listener: Listener;
@@ -80,6 +82,11 @@ class ListeningProxy implements LocalProxy {
 
   listen(): Promise<void> {
     return this.#listener.listen();
+  }
+
+  async move(host: string): Promise<void> {
+    this.#options = { ...this.#options, hosts: [host] };
+    await Promise.all([this.#listener.move([host]), this.#preview?.move(host)]);
   }
 
   route(route: Route): void {

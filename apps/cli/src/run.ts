@@ -39,7 +39,8 @@ export async function run(argv: readonly string[], io: Io, options: RunOptions =
       get json() {
         return globals().json === true;
       },
-      async run(work, { timeout, client, warn } = {}) {
+      async run(work, { timeout, client } = {}) {
+        const warn = (message: string): void => void io.stderr.write(`dister: ${message}\n`);
         request.urls = apiUrls(globals(), io);
         const defaults = timeout === undefined ? {} : { timeout };
         const connection = connect({ ...defaults, ...globals(), env: io.env, warn }, request.urls, client);

@@ -84,6 +84,10 @@ export class TestMachine {
     await this.stop();
   }
 
+  signal(signal: NodeJS.Signals): void {
+    send(this.#pid!, signal);
+  }
+
   async stop(signal: NodeJS.Signals = "SIGKILL"): Promise<void> {
     const pid = this.#pid;
     if (pid === undefined || !send(pid, signal)) return;

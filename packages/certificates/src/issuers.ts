@@ -2,12 +2,13 @@ import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import { createRequire } from "node:module";
 import { json } from "node:stream/consumers";
-import { connect, type PeerCertificate } from "node:tls";
+import { connect } from "node:tls";
 import {
   type ApiReply,
   DisterError,
   ERRORS,
   isDisterError,
+  memberProblem,
   type OperationBody,
   type OperationReply,
   ROUTES,
@@ -16,8 +17,6 @@ import { fingerprintOf, publicKeyOf } from "./certificate.ts";
 
 /** Time limit for one server. It holds a request for four seconds while it has no leader. */
 const ANSWER_MS = 6_000;
-/** The URI of a member among the names of a certificate, whose other entries Node.js quotes if they contain a comma. */
-const MEMBER_URI = /^URI:dister:\/\/[^/,]+\/node(?:, |$)/;
 
 /** The servers that a node can ask, in this order. */
 export interface Issuers {
@@ -94,11 +93,6 @@ function call(issuers: Issuers, token: string, { route, body }: { route: string;
     if (result === 1) return data;
     throw new DisterError(code !== undefined && code in ERRORS ? code : "DISTER_ERR_INTERNAL", details, { message });
   });
-}
-
-/** As between nodes, the role counts and not the address: a client node must not get the tokens of others. */
-function memberProblem(_host: string, { subjectaltname = "" }: PeerCertificate): Error | undefined {
-  return MEMBER_URI.test(subjectaltname) ? undefined : new Error("its certificate is not that of a server");
 }
 
 async function firstAnswer<T>(servers: readonly string[], ask: (server: string) => Promise<T>): Promise<T> {

@@ -67,7 +67,7 @@ export {
 export { BACKUP } from "./cluster/backup.ts";
 export type { BackupHead } from "./cluster/backup-schema.ts";
 export type { Freshness } from "./cluster/freshness.ts";
-export { groupUri } from "./cluster/group-uri.ts";
+export { groupUri, memberProblem } from "./cluster/group-uri.ts";
 export {
   ENTRY_KIND,
   type EntryKind,

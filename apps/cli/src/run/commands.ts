@@ -48,7 +48,7 @@ export function addRun(program: Command, session: Session): void {
       const request = runRequest(service, command, options);
       if (options.install) return installer.install({ ...request, addresses: fixedAddresses(request) });
       const { supervise } = await import("./supervise.ts");
-      return session.run((connection) => supervise(request, connection, session.io), lasting(session, service));
+      return session.run((connection) => supervise(request, connection, session.io), lasting(service));
     });
 }
 
@@ -123,10 +123,9 @@ function addInstanceOptions(run: Command): void {
 }
 
 /** A client that outlasts outages, and notes each problem at most once a minute. */
-function lasting({ io }: Session, service: string): CallDefaults {
-  const warn = (message: string): void => void io.stderr.write(`dister: ${message}\n`);
+function lasting(service: string): CallDefaults {
   const name = clientName(`run:${service}`);
-  return { client: { transport: "websocket", retries: undefined, onError: undefined, name }, warn };
+  return { client: { transport: "websocket", retries: undefined, onError: undefined, name } };
 }
 
 /** A wrong name is refused here, because the program starts even if the cluster cannot be asked. */

@@ -1,6 +1,6 @@
 import { hostname } from "node:os";
 import { type Client, type ClientOptions, connect as connectClient, type WriteOptions } from "@dister/client";
-import { DEFAULT_PORTS, LIMITS } from "@dister/types";
+import { DEFAULT_PORTS, isDisterError, LIMITS } from "@dister/types";
 import { InvalidArgumentError } from "commander";
 import type { Io } from "../terminal/io.ts";
 import { splitList } from "./arguments.ts";
@@ -48,8 +48,9 @@ export function connect(
   overrides: ClientOptions = {},
 ): Connection {
   const { timeout: timeoutMs, requestId, env, warn } = options;
-  // Most commands have one call, for which a WebSocket takes longer. They report outages themselves.
-  const defaults = { transport: "http", retries: ROUNDS * urls.length - 1, onError: () => undefined } as const;
+  const onError = (error: Error) => isDisterError(error) && "fallback" in error.details && warn?.(error.message);
+  // Most commands have one call, for which a WebSocket takes longer. They report outages themselves, but not a fallback.
+  const defaults = { transport: "http", retries: ROUNDS * urls.length - 1, onError } as const;
   const client = connectClient({ urls, timeoutMs, ...defaults, ...overrides }, { env, ...(warn && { warn }) });
   return { client, urls, write: requestId === undefined ? {} : { requestId } };
 }

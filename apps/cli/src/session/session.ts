@@ -8,8 +8,6 @@ export interface CallDefaults {
   /** Time limit of a call in milliseconds, unless `--timeout` sets it. */
   readonly timeout?: number;
   readonly client?: ClientOptions;
-  /** Prints the warnings of a client without `onError`. */
-  readonly warn?: (message: string) => void;
 }
 
 /** The options of `dister up`. */

@@ -49,7 +49,7 @@ interface WrittenConfig {
   readonly MinNode?: number;
   readonly Ports?: Partial<Ports>;
   readonly Api?: { readonly host?: string; readonly loopback?: boolean };
-  readonly Tls?: { readonly issuers?: readonly string[] };
+  readonly Tls?: { readonly issuers?: readonly string[]; readonly fallbackFile?: string };
 }
 
 /** The files of the node of this machine. The configuration is written last: without it, a command can start over. */
@@ -102,7 +102,9 @@ export class Machine {
 
   /** Writes the public key by which clients recognize the node. The key stays when its certificate or the CA is replaced. */
   async publishNodeKey(): Promise<void> {
-    const text = createPublicKey(readText(this.paths.key)).export({ type: "spki", format: "pem" }).toString();
+    const key = createPublicKey(readText(this.paths.key)).export({ type: "spki", format: "pem" }).toString();
+    const fallbackFile = this.config?.Tls?.fallbackFile;
+    const text = fallbackFile ? `${key}Fallback: ${fallbackFile}\n` : key;
     // If the node has another port, a command that lacks DISTER_URL must not give its token to whoever has the default port.
     const ports = this.isSystem ? [this.#apiPort, DEFAULT_PORTS.api] : [];
     for (const path of [this.paths.publicKey, ...ports.map(localNodeKeyPath)]) {
@@ -131,6 +133,7 @@ export class Machine {
     // Another user may have created the folder since the first check.
     assertPrivatePath(configFolder);
     for (const folder of [data, certificates]) makeFolder(folder, 0o700);
+    makeFolder(this.paths.cache, 0o755);
   }
 
   async write(path: string, text: string, mode = 0o600): Promise<void> {
@@ -159,6 +162,7 @@ export class Machine {
       Tls: {
         ...{ cert: paths.cert, key: paths.key, ca: paths.ca },
         issuers: servers.map(({ host, api }) => writtenAddress(host, api)),
+        fallbackFile: join(paths.cache, "fallback"),
       },
     };
     await this.write(paths.config, JSON.stringify(config, null, 2), 0o644);
@@ -210,6 +214,8 @@ function pathsOf(dir: string | undefined) {
   const certificates = join(data, "certificates");
   return {
     ...{ configFolder, data, certificates },
+    // What the node writes for all users of the machine.
+    cache: dir === undefined ? "/var/cache/dister" : data,
     config: join(configFolder, "dister.json"),
     secret: join(configFolder, "secret"),
     clientSecret: join(configFolder, "client-secret"),

@@ -41,10 +41,11 @@ export class Service {
 
   /** Gives its data and secrets to the user of the service. The token with all rights remains that of root. */
   async handOverFiles(): Promise<void> {
-    const { data, secret, clientSecret, nodeToken } = this.#machine.paths;
+    const { data, cache, secret, clientSecret, nodeToken } = this.#machine.paths;
     if (this.#account === undefined) return;
     const { uid, gid } = this.#account;
-    await this.#system.run("chown", ["-R", `${uid}:${gid}`, ...[data, secret, clientSecret, nodeToken].filter(exists)]);
+    const paths = [data, cache, secret, clientSecret, nodeToken].filter(exists);
+    await this.#system.run("chown", ["-R", `${uid}:${gid}`, ...paths]);
   }
 
   /** Starts the node unless it runs, and resolves when it is ready. @throws DisterError `DISTER_ERR_CONFIG` with what it waits for. */

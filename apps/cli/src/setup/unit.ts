@@ -28,6 +28,7 @@ ExecReload=/bin/kill -HUP $MAINPID
 User=${USER}
 StateDirectory=dister
 StateDirectoryMode=0700
+CacheDirectory=dister
 WorkingDirectory=/var/lib/dister
 UMask=0077
 

@@ -19,6 +19,7 @@ import { type Authority, type Clock, DisterError, type Logger, type Rng, ROLE, u
 import type { Config } from "@dister/types/schemas";
 import { TlsCredentials } from "@dister/wire";
 import { secretList } from "../config/secrets.ts";
+import { FallbackFile } from "./fallback-file.ts";
 import { type KnownServer, KnownServers } from "./known-servers.ts";
 
 const TICK_MS = 1_000;
@@ -114,6 +115,7 @@ export class CertificateRenewal {
     const { clock, rng, logger } = this.#parts;
     const { signal } = this.#stopped;
     let [reasonsBefore, nextMs, attempts] = ["", 0, 0];
+    const fallback = new FallbackFile(this.#config.Tls.fallbackFile, logger);
     while (!signal.aborted) {
       const reasons = this.#reasons(node).join();
       if (reasons !== "" && reasons !== reasonsBefore) [nextMs, attempts] = [0, 0];
@@ -124,6 +126,7 @@ export class CertificateRenewal {
         });
         nextMs = clock.nowMs() + (reasons === "" ? REVIEW_MS : backoffMs(attempts++, rng, BACKOFF));
       }
+      if (node.isReady()) await fallback.update(node.servers(), { ca: this.#ca, key: this.#key });
       await sleep(clock, untilTick(clock, TICK_MS), signal);
     }
   }

@@ -1,4 +1,5 @@
 import type { Platform, Socket, SocketListener } from "./platform.ts";
+import type { Transport } from "./transport.ts";
 
 export const platform: Platform = {
   clock: {
@@ -44,3 +45,6 @@ function openSocket(url: string, protocol: string, listener: SocketListener): So
   socket.addEventListener("close", () => listener.closed("connection closed", !wasOpen));
   return socket;
 }
+
+/** A browser has no local node. */
+export const withFallback = (transport: Transport, _parts: unknown): Transport => transport;

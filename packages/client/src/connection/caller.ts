@@ -159,7 +159,13 @@ export class Caller {
   }
 
   get state(): ConnectionState {
-    return { status: this.#status, url: this.#parts.settings.urls[this.#position]!, error: this.#error };
+    const url = this.#transport.fallbackUrl ?? this.#parts.settings.urls[this.#position]!;
+    return { status: this.#status, url, error: this.#error };
+  }
+
+  /** Whether calls go to a server, because the local node is down. */
+  get isFallingBack(): boolean {
+    return this.#transport.fallbackUrl !== undefined;
   }
 
   /**
@@ -318,11 +324,16 @@ export class Caller {
   /** Moves to the next node after a failure of the current one: once, however many calls it has failed. */
   #observe(position: number, error: DisterError | undefined): void {
     if (position !== this.#position) return;
-    const hasFailed = error?.retryable === true && !TEMPORARY.has(error.code) && !LASTING.has(error.code);
+    const hasFailed = error !== undefined && isNodeFailure(error);
     this.#status = hasFailed ? "disconnected" : "connected";
     this.#error = hasFailed ? error : undefined;
     if (hasFailed) this.#position = (position + 1) % this.#parts.settings.urls.length;
   }
+}
+
+/** Whether another node may succeed where this error occurred. */
+export function isNodeFailure({ retryable, code }: DisterError): boolean {
+  return retryable && !TEMPORARY.has(code) && !LASTING.has(code);
 }
 
 /** Returns the error of a call after an attempt that may have been applied. */

@@ -1,9 +1,9 @@
+import { withFallback } from "#platform";
 import { Caller, type CallParts } from "./caller.ts";
-import { HttpTransport } from "./http-transport.ts";
 import { Leases } from "./lease.ts";
 import type { Platform } from "./platform.ts";
 import { type ClientOptions, resolveSettings } from "./settings.ts";
-import { SocketTransport } from "./socket-transport.ts";
+import { openTransport } from "./socket-transport.ts";
 import { Subscriptions } from "./subscriptions.ts";
 import { Tasks } from "./tasks.ts";
 
@@ -17,8 +17,9 @@ export interface Core extends CallParts {
 export function createCore(options: ClientOptions, platform: Platform): Core {
   const settings = resolveSettings(options, platform);
   const tasks = new Tasks(settings, platform);
-  const http = new HttpTransport(settings.fetches);
-  const transport = settings.transport === "http" ? http : new SocketTransport(platform, http, settings);
+  const direct = openTransport(platform, settings);
+  // With these options, the program itself decides which nodes it trusts.
+  const transport = options.caFile || options.fetch ? direct : withFallback(direct, { settings, platform, tasks });
   const parts = { settings, platform, tasks, caller: new Caller({ settings, platform, tasks }, transport) };
   return { ...parts, subscriptions: new Subscriptions(parts), leases: new Leases(parts) };
 }

@@ -188,6 +188,7 @@ export class Leases {
 export class HeldLease implements Lease {
   readonly id: LogId;
   readonly ttlMs: number;
+  onRenewed: (() => void) | undefined;
   readonly #parts: CallParts;
   readonly #ended = new AbortController();
   readonly #onEnd: () => void;
@@ -225,6 +226,7 @@ export class HeldLease implements Lease {
 
   renewed(sentMs: number): void {
     this.#expiresMs = Math.max(this.#expiresMs, sentMs + this.ttlMs);
+    this.onRenewed?.();
   }
 
   /** Also right after a pause of the process, before its timers have run. @throws the reason of the signal. */

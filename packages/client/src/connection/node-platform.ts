@@ -7,12 +7,17 @@ import { basename, dirname } from "node:path";
 import { performance } from "node:perf_hooks";
 // Not the global timers, which the tests of an application can replace.
 import { clearInterval, clearTimeout, setImmediate, setInterval, setTimeout } from "node:timers";
+import { isLoopback } from "@dister/model";
 import { isDisterError } from "@dister/types";
 import { assertPrivatePath, readPrivateFile } from "@dister/types/system";
 import WebSocket from "ws";
+import type { CallParts } from "./caller.ts";
+import { FallbackTransport, type Link } from "./fallback-transport.ts";
 import type { Platform, Socket, SocketListener, StopSteps } from "./platform.ts";
+import { openTransport } from "./socket-transport.ts";
 import { findSupervision } from "./supervision.ts";
-import { localTrustFile, VerifyingAgent, verifiedFetch } from "./verified-node.ts";
+import type { Transport } from "./transport.ts";
+import { localTrustFile, readFallback, type Trust, VerifyingAgent, verifiedFetch } from "./verified-node.ts";
 
 const DAY_MS = 86_400_000;
 const STOP_SIGNALS = ["SIGTERM", "SIGINT"] as const;
@@ -70,6 +75,29 @@ export const platform: Platform = {
   supervision: findSupervision,
 };
 
+/** Adds the servers behind a transport whose only URL is the verified node of this machine. */
+export function withFallback(
+  transport: Transport,
+  { settings, platform, tasks }: Omit<CallParts, "caller">,
+): Transport {
+  const localUrl = settings.urls[0]!;
+  const keyFile = settings.trustFiles.get(localUrl);
+  if (settings.urls.length > 1 || !keyFile || !isLoopback(new URL(localUrl).hostname)) return transport;
+  const linkTo = (url: string, trust: Trust): Link => {
+    const open: Platform["openSocket"] = (to, protocol, listener) => openSocket(to, protocol, listener, trust);
+    const fetches = new Map([[url, verifiedFetch(trust)]]);
+    return { url, transport: openTransport({ ...platform, openSocket: open }, { ...settings, fetches }) };
+  };
+  const servers = (): Link[] => {
+    const fallback = readFallback(keyFile);
+    const links = fallback?.urls.map((url) => linkTo(url, fallback)) ?? [];
+    // Programs start at different servers.
+    return [...links.splice(Math.floor(platform.rng.next() * links.length)), ...links];
+  };
+  const report = (error: Error): void => tasks.report(error);
+  return new FallbackTransport({ url: localUrl, transport }, { clock: platform.clock, servers, report });
+}
+
 async function replaceFile(path: string, text: string): Promise<void> {
   await mkdir(dirname(path), { recursive: true, mode: 0o700 });
   assertPrivatePath(dirname(path));
@@ -84,10 +112,10 @@ async function replaceFile(path: string, text: string): Promise<void> {
   }
 }
 
-function openSocket(url: string, protocol: string, listener: SocketListener, trustFile?: string): Socket {
+function openSocket(url: string, protocol: string, listener: SocketListener, trust?: Trust): Socket {
   const socket = new WebSocket(url, protocol, {
     perMessageDeflate: false,
-    ...(trustFile && { agent: new VerifyingAgent(trustFile) }),
+    ...(trust && { agent: new VerifyingAgent(trust) }),
     finishRequest: (request) => void request.on("socket", (connection) => connection.unref()).end(),
   });
   socket.on("upgrade", (response) => {

@@ -1,4 +1,5 @@
 import { DisterError, isDisterError, LIMITS, SOCKET_PROTOCOL, type Timer } from "@dister/types";
+import { HttpTransport } from "./http-transport.ts";
 import type { Platform, Socket, SocketListener } from "./platform.ts";
 import type { Settings } from "./settings.ts";
 import { type Attempt, type Cancel, decodeReply, type EncodedCall, parseJson, type Transport } from "./transport.ts";
@@ -15,8 +16,14 @@ const PONG_TICKS = 4;
 /** Time after which a refused WebSocket is tried again, in milliseconds. */
 const REFUSED_MS = 30_000;
 
+/** Returns the transport that the settings ask for. */
+export function openTransport(platform: Platform, settings: Settings): Transport {
+  const http = new HttpTransport(settings.fetches);
+  return settings.transport === "http" ? http : new SocketTransport(platform, http, settings);
+}
+
 /** Sends calls by the name of their operation over a WebSocket, any number at the same time. */
-export class SocketTransport implements Transport {
+class SocketTransport implements Transport {
   readonly #platform: Platform;
   readonly #http: Transport;
   readonly #openingTicks: number;

@@ -35,6 +35,8 @@ export type Cancel = () => boolean;
 
 /** Sends calls to nodes, without retries and time limits. */
 export interface Transport {
+  /** The server that gets the calls in place of the local node, while that is down. */
+  readonly fallbackUrl?: string | undefined;
   send(attempt: Attempt): Cancel;
   /** False if streams from this node are not available now. */
   canPush(url: string): boolean;

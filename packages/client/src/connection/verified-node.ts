@@ -1,7 +1,7 @@
 // Connections to a node that has to prove who it is, also on loopback: while a node is stopped, any user can listen on its port.
 // A "trust file" contains either the certificates of a CA, or the public key of one node.
 
-import { createPublicKey } from "node:crypto";
+import { createPublicKey, verify } from "node:crypto";
 import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
 import type { IncomingMessage } from "node:http";
@@ -9,7 +9,7 @@ import { Agent, type RequestOptions, request } from "node:https";
 import type { Duplex } from "node:stream";
 import { connect, type TLSSocket } from "node:tls";
 import { isLoopback, localNodeKeyPath } from "@dister/model";
-import { DisterError } from "@dister/types";
+import { DisterError, memberProblem } from "@dister/types";
 import { isConnectFailure } from "./http-transport.ts";
 import { UNVERIFIED } from "./transport.ts";
 
@@ -17,6 +17,29 @@ import { UNVERIFIED } from "./transport.ts";
 const HANDSHAKE_MS = 30_000;
 /** An unused connection is closed after this time, as `fetch` does it. */
 const IDLE_MS = 4_000;
+
+/** The servers that a node has published in its `Tls.fallbackFile`. */
+interface Fallback {
+  readonly path: string;
+  readonly urls: readonly string[];
+  readonly ca: string;
+}
+
+/** The path of a trust file, or the CA of a fallback, which is trusted only for the certificates of members. */
+export type Trust = string | Fallback;
+
+/** Reads the fallback file that the key file of a node names. Returns undefined unless it exists and that node has signed it. */
+export function readFallback(keyFile: string): Fallback | undefined {
+  try {
+    const pem = readFileSync(keyFile, "utf8");
+    const path = /^Fallback: (.+)$/m.exec(pem)?.[1] ?? "";
+    const [line = "", signature = ""] = readFileSync(path, "utf8").split("\n");
+    const isSigned = verify("sha256", Buffer.from(line), pem, Buffer.from(signature, "base64"));
+    return isSigned ? { ...JSON.parse(line), path } : undefined;
+  } catch {
+    return undefined;
+  }
+}
 
 /** Returns the trust file that `dister init` or `dister join` has written for the port of a loopback URL. */
 export function localTrustFile(url: string): string | undefined {
@@ -32,21 +55,21 @@ export function localTrustFile(url: string): string | undefined {
 
 /** Hands a connection to a request only after the other side is verified, so a stranger receives no byte of that request. */
 export class VerifyingAgent extends Agent {
-  readonly #trustFile: string;
+  readonly #trust: Trust;
 
-  constructor(trustFile: string) {
+  constructor(trust: Trust) {
     super({ keepAlive: true, timeout: IDLE_MS });
-    this.#trustFile = trustFile;
+    this.#trust = trust;
   }
 
   override createConnection(options: RequestOptions, done: (error: Error | null, socket: Duplex) => void): undefined {
-    verifiedSocket(options, this.#trustFile).then((socket) => done(null, socket), done as (error: Error) => void);
+    verifiedSocket(options, this.#trust).then((socket) => done(null, socket), done as (error: Error) => void);
   }
 }
 
 /** Returns as much of `fetch` as the HTTP transport uses. The `fetch` of Node.js has no option for a CA. */
-export function verifiedFetch(trustFile: string): typeof fetch {
-  const agent = new VerifyingAgent(trustFile);
+export function verifiedFetch(trust: Trust): typeof fetch {
+  const agent = new VerifyingAgent(trust);
   return async (url, { method, headers, body = "", signal } = {}) => {
     // Without the length, Node.js would send the body of a DELETE in a form that no server reads.
     const allHeaders = { ...(headers as Record<string, string>), "content-length": Buffer.byteLength(body as string) };
@@ -66,16 +89,19 @@ export function verifiedFetch(trustFile: string): typeof fetch {
 }
 
 /** Reads the trust file for each connection, because the CA can be replaced and a machine can join again. */
-async function verifiedSocket({ host, port, servername }: RequestOptions, trustFile: string): Promise<TLSSocket> {
+async function verifiedSocket({ host, port, servername }: RequestOptions, trust: Trust): Promise<TLSSocket> {
+  const isFile = typeof trust === "string";
+  const trustFile = isFile ? trust : trust.path;
   let socket: TLSSocket | undefined;
   try {
-    const pem = readFileSync(trustFile, "utf8");
+    const pem = isFile ? readFileSync(trust, "utf8") : trust.ca;
     // This also refuses an empty file, with which Node.js would trust the public CAs.
     const key = createPublicKey(pem);
     // The handshake proves that the other side has the private key. With a known key, its names and dates add nothing.
     const isKey = pem.includes("BEGIN PUBLIC KEY");
-    const trust = isKey ? { rejectUnauthorized: false } : { rejectUnauthorized: true, ca: pem };
-    socket = connect({ host: host!, port: Number(port), servername, ...trust }).unref();
+    const chain = isKey ? { rejectUnauthorized: false } : { rejectUnauthorized: true, ca: pem };
+    const identity = isFile ? {} : { checkServerIdentity: memberProblem };
+    socket = connect({ host: host!, port: Number(port), servername, ...chain, ...identity }).unref();
     await once(socket, "secureConnect", { signal: AbortSignal.timeout(HANDSHAKE_MS) });
     if (isKey && !socket.getPeerX509Certificate()?.publicKey.equals(key)) throw new Error("it has another key");
     return socket.setNoDelay().ref();

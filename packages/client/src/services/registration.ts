@@ -1,5 +1,14 @@
 import { backoffMs, type ConfigReport, type RunInstance, reportsMeta, sleep } from "@dister/model";
-import { isDisterError, isInUse, LIMITS, type LogId, type Propagation, writtenAddress } from "@dister/types";
+import {
+  DisterError,
+  isDisterError,
+  isInUse,
+  isOwnMachine,
+  LIMITS,
+  type LogId,
+  type Propagation,
+  writtenAddress,
+} from "@dister/types";
 import type { CallOptions } from "../connection/caller.ts";
 import { type Core, closeCore } from "../connection/core.ts";
 import { checkedTtl, type HeldLease } from "../connection/lease.ts";
@@ -22,6 +31,7 @@ export interface RegisterOptions extends Pick<InstanceDefinition, "tags" | "meta
   /**
    * Required behind NAT and published ports of containers. Default: the address that the server is bound to, unless that is `0.0.0.0`
    * or `::`; then that of this machine on the route to the `urls`, or with a node at loopback, on the route to a member.
+   * If the machine loses the address, the instance moves to the new one; with a given or bound address, it leaves until that is back.
    */
   readonly host?: string | undefined;
   /** Milliseconds after a crash until the instance is removed: 1,000 to 86,400,000, default 15,000. */
@@ -43,7 +53,7 @@ export interface DrainLimits {
 
 /** The instance of this process. It remains until `leave`, or until its server or the client is closed. */
 export interface Registration extends AsyncDisposable {
-  /** Undefined until the address has been found. */
+  /** Undefined until the address has been found. It changes when the machine gets a new address. */
   readonly instance: OwnInstance | undefined;
   /** Whether the cluster has confirmed the instance, and its lease is valid. */
   readonly isRegistered: boolean;
@@ -175,6 +185,10 @@ export class LeasedRegistration implements Registration {
   #writtenLease: LogId | undefined;
   /** False while the cluster can lack the instance, or its drain. */
   #isWritten = false;
+  /** A write may have gone straight to a server, which does not give the instance to the agent of this machine. */
+  #lacksAgent = false;
+  /** The address of the instance, once this machine has had it. An address behind NAT never gets here. */
+  #ownAddress: string | undefined;
 
   constructor(core: Core, name: string, server: ListeningServer | BoundAddress, options: RegisterOptions) {
     const { check = [], ttlMs, drainOnSignal } = options;
@@ -264,7 +278,8 @@ export class LeasedRegistration implements Registration {
     } catch (error) {
       this.#isWritten = false;
       this.#pause?.end();
-      if (!isTaken(error) && !isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND")) throw error;
+      const isLost = isTaken(error) || isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND");
+      if (!isLost && !this.#mayNeedAgent(error)) throw error;
       // Without the lease, a late registration has no effect. Callers can still have requests at this process.
       await caller.call("lease.end", { body: [lease.id] }, call);
       lease.lost();
@@ -316,7 +331,8 @@ export class LeasedRegistration implements Registration {
           const isLost = isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND");
           if (isLost) this.#lease?.lost();
           const isPassing = isLost || isRetryable(error);
-          if (!isPassing && this.#endStart) return this.#endStart(error);
+          if (this.#mayNeedAgent(error)) this.#endStart?.();
+          else if (!isPassing && this.#endStart) return this.#endStart(error);
           // A successor that takes the id of a draining process is the usual deployment.
           if (!this.#isDraining || !(isLost || isTaken(error))) tasks.report(error);
           if (isDisterError(error, "DISTER_ERR_PEER_UNREACHABLE")) this.#endStart?.();
@@ -337,21 +353,52 @@ export class LeasedRegistration implements Registration {
   /** Brings the cluster to the present state of this registration. */
   async #reconcile(signal: AbortSignal): Promise<void> {
     const { caller, leases } = this.#core;
-    const instance = this.#instance ?? (await this.#findAddress(signal));
-    this.#instance = instance;
+    this.#instance ??= await this.#findAddress(signal);
     if (this.isRegistered) {
       // An operator, or another process with the id, can have taken the instance from its lease.
       const lease = await caller.call("lease.get", { query: { id: this.#lease!.id }, ...this.#oneRound() }, { signal });
       if (lease.instanceCount === 0) this.#isWritten = false;
     }
-    while (!this.isRegistered || this.#writtenMeta !== this.#meta) {
+    if (this.#hasLostAddress()) await this.#move(signal);
+    while (!this.isRegistered || this.#writtenMeta !== this.#meta || this.#isAgentBack()) {
       if (this.#lease?.signal.aborted !== false) {
         this.#lease = await leases.create(this.#ttlMs, { signal }, this.#oneRound());
         this.#isWritten = false;
         this.#lease.signal.addEventListener("abort", () => this.#pause?.end());
+        this.#lease.onRenewed = () => (this.#hasLostAddress() || this.#isAgentBack()) && this.#pause?.end();
+        // The address can have changed during the outage that ended the last lease.
+        if (this.#hasLostAddress()) return await this.#reconcile(signal);
       }
       await this.#write(this.#lease.id, { signal });
     }
+  }
+
+  #isAgentBack(): boolean {
+    return this.#lacksAgent && !this.#core.caller.isFallingBack;
+  }
+
+  /** A server refuses a check at loopback, which the local node accepts when it is back. */
+  #mayNeedAgent(error: unknown): boolean {
+    return this.#lacksAgent && isDisterError(error, "DISTER_ERR_INVALID") && isOwnMachine(String(error.details["got"]));
+  }
+
+  #hasLostAddress(): boolean {
+    const address = this.#options.local ?? this.#instance!.host;
+    const present = this.#core.platform.ownAddresses();
+    if (present.includes(address)) this.#ownAddress = address;
+    return this.#ownAddress === address && present.length > 0 && !present.includes(address);
+  }
+
+  /** Follows the machine to its new address. @throws DisterError `DISTER_ERR_CONFIG` if the instance is tied to the lost one. */
+  async #move(signal: AbortSignal): Promise<void> {
+    const { id } = this.#instance!;
+    this.#instance = await this.#findAddress(signal);
+    this.#isWritten = false;
+    const isTied = this.#hasLostAddress();
+    // The end of the lease removes the old instance.
+    if (this.#lease && (isTied || id !== this.#instance.id)) await this.#core.leases.release(this.#lease);
+    const message = `${this.#name} is no longer registered at ${this.#ownAddress}, because this machine has lost that address`;
+    if (isTied) throw new DisterError("DISTER_ERR_CONFIG", {}, { message });
   }
 
   async #findAddress(signal: AbortSignal): Promise<OwnInstance> {
@@ -368,7 +415,12 @@ export class LeasedRegistration implements Registration {
     const instance = { ...this.#instance, tags, meta, weight, local, installed, checks: this.#checks, lease, draining };
     const body = apiDefinitions({ name: this.#name, instances: [instance] });
     const ifLease = this.#writtenLease ?? (draining && lease);
-    await this.#core.caller.call("instance.set", { query: { ifLease }, body }, options);
+    const { caller } = this.#core;
+    const wasFallingBack = caller.isFallingBack;
+    await caller
+      .call("instance.set", { query: { ifLease }, body }, options)
+      .finally(() => (this.#lacksAgent ||= wasFallingBack || caller.isFallingBack));
+    this.#lacksAgent = wasFallingBack || caller.isFallingBack;
     if (lease !== this.#lease?.id) return;
     this.#writtenLease = lease;
     this.#writtenMeta = meta;

@@ -56,6 +56,11 @@ export class Heartbeat {
     return this.#following === null ? null : this.#last!.leader;
   }
 
+  /** False for a node that the last heartbeat did not list. A removed server can still accept connections. */
+  isMember(id: NodeId): boolean {
+    return this.#last?.memberIds?.includes(id) ?? true;
+  }
+
   get hasTokens(): boolean {
     return this.#parts.requiresTokens || (this.#last?.hasTokens ?? false);
   }

@@ -192,7 +192,7 @@ export class ClientNode {
 
   /** The servers to which it is connected. */
   get servers(): readonly NodeInfo[] {
-    return this.#servers.connected;
+    return this.#servers.connected.filter(({ id }) => this.#heartbeat.isMember(id));
   }
 
   /** Records a node of the group. The owner of the transport must call this for every handshake. */

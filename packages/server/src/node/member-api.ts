@@ -133,7 +133,10 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     "client.request": (bytes, from, closed) => forwarded.answer(bytes, from, closed),
     ...agents.handlers,
     "client.cancel": ({ id }, _from, closed) => forwarded.cancel(id, closed),
-    "client.heartbeat": (call, from, closed) => clients.heartbeat(call, from, closed),
+    "client.heartbeat": async (call, from, closed) => ({
+      ...(await clients.heartbeat(call, from, closed)),
+      memberIds: members().map(({ id }) => id),
+    }),
     "members.remove": async (names) => {
       await removeNodes(names, { membership: member.services.membership, members, state, writes });
       return state.appliedLogId();

@@ -29,4 +29,6 @@ export interface HeartbeatReply {
   readonly hasTokens: boolean;
   /** When the state of the server was last confirmed, in milliseconds after the arrival of the call; can be negative. */
   readonly confirmedMs: number;
+  /** Servers of release 0.1.0 do not send it. */
+  readonly memberIds?: readonly NodeId[];
 }

@@ -9,3 +9,14 @@ export function groupUri(group: string, kind: "node" | "client" = "node"): strin
   const encoded = encodeURIComponent(group.toWellFormed());
   return `dister://${encoded.replace(/[!'()*]/g, (char) => `%${char.charCodeAt(0).toString(16).toUpperCase()}`)}/${kind}`;
 }
+
+/** The URI of a member among the names of a certificate, whose other entries Node.js quotes if they contain a comma. */
+const MEMBER_URI = /^URI:dister:\/\/[^/,]+\/node(?:, |$)/;
+
+/** A `checkServerIdentity` for which the role counts, and not the address: a client node must not get the tokens of others. */
+export function memberProblem(
+  _host: string,
+  { subjectaltname = "" }: { subjectaltname?: string | undefined },
+): Error | undefined {
+  return MEMBER_URI.test(subjectaltname) ? undefined : new Error("its certificate is not that of a server");
+}

@@ -25,7 +25,7 @@ describe("the configuration", () => {
       ClientSecret: "",
       ClientSecretFile: "",
       Insecure: false,
-      Tls: { cert: "", key: "", ca: "", strictHosts: false, issuers: [] },
+      Tls: { cert: "", key: "", ca: "", strictHosts: false, issuers: [], fallbackFile: "" },
       Election: { heartbeatMs: 100, timeoutMs: 1000 },
       Cleanup: { deadAfterMs: 0, minVoters: 3 },
       Checks: { custom: "off", targets: [], ca: "", observers: 1, dampingMs: 5_000 },

@@ -120,6 +120,12 @@ const TlsSchema = z
       .describe(
         "API addresses of servers, as host:port. With them the node renews its files itself, and never serves without tokens; `dister join` sets them.",
       ),
+    fallbackFile: z
+      .string()
+      .default("")
+      .describe(
+        "File in which a node with `Tls.issuers` lists the servers that local programs use while it is down; `dister join` sets it.",
+      ),
   })
   .superRefine((tls, context) => {
     const names = ["cert", "key", "ca"] as const;

@@ -1,0 +1,41 @@
+import { sign } from "node:crypto";
+import { replaceFile } from "@dister/certificates";
+import { type Logger, writtenAddress } from "@dister/types";
+import type { KnownServer } from "./known-servers.ts";
+
+/** A server stays listed for this many updates after it is gone, because a node that is cut off loses its servers one by one. */
+const KEPT_UPDATES = 10;
+
+/**
+ * `Tls.fallbackFile` tells the programs of this machine which servers to use while the node is down. Its first line is JSON with their
+ * `urls` and their `ca`. The second line is the node's signature of the first, so that nobody else can choose where tokens go.
+ */
+export class FallbackFile {
+  readonly #path: string;
+  readonly #logger: Logger;
+  /** The servers of each recent update. */
+  #recent: string[][] = [];
+  #written = "";
+  #hasWarned = false;
+
+  /** @param path - empty for no file. */
+  constructor(path: string, logger: Logger) {
+    this.#path = path;
+    this.#logger = logger;
+  }
+
+  /** Call it every second while the node is ready. Never rejects. */
+  async update(servers: readonly KnownServer[], { ca, key }: { ca: string; key: string }): Promise<void> {
+    const present = servers.map(({ host, api }) => `https://${writtenAddress(host, api)}`);
+    this.#recent = [...this.#recent.slice(-KEPT_UPDATES), present];
+    const line = JSON.stringify({ urls: [...new Set(this.#recent.flat())].sort(), ca });
+    if (this.#path === "" || line === this.#written) return;
+    try {
+      await replaceFile(this.#path, `${line}\n${sign("sha256", Buffer.from(line), key).toString("base64")}\n`, 0o644);
+      [this.#written, this.#hasWarned] = [line, false];
+    } catch (error) {
+      if (!this.#hasWarned) this.#logger.warn("fallback file not written", { reason: (error as Error).message });
+      this.#hasWarned = true;
+    }
+  }
+}

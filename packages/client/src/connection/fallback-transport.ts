@@ -1,0 +1,204 @@
+import { DisterError, isDisterError, ROUTES, type Timer } from "@dister/types";
+import { isNodeFailure } from "./caller.ts";
+import type { Platform } from "./platform.ts";
+import { type Attempt, type Cancel, type EncodedCall, type Outcome, ReplyError, type Transport } from "./transport.ts";
+
+/** A node, and a transport that is used for no other node. */
+export interface Link {
+  readonly url: string;
+  readonly transport: Transport;
+}
+
+interface FallbackParts {
+  readonly clock: Platform["clock"];
+  /** Returns new links to the servers, in the order in which they are to be tried. */
+  readonly servers: () => Link[];
+  readonly report: (error: Error) => void;
+}
+
+interface OpenAttempt {
+  readonly attempt: Attempt;
+  link: Link;
+  cancel: Cancel;
+  /** Why the first node has failed it. */
+  error?: DisterError;
+}
+
+/** Silence is counted in ticks, so that a pause of this process does not count as a pause of the node. */
+const TICK_MS = 500;
+/** Silent ticks before a node is probed: while a reply is due, and while all calls wait on purpose. */
+const [PROBE_TICKS, IDLE_PROBE_TICKS] = [2, 6];
+/** Ticks in which a node must answer a probe. */
+const ANSWER_TICKS = 3;
+
+/**
+ * Sends the calls for the local node to the servers while that node is down or hangs. A local node that answers is never left, even
+ * if it has lost its servers, because it has a cache.
+ *
+ * A *fallback* tries each server once, and stays at the first that works. It ends when no server is left, when the local node is
+ * ready, or when the local node answers before a server has.
+ */
+export class FallbackTransport implements Transport {
+  readonly #local: Link;
+  readonly #parts: FallbackParts;
+  readonly #open = new Set<OpenAttempt>();
+  readonly #probes = new Map<Link, Cancel>();
+  /** The server in use, followed by those not tried yet. Empty without a fallback. */
+  #servers: Link[] = [];
+  #localError: DisterError | undefined;
+  /** The token of the last call. Probes use it too, because a WebSocket has one token at a time. */
+  #token = "";
+  /** Whether the node in use has answered since it was chosen. */
+  #hasAnswered = false;
+  #silentTicks = 0;
+  #unansweredTicks = 0;
+  #tick: Timer | undefined;
+
+  constructor(local: Link, parts: FallbackParts) {
+    this.#local = local;
+    this.#parts = parts;
+  }
+
+  get fallbackUrl(): string | undefined {
+    return this.#servers[0]?.url;
+  }
+
+  get #current(): Link {
+    return this.#servers[0] ?? this.#local;
+  }
+
+  send(attempt: Attempt): Cancel {
+    if (isAboutNode(attempt.call)) return this.#local.transport.send(attempt);
+    const open: OpenAttempt = { attempt, link: this.#current, cancel: () => false };
+    this.#token = attempt.token;
+    this.#start(open);
+    return () => {
+      const isSent = open.cancel();
+      this.#open.delete(open);
+      this.#closeIfUnused(open.link);
+      return isSent;
+    };
+  }
+
+  canPush(): boolean {
+    return this.#current.transport.canPush(this.#current.url);
+  }
+
+  close(): void {
+    this.#tick?.cancel();
+    for (const cancel of this.#probes.values()) cancel();
+    for (const { transport } of [this.#local, ...this.#servers]) transport.close();
+  }
+
+  #start(open: OpenAttempt): void {
+    const [{ attempt }, link] = [open, this.#current];
+    const onPush = (message: object): void => {
+      this.#heardFrom(link);
+      attempt.onPush!(message);
+    };
+    const onOutcome = (outcome: Outcome): void => {
+      if (!this.#open.delete(open)) return;
+      this.#observe(link, outcome);
+      this.#finish(open, outcome);
+    };
+    this.#open.add(open);
+    open.link = link;
+    open.cancel = link.transport.send({ ...attempt, url: link.url, onPush: attempt.onPush && onPush, onOutcome });
+    this.#tick ??= this.#parts.clock.setTimer(TICK_MS, () => this.#check());
+  }
+
+  /** An attempt that can have had no effect goes to the next server, so that it needs no retry of the caller. */
+  #finish(open: OpenAttempt, outcome: Outcome): void {
+    const { attempt, link } = open;
+    this.#closeIfUnused(link);
+    if (!isUnreachable(outcome)) return attempt.onOutcome(outcome);
+    const isPlainRead = ROUTES[attempt.call.name].effect === "read" && !attempt.isWaiting;
+    if (outcome.effect === "unknown" && !isPlainRead) return attempt.onOutcome(outcome);
+    open.error ??= outcome;
+    if (this.#current === this.#local) attempt.onOutcome(open.error);
+    else this.#start(open);
+  }
+
+  #observe(link: Link, outcome: Outcome): void {
+    const hasFailed = outcome instanceof DisterError && isNodeFailure(outcome);
+    if (!hasFailed || (link === this.#local && !isUnreachable(outcome))) return this.#heardFrom(link);
+    if (link !== this.#current) return;
+    if (link === this.#local) this.#localError = outcome;
+    this.#moveTo(link === this.#local ? this.#parts.servers() : this.#servers.slice(1), outcome);
+  }
+
+  #heardFrom(link: Link): void {
+    if (link !== this.#current) return;
+    const isNewServer = link !== this.#local && !this.#hasAnswered;
+    [this.#silentTicks, this.#unansweredTicks, this.#hasAnswered] = [0, 0, true];
+    if (!isNewServer) return;
+    const message = `${this.#localError!.message}. Using the server ${link.url} until the local node is back`;
+    const details = { peer: this.#local.url, fallback: link.url };
+    this.#parts.report(new DisterError("DISTER_ERR_PEER_UNREACHABLE", details, { message }));
+  }
+
+  /** Leaves the node in use. If it has not failed, it still finishes the calls that do not wait. */
+  #moveTo(servers: Link[], failure?: DisterError): void {
+    const left = this.#current;
+    this.#servers = servers;
+    [this.#silentTicks, this.#unansweredTicks] = [0, 0];
+    if (left === this.#current) return;
+    this.#probes.get(left)?.();
+    this.#probes.delete(left);
+    for (const open of [...this.#open].filter(({ link }) => link === left)) {
+      const { call, isWaiting } = open.attempt;
+      // A call that cannot be repeated keeps its chance of a reply.
+      if (ROUTES[call.name].effect === "once" || !(failure || isWaiting || !this.#hasAnswered)) continue;
+      const reason = failure?.details["reason"] ?? "moved to another node";
+      const details = { peer: left.url, reason, sent: open.cancel() };
+      if (this.#open.delete(open)) this.#finish(open, new DisterError("DISTER_ERR_PEER_UNREACHABLE", details));
+    }
+    this.#hasAnswered = false;
+    this.#closeIfUnused(left);
+  }
+
+  #check(): void {
+    const link = this.#current;
+    const attempts = [...this.#open].filter((open) => open.link === link).map(({ attempt }) => attempt);
+    const isIdle = link === this.#local && attempts.length === 0;
+    this.#tick = isIdle ? undefined : this.#parts.clock.setTimer(TICK_MS, () => this.#check());
+    if (link !== this.#local) this.#probe(this.#local, "node.ready", (outcome) => this.#considerReturn(outcome));
+    const isDue = attempts.some(({ isWaiting }) => !isWaiting);
+    // While nothing is due, the pings of a WebSocket are enough.
+    if (attempts.length === 0 || (!isDue && this.#hasAnswered && this.canPush())) return;
+    if (++this.#silentTicks < (isDue ? PROBE_TICKS : IDLE_PROBE_TICKS)) return;
+    this.#probe(link, "node.live", (outcome) => this.#observe(link, outcome));
+    if (this.#unansweredTicks++ < ANSWER_TICKS) return;
+    const reason = `no reply for ${this.#silentTicks * TICK_MS} ms`;
+    this.#observe(link, new DisterError("DISTER_ERR_PEER_UNREACHABLE", { peer: link.url, reason }));
+  }
+
+  #considerReturn(outcome: Outcome): void {
+    if (!(outcome instanceof DisterError) || (outcome instanceof ReplyError && !this.#hasAnswered)) this.#moveTo([]);
+  }
+
+  /** Does nothing while an earlier probe of this node is open. */
+  #probe(link: Link, name: "node.live" | "node.ready", receive: (outcome: Outcome) => void): void {
+    if (this.#probes.has(link)) return;
+    const call = { name, query: undefined, body: undefined, requestId: undefined };
+    const onOutcome = (outcome: Outcome): void => void (this.#probes.delete(link) && receive(outcome));
+    const attempt = { call, url: link.url, token: this.#token, isWaiting: false, onPush: undefined, onOutcome };
+    this.#probes.set(link, link.transport.send(attempt));
+  }
+
+  #closeIfUnused(link: Link): void {
+    if (link === this.#local || link === this.#current) return;
+    if (![...this.#open].some((open) => open.link === link)) link.transport.close();
+  }
+}
+
+/** Whether the answer describes the node that gives it. */
+function isAboutNode({ name, query }: EncodedCall): boolean {
+  if (name === "cluster.snapshot") return query?.["consistency"] === "local";
+  return name.startsWith("node.") || name === "cluster.status" || name === "audit.list";
+}
+
+/** A node can also reply that it cannot reach another node, which shows that it is running. */
+function isUnreachable(outcome: Outcome): outcome is DisterError {
+  return isDisterError(outcome, "DISTER_ERR_PEER_UNREACHABLE") && !(outcome instanceof ReplyError);
+}

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { bundleCli, bundleDaemon } from "../../ci/src/bundle-programs.ts";
 import { runCluster } from "./cluster-run.ts";
+import { runMachines } from "./machines/machine-run.ts";
 import { type Options, optionsOf, USAGE } from "./options.ts";
 import { clusterReport, phaseLine, type Report, reportText } from "./report.ts";
 import { runRestores } from "./restores/restore-run.ts";
@@ -35,7 +36,7 @@ async function run(options: Options): Promise<number> {
     });
   }
   const diskKind = bestDiskKind(join(folder, "try"));
-  if (options.restores !== undefined || options.rollouts)
+  if (options.restores !== undefined || options.rollouts || options.machines)
     return runWithoutPhases(options, { folder, diskKind, signal: ending.signal });
   console.log(
     `seed ${options.seed}, ${options.minutes} minutes, disks: ${diskKind}, network: ${options.network}, folder ${folder}`,
@@ -69,20 +70,22 @@ async function run(options: Options): Promise<number> {
   return passed ? 0 : 1;
 }
 
-/** Runs restores or rollouts, which have no phases. */
+/** Runs restores, rollouts, or machines, which have no phases. */
 async function runWithoutPhases(
   options: Options,
   run: { folder: string; diskKind: DiskKind; signal: AbortSignal },
 ): Promise<number> {
-  const { nodes, seed, minutes, nemeses, network: networkKind, restores: count, keep } = options;
+  const { nodes, seed, minutes, nemeses, network: networkKind, restores: count, machines: plan, keep } = options;
   const what = count === undefined ? `${minutes} minutes of rollouts` : `${count} restores and recoveries`;
-  console.log(`seed ${seed}, ${what}, folder ${run.folder}`);
+  console.log(`seed ${seed}, ${plan ? `machines (${plan})` : what}, folder ${run.folder}`);
   for (const size of nodes) {
     const cluster = { ...run, folder: join(run.folder, `${size}-nodes`), size, networkKind, seed: seed + size };
     const onLine = (line: string): void => console.log(`${size} nodes, ${line}`);
-    const violations = await (count === undefined
-      ? runRollouts({ ...cluster, totalMs: (minutes * 60_000) / nodes.length, nemeses, onLine })
-      : runRestores({ ...cluster, count, onRound: onLine }));
+    const totalMs = (minutes * 60_000) / nodes.length;
+    let violations: readonly string[];
+    if (plan !== undefined) violations = await runMachines({ ...cluster, plan, totalMs, onLine: console.log });
+    else if (count !== undefined) violations = await runRestores({ ...cluster, count, onRound: onLine });
+    else violations = await runRollouts({ ...cluster, totalMs, nemeses, onLine });
     if (violations.length === 0) continue;
     console.log(`${violations.length} violations:\n${violations.slice(0, 20).join("\n")}`);
     console.log(`all data is in ${run.folder}; to repeat: ${commandOf(options)}`);
@@ -93,7 +96,8 @@ async function runWithoutPhases(
   return 0;
 }
 
-function commandOf({ minutes, nodes, seed, nemeses, network, rates, restores, rollouts }: Options): string {
+function commandOf({ minutes, nodes, seed, nemeses, network, rates, restores, rollouts, machines }: Options): string {
+  if (machines) return `pnpm chaos --machines ${machines} --seed ${seed} --minutes ${minutes}`;
   const what = `--minutes ${minutes} --nodes ${nodes.join(",")} --nemesis ${nemeses.join(",")}`;
   const others = [
     restores && `--restores ${restores}`,

@@ -15,6 +15,8 @@ export interface Options {
   readonly restores: number | undefined;
   /** Runs rollouts of services in place of the workloads. */
   readonly rollouts: boolean;
+  /** Runs agents with instances and callers in place of the workloads. */
+  readonly machines: "scene" | "random" | undefined;
   readonly rates: Rates;
   readonly network: NetworkKind;
   /** Parent folder for the data of the run; the system's temporary folder by default. */
@@ -23,7 +25,7 @@ export interface Options {
   readonly keep: boolean;
 }
 
-export const USAGE = `pnpm chaos [--minutes 10] [--nodes 3,5] [--seed N] [--nemesis ${[...NEMESES.keys()].join(",")}] [--restores N] [--rollouts] [--cas-rate N] [--watch-rate N] [--network proxy|namespaces] [--folder PATH] [--keep]`;
+export const USAGE = `pnpm chaos [--minutes 10] [--nodes 3,5] [--seed N] [--nemesis ${[...NEMESES.keys()].join(",")}] [--restores N] [--rollouts] [--machines scene|random] [--cas-rate N] [--watch-rate N] [--network proxy|namespaces] [--folder PATH] [--keep]`;
 
 /** @throws Error with a message of one line. */
 export function optionsOf(argv: readonly string[], randomSeed: () => number): Options {
@@ -37,6 +39,7 @@ export function optionsOf(argv: readonly string[], randomSeed: () => number): Op
       nemesis: { type: "string" },
       restores: { type: "string" },
       rollouts: { type: "boolean", default: false },
+      machines: { type: "string" },
       "cas-rate": { type: "string" },
       "watch-rate": { type: "string" },
       network: { type: "string", default: "proxy" },
@@ -51,16 +54,20 @@ export function optionsOf(argv: readonly string[], randomSeed: () => number): Op
   const rateOf = (name: "cas-rate" | "watch-rate"): number | undefined =>
     values[name] === undefined ? undefined : integerOf(name, values[name], { low: 1, high: 100_000 });
   if (values.rollouts && values.network !== "proxy") throw new Error("--rollouts requires --network proxy");
+  const { machines } = values;
+  if (machines !== undefined && machines !== "scene" && machines !== "random")
+    throw new Error(`invalid --machines: got ${JSON.stringify(machines)}, expected scene or random`);
   return {
+    machines,
     minutes: numberOf("minutes", values.minutes, { low: 0.1, high: 10_000 }),
-    nodes: values.nodes.split(",").map((text) => integerOf("nodes", text, { low: 1, high: 9 })),
+    nodes: machines ? [3] : values.nodes.split(",").map((text) => integerOf("nodes", text, { low: 1, high: 9 })),
     seed: values.seed === undefined ? randomSeed() : integerOf("seed", values.seed, { low: 0, high: 2 ** 31 - 1 }),
     nemeses,
     restores:
       values.restores === undefined ? undefined : integerOf("restores", values.restores, { low: 1, high: 1_000 }),
     rollouts: values.rollouts,
     rates: { compareAndSet: rateOf("cas-rate"), watch: rateOf("watch-rate") },
-    network: networkOf(values.network),
+    network: machines ? "namespaces" : networkOf(values.network),
     folder: values.folder,
     keep: values.keep,
   };

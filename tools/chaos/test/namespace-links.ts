@@ -1,7 +1,6 @@
 // Runs in its own namespaces and prints, as JSON, which nodes reach each other while links are cut. Prints nothing without namespaces.
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { Chance } from "../src/chance.ts";
 import { between, type Direction, type LinkFault, Links } from "../src/network/link.ts";
 import { NamespaceNetwork } from "../src/network/namespaces.ts";
 import { PORTS } from "../src/network/peer-network.ts";
@@ -20,7 +19,7 @@ const TRY = (host: string, bytes: number): string => `
 
 async function reachability(): Promise<Record<string, Record<string, string>>> {
   const links = new Links();
-  const network = await NamespaceNetwork.open({ size: 3, links, chance: new Chance(1), ids: () => [] });
+  const network = await NamespaceNetwork.open({ size: 3, links });
   const start = (node: number, program: string): ChildProcess => {
     const [command, ...args] = [...network.commandBefore(node), process.execPath, "-e", program];
     return spawn(command!, args, { stdio: ["ignore", "pipe", "inherit"] });

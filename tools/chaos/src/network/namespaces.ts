@@ -37,7 +37,7 @@ export class NamespaceNetwork implements PeerNetwork {
     this.#unsubscribe = links.onChange(() => this.#update());
   }
 
-  static async open({ size, links }: NetworkParts): Promise<NamespaceNetwork> {
+  static async open({ size, links }: Pick<NetworkParts, "size" | "links">): Promise<NamespaceNetwork> {
     if (!isInSandbox()) throw new Error("this machine allows no namespaces: use --network proxy");
     const keepers = Array.from({ length: size }, () => spawn("unshare", ["--net", "sleep", "infinity"]));
     const own = readlinkSync("/proc/self/ns/net");

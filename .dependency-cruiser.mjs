@@ -75,14 +75,15 @@ const STORE_FOLDERS = {
   requests: ["codec", "core", "keys"],
   leases: ["codec", "core", "keys", "services"],
   txn: ["codec", "core", "keys", "leases"],
-  owners: ["codec", "core", "keys", "services", "leases", "requests"],
+  machines: ["codec", "core", "services", "leases"],
+  owners: ["codec", "core", "keys", "services", "leases", "machines", "requests"],
   backup: ["codec", "core", "snapshot", "keys", "services", "tables\\.ts", "state\\.ts", "state-version\\.ts"],
 };
 // The folders of the other packages, lowest first: each imports only those before it, and never the files in the root of `src`.
 const LAYERS = {
   "packages/types": [
     ...["base", "schema", "cluster", "contracts", "system", "config"],
-    ...["access", "keys", "services", "leases", "watches", "admin", "state", "api", "schemas"],
+    ...["access", "keys", "services", "machines", "leases", "watches", "admin", "state", "api", "schemas"],
   ],
   "packages/model": ["basics", "access", "keys", "watches", "services"],
   "packages/wire": ["codec", "tls", "connection", "peers"],

@@ -185,7 +185,7 @@ describe("an installed instance", () => {
   const instanceOf = async (name: string) => (await server().client.services.get(name))!.instances[0]!;
 
   test.each([
-    ["is the last resort of a balancer", {}, expect.objectContaining({ id: "vm1", expired: true })],
+    ["is the last resort of a balancer", {}, expect.objectContaining({ id: "vm1", lastResort: true })],
     ["is not used on another machine if it is local", { local: "203.0.113.1" }, expect.stringContaining("1 absent")],
   ])("whose lease has expired %s", async (title, more, expected) => {
     const name = title.replaceAll(" ", "-");

@@ -37,7 +37,7 @@ export type {
 export { DisterError, ERRORS, isDisterError } from "@dister/types";
 export type { NewToken, OwnerHoldings, OwnersClient, RolesClient, TokenRequest, TokensClient } from "./admin/access.ts";
 export type { Followed } from "./admin/followers.ts";
-export type { Invitation, InviteOptions, NodesClient } from "./admin/nodes.ts";
+export type { Invitation, InviteOptions, MachineView, NodesClient } from "./admin/nodes.ts";
 export type { SnapshotDownload, SnapshotOptions } from "./admin/snapshot.ts";
 export {
   type BalanceOptions,
@@ -76,7 +76,6 @@ export type { RolloutOptions, RolloutProgress, VerifiedStage } from "./rollout/r
 export type { RolloutInstance, RolloutPlan } from "./rollout/rollout-stages.ts";
 export type { RolloutChange, RolloutsClient } from "./rollout/rollouts.ts";
 export type { Balancer, BalancerOptions, ChoiceOptions, InstanceFilters } from "./services/balancer.ts";
-export type { ChosenInstance } from "./services/followed-instance.ts";
 export {
   BALANCE_POLICIES,
   type BalanceExplanation,

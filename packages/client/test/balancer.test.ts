@@ -149,52 +149,19 @@ describe("the table of a service", () => {
   });
 });
 
-describe("instances whose leases have expired", () => {
-  const expired = { expired: true } as const;
-  async function allExpired() {
-    const scene = await opened("ab");
-    await scene.service.remove("a", expired);
-    expect(picked(scene.balancer)).toBe("b");
-    await scene.service.remove("b", expired);
-    return scene;
-  }
-
-  test("are used if there are no others: marked, reported once, and for two minutes", async () => {
-    const { service, balancer } = await allExpired();
-    await service.pass(119_000);
-    expect([picked(balancer), balancer.pick().expired]).toEqual(["ab", true]);
-    expect(service.errors.map(({ message }) => message)).toEqual([expect.stringMatching(/using 2 whose leases have/)]);
-    await service.pass(1_000);
-    expect(() => balancer.pick()).toThrow("no service named 'orders'");
-  });
-
-  test("are used until one of them has registered again and passed its check", async () => {
-    const { service, balancer } = await allExpired();
-    await service.set("a", { status: 0, checked: false });
-    expect(picked(balancer)).toBe("ab");
-    await service.set("a");
-    expect([picked(balancer), balancer.pick().expired]).toEqual(["a", undefined]);
-  });
-
-  test.each([
-    ["has left", (service: FakeService) => service.remove("b")],
-    ["is draining", (service: FakeService) => service.set("b", { mode: "draining" })],
-    ["is critical", (service: FakeService) => service.set("b", { status: 0 })],
-    ["is missing after lost changes", (service: FakeService) => service.compacted(() => service.remove("b"))],
-    [
-      "has expired after its drain",
-      async (service: FakeService) => {
-        await service.set("b", { mode: "draining" });
-        await service.remove("b", expired);
-      },
-    ],
-  ])("are not used if the last instance %s", async (_, end) => {
-    const { service, balancer } = await opened("ab");
-    await service.remove("a", expired);
-    await end(service);
-    await service.wake();
-    expect(() => balancer.pick()).toThrow(/orders/);
-  });
+test("last resorts are used only if there is no other instance, which is reported once", async () => {
+  const { service, balancer } = await opened("abc");
+  const silent = { status: 0, lastResortUntilMs: 1 } as const;
+  await service.set("a", silent);
+  await service.set("c", { ...silent, mode: "draining" });
+  expect(picked(balancer)).toBe("b");
+  await service.set("b", silent);
+  expect(picked(balancer)).toBe("ab");
+  expect(service.errors.map(({ message }) => message)).toEqual([expect.stringContaining("as a last resort")]);
+  await service.set("a");
+  expect(picked(balancer)).toBe("a");
+  for (const id of "ab") await service.set(id, { status: 0 });
+  expect(() => balancer.pick()).toThrow("2 critical");
 });
 
 describe("ejection", () => {

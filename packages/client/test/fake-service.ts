@@ -46,8 +46,8 @@ export class FakeService {
     return this.publish({ type: "instance", name: this.name, id, instance, balancing, logid: 0 });
   }
 
-  remove(id: string, more: { expired?: true } = {}) {
-    return this.publish({ type: "instance", name: this.name, id, instance: null, ...more, logid: 0 });
+  remove(id: string) {
+    return this.publish({ type: "instance", name: this.name, id, instance: null, logid: 0 });
   }
 
   /** Adds a log entry, and resolves when the clients have applied it. */
@@ -55,7 +55,7 @@ export class FakeService {
     const logid = ++this.#logid;
     for (const event of events.map((one) => ({ ...one, logid }))) {
       this.#history.push(event);
-      if (event.type === "instance" && event.instance === null) this.#state.delete(event.id);
+      if (event.type === "instance" && event.instance === null && !event.lastResort) this.#state.delete(event.id);
       else this.#state.set(event.type === "instance" ? event.id : "", event);
     }
     await this.wake();

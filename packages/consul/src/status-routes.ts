@@ -1,4 +1,4 @@
-import { type CatalogNode, isAgentDown, NODES_SERVICE } from "@dister/model";
+import { type CatalogNode, isAway, NODES_SCOPE } from "@dister/model";
 import { type Member, ROLE, writtenAddress } from "@dister/types";
 import { NS_PER_MS } from "./base/duration.ts";
 import { json, jsonList, type RouteParts, type Routes } from "./calls/route.ts";
@@ -25,7 +25,7 @@ export function statusRoutes(parts: RouteParts): Routes {
       ),
     "GET catalog/datacenters": async () => json([catalog.datacenter]),
     "GET agent/members": async ({ access, query }) => {
-      const nodes = new VisibleNames(access, "service:read").has(NODES_SERVICE) ? catalog.nodes.all() : [];
+      const nodes = new VisibleNames(access, "service:read").has(NODES_SCOPE) ? catalog.nodes.all() : [];
       const isListed = query.has("wan") ? isServer : hasAgent;
       return jsonList(nodes, (node) => (isListed(node) ? [viewMember(node, parts)] : []));
     },
@@ -69,9 +69,9 @@ function viewSelf(node: CatalogNode, parts: RouteParts) {
 }
 
 function viewMember(node: CatalogNode, { catalog }: RouteParts) {
-  const { name, address, member, entry } = node;
+  const { name, address, member, machine } = node;
   const port = member?.address.ports.raft ?? 0;
-  const hasFailed = entry !== undefined && isAgentDown(entry.instance);
+  const hasFailed = isAway(machine);
   return {
     Name: name,
     Addr: address,
@@ -88,8 +88,8 @@ function viewMember(node: CatalogNode, { catalog }: RouteParts) {
   };
 }
 
-function hasAgent({ member, entry }: CatalogNode): boolean {
-  return (member ?? entry?.instance.agent) !== undefined;
+function hasAgent({ member, machine }: CatalogNode): boolean {
+  return (member ?? machine?.agent) !== undefined;
 }
 
 function isServer({ member }: CatalogNode): boolean {

@@ -105,6 +105,19 @@ export class Agent {
   }
 
   /** The JSON of a successful call. */
+  /** Lets the agent of a machine join. */
+  join(name: string, address: string) {
+    const claim = { name, address, aliases: [], agent: name.padStart(16, "A"), place: { folder: "", boot: "" } };
+    return this.write({
+      type: "machineJoin",
+      ...claim,
+      isMember: false,
+      isCopy: false,
+      leaseMs: 15_000,
+      keepsAddress: false,
+    });
+  }
+
   async json(line: string, body?: unknown) {
     const { status, text } = await this.call(line, body);
     if (status !== 200) throw new Error(`${status} ${text}`);

@@ -1,5 +1,3 @@
-import { NODES_SERVICE } from "@dister/model";
-import { AGENT_CHECK } from "@dister/types";
 import { ServiceConfigSchema } from "@dister/types/schemas";
 import { expect, test } from "vitest";
 import { Agent } from "./agent.ts";
@@ -80,14 +78,10 @@ test.each(["health/service/web", "health/service/consul", "health/state/any", "h
   async (path) => {
     const agent = await Agent.open();
     await agent.json(REGISTER, { Name: "web" });
-    const node = [
-      { id: "n1", host: "127.0.1.1", checks: [], agent: agent.backend.self, meta: { "consul.node": "n1" } },
-    ];
-    await agent.write({ type: "instanceSet", services: [ServiceConfigSchema.parse({ name: NODES_SERVICE, node })] });
-    const { definedIndex } = agent.store.service(NODES_SERVICE)!.node[0]!;
+    await agent.join("n1", "127.0.1.1");
     for (const status of ["critical", "passing"] as const) {
-      const changes = [{ service: NODES_SERVICE, id: "n1", definedIndex, check: AGENT_CHECK, status }];
-      await agent.write({ type: "serviceStatus", changes });
+      if (status === "passing") await agent.join("n1", "127.0.1.1");
+      else await agent.write({ type: "leaseEnd", leases: [agent.store.machine("n1")!.lease!], isExpiry: true });
       const { index, text } = await agent.call(`GET ${path}`);
       expect([index, text.includes("critical")]).toEqual([agent.store.applied().index, status === "critical"]);
     }
@@ -98,14 +92,10 @@ test.each(["catalog/service/web", "health/service/web"])(
   "the index of %s on a client node outlasts a restart, and includes earlier changes of that node",
   async (path) => {
     const agent = await Agent.open();
-    const join = (host: string) => {
-      const node = [{ id: "web1", host, checks: [], agent: "A".repeat(16), meta: { "consul.node": "web1" } }];
-      return agent.write({ type: "instanceSet", services: [ServiceConfigSchema.parse({ name: NODES_SERVICE, node })] });
-    };
     const node = [{ id: "a", host: "127.0.0.9", port: 80, checks: [], meta: { "consul.node": "web1" } }];
     await agent.write({ type: "instanceSet", services: [ServiceConfigSchema.parse({ name: "web", node })] });
     for (const host of ["127.0.2.1", "127.0.2.2"]) {
-      await join(host);
+      await agent.join("web1", host);
       const { index } = agent.store.applied();
       await agent.json("PUT kv/other", host);
       for (const one of [agent, new Agent(agent.store, 0)]) expect((await one.call(`GET ${path}`)).index).toBe(index);

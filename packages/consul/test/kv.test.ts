@@ -1,5 +1,3 @@
-import { CATALOG_META, NODES_SERVICE } from "@dister/model";
-import { ServiceConfigSchema } from "@dister/types/schemas";
 import { expect, test, vi } from "vitest";
 import { Agent } from "./agent.ts";
 
@@ -152,17 +150,7 @@ test.each([
   [{ Checks: ["serfHealth"], NodeChecks: [] }, ["serfHealth"]],
 ])("a session with %j at an agent depends on %j", async (fields, NodeChecks) => {
   const agent = await Agent.open();
-  const node = {
-    id: "far",
-    host: "127.0.0.2",
-    agent: "3".repeat(16),
-    checks: [],
-    meta: { [CATALOG_META.node]: "far" },
-  };
-  await agent.write({
-    type: "instanceSet",
-    services: [ServiceConfigSchema.parse({ name: NODES_SERVICE, node: [node] })],
-  });
+  await agent.join("far", "127.0.0.2");
   const session = await agent.session({ Node: "far", ...fields });
   expect(await agent.json(`GET session/info/${session}`)).toMatchObject([{ NodeChecks }]);
 });

@@ -47,7 +47,7 @@ test.each<[string, unknown, number, string]>([
   ],
   [REGISTER, { Name: "a", Ports: [{ Name: "http", Port: 80, Default: true }] }, 400, "Ports is not supported"],
   [REGISTER, { Name: "a", Check: { TTL: "1s", Intervall: "1s" } }, 400, "Check.Intervall is not supported"],
-  [REGISTER, { Name: "Consul.Nodes" }, 400, "not reserved"],
+  [REGISTER, { Name: "Consul.Checks" }, 400, "not reserved"],
   ["PUT agent/check/register", { Name: "a", TTL: "1s", Other: 1 }, 400, "Other is not supported"],
   ["PUT catalog/register", { Node: "a", Address: "a.invalid", Locality: { Zone: "z" } }, 400, "Locality is not"],
   ["PUT catalog/register", { Node: "n1", Service: { Service: "a", Ports: [{}] } }, 400, "Service.Ports is not"],

@@ -25,7 +25,7 @@ test("service files have services and checks of Consul, also for another file or
     }),
   ).toMatchObject({
     instances: [
-      { files: ["a"], name: "consul.nodes", id: "web1", checks: [{ id: "disk" }] },
+      { files: ["a"], name: "consul.checks", id: "web1", checks: [{ id: "disk" }] },
       { files: ["b", "a"], name: "web", id: "w@web1", checks: [{ url: http.http }, { id: "later" }] },
       { files: ["b"], name: "db", host: "web1.invalid" },
       { files: ["c"], name: "cache", id: "main@web1", host: "web1.invalid" },
@@ -45,7 +45,7 @@ test.each([
   [{ checks: [1, 2].map(() => ({ name: "c", service_id: "good", ...ttl })) }, "checks.1: Invalid check"],
   [{ check: ttl }, "invalid check.name"],
   [{ name: "a", type: "tcp", node: [{ port: "x" }] }, "node.0.port"],
-  [{ name: "consul.nodes", node: [{ checks: [] }] }, "not reserved"],
+  [{ name: "consul.checks", node: [{ checks: [] }] }, "not reserved"],
   ["text", "expected an object"],
 ])("the service file %j defines nothing, and its error has the field", (bad, reason) => {
   const { instances, errors } = read({ "good.json": { service: { name: "good" } }, "bad.json": bad });

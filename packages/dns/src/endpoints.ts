@@ -4,6 +4,7 @@ import {
   isAdvertised,
   isAvailable,
   isHealthy,
+  isLastResort,
   SortedList,
   weightsOf,
 } from "@dister/model";
@@ -23,9 +24,10 @@ export interface Endpoint {
   readonly weight: number;
   /** In lower case. */
   readonly tags: readonly string[];
+  readonly isLastResort: boolean;
 }
 
-/** The endpoints of a service, or those with a tag. */
+/** The endpoints of one answer. */
 class Selection {
   /**
    * In the order of their registration: HAProxy takes the records that fit into its buffer, and would exchange its servers all
@@ -43,9 +45,24 @@ class Selection {
   }
 }
 
+/** The endpoints of a service, or those with a tag. */
+class Tiers {
+  readonly healthy = new Selection();
+  readonly lastResorts = new Selection();
+
+  count(endpoint: Endpoint, step: 1 | -1): void {
+    (endpoint.isLastResort ? this.lastResorts : this.healthy).count(endpoint, step);
+  }
+}
+
+/** Whether DNS knows an instance, whatever its health. */
+export function canBeAnswer(instance: ServiceInstance): boolean {
+  return isAdvertised(instance) || (isLastResort(instance) && instance.local === undefined);
+}
+
 /**
  * The healthy instances of a service on healthy nodes. An answer cannot be marked as protected, so it has retained instances
- * only if the service sets `protect`.
+ * only if the service sets `protect`. An answer without a healthy instance has the last resorts.
  */
 export class Endpoints {
   readonly #nodes: CatalogNodes;
@@ -54,9 +71,9 @@ export class Endpoints {
     { readonly instance: ServiceInstance; readonly endpoint: Endpoint | undefined }
   >();
   #heaviest = new SortedList(heaviestFirst);
-  #all = new Selection();
+  #all = new Tiers();
   /** Oldest first. */
-  readonly #byTag = new Map<string, Selection>();
+  readonly #byTag = new Map<string, Tiers>();
   #hasRetained = false;
 
   constructor(nodes: CatalogNodes) {
@@ -77,7 +94,7 @@ export class Endpoints {
     }
     this.#hasRetained = hasRetained;
     this.#heaviest = new SortedList(heaviestFirst);
-    this.#all = new Selection();
+    this.#all = new Tiers();
     this.#byTag.clear();
     this.#counted.clear();
     for (const instance of service.node) this.#replace(instance.id, instance);
@@ -85,13 +102,8 @@ export class Endpoints {
 
   /** @param tag - in lower case; undefined: all. */
   select(tag: string | undefined): Selection {
-    const known = tag === undefined ? this.#all : this.#byTag.get(tag);
-    if (known !== undefined) return known;
-    const selection = new Selection();
-    for (const endpoint of this.#all.endpoints.values()) if (endpoint.tags.includes(tag!)) selection.count(endpoint, 1);
-    if (this.#byTag.size === TAGS_MAX) this.#byTag.delete(this.#byTag.keys().next().value!);
-    this.#byTag.set(tag!, selection);
-    return selection;
+    const { healthy, lastResorts } = tag === undefined ? this.#all : (this.#byTag.get(tag) ?? this.#addTag(tag));
+    return healthy.hosts.size === 0 && lastResorts.hosts.size > 0 ? lastResorts : healthy;
   }
 
   /**
@@ -101,6 +113,14 @@ export class Endpoints {
   recordWeight({ weight }: Endpoint, isPlain: boolean): number {
     const largest = Math.max(1, Number(this.#heaviest.first!.priority));
     return Math.min(isPlain ? weight : Math.ceil((weight * WEIGHT_MAX) / largest), WEIGHT_MAX);
+  }
+
+  #addTag(tag: string): Tiers {
+    const tiers = new Tiers();
+    for (const { endpoint } of this.#counted.values()) if (endpoint?.tags.includes(tag)) tiers.count(endpoint, 1);
+    if (this.#byTag.size === TAGS_MAX) this.#byTag.delete(this.#byTag.keys().next().value!);
+    this.#byTag.set(tag, tiers);
+    return tiers;
   }
 
   #replace(id: string, instance: ServiceInstance | null): void {
@@ -121,16 +141,24 @@ export class Endpoints {
   }
 
   #endpointOf(instance: ServiceInstance): Endpoint | undefined {
-    if (!isAdvertised(instance)) return undefined;
+    if (!canBeAnswer(instance)) return undefined;
     const address = instanceAddress(instance);
     const host = hostOf(address.host ?? "");
-    const machine = this.#nodes.nodeOf(instance).entry?.instance;
+    const nodeChecks = this.#nodes.nodeOf(instance).checks?.instance;
     const isIncluded = this.#hasRetained ? isAvailable(instance) : isHealthy(instance);
-    if (host === undefined || !isIncluded || (machine !== undefined && !isHealthy(machine))) return undefined;
-    const hasWarning = [instance, machine].some((one) => one?.warning || one?.meta?.[CATALOG_META.warning]);
+    const failing = [...(isIncluded ? [] : [instance]), ...(nodeChecks?.status === 0 ? [nodeChecks] : [])];
+    if (host === undefined || !failing.every(isLastResort)) return undefined;
+    const hasWarning = [instance, nodeChecks].some((one) => one?.warning || one?.meta?.[CATALOG_META.warning]);
     const weight = weightsOf(instance)[hasWarning ? "warning" : "passing"];
     const tags = instance.tags?.map((tag) => tag.toLowerCase()) ?? [];
-    return { position: instance.position, host, port: Number(address.port), weight, tags };
+    return {
+      position: instance.position,
+      host,
+      port: Number(address.port),
+      weight,
+      tags,
+      isLastResort: failing.length > 0,
+    };
   }
 }
 

@@ -13,6 +13,10 @@ export class HostSet {
   readonly byType: Readonly<Record<Host["type"], Host[]>> = { A: [], AAAA: [], CNAME: [] };
   readonly #places = new Map<string, { at: number; count: number }>();
 
+  get size(): number {
+    return this.#places.size;
+  }
+
   /** @param step - 1 adds a host, -1 removes it. */
   count(host: Host, step: 1 | -1): void {
     const hosts = this.byType[host.type];

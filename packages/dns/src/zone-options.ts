@@ -4,7 +4,7 @@ import type { Backend, BackendState } from "@dister/types";
 /** The part of a backend that DNS reads. A client node has no `self` among its `members`. */
 export interface DnsBackend extends Pick<Backend, "members" | "sync" | "freshness" | "isPublic"> {
   readonly self?: Backend["self"];
-  readonly state: Pick<BackendState, "appliedLogId" | "service" | "services" | "onChange" | "onReset">;
+  readonly state: Pick<BackendState, "appliedLogId" | "service" | "services" | "machines" | "onChange" | "onReset">;
 }
 
 export interface ZoneOptions {

@@ -1,7 +1,7 @@
 import {
   CatalogNodes,
-  isAdvertised,
-  NODES_SERVICE,
+  NODE_CHECKS_SERVICE,
+  NODES_SCOPE,
   publicMeta,
   SERVERS_SERVICE,
   ServiceCache,
@@ -9,7 +9,7 @@ import {
 } from "@dister/model";
 import { instanceAddress, logIdIndex, type Rng, type Service } from "@dister/types";
 import type { Answer } from "dns-packet";
-import { Endpoints } from "./endpoints.ts";
+import { canBeAnswer, Endpoints } from "./endpoints.ts";
 import { type Host, HostSet, hostOf, hostOfHex, isDnsName, reverseHex } from "./host.ts";
 import { type Item, RCODE, type Resolution } from "./message.ts";
 import { type Asked, addressItems, serviceItems, soaOf, textItems } from "./records.ts";
@@ -48,7 +48,7 @@ export class Zone {
       plainWeights,
     };
     this.#index = new ServiceIndex(backend.state, (name, instance) =>
-      name === NODES_SERVICE || !isAdvertised(instance)
+      name === NODE_CHECKS_SERVICE || !canBeAnswer(instance)
         ? []
         : [`name ${name.toLowerCase()}`, `address ${hostOf(instanceAddress(instance).host ?? "")?.hex}`],
     );
@@ -150,11 +150,11 @@ export class Zone {
   }
 
   #node(name: string, asked: Asked): Resolution {
-    if (!this.#isPublic(NODES_SERVICE)) return REFUSED;
+    if (!this.#isPublic(NODES_SCOPE)) return REFUSED;
     const node = this.#currentNodes().get(name);
     if (node === undefined) return MISSING;
     const { items = [] } = this.#host(hostOf(node.address), asked);
-    return found([...items, ...textItems(publicMeta(node.entry?.instance), asked)]);
+    return found([...items, ...textItems(publicMeta(node.machine), asked)]);
   }
 
   #host(host: Host | undefined, asked: Asked): Resolution {
@@ -169,7 +169,7 @@ export class Zone {
     const hex = reverseHex(name.toLowerCase());
     if (hex === undefined) return REFUSED;
     const { domains, datacenter } = this.#options;
-    const nodes = this.#isPublic(NODES_SERVICE) ? this.#currentNodes().all() : [];
+    const nodes = this.#isPublic(NODES_SCOPE) ? this.#currentNodes().all() : [];
     const names = [
       ...nodes.filter(({ address }) => hostOf(address)?.hex === hex).map((node) => `${node.name}.node`),
       ...this.#index.get(`address ${hex}`).flatMap((one) => (this.#isPublic(one.name) ? [`${one.name}.service`] : [])),

@@ -3,7 +3,7 @@ import { Resolver } from "node:dns/promises";
 import { once } from "node:events";
 import { connect } from "node:net";
 import { buffer } from "node:stream/consumers";
-import { NODES_SERVICE } from "@dister/model";
+import { NODE_CHECKS_SERVICE } from "@dister/model";
 import { ManualClock, SeededRng } from "@dister/testing";
 import {
   type ChangeEvent,
@@ -62,10 +62,18 @@ const SERVICES = [
     "many",
     Array.from({ length: 40 }, (_, n) => ({ host: `127.0.1.${n}` })),
   ),
-  service(NODES_SERVICE, [
-    { host: "127.0.0.6", mode: "maintenance", meta: { "consul.node": "off", rack: "r".repeat(300) } },
+  service(NODE_CHECKS_SERVICE, [{ host: "127.0.0.6", status: 0, meta: { "consul.node": "off" } }]),
+  service("silent", [
+    { host: "127.0.2.1", tags: ["a"] },
+    { host: "127.0.2.2", tags: ["a", "b"], status: 0, lastResortUntilMs: 1 },
+    { host: "127.0.2.3", tags: ["b"], status: 0 },
+    { host: "127.0.2.4", tags: ["b"], status: 0, lastResortUntilMs: 1, mode: "draining" },
   ]),
+  service("expired", [{ host: "127.0.2.5", status: 0, lastResortUntilMs: 1, expired: true }]),
 ];
+const MACHINES = [
+  { name: "off", address: "127.0.0.6", aliases: [], mode: "active", meta: { rack: "r".repeat(300) }, modifyIndex: 1 },
+] as const;
 const MEMBERS = [
   { id: "1", name: "N1", role: ROLE.server, voter: true, address: { host: "127.0.0.1", ports: DEFAULT_PORTS } },
 ];
@@ -88,6 +96,7 @@ function open(
     state: {
       appliedLogId: () => 10_000,
       services: () => SERVICES,
+      machines: () => MACHINES,
       service: (name) => SERVICES.find((one) => one.name === name),
       onChange: never,
       onReset: never,
@@ -121,6 +130,10 @@ async function ask(server: DnsServer, line: string, edns?: object) {
 
 test.each<[string, string, unknown[]]>([
   ["A web.service.consul", "NOERROR", ["127.0.0.2"]],
+  ["A silent.service.consul", "NOERROR", ["127.0.2.1"]],
+  ["A a.silent.service.consul", "NOERROR", ["127.0.2.1"]],
+  ["A b.silent.service.consul", "NOERROR", ["127.0.2.2"]],
+  ["A expired.service.consul", "NOERROR", ["127.0.2.5"]],
   ["A rEDIS.service.consul", "NOERROR", ["127.0.0.67"]],
   ["A WEB.Service.DC1.Dister", "NOERROR", ["127.0.0.2"]],
   ["AAAA web.service.consul", "NOERROR", ["::1"]],

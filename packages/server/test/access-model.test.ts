@@ -102,9 +102,10 @@ function serviceRows(x: string, y: string, lease: number): Row[] {
 }
 
 const OTHER_ROWS: readonly Row[] = [
-  ...["/metrics", "/cluster/status", "/node", "/owner", "/watch?members=1"].map(
+  ...["/metrics", "/cluster/status", "/node", "/machine", "/owner", "/watch?members=1"].map(
     (path): Row => [`GET ${path}`, ["observe"]],
   ),
+  ["POST /machine/mode", ["operate|agent missing"], { name: "missing", mode: "active" }],
   ["POST /cluster/upgrade", ["operate"]],
   ["POST /cluster/transfer", ["operate"], { to: "missing" }],
   ["POST /node", ["operate"], ["127.0.0.1:1"]],

@@ -1,4 +1,3 @@
-import { isAgentDown, NODES_SERVICE } from "@dister/model";
 import { until } from "@dister/testing/system";
 import { ROLE, type ServiceInstance } from "@dister/types";
 import { afterEach, expect, it } from "vitest";
@@ -46,11 +45,10 @@ it("a machine that is gone loses all its instances, whatever their checks, and t
   await agent.stop();
   await cluster.leader!.kill();
   await until(() => statuses() === "0,0,0,1");
-  await until(() => instances()[0]!.checkStates[0]!.status === "critical", "the end of the old result");
 
   backend.status = 500;
   await startAgent(9);
-  await until(() => !instances().some(isAgentDown));
+  await until(() => !instances().some(({ away }) => away));
   expect(statuses()).toBe("0,1,1,1");
   backend.status = 200;
   await until(() => statuses() === "1,1,1,1");
@@ -77,7 +75,7 @@ it("the name of an agent is taken during its lease, and then goes to a new one w
   const first = await startAgent(8, { name: "Web", leaseMs: 3_600_000 });
   await register(first, [{ checks: [] }]);
   const second = await startAgent(9, { name: "web" });
-  await expect(second.node.agent.join()).rejects.toThrow("has the name web: set another Name");
+  await expect(second.node.agent.join()).rejects.toThrow("has the name Web: set another Name");
   await expect((await startAgent(7, { name: "node1" })).node.agent.join()).rejects.toThrow("a member has the name");
   await first.stop();
   await request(
@@ -87,7 +85,7 @@ it("the name of an agent is taken during its lease, and then goes to a new one w
     [...server!.state.leases()].map(({ id }) => id),
   );
   const id = await second.node.agent.join();
-  await until(() => server!.state.service(NODES_SERVICE)?.node[0]?.agent === id);
+  await until(() => server!.state.machine("web")?.agent === id);
   expect(server!.state.service("web")).toBeUndefined();
 });
 
@@ -119,7 +117,18 @@ it("a client node can neither read the checks of another agent, nor report on th
   await until(() => peer.isUp(server!.id));
   const send = async (method: string, fields: object) => {
     const body = Buffer.from(
-      JSON.stringify({ key: "other", ip: "", version: "", offset: 0, waitMs: 0, leaseMs: 60_000, ...fields }),
+      JSON.stringify({
+        key: "other",
+        ip: "",
+        addresses: [],
+        place: { folder: "", boot: "" },
+        isCopy: false,
+        version: "",
+        offset: 0,
+        waitMs: 0,
+        leaseMs: 60_000,
+        ...fields,
+      }),
     );
     return Buffer.from(await peer.call(server!.id, method, body, { timeoutMs: 30_000 })).toString();
   };

@@ -5,6 +5,7 @@ import { parseOrThrow } from "@dister/types/schemas";
 import { systemClock, systemRng } from "@dister/types/system";
 import { expect, it } from "vitest";
 import type { Handlers } from "../src/dispatch/call.ts";
+import { machineHandlers } from "../src/features/agents/handlers.ts";
 import { keyHandlers } from "../src/features/keys/handlers.ts";
 import { leaseHandlers } from "../src/features/leases/handlers.ts";
 import { LockClaims } from "../src/features/leases/lock-claims.ts";
@@ -77,6 +78,7 @@ const VALID: Partial<Record<OperationName, readonly Input[]>> = {
   "instance.set": registrations,
   "instance.delete": [{ body: [{ name: "s", id: "i" }] }],
   "instance.setMode": [{ body: [{ name: "s", id: "i", mode: "draining" }] }],
+  "machine.setMode": [{ body: { name: "node1", mode: "draining", reason: "r" } }],
   "token.create": [{ body: { name: "t", rules: ["kv:read p"], roles: ["r"], ttl: 1_000, share: { bytes: 1 } } }],
   "token.revoke": [{ body: ["A".repeat(16)] }],
   "role.set": [{ body: { name: "r", rules: ["kv:read p"], share: { leases: 1 } } }],
@@ -140,6 +142,7 @@ const HANDLERS: Partial<Handlers> = {
   ...keyHandlers(parts),
   ...leaseHandlers({ ...(parts as object), claims: new LockClaims(parts) } as never),
   ...serviceHandlers(parts),
+  ...machineHandlers({ members: () => [] } as never),
   ...tokenHandlers(parts),
 };
 

@@ -77,6 +77,7 @@ const READS: Record<
   // Without the token of a node; invitations.test.ts has one.
   "certificate.issue": { query: { key: "k" }, is: "denied" },
   "audit.list": { is: "about the node" },
+  "machine.list": { is: "marked" },
   "member.list": { is: "marked" },
   "cluster.status": { is: "about the node" },
   "cluster.snapshot": fails({ consistency: "local" }),

@@ -1,5 +1,5 @@
 import { TurnScheduler } from "@dister/model";
-import { openStore, type Store } from "@dister/store";
+import { openStore, STATE_VERSION, type Store } from "@dister/store";
 import { MemoryFileSystem, MemoryLogStore, MemoryNetwork, type MemoryPeer, SeededRng } from "@dister/testing";
 import { until } from "@dister/testing/system";
 import {
@@ -107,7 +107,12 @@ export class MemoryCluster {
   constructor(parts: Partial<MemoryClusterParts> = {}) {
     this.#heapBytes = parts.heapBytes;
     this.#secrets = parts.secrets;
-    const { clock = new SteadyClock(), loggerOf = usualLogger, ipOf = () => "127.0.0.1", stateVersion = 1 } = parts;
+    const {
+      clock = new SteadyClock(),
+      loggerOf = usualLogger,
+      ipOf = () => "127.0.0.1",
+      stateVersion = STATE_VERSION,
+    } = parts;
     this.#clock = clock;
     this.#loggerOf = loggerOf;
     this.#ipOf = ipOf;
@@ -246,7 +251,7 @@ export class MemoryCluster {
     const ports = { raft: 10_000 + number, repl: 20_000 + number, api: 0 };
     const { name = `client${number}`, agent = {} } = options;
     const address = { name, ip: this.#ipOf(number), ports };
-    const software = { version: "0.0.0", stateVersion: 1, rng: systemRng };
+    const software = { version: "0.0.0", stateVersion: STATE_VERSION, rng: systemRng };
     const self = new Self({ identity, ...address, ...software, role: ROLE.client });
     const peer = this.network.join(() => self.info());
     const rpc = this.#withObservedCaller(peer, self);

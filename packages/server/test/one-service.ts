@@ -23,11 +23,16 @@ export class OneService {
     for (const listener of this.#resetListeners) listener(1);
   }
 
-  get reader(): Pick<StateReader, "services" | "service" | "instance" | "onChange" | "onReset"> {
+  get reader(): Pick<
+    StateReader,
+    "services" | "service" | "instance" | "machines" | "machineOfAgent" | "onChange" | "onReset"
+  > {
     return {
       services: () => [this.service],
       service: (name) => (name === this.service.name ? this.service : undefined),
       instance: ({ id }) => this.service.node.find((one) => one.id === id),
+      machines: () => [],
+      machineOfAgent: () => undefined,
       onChange: (listener) => {
         this.#listeners.push(listener);
         return () => undefined;

@@ -4,7 +4,7 @@ import { request } from "./memory-cluster.ts";
 import { bearer, securedCluster } from "./secured-cluster.ts";
 
 const MARKER = "old-password";
-const { cluster, nodes, client, asRoot, tokenWith } = await securedCluster({ stateVersion: 2 });
+const { cluster, nodes, client, asRoot, tokenWith } = await securedCluster();
 afterAll(() => cluster.close());
 
 const set = async (key: string, value: string) =>

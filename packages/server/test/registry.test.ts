@@ -1,4 +1,3 @@
-import { NODES_SERVICE } from "@dister/model";
 import { until } from "@dister/testing/system";
 import type { ServiceView } from "@dister/types";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
@@ -25,7 +24,7 @@ afterEach(async () => {
   await Backend.closeAll();
   const { body } = await request<object>(follower, "GET", "/service?consistency=linearizable");
   // Without its node, the agent of the client node would be down until it has joined again.
-  const names = Object.keys(body.data).filter((name) => name !== NODES_SERVICE);
+  const names = Object.keys(body.data);
   if (names.length > 0) await request(follower, "DELETE", "/service", names);
 });
 

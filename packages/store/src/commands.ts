@@ -7,6 +7,7 @@ import { optional, struct, union } from "./codec/composite.ts";
 import type { CommandDefinition, CommandDefinitions, Growth } from "./core/command.ts";
 import { KEY_COMMANDS } from "./keys/commands.ts";
 import { LEASE_COMMANDS } from "./leases/commands.ts";
+import { MACHINE_COMMANDS } from "./machines/commands.ts";
 import { OWNER_COMMANDS } from "./owners/commands.ts";
 import { SERVICE_COMMANDS } from "./services/commands.ts";
 import type { State } from "./state.ts";
@@ -18,6 +19,7 @@ export const COMMANDS: CommandDefinitions<Command["type"], State> = {
   ...TXN_COMMANDS,
   ...LEASE_COMMANDS,
   ...SERVICE_COMMANDS,
+  ...MACHINE_COMMANDS,
   ...ACCESS_COMMANDS,
   ...OWNER_COMMANDS,
   // Changes nothing: `StateDigests` reacts to it.

@@ -14,6 +14,7 @@ import {
   type Lock,
   type Logger,
   type LogId,
+  type Machine,
   type OwnerUsage,
   onlyReads,
   type Scheduler,
@@ -104,6 +105,22 @@ export class StoreReader implements StateReader {
 
   instance(name: InstanceName): ServiceInstance | undefined {
     return this.state.services.instance(name);
+  }
+
+  machines(): readonly Machine[] {
+    return this.state.machines.values();
+  }
+
+  machine(name: string): Machine | undefined {
+    return this.state.machines.get(name);
+  }
+
+  machineOfAgent(agent: string): Machine | undefined {
+    return this.state.machines.ofAgent(agent);
+  }
+
+  instancesOfAgent(agent: string): InstanceName[] {
+    return this.state.services.ofAgent(agent);
   }
 
   leases(): Iterable<Lease> {

@@ -10,6 +10,7 @@ import { KeyVersions } from "./keys/key-versions.ts";
 import type { LeasesState } from "./leases/lease-changes.ts";
 import { Locks } from "./leases/locks.ts";
 import { RequestIds } from "./requests/request-ids.ts";
+import { Machines } from "./services/machines.ts";
 import { Services } from "./services/services.ts";
 
 /** The replicated state. Its records are replaced and never modified, because readers and checkpoints share them. */
@@ -36,6 +37,7 @@ export function emptyState(): State {
     keys: new KeyTable(),
     leasedKeys: new Attachments(vacatedLeases),
     versions: new KeyVersions(ledger),
+    machines: new Machines(ledger),
     services: new Services(ledger, new Attachments(vacatedLeases)),
     requests: new RequestIds(ledger),
     access: new RowMap(),

@@ -4,13 +4,14 @@ import type { Table } from "./core/table.ts";
 import { HISTORY_TABLE } from "./history/table.ts";
 import { KEY_TABLE, VERSION_TABLE } from "./keys/table.ts";
 import { LEASE_TABLE, LOCK_TABLE } from "./leases/table.ts";
+import { MACHINE_TABLE } from "./machines/table.ts";
 import { REQUEST_TABLE } from "./requests/table.ts";
 import { INSTANCE_TABLE, SERVICE_TABLE } from "./services/table.ts";
 import type { State } from "./state.ts";
 
 /**
  * The tables that save each part of the state; a part without an entry does not compile. They are restored in this order:
- * locks, keys, and instances refer to leases.
+ * locks, keys, machines, and instances refer to leases.
  */
 const TABLES_BY_PART: Readonly<Record<Exclude<keyof State, keyof StateHead>, readonly Table<State>[]>> = {
   // Derived from all rows.
@@ -23,6 +24,7 @@ const TABLES_BY_PART: Readonly<Record<Exclude<keyof State, keyof StateHead>, rea
   // Derived from the keys.
   leasedKeys: [],
   versions: [VERSION_TABLE],
+  machines: [MACHINE_TABLE],
   services: [SERVICE_TABLE, INSTANCE_TABLE],
   requests: [REQUEST_TABLE],
   access: [ACCESS_TABLE],

@@ -1,5 +1,5 @@
 import { isDependencyMet, stateOf } from "@dister/model";
-import { type Command, type InstanceConfig, NO_CHECK } from "@dister/types";
+import type { Command, InstanceConfig } from "@dister/types";
 import { expect } from "vitest";
 import type { Store } from "../src/index.ts";
 import { check, type EntryMaker, result, someNode } from "./check.ts";
@@ -38,7 +38,7 @@ check("an absent instance ignores results, is not forgotten, and meets no depend
   make.timeMs += 3_600_000;
   await run({ type: "serviceStatus", changes: [] });
   expect([state(), store.instance(name)!.status]).toEqual(["absent", 0]);
-  expect(isDependencyMet({ ...name, check: NO_CHECK }, store.instance(name))).toBe(false);
+  expect(isDependencyMet({ ...name, check: "1" }, store.instance(name))).toBe(false);
 });
 
 check("a process that has lost its lease registers again, and its checks start from unknown", async (store, make) => {

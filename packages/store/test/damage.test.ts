@@ -42,7 +42,7 @@ function changesOfAllTables(first: number, text: string): LogEntry[] {
         ["large", text.repeat(400)],
       ],
     },
-    { type: "serviceSet", services: [{ name: text, node: [] }] },
+    { type: "machineSet", name: text, address: "127.0.0.1", meta: {} },
     { type: "instanceSet", services: [{ name: text, node: [someNode(1)] }] },
     { type: "roleSet", role: { name: text, rules: [] } },
   ];

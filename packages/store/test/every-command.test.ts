@@ -4,6 +4,7 @@ import {
   type DisterError,
   INSTANCE_MODES,
   LIMITS,
+  MACHINE_MODES,
   type Rule,
   type StampedCommand,
 } from "@dister/types";
@@ -70,6 +71,8 @@ const leaseOptions = {
   keepsKeys: fc.constant(true),
   lockDelayMs: number,
   member: text,
+  agent: text,
+  needsAgent: fc.constant(true),
   instances: few(fc.record({ ...instance, check: text }, { requiredKeys: ["service", "id"] })),
 };
 
@@ -110,6 +113,27 @@ const FIELDS: { readonly [Type in Command["type"]]: fc.Arbitrary<Variant<Command
       ),
     ),
   }),
+  machineJoin: fc.record({
+    ...{ name: text, address: text, aliases: few(text), agent: text, place: fc.record({ folder: text, boot: text }) },
+    ...{
+      isMember: fc.boolean(),
+      isCopy: fc.boolean(),
+      knownAddress: text,
+      leaseMs: number,
+      keepsAddress: fc.boolean(),
+    },
+  }),
+  machineSet: fc.record({ name: text, address: text, meta: few(fc.tuple(text, text)).map(Object.fromEntries) }),
+  machineMode: fc.record(
+    {
+      name: text,
+      mode: fc.constantFrom(...MACHINE_MODES),
+      reason: text,
+      member: fc.record({ address: text, aliases: few(text) }),
+    },
+    { requiredKeys: ["name", "mode"] },
+  ),
+  machineDelete: fc.record({ name: text }),
   tokenAdd: fc.record({
     token: fc.record({ id: text, hash: text, name: text, rules, roles: few(text), expiresMs: number }),
     isFirst: fc.boolean(),

@@ -52,7 +52,7 @@ export {
   type NodeId,
 } from "./base/ids.ts";
 export { LIMITS } from "./base/limits.ts";
-export { leaseNeeds, type Permission, PREFIX_RIGHTS, RIGHTS, type Right } from "./base/permission.ts";
+export { leaseNeeds, machineNeeds, type Permission, PREFIX_RIGHTS, RIGHTS, type Right } from "./base/permission.ts";
 export { REDACTED } from "./base/redacted.ts";
 export type { ApiReply, Propagation, ReplyMetadata } from "./base/reply.ts";
 export {
@@ -163,7 +163,16 @@ export type {
   TimersStartCommand,
 } from "./leases/commands.ts";
 export type { Lease, LeaseDependency, LeaseOptions, Lock, LockClaim, LockView } from "./leases/records.ts";
-export { NO_CHECK } from "./leases/records.ts";
+export type {
+  AgentClaim,
+  MachineCommand,
+  MachineDeleteCommand,
+  MachineJoinCommand,
+  MachineModeCommand,
+  MachineSetCommand,
+} from "./machines/commands.ts";
+export type { AgentPlace, Machine, MachineMode, PublicMachine } from "./machines/records.ts";
+export { MACHINE_MODES } from "./machines/records.ts";
 export type { Consistency } from "./schema/query.ts";
 export {
   BALANCE_POLICIES,
@@ -190,7 +199,6 @@ export { HOST_NAME, instanceAddress, instanceIds, SERVICE_NAME, writtenAddress }
 export type { CheckConfig, ServiceNode } from "./services/instance-schema.ts";
 export { isOwnMachine } from "./services/own-machine.ts";
 export {
-  AGENT_CHECK,
   type BalancingState,
   CHECK_STATUSES,
   type CheckState,
@@ -228,7 +236,14 @@ export type {
   HttpAdapter,
   RelayedRequest,
 } from "./state/http-adapter.ts";
-export type { ChangeEvent, Changes, ServiceChange, StateDigest, StateReader } from "./state/state-reader.ts";
+export type {
+  ChangeEvent,
+  Changes,
+  MachineChange,
+  ServiceChange,
+  StateDigest,
+  StateReader,
+} from "./state/state-reader.ts";
 export { untilTick } from "./system/until-tick.ts";
 export {
   FOLLOWER_NAME,

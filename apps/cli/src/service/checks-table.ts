@@ -32,9 +32,13 @@ export async function checksTable(client: Client, name: string): Promise<Reply> 
     heading: headingOf(checks),
     columns: COLUMNS,
     rows: instances.flatMap((instance) => rowsOf(instance, names)),
-    below: checks.instances.flatMap(writersLine),
+    below: [...checks.instances.flatMap(awayLine), ...checks.instances.flatMap(writersLine)],
     metadata,
   });
+}
+
+function awayLine({ id, away }: InstanceChecks): string[] {
+  return away ? [`${id} is critical because its agent is away: see dister node ls`] : [];
 }
 
 function writersLine({ id, owner, author = owner }: InstanceChecks): string[] {

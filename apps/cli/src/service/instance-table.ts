@@ -32,8 +32,11 @@ export async function instanceTable(client: Client, name: string): Promise<Reply
 }
 
 /** The state, with a mark on instances that are in use although they are not passing. */
-export function stateText(instance: Pick<Instance | InstanceChecks, "state" | "status" | "retained">): string {
-  const { state } = instance;
+export function stateText(
+  instance: Pick<Instance | InstanceChecks, "state" | "status" | "retained"> & Pick<Instance, "lastResort">,
+): string {
+  const { state, lastResort } = instance;
+  if (lastResort) return `${state} (last resort)`;
   return isInUse(instance) && state !== "passing" ? `${state} (in use)` : state;
 }
 

@@ -111,6 +111,7 @@ function exitCodeFor(error: DisterError): ExitCode {
     case "DISTER_ERR_KEY_NOT_FOUND":
     case "DISTER_ERR_SERVICE_NOT_FOUND":
     case "DISTER_ERR_INSTANCE_NOT_FOUND":
+    case "DISTER_ERR_MACHINE_NOT_FOUND":
       return EXIT.notFound;
     case "DISTER_ERR_CONFLICT":
     case "DISTER_ERR_LOCK_HELD":

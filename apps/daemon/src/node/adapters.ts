@@ -79,7 +79,6 @@ export async function openClientAdapters(node: ClientNode, parts: AdapterParts):
       new AdapterServer({ ...parts, accounts: node.accounts, adapter }, { ...parts.api, ...Consul }),
       parts,
     );
-    node.agent.start(true);
   }
 }
 

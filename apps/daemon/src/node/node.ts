@@ -19,6 +19,7 @@ import { warnInsecureConfig, warnOpenPaths } from "../config/security-warnings.t
 import { readServiceFiles } from "../config/service-files.ts";
 import { TlsFiles } from "../config/tls-files.ts";
 import { rateLimitedLogger } from "../logging/rate-limited-logger.ts";
+import { agentPlace } from "../machine/agent-place.ts";
 import { lastingHeapBytes } from "../machine/heap-size.ts";
 import { hostStats, openFilesMax } from "../machine/host-stats.ts";
 import { machineNetwork } from "../machine/machine-network.ts";
@@ -249,9 +250,10 @@ function clientNode(config: Config, components: ClientComponents, api: ApiOption
   });
 }
 
-function agentOptions({ Agent }: Config, logger: Logger): AgentOptions {
+function agentOptions({ Agent, SavePath }: Config, logger: Logger): AgentOptions {
   const folder = { isSet: Agent.folder !== "", read: () => readServiceFiles(Agent.folder, logger) };
-  return { token: Agent.token || undefined, leaseMs: Agent.leaseMs, folder };
+  const place = agentPlace(dataFolders(SavePath).folder);
+  return { token: Agent.token || undefined, leaseMs: Agent.leaseMs, place, folder };
 }
 
 function helloAddresses({ Peers }: Config): HelloAddress[] {

@@ -76,6 +76,15 @@ export const SAMPLES: {
   instanceMode: [{ changes: [{ service: "web", id: "b", mode: "draining" }] }],
   instanceDelete: [{ instances: [{ service: "web", id: "c" }] }],
   serviceDelete: [{ names: ["gone"] }],
+  machineJoin: [
+    {
+      ...{ name: "web1", address: "127.0.0.1", aliases: ["127.0.0.1"], agent: "A", place: { folder: "1", boot: "1" } },
+      ...{ isMember: false, isCopy: false, leaseMs: 3_600_000, keepsAddress: false },
+    },
+  ],
+  machineSet: ["db1", "gone"].map((name) => ({ name, address: "db.invalid", meta: { rack: "7" } })),
+  machineMode: [{ name: "web1", mode: "draining", reason: "a new kernel" }],
+  machineDelete: [{ name: "gone" }],
   timersStart: [{ kind: "leases" }],
   leaseRenew: [{ leases: [ENDED_LEASE] }],
   leaseEnd: [{ leases: [ENDED_LEASE], isExpiry: false }],

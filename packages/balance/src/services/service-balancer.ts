@@ -1,4 +1,4 @@
-import { isAvailable, redactField, SortedList, stateOf } from "@dister/model";
+import { isAvailable, isLastResort, redactField, SortedList, stateOf } from "@dister/model";
 import { type BalancePolicy, DisterError, type InstanceChange, writtenAddress } from "@dister/types";
 import { type Balancer, type BalancerComponents, createBalancer } from "../balancer.ts";
 import { type Candidate, exclusionOf } from "../candidate.ts";
@@ -48,7 +48,7 @@ export function selectionKey({ policy, tags, meta, prefer }: Selection): string 
 /**
  * Chooses among the instances of one service, at a node and in the client library alike. Of the instances at one address, only
  * the last registered one is eligible, whatever the filters: the others describe a process that is gone. A local instance is
- * eligible only for a caller on its machine.
+ * eligible only for a caller on its machine. If no instance is eligible, it chooses among the last resorts.
  */
 export class ServiceBalancer<T extends BalancedInstance> {
   readonly service: BalancedService;
@@ -61,6 +61,9 @@ export class ServiceBalancer<T extends BalancedInstance> {
   /** The number of local instances by the address of their machine. */
   readonly #localCounts = new Map<string, number>();
   readonly #isCallerAt: ServiceBalancerComponents["isCallerAt"];
+  /** Chooses among the last resorts. It is updated only when it is needed. */
+  readonly #ofLastResorts: Balancer<Choice<T>>;
+  #areLastResortsStale = true;
 
   constructor(
     components: ServiceBalancerComponents,
@@ -71,6 +74,7 @@ export class ServiceBalancer<T extends BalancedInstance> {
     const idOf = ({ instance }: Choice<T>): string => instance.id;
     this.service = service;
     this.#balancer = createBalancer(components, { policy, idOf, tagOrder: prefer, slowStart });
+    this.#ofLastResorts = createBalancer(components, { policy, idOf, tagOrder: prefer });
     this.#isCallerAt = components.isCallerAt;
     this.#tags = new Set(tags);
     this.#meta = Object.entries(meta ?? {});
@@ -86,6 +90,11 @@ export class ServiceBalancer<T extends BalancedInstance> {
     return this.#balancer.size;
   }
 
+  /** Whether an instance is eligible, or a last resort. */
+  get canPick(): boolean {
+    return this.#current().size > 0;
+  }
+
   /** The addresses of the machines that have local instances. */
   get localMachines(): Pick<ReadonlySet<string>, "has" | "size"> {
     return this.#localCounts;
@@ -93,6 +102,7 @@ export class ServiceBalancer<T extends BalancedInstance> {
 
   /** Replaces all instances. @param instances - sorted by position. */
   update(instances: readonly T[], measures: Measures = {}): void {
+    this.#areLastResortsStale = true;
     this.#byAddress.clear();
     this.#localCounts.clear();
     this.#choices.clear();
@@ -104,6 +114,7 @@ export class ServiceBalancer<T extends BalancedInstance> {
   change({ id, instance, previous }: InstanceChange<T>, measures: Measures): void {
     const newest = () => [previous, instance].flatMap((one) => (one && this.#atAddress(one)?.first) ?? []);
     const before = newest();
+    this.#areLastResortsStale = true;
     if (previous !== null) this.#remove(previous);
     if (instance === null) {
       this.#choices.delete(id);
@@ -117,20 +128,20 @@ export class ServiceBalancer<T extends BalancedInstance> {
 
   /** @throws DisterError `DISTER_ERR_NO_HEALTHY_NODE` with the cause. */
   pick(key?: string): T {
-    const choice = this.#balancer.pick(key);
+    const choice = this.#current().pick(key);
     if (choice === undefined) throw this.noneEligible();
     return choice.instance;
   }
 
   /** Returns at least one instance. @throws DisterError as {@link pick}. */
   pickMany(count: number, key?: string): T[] {
-    const chosen = this.#balancer.pickMany(count, key);
+    const chosen = this.#current().pickMany(count, key);
     if (chosen.length === 0) throw this.noneEligible();
     return chosen.map(({ instance }) => instance);
   }
 
   explain(count?: number, key?: string): Explanation<Choice<T>> {
-    return this.#balancer.explain(count, key);
+    return this.#current().explain(count, key);
   }
 
   /** The error for a balancer without an eligible instance. It counts the instances by the reason of their exclusion. */
@@ -143,6 +154,27 @@ export class ServiceBalancer<T extends BalancedInstance> {
     const reasons = [...counts.keys()].sort().map((reason) => `${counts.get(reason)} ${REASONS[reason] ?? reason}`);
     const reason = reasons.join(", ") || "none is registered";
     return new DisterError("DISTER_ERR_NO_HEALTHY_NODE", { name: this.service.name, reason });
+  }
+
+  #current(): Balancer<Choice<T>> {
+    if (this.#balancer.size > 0) return this.#balancer;
+    if (this.#areLastResortsStale) this.#ofLastResorts.update(this.#withLastResorts());
+    this.#areLastResortsStale = false;
+    return this.#ofLastResorts.size > 0 ? this.#ofLastResorts : this.#balancer;
+  }
+
+  /** Returns all choices with the last resorts as eligible ones, or nothing if there is no last resort. */
+  #withLastResorts(): Choice<T>[] {
+    const choices = [...this.#choices.values()];
+    const isEligible = ({ instance }: Choice<T>): boolean =>
+      isLastResort(instance) && this.#matches(instance) && this.#isReachable(instance) && !this.#atAddress(instance);
+    return choices.some(isEligible)
+      ? choices.map((one) => (isEligible(one) ? { ...one, excluded: undefined } : one))
+      : [];
+  }
+
+  #isReachable({ local }: T): boolean {
+    return local === undefined || this.#isCallerAt?.(local) === true;
   }
 
   #evaluate(instance: T, { backSinceMs, ejected }: Measures): Choice<T> {
@@ -162,7 +194,7 @@ export class ServiceBalancer<T extends BalancedInstance> {
   #exclusion(instance: T): string | undefined {
     if (!this.#matches(instance)) return "filtered out";
     if (!isAvailable(instance)) return stateOf(instance);
-    if (instance.local !== undefined && !this.#isCallerAt?.(instance.local)) return "loopback only";
+    if (!this.#isReachable(instance)) return "loopback only";
     const isDuplicate = canBeChosen(instance) && (this.#atAddress(instance)?.first ?? instance) !== instance;
     return isDuplicate ? "duplicate" : undefined;
   }

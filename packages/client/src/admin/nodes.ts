@@ -1,5 +1,9 @@
-import type { NodeView, OperationReply, RoleName } from "@dister/types";
-import type { Caller, CallOptions, WriteOptions } from "../connection/caller.ts";
+import type { NodeView, OperationBody, OperationReply, RoleName } from "@dister/types";
+import { CALL_OPTIONS, type Caller, type CallOptions, type WriteOptions } from "../connection/caller.ts";
+import { MODE_OPTIONS, type ModeOptions, type ModeResult, modeWait } from "../services/services.ts";
+
+/** A machine with its services. `GET /machine` in docs/reference/http-api.md describes the fields. */
+export type MachineView = OperationReply<"machine.list">[number];
 
 /** A join token with its id and its expiry. The cluster cannot return it again. */
 export type Invitation = OperationReply<"invitation.create">;
@@ -11,13 +15,22 @@ export interface InviteOptions extends CallOptions {
   readonly ttlMs?: number;
 }
 
-/** Members of the cluster. */
+/** The members and the other machines of the cluster. */
 export interface NodesClient {
   /** Returns all members; a node without a cluster returns only itself. */
   list(options?: CallOptions): Promise<NodeView[]>;
+  /** Returns all machines, sorted by name, or only the one with `name`: members, client nodes, and external nodes of Consul. */
+  machines(options?: CallOptions & { readonly name?: string | undefined }): Promise<readonly MachineView[]>;
+  /**
+   * Takes the present and future instances of a machine out of use, until `resume`. Needs the right `operate`, or `agent` for its name.
+   * @throws DisterError `DISTER_ERR_MACHINE_NOT_FOUND`.
+   */
+  drain(name: string, options?: ModeOptions & { readonly reason?: string | undefined }): Promise<ModeResult>;
+  /** Ends the drain of a machine. Instances that were drained one by one stay drained. */
+  resume(name: string, options?: ModeOptions): Promise<ModeResult>;
   /** Adds addresses of nodes: `host`, `host:raftPort`, or `[IPv6]:raftPort`. Nodes join when they have replied. */
   add(addresses: string | readonly string[], options?: WriteOptions): Promise<void>;
-  /** Removes members by id or name, and revokes the tokens of nodes that were invited, including client nodes. */
+  /** Removes members by id or name, or other machines by name, with the instances of their agents. Revokes their tokens. */
   remove(names: string | readonly string[], options?: WriteOptions): Promise<void>;
   /**
    * Creates a token with which one node can run `dister join`. Needs the right `admin`.
@@ -29,7 +42,13 @@ export interface NodesClient {
 }
 
 export function nodesClient(caller: Caller): NodesClient {
+  const setMode = async (body: OperationBody<"machine.setMode">, options: ModeOptions = {}, more: string[] = []) =>
+    caller.call("machine.setMode", { body, ...modeWait(options) }, options, [...MODE_OPTIONS, ...more]);
   return {
+    machines: (options) =>
+      caller.call("machine.list", { query: { name: options?.name } }, options, ["name", ...CALL_OPTIONS]),
+    drain: (name, options) => setMode({ name, mode: "draining", reason: options?.reason }, options, ["reason"]),
+    resume: (name, options) => setMode({ name, mode: "active" }, options),
     list: (options) => caller.call("member.list", {}, options),
     async add(addresses, options) {
       await caller.call("member.add", { body: [addresses].flat() }, options);

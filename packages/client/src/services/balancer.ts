@@ -1,7 +1,7 @@
 import type { Selection } from "@dister/balance";
 import { assertOptions, checkedName, invalid } from "../connection/settings.ts";
 import { closedError } from "../connection/tasks.ts";
-import type { ChosenInstance } from "./followed-instance.ts";
+import type { Instance } from "./instances.ts";
 import { BALANCE_POLICIES, type BalancePolicy } from "./instances.ts";
 import type { ServiceTables } from "./service-table.ts";
 
@@ -30,13 +30,14 @@ export interface BalancerOptions extends ChoiceOptions {
 /** Chooses instances of a service in this process, without a request. It does not keep the process alive. */
 export interface Balancer extends Disposable {
   /**
-   * Returns an eligible instance. It has `retained` if it is critical but its service is protected.
+   * Returns an eligible instance. It has `retained` if it is critical but its service is protected,
+   * and `lastResort` if it has fallen silent and there is no other.
    * @param key - required for policy `hash`.
    * @throws DisterError `DISTER_ERR_NO_HEALTHY_NODE` with the cause; `DISTER_ERR_SERVICE_NOT_FOUND` without any instance.
    */
-  pick(key?: string): ChosenInstance;
+  pick(key?: string): Instance;
   /** Reports the result of a request to an instance, so that this process avoids it after failures, before its checks fail. */
-  report(instance: Pick<ChosenInstance, "id">, isSuccess: boolean): void;
+  report(instance: Pick<Instance, "id">, isSuccess: boolean): void;
   /** Stops following the service. */
   close(): void;
 }

@@ -1,7 +1,6 @@
 import { type Selection, ServiceBalancer } from "@dister/balance";
 import { DisterError, type InstanceChange } from "@dister/types";
 import type { Core } from "../connection/core.ts";
-import type { ExpiredInstances } from "./expired-instances.ts";
 import type { FollowedInstance } from "./followed-instance.ts";
 
 type Balancer = ServiceBalancer<FollowedInstance>;
@@ -10,7 +9,6 @@ type Balancer = ServiceBalancer<FollowedInstance>;
 interface Table {
   readonly name: string;
   readonly instances: ReadonlyMap<string, FollowedInstance>;
-  readonly expired: ExpiredInstances;
   readonly slowStartMs: number;
   readonly backSinceMs: ReadonlyMap<string, number> | undefined;
 }
@@ -21,10 +19,7 @@ const FAILURES_MAX = 5;
 const EJECTION_MS = 10_000;
 const EJECTION_MS_MAX = 60_000;
 
-/**
- * Chooses from a table by one policy and its filters. It adds two rules to those of a node: it ejects instances whose requests
- * fail, and it uses expired instances if there are no others.
- */
+/** Chooses from a table by one policy and its filters. It adds one rule to those of a node: it ejects instances whose requests fail. */
 export class Chooser {
   readonly #core: Core;
   readonly #table: Table;
@@ -38,7 +33,7 @@ export class Chooser {
   #isStale = true;
   /** The addresses of this machine. They are read when a local instance needs them, and again after each change. */
   #ownAddresses: readonly string[] | undefined;
-  #ofExpired: { readonly instances: readonly FollowedInstance[]; readonly balancer: Balancer } | undefined;
+  #usesLastResort = false;
 
   constructor(core: Core, table: Table, selection: Selection) {
     this.#core = core;
@@ -51,13 +46,19 @@ export class Chooser {
   pick(key?: string): FollowedInstance {
     const balancer = this.#current();
     if (balancer.count === 0) throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name: this.#table.name });
-    return balancer.pick(key);
+    const chosen = balancer.pick(key);
+    if (balancer.size === 0 && !this.#usesLastResort) {
+      const details = { name: this.#table.name, reason: "using instances that have fallen silent, as a last resort" };
+      this.#core.tasks.report(new DisterError("DISTER_ERR_NO_HEALTHY_NODE", details));
+    }
+    this.#usesLastResort = balancer.size === 0;
+    return chosen;
   }
 
-  /** Returns an instance for a retry, as a last resort an ejected one. */
+  /** Returns an instance for a retry, an ejected one if there is no other. */
   pickOther(tried: ReadonlySet<string>, key?: string): FollowedInstance | undefined {
     const balancer = this.#current();
-    const chosen = balancer.size === 0 ? [] : balancer.pickMany(tried.size + 1, key);
+    const chosen = balancer.canPick ? balancer.pickMany(tried.size + 1, key) : [];
     const id = [...this.#ejected.keys()].find((one) => !tried.has(one));
     return chosen.find((one) => !tried.has(one.id)) ?? (id === undefined ? undefined : this.#table.instances.get(id));
   }
@@ -103,7 +104,7 @@ export class Chooser {
       this.#isStale = false;
     }
     if (this.#ejected.size > 0) this.#endEjections();
-    return this.#balancer.size > 0 ? this.#balancer : (this.#expired() ?? this.#balancer);
+    return this.#balancer;
   }
 
   /** Ends those that are due, and the oldest ones while they are more than half. */
@@ -117,19 +118,6 @@ export class Chooser {
       this.#refresh(id);
     }
     this.#returnsMs = Math.min(...this.#ejected.values());
-  }
-
-  /** Undefined if no expired instance is eligible. */
-  #expired(): Balancer | undefined {
-    const instances = this.#table.expired.list();
-    if (this.#ofExpired?.instances !== instances) {
-      const balancer = this.#create();
-      balancer.update(instances);
-      this.#ofExpired = { instances, balancer };
-      const details = { name: this.#table.name, reason: `using ${balancer.size} whose leases have expired` };
-      if (balancer.size > 0) this.#core.tasks.report(new DisterError("DISTER_ERR_NO_HEALTHY_NODE", details));
-    }
-    return this.#ofExpired.balancer.size > 0 ? this.#ofExpired.balancer : undefined;
   }
 
   #refresh(id: string): void {

@@ -77,7 +77,7 @@ async function acquireTable(
     table.release();
     throw error;
   });
-  if (name === name.toLowerCase() || table.instances.size + table.expired.list().length > 0) return table;
+  if (name === name.toLowerCase() || table.instances.size > 0) return table;
   table.release();
   return acquireTable(tables, request, name.toLowerCase());
 }

@@ -7,7 +7,6 @@ import { closedError, isRetryable, whenAborted } from "../connection/tasks.ts";
 import { followState } from "../watches/watch-state.ts";
 import { Acknowledgments, type CallerPosition } from "./acknowledgments.ts";
 import { Chooser } from "./chooser.ts";
-import { ExpiredInstances } from "./expired-instances.ts";
 import { type FollowedInstance, followed, type InstanceEvent } from "./followed-instance.ts";
 import { RetryBudget } from "./retry-budget.ts";
 
@@ -41,7 +40,6 @@ export class ServiceTables {
 /** The last known instances of a service, and the requests of this process to them. */
 export class ServiceTable {
   readonly name: string;
-  readonly expired: ExpiredInstances;
   readonly retryBudget = new RetryBudget();
   readonly #core: Core;
   readonly #acknowledgments: Acknowledgments;
@@ -65,7 +63,6 @@ export class ServiceTable {
   constructor(core: Core, name: string, onDropped: () => void) {
     const { tasks, platform, settings } = core;
     this.name = name;
-    this.expired = new ExpiredInstances(platform.clock);
     this.#core = core;
     void sleep(platform.clock, settings.timeoutMs, this.#waited.signal).then(() => this.#waited.abort());
     this.#acknowledgments = new Acknowledgments(core, name, this);
@@ -169,7 +166,8 @@ export class ServiceTable {
       if (!isRetryable(error)) this.#waited.abort();
       return true;
     };
-    const states = followState(this.#core, { service: this.name }, { signal, isRepeated }, (event) => event);
+    const options = { signal, isRepeated, keepsLastResorts: true };
+    const states = followState(this.#core, { service: this.name }, options, (event) => event);
     for await (const { entries, changes, logid } of states) {
       if (changes === undefined) this.#load([...entries.values()]);
       else this.#apply(changes);
@@ -183,8 +181,6 @@ export class ServiceTable {
     const instances = events.flatMap((event) => (event.type === "instance" && followed(event)) || []);
     this.#instances = new Map(instances.map((instance) => [instance.id, instance]));
     this.#nextPosition = (instances.at(-1)?.position ?? -1) + 1;
-    // The missing changes can include a drain.
-    this.expired.clear();
     this.#setSlowStart(events.find((event) => event.type === "settings")?.settings?.slowstart ?? 0);
     this.#recoveries?.update(instances);
     this.#startRecoveries();
@@ -210,7 +206,6 @@ export class ServiceTable {
     this.#nextPosition = Math.max(this.#nextPosition, (position ?? -1) + 1);
     const change = { id, instance, previous };
     this.#recoveries?.set(id, instance);
-    this.expired.changed(change, event.expired === true);
     for (const chooser of this.#choosers.values()) chooser.changed(keepsOrder ? change : undefined);
   }
 
@@ -231,7 +226,7 @@ export class ServiceTable {
     while (!signal.aborted) {
       await sleep(this.#core.platform.clock, IDLE_CHECK_MS, signal);
       // Any host name in a URL opens a table.
-      const isEmpty = this.#logid !== undefined && this.#instances.size + this.expired.list().length === 0;
+      const isEmpty = this.#logid !== undefined && this.#instances.size === 0;
       if (this.#userCount === 0 && this.#idleMs >= (isEmpty ? IDLE_CHECK_MS : IDLE_MS)) return;
       this.#idleMs += IDLE_CHECK_MS;
     }

@@ -19,7 +19,7 @@ export interface InstanceModeChange extends InstanceName {
   readonly lease?: number;
 }
 
-/** Options of `services.setMode`. */
+/** Options of `services.setMode`, `nodes.drain`, and `nodes.resume`. */
 export interface ModeOptions extends WriteOptions {
   /**
    * Milliseconds to wait after the write until all nodes, and the callers that use `fetch`, have acknowledged it, 0 to
@@ -28,6 +28,14 @@ export interface ModeOptions extends WriteOptions {
   readonly waitMs?: number;
   /** Milliseconds of `waitMs` that always pass if an instance is taken out of use, for callers that use DNS; default 1,000. */
   readonly minWaitMs?: number | undefined;
+}
+
+export const MODE_OPTIONS: readonly string[] = ["waitMs", "minWaitMs", ...WRITE_OPTIONS];
+
+/** The part of a request that makes a change of modes wait for the callers. */
+export function modeWait({ waitMs = 0, minWaitMs }: ModeOptions) {
+  const wait = checkedInteger("waitMs", waitMs, 0, LIMITS.propagationWaitMsMax) || undefined;
+  return { query: { minWait: minWaitMs }, waitMs: wait };
 }
 
 /** The result of a write; with `propagation` if `waitMs` is above 0. */
@@ -114,14 +122,7 @@ export function servicesClient(caller: Caller): ServicesClient {
     registerInstances: (services, options) => caller.call("instance.set", { body: apiDefinitions(services) }, options),
     removeInstances: (instances, options) => caller.call("instance.delete", { body: [instances].flat() }, options),
     async setMode(changes, options = {}) {
-      const { waitMs = 0, minWaitMs } = options;
-      const wait = checkedInteger("waitMs", waitMs, 0, LIMITS.propagationWaitMsMax) || undefined;
-      return caller.call(
-        "instance.setMode",
-        { query: { minWait: minWaitMs }, body: [changes].flat(), waitMs: wait },
-        options,
-        ["waitMs", "minWaitMs", ...WRITE_OPTIONS],
-      );
+      return caller.call("instance.setMode", { body: [changes].flat(), ...modeWait(options) }, options, MODE_OPTIONS);
     },
     async checks(name, options) {
       return fromApi(await caller.call("check.list", { query: { name: checkedName(name) } }, options));

@@ -48,6 +48,7 @@ export function decodeEvent(event: api.WatchEvent, namespace: string): WatchEven
       return { ...event, name, lock: event.lock && { ...event.lock, name } };
     }
     case "record":
+    case "machine":
       throw new DisterError("DISTER_ERR_MESSAGE", { reason: "an event that only client nodes request" });
     case "members":
     case "progress":

@@ -31,7 +31,7 @@ export interface WatchedState<Event> {
 export async function* followState<Event>(
   core: Core,
   watched: Watched,
-  options: Pick<BackgroundWatchOptions, "signal" | "isRepeated">,
+  options: Pick<BackgroundWatchOptions, "signal" | "isRepeated"> & { readonly keepsLastResorts?: boolean },
   convert: (event: api.WatchEvent) => Event,
 ): AsyncGenerator<WatchedState<Event>, void> {
   const { signal, end } = core.tasks.scope(options.signal);
@@ -47,7 +47,8 @@ export async function* followState<Event>(
           changes = undefined;
         } else if (event.type !== "progress") {
           const converted = convert(event);
-          if (isRemoval(event)) entries.delete(entryName(event));
+          const isKept = options.keepsLastResorts && "lastResort" in event;
+          if (isRemoval(event) && !isKept) entries.delete(entryName(event));
           else entries.set(entryName(event), converted);
           changes?.push(converted);
         }

@@ -2,9 +2,8 @@ import {
   type CatalogNode,
   CatalogNodes,
   isAdvertised,
-  isAgentDown,
   isLoopback,
-  NODES_SERVICE,
+  NODE_CHECKS_SERVICE,
   nodeNameOf,
   SERVERS_SERVICE,
   ServiceIndex,
@@ -67,7 +66,7 @@ export class Catalog {
   /** That of the servers, and the registered ones by name. */
   services(visible: VisibleNames): Service[] {
     const all = [...this.#servers(), ...this.#backend.state.services()];
-    return all.filter(({ name }) => name !== NODES_SERVICE && visible.has(name));
+    return all.filter(({ name }) => name !== NODE_CHECKS_SERVICE && visible.has(name));
   }
 
   /** The name in dister of the service that a query means, whatever its case. Rights apply to this name. */
@@ -90,7 +89,7 @@ export class Catalog {
   /** In the order of their registration. */
   ofService(name: string): Entry[] {
     const stored = this.storedName(name);
-    const service = stored === NODES_SERVICE ? undefined : this.#backend.state.service(stored);
+    const service = stored === NODE_CHECKS_SERVICE ? undefined : this.#backend.state.service(stored);
     if (service !== undefined) return entriesOf(service);
     return foldedName(name) === SERVERS_SERVICE ? this.#servers().flatMap(entriesOf) : [];
   }
@@ -113,7 +112,7 @@ export class Catalog {
       service.node.length === 1 || this.#keysOf(service.name, instance).includes(key);
     const services = this.#index
       .get(key)
-      .filter((one) => one.name !== NODES_SERVICE && (visible?.has(one.name) ?? true));
+      .filter((one) => one.name !== NODE_CHECKS_SERVICE && (visible?.has(one.name) ?? true));
     return entriesIn(services, has);
   }
 
@@ -163,12 +162,9 @@ export class Catalog {
   }
 
   /** @throws ConsulError if another node has its name: the instances of that one are not its own. */
-  #clientNode({ id, name, address }: AgentNode): CatalogNode {
-    const known = this.nodes.get(name);
-    const own = known?.entry?.instance;
-    if (known?.member !== undefined || (own?.agent !== undefined && own.agent !== id && !isAgentDown(own)))
-      throw new ConsulError(500, `The node at ${known!.address} has the name ${name}: set another Name for this one`);
-    return { name, address, entry: known?.entry };
+  #clientNode({ name, address, conflict }: AgentNode): CatalogNode {
+    if (conflict !== undefined) throw new ConsulError(500, `This agent cannot join: ${conflict}`);
+    return { ...this.nodes.get(name), name, address };
   }
 
   #keysOf(service: string, instance: ServiceInstance): readonly string[] {
@@ -176,7 +172,7 @@ export class Catalog {
     const known = this.#keys.get(instance);
     if (known !== undefined) return known;
     const keys = [nodeKey(nodeNameOf(instance)), ...allCheckIdsOf(instance).map((id) => `check ${id}`)];
-    if (service !== NODES_SERVICE) keys.push(`service ${serviceIdOf(instance)}`, `name ${foldedName(service)}`);
+    if (service !== NODE_CHECKS_SERVICE) keys.push(`service ${serviceIdOf(instance)}`, `name ${foldedName(service)}`);
     this.#keys.set(instance, keys);
     return keys;
   }

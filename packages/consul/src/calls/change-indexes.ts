@@ -1,12 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import {
-  type CatalogNode,
-  type CatalogNodes,
-  isAgentDown,
-  NODES_SERVICE,
-  nodeNameOf,
-  SERVERS_SERVICE,
-} from "@dister/model";
+import { type CatalogNode, type CatalogNodes, NODE_CHECKS_SERVICE, nodeNameOf, SERVERS_SERVICE } from "@dister/model";
 import { type BackendState, type ChangeEvent, logIdIndex, type ServiceChange } from "@dister/types";
 import { foldedName } from "../base/ids.ts";
 import { checksOfEntry } from "../definitions/checks.ts";
@@ -72,11 +65,11 @@ export class ChangeIndexes {
    * The restart of a server is no change of a client node, whose record has an index. The members have none: if the node was
    * one of them, the end of its lease follows its removal.
    */
-  #node({ name, member, entry }: CatalogNode): number {
+  #node({ name, member, machine }: CatalogNode): number {
     const { start, nodes } = this.#known;
     const index = nodes.of(name.toLowerCase());
-    const isClient = member === undefined && entry?.instance.agent !== undefined && !isAgentDown(entry.instance);
-    return isClient && index === start ? Math.min(index, entry.service.modifyIndex) : index;
+    if (index !== start || member !== undefined || machine?.lease === undefined) return index;
+    return Math.min(index, Math.max(machine.modifyIndex, this.#state.service(NODE_CHECKS_SERVICE)?.modifyIndex ?? 0));
   }
 
   /** Call this after the state was replaced. */
@@ -94,7 +87,10 @@ export class ChangeIndexes {
       if (event.record === null) keys.add(event.key, index);
     } else if (event.type === "lease") last.leases = index;
     else if (event.type === "service") this.#serviceChanged(event, index);
-    else if (event.type === "members") {
+    else if (event.type === "machine") {
+      this.#known.nodes.add((event.machine ?? event.previous)!.name.toLowerCase(), index);
+      Object.assign(last, { nodes: index, definitions: index, health: index });
+    } else if (event.type === "members") {
       this.#known.nodes = new Tombstones(index);
       Object.assign(last, { nodes: index, health: index });
     }
@@ -111,7 +107,7 @@ export class ChangeIndexes {
     last.health = index;
     if (service === null) services.add(foldedName(name), index);
     if (service?.definedIndex !== previous?.definedIndex) last.definitions = index;
-    if (name !== NODES_SERVICE) return;
+    if (name !== NODE_CHECKS_SERVICE) return;
     last.nodes = index;
     for (const one of instances.flatMap((change) => [change.instance, change.previous])) {
       if (one !== null) nodes.add(nodeNameOf(one).toLowerCase(), index);
@@ -128,7 +124,6 @@ export class ChangeIndexes {
         ({ instance, previous }) =>
           instance !== null &&
           previous !== null &&
-          isAgentDown(instance) === isAgentDown(previous) &&
           isDeepStrictEqual(checksOfEntry({ service, instance }), checksOfEntry({ service, instance: previous })),
       )
     );

@@ -1,4 +1,4 @@
-import { CATALOG_META, isAgentDown, NODES_SERVICE } from "@dister/model";
+import { CATALOG_META } from "@dister/model";
 import type { InstanceConfig, Service, ServiceInstance, ServiceNode } from "@dister/types";
 import { defaultCheckId, serviceIdOf, serviceNameOf, unescapedId } from "../base/ids.ts";
 
@@ -88,26 +88,22 @@ export function checksOfEntry(entry: Entry): CheckState[] {
     };
   });
   checks.push(...fixedChecksOf(instance));
-  // One from the API of dister is shown on the node of its address, which has no agent.
-  if (isAgentDown(instance) && instance.meta?.[CATALOG_META.node] === undefined)
-    checks.push({ ...FAILED_SERF_CHECK, id: `${SERF_CHECK.id}:${serviceIdOf(instance)}` });
-  const isOff =
-    instance.mode !== "active" || (statusOf(instance) === "critical" && checks.length === 0 && !isAgentDown(instance));
-  return isOff ? [...checks, maintenanceCheck(entry)] : checks;
+  // The checks of its node show an agent that is away, and a drained machine. But an instance from the API of dister is shown on the
+  // node of its address, which has no such checks.
+  const [id, hasNode] = [serviceIdOf(instance), instance.meta?.[CATALOG_META.node] !== undefined];
+  if (instance.away && !hasNode) checks.push({ ...FAILED_SERF_CHECK, id: `${SERF_CHECK.id}:${id}` });
+  const isDrained = instance.mode !== "active" && !(instance.machineDrained && hasNode);
+  const isOff = isDrained || (statusOf(instance) === "critical" && checks.length === 0 && !instance.away);
+  return isOff ? [...checks, maintenanceCheck(id, instance.meta?.[CATALOG_META.reason])] : checks;
 }
 
-function maintenanceCheck({ service, instance }: Entry): CheckState {
+/** @param serviceId - undefined for the maintenance of a node. */
+export function maintenanceCheck(serviceId: string | undefined, reason = ""): CheckState {
   const names =
-    service.name === NODES_SERVICE
+    serviceId === undefined
       ? { id: MAINTENANCE_ID.node, name: "Node Maintenance Mode" }
-      : { id: MAINTENANCE_ID.service + serviceIdOf(instance), name: "Service Maintenance Mode" };
-  return {
-    ...names,
-    type: "maintenance",
-    notes: instance.meta?.[CATALOG_META.reason] ?? "",
-    status: "critical",
-    output: "",
-  };
+      : { id: MAINTENANCE_ID.service + serviceId, name: "Service Maintenance Mode" };
+  return { ...names, type: "maintenance", notes: reason, status: "critical", output: "" };
 }
 
 /** Checks from `catalog/register`, which keep their status until the next registration. */

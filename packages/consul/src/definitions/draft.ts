@@ -4,7 +4,7 @@ import {
   definitionOf,
   escapedId,
   isReportMeta,
-  NODES_SERVICE,
+  NODE_CHECKS_SERVICE,
   nodeInstanceId,
   redactNode,
 } from "@dister/model";
@@ -42,7 +42,7 @@ export class Draft {
     const name = fields.text(nameField);
     if (name === undefined) throw new ConsulError(400, "Missing service name");
     if (name.length > LIMITS.nameCharsMax) throw fields.invalid(nameField, `at most ${LIMITS.nameCharsMax} characters`);
-    if (foldedName(name) === NODES_SERVICE) throw fields.invalid(nameField, "a name that is not reserved");
+    if (foldedName(name) === NODE_CHECKS_SERVICE) throw fields.invalid(nameField, "a name that is not reserved");
     const host = fields.text("Address")?.replace(/^\[(.*)\]$/, "$1") ?? node.address;
     if (host === "0.0.0.0" || host === "::") throw new ConsulError(400, "Invalid service address");
     const id = instanceIdOf(fields.text("ID") ?? name, node.name);
@@ -61,14 +61,21 @@ export class Draft {
     return draft;
   }
 
-  /** The instance for a node itself, with the fields of `catalog/register`. */
-  static ofNode(node: CatalogNode, fields = new Fields({})): Draft {
-    const draft = new Draft(NODES_SERVICE, { id: nodeInstanceId(node.name), host: node.address });
-    draft.agent = node.entry?.instance.agent;
-    draft.meta.set(CATALOG_META.lease, node.entry?.instance.meta?.[CATALOG_META.lease]);
+  /** The instance for the checks of a node itself. */
+  static ofNode(node: CatalogNode): Draft {
+    const draft = new Draft(NODE_CHECKS_SERVICE, { id: nodeInstanceId(node.name), host: node.address });
+    draft.agent = node.machine?.agent;
+    draft.#describe(node, [], []);
+    return draft;
+  }
+
+  /** The metadata of a node in `catalog/register`. Its name, address, and metadata have the same limits as those of an instance. */
+  static nodeMeta(node: CatalogNode, fields: Fields): Record<string, string> {
+    const draft = Draft.ofNode(node);
     draft.#describe(node, fields.entries("NodeMeta"), fields.entries("TaggedAddresses"));
     draft.meta.set(CATALOG_META.nodeId, fields.text("ID"));
-    return draft;
+    draft.meta.delete(CATALOG_META.node);
+    return draft.validated().node[0]!.meta ?? {};
   }
 
   static ofEntry({ service, instance }: Entry, host = instance.host): Draft {
@@ -132,7 +139,7 @@ export class Draft {
     if (checks.length > 0 && fixed.length > 0) throw unsupported("Mixing checks of the agent and of the catalog");
     const isCritical = checks.length > 0 ? this.#startsCritical : fixed.some(({ status }) => status === "critical");
     this.meta.set(CATALOG_META.warning, fixed.some(({ status }) => status === "warning") ? "true" : undefined);
-    const isNode = this.service === NODES_SERVICE;
+    const isNode = this.service === NODE_CHECKS_SERVICE;
     const instance = defined({
       ...this.#fields,
       agent: this.agent,

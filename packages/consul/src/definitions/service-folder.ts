@@ -1,4 +1,4 @@
-import { CATALOG_META, type CatalogNode, NODES_SERVICE } from "@dister/model";
+import { CATALOG_META, type CatalogNode, NODE_CHECKS_SERVICE } from "@dister/model";
 import { DisterError, type FolderContent, isDisterError, type ServiceConfig } from "@dister/types";
 import { InstancesSchema, parseServices } from "@dister/types/schemas";
 import { Fields } from "../base/fields.ts";
@@ -134,7 +134,7 @@ function ownTargets(given: readonly unknown[], { name, address }: CatalogNode): 
     isObject(one) && Array.isArray(one["node"]) ? { ...one, node: one["node"].map(withHost) } : one,
   );
   return parseServices(InstancesSchema, withHosts).flatMap((service) => {
-    if (service.name === NODES_SERVICE) throw invalid("name", service.name, "a name that is not reserved");
+    if (service.name === NODE_CHECKS_SERVICE) throw invalid("name", service.name, "a name that is not reserved");
     return service.node.map((instance) => {
       const [id, meta] = [instanceIdOf(instance.id, name), { ...instance.meta, [CATALOG_META.node]: name }];
       return { withChecks: () => ({ ...service, node: [{ ...instance, id, meta }] }) };

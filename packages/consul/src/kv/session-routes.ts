@@ -1,6 +1,5 @@
-import { isAgentDown, NODES_SERVICE, nodeNameOf } from "@dister/model";
+import { isAway } from "@dister/model";
 import {
-  AGENT_CHECK,
   isDisterError,
   type Lease,
   type LeaseDependency,
@@ -8,7 +7,6 @@ import {
   LIMITS,
   leaseNeeds,
   logIdIndex,
-  NO_CHECK,
   type Permission,
 } from "@dister/types";
 import { NS_PER_MS } from "../base/duration.ts";
@@ -86,18 +84,17 @@ function leaseOf(fields: Fields, catalog: Catalog, call: Call & { readonly hasAg
   const nodeName = fields.text("Node");
   const node = nodeName === undefined ? call.node() : catalog.nodes.get(nodeName);
   if (node === undefined) throw new ConsulError(500, "Missing node registration");
-  const own = call.hasAgent || nodeName !== undefined ? node.entry?.instance : undefined;
-  if (node.member === undefined && own?.agent === undefined) throw unsupported("A session of a node without an agent");
+  const agent = call.hasAgent || nodeName !== undefined ? node.machine?.agent : undefined;
+  if (node.member === undefined && agent === undefined) throw unsupported("A session of a node without an agent");
   const instances = dependencies(fields, (id) => catalog.find({ kind: "check", id, node: node.name }, call.access));
-  if (own?.agent !== undefined) {
-    const isLinked = needsSerf(fields);
-    if (isLinked && isAgentDown(own)) throw new ConsulError(500, `Check '${SERF_CHECK.id}' is in critical state`);
-    instances.unshift({ service: NODES_SERVICE, id: own.id, check: isLinked ? AGENT_CHECK : NO_CHECK });
-  }
+  const needsAgent = agent !== undefined && needsSerf(fields);
+  if (needsAgent && isAway(node.machine)) throw new ConsulError(500, `Check '${SERF_CHECK.id}' is in critical state`);
   return {
     ttlMs: ttlMs * TTL_FACTOR,
     name,
     ...(node.member && { member: node.member.id }),
+    ...(agent && { agent }),
+    ...(needsAgent && { needsAgent }),
     lockDelayMs: Math.min(lockDelayOf(fields), LOCK_DELAY_MS_MAX),
     ...(behavior === "release" && { keepsKeys: true }),
     ...(instances.length > 0 && { instances }),
@@ -135,13 +132,12 @@ function dependencies(fields: Fields, find: (id: string) => Entry | undefined): 
 }
 
 /** Only sessions and the leases of agents have names, and a session has a node. */
-function isOfAgent({ name, member, instances }: Lease): boolean {
-  return name !== undefined && member === undefined && instances === undefined;
+function isOfAgent({ name, member, agent }: Lease): boolean {
+  return name !== undefined && member === undefined && agent === undefined;
 }
 
-function nodeOf({ member, instances = [] }: Lease, { backend }: RouteParts): string {
-  const node = instances[0]?.service === NODES_SERVICE ? backend.state.instance(instances[0]) : undefined;
-  return backend.members().find(({ id }) => id === member)?.name ?? (node === undefined ? "" : nodeNameOf(node));
+function nodeOf({ member, agent = "" }: Lease, { backend }: RouteParts): string {
+  return (backend.members().find(({ id }) => id === member) ?? backend.state.machineOfAgent(agent))?.name ?? "";
 }
 
 function viewSession(lease: Lease, parts: RouteParts) {
@@ -149,7 +145,6 @@ function viewSession(lease: Lease, parts: RouteParts) {
   const checks = instances.flatMap((one) => {
     const instance = parts.backend.state.instance(one);
     if (instance === undefined) return [];
-    if (one.check === AGENT_CHECK) return [SERF_CHECK.id];
     return checkIdsOf({ instance }).filter((_id, at) => instance.checkStates[at]!.id === one.check);
   });
   return {
@@ -159,7 +154,7 @@ function viewSession(lease: Lease, parts: RouteParts) {
     LockDelay: lockDelayMs * NS_PER_MS,
     Behavior: keepsKeys ? "release" : "delete",
     TTL: ttlMs === 0 ? "" : `${ttlMs / TTL_FACTOR / 1_000}s`,
-    NodeChecks: [...new Set(checks)],
+    NodeChecks: [...(lease.needsAgent ? [SERF_CHECK.id] : []), ...new Set(checks)],
     ServiceChecks: null,
     CreateIndex: logIdIndex(id),
     ModifyIndex: logIdIndex(id),

@@ -1,4 +1,4 @@
-import { CATALOG_META, NODES_SERVICE } from "@dister/model";
+import { CATALOG_META, NODE_CHECKS_SERVICE, NODES_SCOPE } from "@dister/model";
 import { type AdapterReply, checksOf } from "@dister/types";
 import { ConsulError } from "../base/errors.ts";
 import type { Fields } from "../base/fields.ts";
@@ -64,32 +64,28 @@ function changeRoutes({ catalog }: RouteParts, registrar: Registrar): Routes {
       const reason = reasonOf(call);
       return registrar.setMaintenance(call.access, found(catalog, "service", call), reason);
     }),
-    "PUT agent/maintenance": change(async (call) => {
-      const reason = reasonOf(call);
-      await call.access.require([{ right: "service:write", name: NODES_SERVICE }]);
-      if (reason !== undefined) await call.joinAgent();
-      if (reason !== undefined && !call.node().entry) await registrar.save(call.access, [Draft.ofNode(call.node())]);
-      const { entry } = call.node();
-      if (entry !== undefined) await registrar.setMaintenance(call.access, entry, reason);
-    }),
+    "PUT agent/maintenance": change((call) => registrar.setNodeMaintenance(call, reasonOf(call))),
     "PUT agent/check/register": change(async (call, fields) => {
       assertKnownFields(fields, "check");
       const [name, serviceId] = [fields.text("Name"), fields.text("ServiceID")];
       if (name === undefined) throw new ConsulError(400, "Missing check name");
       if (serviceId === undefined) {
-        await call.access.require([{ right: "service:write", name: NODES_SERVICE }]);
+        await call.access.require([{ right: "service:write", name: NODE_CHECKS_SERVICE }]);
         await call.joinAgent();
       }
       const entry =
-        serviceId === undefined ? call.node().entry : found(catalog, "service", { ...call, name: serviceId });
+        serviceId === undefined ? call.node().checks : found(catalog, "service", { ...call, name: serviceId });
       const draft = entry === undefined ? Draft.ofNode(call.node()) : Draft.ofEntry(entry);
       draft.setChecks([checkDefinitionOf(fields, name)]);
       return registrar.save(call.access, [draft]);
     }),
     "PUT agent/check/deregister/": change((call) => {
-      const entry = inMaintenance(catalog, call);
-      if (entry !== undefined) return registrar.setMaintenance(call.access, entry, undefined);
-      return registrar.removeCheck(call.access, found(catalog, "check", call), call.name);
+      const { name, access } = call;
+      const { node, service } = MAINTENANCE_ID;
+      if (name === node) return registrar.setNodeMaintenance(call, undefined);
+      if (!name.startsWith(service)) return registrar.removeCheck(access, found(catalog, "check", call), name);
+      const entry = found(catalog, "service", { ...call, name: name.slice(service.length) });
+      return registrar.setMaintenance(access, entry, undefined);
     }),
   };
 }
@@ -126,7 +122,7 @@ function readRoutes(parts: RouteParts): Routes {
   const own = async (call: Call) => {
     await sync(parts);
     const [node, visible] = [call.node(), new VisibleNames(call.access, "service:read")];
-    return [catalog.ofNode(node.name, visible), visible.has(NODES_SERVICE) ? [node] : []] as const;
+    return [catalog.ofNode(node.name, visible), visible.has(NODES_SCOPE) ? [node] : []] as const;
   };
   return {
     "GET agent/services": async (call) => {
@@ -198,14 +194,6 @@ function found(catalog: Catalog, kind: Lookup["kind"], call: Call): Entry {
   const entry = catalog.findForAgent({ kind, id }, call);
   if (entry !== undefined) return entry;
   throw new ConsulError(404, `Unknown ${kind} ID "${id}". Ensure that the ${kind} ID is passed, not the ${kind} name.`);
-}
-
-/** The instance whose maintenance has the check that a call names. */
-function inMaintenance(catalog: Catalog, call: Call): Entry | undefined {
-  const { node, service } = MAINTENANCE_ID;
-  if (call.name === node) return call.node().entry;
-  if (!call.name.startsWith(service)) return undefined;
-  return found(catalog, "service", { ...call, name: call.name.slice(service.length) });
 }
 
 /** Undefined for the end of a maintenance. */

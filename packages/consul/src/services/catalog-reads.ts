@@ -1,4 +1,4 @@
-import { NODES_SERVICE } from "@dister/model";
+import { NODE_CHECKS_SERVICE, NODES_SCOPE } from "@dister/model";
 import { serviceNameOf } from "../base/ids.ts";
 import { entriesOf } from "../calls/catalog.ts";
 import {
@@ -36,7 +36,7 @@ export function catalogReads(parts: RouteParts): Routes {
     "GET catalog/nodes": (call) => {
       const filter = new Filter(call, SELECTORS.node);
       return {
-        ...oneService(parts, NODES_SERVICE, "definedIndex"),
+        ...oneService(parts, NODE_CHECKS_SERVICE, "definedIndex"),
         index: () => indexes.last.nodes,
         reply: (visible) =>
           jsonJoined(
@@ -95,7 +95,7 @@ function nodeServices(call: Call, { catalog, indexes }: RouteParts, form: "objec
         yield* registered;
       }
       const [first] = entries();
-      const listed = visible.has(NODES_SERVICE) ? catalog.nodes.get(call.name) : undefined;
+      const listed = visible.has(NODES_SCOPE) ? catalog.nodes.get(call.name) : undefined;
       const node = first ? catalog.nodes.nodeOf(first.instance) : listed;
       if (node === undefined) return json(null);
       const start = `{"Node":${JSON.stringify(viewNode(node, catalog.datacenter))},"Services":`;

@@ -1,5 +1,6 @@
-import { CATALOG_META, type CatalogNode, NODES_SERVICE } from "@dister/model";
-import type { BackendCall } from "@dister/types";
+import { isDeepStrictEqual } from "node:util";
+import { CATALOG_META, type CatalogNode, NODES_SCOPE } from "@dister/model";
+import { type BackendCall, machineNeeds, type Permission } from "@dister/types";
 import { ConsulError } from "../base/errors.ts";
 import type { Fields } from "../base/fields.ts";
 import { serviceIdOf } from "../base/ids.ts";
@@ -9,7 +10,7 @@ import { type Call, json, type RouteParts, type Routes } from "../calls/route.ts
 import { checksIn, fixedCheckOf } from "../definitions/check-definition.ts";
 import { SERF_CHECK } from "../definitions/checks.ts";
 import { assertPlainService, Draft } from "../definitions/draft.ts";
-import type { Registrar } from "./registrar.ts";
+import type { NodeChange, Registrar } from "./registrar.ts";
 
 /** The changes under `/v1/catalog`. */
 export function catalogRoutes(parts: RouteParts, registrar: Registrar): Routes {
@@ -23,15 +24,22 @@ export function catalogRoutes(parts: RouteParts, registrar: Registrar): Routes {
     return json(true);
   };
   return {
-    "PUT catalog/register": change(({ access }, fields, node) =>
-      registrar.save(access, draftsOf(fields, node, { catalog, registrar, access })),
-    ),
+    "PUT catalog/register": change(({ access }, fields, name) => {
+      assertKnownFields(fields, "node");
+      const { node, change } = registeredNode(fields, name, catalog);
+      return registrar.save(access, draftsOf(fields, node, { catalog, registrar, access }), change);
+    }),
     "PUT catalog/deregister": change(async ({ access }, fields, node) => {
       const kind = fields.text("ServiceID") === undefined ? "check" : "service";
       const id = fields.text(`${kind}ID`);
       if (id === undefined) {
-        await access.require([{ right: "service:write", name: NODES_SERVICE }]);
-        return registrar.remove(access, [...catalog.ofNode(node)].concat(catalog.nodes.get(node)?.entry ?? []));
+        const known = catalog.nodes.get(node);
+        await access.require(nodeNeeds(known));
+        await registrar.remove(access, [...catalog.ofNode(node)].concat(known?.checks ?? []));
+        if (known?.machine === undefined) return;
+        await access.require(nodeNeeds(known));
+        await access.write({ type: "machineDelete", name: node });
+        return;
       }
       const entry = catalog.find({ kind, id, node }, access);
       if (entry === undefined) return;
@@ -40,22 +48,37 @@ export function catalogRoutes(parts: RouteParts, registrar: Registrar): Routes {
   };
 }
 
-/** The instances that `catalog/register` changes: those of the node, of its service, and of its checks. */
+/** A member or an agent has its address and its health from the cluster. */
+function isLive(node: CatalogNode | undefined): boolean {
+  return (node?.member ?? node?.machine?.agent) !== undefined;
+}
+
+function nodeNeeds(node: CatalogNode | undefined): Permission[] {
+  return isLive(node) ? machineNeeds(node!.name) : [{ right: "service:write", name: NODES_SCOPE }];
+}
+
+/** The node of a `catalog/register`, and its change unless the request leaves it alone. */
+function registeredNode(fields: Fields, name: string, catalog: Catalog): { node: CatalogNode; change?: NodeChange } {
+  const known = catalog.nodes.get(name);
+  if (known && (fields.flag("SkipNodeUpdate") || (isLive(known) && !fields.value("NodeMeta")))) return { node: known };
+  const address = isLive(known) ? known!.address : (fields.text("Address") ?? "");
+  if (address === "") throw new ConsulError(400, "Must provide address if SkipNodeUpdate is not set");
+  const node = { name, ...known, address };
+  const meta = Draft.nodeMeta(node, fields);
+  const isSame = known?.address === address && isDeepStrictEqual(known.machine?.meta, meta);
+  const command = isSame ? undefined : ({ type: "machineSet", name: node.name, address, meta } as const);
+  return { node, change: { needs: nodeNeeds(known), command } };
+}
+
+/** The instances that `catalog/register` changes: that of its service, those of its checks, and those that move with the node. */
 function draftsOf(
   fields: Fields,
-  name: string,
+  node: CatalogNode,
   { catalog, registrar, access }: { catalog: Catalog; registrar: Registrar; access: BackendCall },
 ): Draft[] {
-  assertKnownFields(fields, "node");
-  const known = catalog.nodes.get(name);
-  // A member or an agent has its address and its health from the cluster.
-  const isLive = (known?.member ?? known?.entry?.instance.agent) !== undefined;
-  const isKept = known !== undefined && (fields.flag("SkipNodeUpdate") || (isLive && !fields.value("NodeMeta")));
-  const node: CatalogNode =
-    known && (isKept || isLive) ? known : { name: known?.name ?? name, address: fields.text("Address") ?? "" };
-  if (node.address === "") throw new ConsulError(400, "Must provide address if SkipNodeUpdate is not set");
-  /** By the id of the service; empty for the node. */
-  const drafts = new Map(isKept ? [] : [["", Draft.ofNode(node, fields)]]);
+  const { name } = node;
+  /** By the id of the service; empty for the checks of the node. */
+  const drafts = new Map<string, Draft>();
   for (const service of fields.objects("Service").slice(0, 1)) {
     assertPlainService(service);
     const draft = Draft.ofService(service, node, "Service", (one) => catalog.registeredName(one, access));
@@ -67,16 +90,16 @@ function draftsOf(
     draft.agent = old.agent;
     draft.keepChecks(old);
   }
-  for (const entry of isLive || known?.address === node.address ? [] : catalog.ofNode(name)) {
+  for (const entry of catalog.nodes.get(name)?.address === node.address ? [] : catalog.ofNode(name)) {
     const id = serviceIdOf(entry.instance);
     if (entry.instance.meta?.[CATALOG_META.nodeAddress] && !drafts.has(id))
       drafts.set(id, Draft.ofEntry(entry, node.address));
   }
   for (const [check] of checksIn(fields)) {
     const [id, fixed] = [check.text("ServiceID") ?? "", fixedCheckOf(check)];
-    if (fixed.id === SERF_CHECK.id && isLive) continue;
+    if (fixed.id === SERF_CHECK.id && isLive(node)) continue;
     const entry =
-      id === "" ? node.entry : drafts.has(id) ? undefined : catalog.find({ kind: "service", id, node: name }, access);
+      id === "" ? node.checks : drafts.has(id) ? undefined : catalog.find({ kind: "service", id, node: name }, access);
     if (id !== "" && entry === undefined && !drafts.has(id)) throw new ConsulError(500, "Missing service registration");
     const draft = drafts.get(id) ?? (entry === undefined ? Draft.ofNode(node) : Draft.ofEntry(entry));
     draft.setFixedCheck(fixed);

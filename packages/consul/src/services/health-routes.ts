@@ -1,4 +1,4 @@
-import { type CatalogNode, NODES_SERVICE } from "@dister/model";
+import { type CatalogNode, NODES_SCOPE } from "@dister/model";
 import { ConsulError } from "../base/errors.ts";
 import { entriesIn } from "../calls/catalog.ts";
 import { booleanOf, type Call, jsonJoined, type Query, type RouteParts, type Routes } from "../calls/route.ts";
@@ -34,7 +34,7 @@ export function healthRoutes(parts: RouteParts): Routes {
       ...anyCheck,
       reply: checks(call, (visible) => {
         const node = catalog.nodes.get(call.name);
-        return [catalog.ofNode(call.name, visible), node && visible.has(NODES_SERVICE) ? [node] : []];
+        return [catalog.ofNode(call.name, visible), node && visible.has(NODES_SCOPE) ? [node] : []];
       }),
     }),
     "GET health/state/": (call) => {

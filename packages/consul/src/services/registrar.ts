@@ -1,10 +1,12 @@
 import { isDeepStrictEqual } from "node:util";
-import { CATALOG_META, definitionOf, nodeNameOf, redactNode } from "@dister/model";
+import { CATALOG_META, definitionOf, memberMachine, NODE_CHECKS_SERVICE, nodeNameOf, redactNode } from "@dister/model";
 import {
   type BackendCall,
   DisterError,
   type InstanceName,
   LIMITS,
+  type MachineSetCommand,
+  machineNeeds,
   type Permission,
   registrationNeeds,
   type ServiceConfig,
@@ -19,7 +21,13 @@ import { Draft } from "../definitions/draft.ts";
 
 const REPORTED_STATUS = { passing: 1, warning: "warning", critical: 0 } as const;
 
-/** Changes instances for the agent and the catalog. */
+/** What `catalog/register` does to a node. There is no command if the node stays as it is. */
+export interface NodeChange {
+  readonly needs: readonly Permission[];
+  readonly command: MachineSetCommand | undefined;
+}
+
+/** Changes instances and nodes for the agent and the catalog. */
 export class Registrar {
   readonly #parts: RouteParts;
   #last: Promise<unknown> = Promise.resolve();
@@ -54,9 +62,10 @@ export class Registrar {
   /**
    * Registers instances; unchanged ones wake no query. The id of an instance or a check is unique on its node, so that it is
    * removed where it was before.
+   * @param node - a change of their node, which is written first.
    * @throws DisterError `DISTER_ERR_DENIED` if a new id is that of a service which the caller cannot write.
    */
-  async save(access: BackendCall, given: readonly Draft[]): Promise<void> {
+  async save(access: BackendCall, given: readonly Draft[], node?: NodeChange): Promise<void> {
     const drafts = [...given];
     const moved: Entry[] = [];
     for (const draft of given) {
@@ -72,7 +81,8 @@ export class Registrar {
     const all = drafts.map((draft) => draft.validated());
     const reports = drafts.flatMap((draft) => this.#firstReports(draft));
     const services = all.filter((service) => !this.#isStored(service));
-    await access.require([...registrationNeeds(all), ...writeNeeds(moved)]);
+    await access.require([...registrationNeeds(all), ...writeNeeds(moved), ...(node?.needs ?? [])]);
+    if (node?.command !== undefined) await access.write(node.command);
     if (services.length > 0) await access.write({ type: "instanceSet", services });
     if (moved.length > 0) await access.write({ type: "instanceDelete", instances: moved.map(nameOf) });
     if (reports.length > 0) await this.#parts.backend.report(reports);
@@ -84,6 +94,8 @@ export class Registrar {
   }
 
   removeCheck(access: BackendCall, entry: Entry, id: string): Promise<void> {
+    const isLastOfNode = entry.service.name === NODE_CHECKS_SERVICE && allCheckIdsOf(entry.instance).length === 1;
+    if (isLastOfNode) return this.remove(access, [entry]);
     const draft = Draft.ofEntry(entry);
     draft.deleteCheck(id);
     return this.save(access, [draft]);
@@ -100,6 +112,21 @@ export class Registrar {
     }
     const mode = reason === undefined ? "active" : "maintenance";
     await access.write({ type: "instanceMode", changes: [{ ...nameOf(entry), mode }] });
+  }
+
+  /** Drains the machine at which a call has arrived. @param reason - undefined resumes it. */
+  async setNodeMaintenance({ access, node, joinAgent }: Call, reason: string | undefined): Promise<void> {
+    const { name, member } = node();
+    await access.require(machineNeeds(name));
+    await joinAgent();
+    const change =
+      reason === undefined ? ({ mode: "active" } as const) : ({ mode: "draining", reason: oneLine(reason) } as const);
+    await access.write({
+      type: "machineMode",
+      name,
+      ...change,
+      member: member && memberMachine(member, node().machine?.aliases),
+    });
   }
 
   #isStored({ name: service, node: [given] }: ServiceConfig): boolean {

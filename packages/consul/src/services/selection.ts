@@ -1,4 +1,4 @@
-import { type CatalogNode, NODES_SERVICE } from "@dister/model";
+import { type CatalogNode, NODE_CHECKS_SERVICE, NODES_SCOPE } from "@dister/model";
 import { ConsulError } from "../base/errors.ts";
 import { foldedName } from "../base/ids.ts";
 import type { Catalog } from "../calls/catalog.ts";
@@ -8,7 +8,7 @@ import type { Entry } from "../definitions/checks.ts";
 
 /** The scope of a query for all services. */
 export function allServices(index: () => number): Omit<Query, "reply"> {
-  return { right: "service:read", targets: [{ type: "services" }, { type: "members" }], index };
+  return { right: "service:read", targets: [{ type: "services" }, { type: "members" }, { type: "machines" }], index };
 }
 
 /** The scope of a query for one service and the nodes of its instances. */
@@ -18,12 +18,12 @@ export function oneService(
   field: "definedIndex" | "modifyIndex",
 ): Omit<Query, "reply"> {
   if (name === "") throw new ConsulError(400, "Missing service name");
-  const services = [...new Set([foldedName(name), NODES_SERVICE])].map(
+  const services = [...new Set([foldedName(name), NODE_CHECKS_SERVICE])].map(
     (one) => ({ type: "service", name: one }) as const,
   );
   return {
     right: "service:read",
-    targets: [...services, { type: "members" }],
+    targets: [...services, { type: "members" }, { type: "machines" }],
     index: (visible) => {
       const stored = catalog.storedName(name);
       // A service that is gone has no stored name.
@@ -52,12 +52,12 @@ export function selected(call: Call, catalog: Catalog, visible: VisibleNames): E
 
 /** The nodes that a caller may list, with the metadata of the parameter `node-meta`. */
 export function selectedNodes({ query }: Call, { nodes }: Catalog, visible: VisibleNames): CatalogNode[] {
-  return visible.has(NODES_SERVICE) ? nodes.all().filter((node) => hasMeta(node, query)) : [];
+  return visible.has(NODES_SCOPE) ? nodes.all().filter((node) => hasMeta(node, query)) : [];
 }
 
-function hasMeta({ entry }: CatalogNode, query: URLSearchParams): boolean {
+function hasMeta({ machine }: CatalogNode, query: URLSearchParams): boolean {
   return query.getAll("node-meta").every((pair) => {
     const [name = ""] = pair.split(":", 1);
-    return entry?.instance.meta?.[name] === pair.slice(name.length + 1);
+    return machine?.meta[name] === pair.slice(name.length + 1);
   });
 }

@@ -1,4 +1,4 @@
-import { CATALOG_META, type CatalogNode, isAgentDown, NODES_SERVICE, publicMeta, weightsOf } from "@dister/model";
+import { CATALOG_META, type CatalogNode, isAway, NODE_CHECKS_SERVICE, publicMeta, weightsOf } from "@dister/model";
 import { HOST_NAME, instanceAddress, type ServiceInstance } from "@dister/types";
 import { serviceIdOf, serviceNameOf } from "../base/ids.ts";
 import type { Catalog } from "../calls/catalog.ts";
@@ -7,23 +7,21 @@ import {
   checksOfEntry,
   type Entry,
   FAILED_SERF_CHECK,
+  maintenanceCheck,
   metaJson,
   SERF_CHECK,
 } from "../definitions/checks.ts";
 
-export function nodeIdOf({ member, entry }: Pick<CatalogNode, "member" | "entry">): string {
-  const id = (member?.id ?? entry?.instance.agent)?.toLowerCase();
-  return id
-    ? `00000000-0000-4000-${id.slice(0, 4)}-${id.slice(4)}`
-    : (entry?.instance.meta?.[CATALOG_META.nodeId] ?? "");
+export function nodeIdOf({ member, machine }: Pick<CatalogNode, "member" | "machine">): string {
+  const id = (member?.id ?? machine?.agent)?.toLowerCase();
+  return id ? `00000000-0000-4000-${id.slice(0, 4)}-${id.slice(4)}` : (machine?.meta[CATALOG_META.nodeId] ?? "");
 }
 
 export function viewNode(node: CatalogNode, datacenter: string) {
-  const { name, address, entry } = node;
-  const instance = entry?.instance;
+  const { name, address, machine } = node;
   const family = address.includes(":") ? "ipv6" : "ipv4";
   // An agent of Consul has these, and templates and relabeling rules read them.
-  const tags = (node.member ?? instance?.agent) ? ["lan", `lan_${family}`, "wan", `wan_${family}`] : [];
+  const tags = (node.member ?? machine?.agent) ? ["lan", `lan_${family}`, "wan", `wan_${family}`] : [];
   return {
     ID: nodeIdOf(node),
     Node: name,
@@ -31,11 +29,11 @@ export function viewNode(node: CatalogNode, datacenter: string) {
     Datacenter: datacenter,
     TaggedAddresses: {
       ...Object.fromEntries(tags.map((tag) => [tag, address])),
-      ...taggedAddresses(instance, isHost),
+      ...taggedAddresses(machine, isHost),
     },
-    Meta: publicMeta(instance),
-    CreateIndex: instance?.definedIndex ?? 1,
-    ModifyIndex: instance?.definedIndex ?? 1,
+    Meta: publicMeta(machine),
+    CreateIndex: machine?.modifyIndex ?? 1,
+    ModifyIndex: machine?.modifyIndex ?? 1,
   };
 }
 
@@ -58,8 +56,11 @@ export function viewService({ service, instance }: Entry) {
 }
 
 /** Only values of the right type, because a client in Go fails on a whole list for a single wrong one. */
-function taggedAddresses(instance: ServiceInstance | undefined, isValid: (value: unknown) => boolean): object {
-  const read = metaJson(instance?.meta?.[CATALOG_META.taggedAddresses] ?? "{}") ?? {};
+function taggedAddresses(
+  record: Pick<ServiceInstance, "meta"> | undefined,
+  isValid: (value: unknown) => boolean,
+): object {
+  const read = metaJson(record?.meta?.[CATALOG_META.taggedAddresses] ?? "{}") ?? {};
   return Object.fromEntries(Object.entries(read).filter(([, value]) => isValid(value)));
 }
 
@@ -83,8 +84,10 @@ export class CheckViews {
   }
 
   ofNode(node: CatalogNode) {
-    const checks = node.entry === undefined ? [] : this.ofEntry(node.entry);
-    const serf = node.entry !== undefined && isAgentDown(node.entry.instance) ? FAILED_SERF_CHECK : SERF_CHECK;
+    const { machine } = node;
+    const checks = node.checks === undefined ? [] : this.ofEntry(node.checks);
+    if (machine?.mode === "draining") checks.push(viewCheck(maintenanceCheck(undefined, machine.reason), node));
+    const serf = isAway(machine) ? FAILED_SERF_CHECK : SERF_CHECK;
     return checks.some(({ CheckID }) => CheckID === SERF_CHECK.id) ? checks : [viewCheck(serf, node), ...checks];
   }
 
@@ -95,7 +98,7 @@ export class CheckViews {
 }
 
 function viewCheck({ id, name, status, notes, output, type }: CheckState, node: CatalogNode, entry?: Entry) {
-  const ofService = entry?.service.name === NODES_SERVICE ? undefined : entry;
+  const ofService = entry?.service.name === NODE_CHECKS_SERVICE ? undefined : entry;
   return {
     Node: node.name,
     CheckID: id,

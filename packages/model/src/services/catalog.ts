@@ -1,17 +1,21 @@
-// How the catalog of Consul is stored in services and instances; shared by its HTTP API and DNS (docs/reference/consul.md).
+// How the catalog of Consul follows from machines, services, and instances; shared by its HTTP API and DNS (docs/reference/consul.md).
 
 import {
   type Backend,
   instanceAddress,
   type Member,
+  type PublicMachine,
   ROLE,
   type Service,
   type ServiceInstance,
   type ServiceNode,
 } from "@dister/types";
 
-/** The service with an instance for each node that is an agent or no member, or has metadata, checks, or maintenance of its own. */
-export const NODES_SERVICE = "consul.nodes";
+/** The service for Consul's checks without a `ServiceID`. It has one instance for each node with such checks. */
+export const NODE_CHECKS_SERVICE = "consul.checks";
+
+/** The name for which a caller needs `service:read` to list Consul's nodes, and `service:write` to register external ones. */
+export const NODES_SCOPE = "consul.";
 
 /** The service that lists the servers. It is not stored, and a registered one of this name replaces it. */
 export const SERVERS_SERVICE = "consul";
@@ -23,8 +27,6 @@ export const CATALOG_META = Object.freeze({
   name: "consul.name",
   node: "consul.node",
   nodeId: "consul.node-id",
-  /** Of the node of an agent: the id of its lease. */
-  lease: "consul.lease",
   warningWeight: "consul.warning-weight",
   /** Present if a fixed check has a warning. */
   warning: "consul.warning",
@@ -44,8 +46,9 @@ export interface CatalogNode {
   readonly name: string;
   readonly address: string;
   readonly member?: Member | undefined;
-  /** Its instance of {@link NODES_SERVICE}. */
-  readonly entry?: { readonly service: Service; readonly instance: ServiceInstance } | undefined;
+  readonly machine?: PublicMachine | undefined;
+  /** Its instance of {@link NODE_CHECKS_SERVICE}. */
+  readonly checks?: { readonly service: Service; readonly instance: ServiceInstance } | undefined;
 }
 
 /** Ids of Consul can have spaces, those of dister cannot. */
@@ -53,7 +56,7 @@ export function escapedId(id: string): string {
   return id.replaceAll(/[ %@]/g, encodeURIComponent);
 }
 
-/** The id of a node in {@link NODES_SERVICE}. */
+/** The id of a node in {@link NODE_CHECKS_SERVICE}. */
 export function nodeInstanceId(name: string): string {
   return escapedId(name.toLowerCase());
 }
@@ -64,8 +67,8 @@ export function nodeNameOf(instance: ServiceNode): string {
 }
 
 /** The metadata of the application. */
-export function publicMeta(instance: ServiceNode | undefined): Record<string, string> {
-  const entries = Object.entries(instance?.meta ?? {});
+export function publicMeta(record: Pick<ServiceNode, "meta"> | undefined): Record<string, string> {
+  const entries = Object.entries(record?.meta ?? {});
   return Object.fromEntries(entries.filter(([name]) => !name.startsWith(CATALOG_META.prefix)));
 }
 
@@ -74,30 +77,37 @@ export function weightsOf({ priority, meta }: ServiceNode): { passing: number; w
   return { passing: Number(priority), warning: Number(/^\d{1,7}$/.test(warning) ? warning : priority) };
 }
 
-/** The members and the registered nodes at one moment. Names are case-insensitive. */
+/** The members and the machines at one moment. Names are case-insensitive. */
 export class CatalogNodes {
   readonly #members: readonly Member[];
+  readonly #machines: readonly PublicMachine[];
   readonly #service: Service | undefined;
   readonly #byName = new Map<string, CatalogNode>();
 
   /** Returns the current nodes: `known` if they are unchanged. */
   static of(
-    backend: Pick<Backend, "members"> & { state: Pick<Backend["state"], "service"> },
+    backend: Pick<Backend, "members"> & { state: Pick<Backend["state"], "service" | "machines"> },
     known?: CatalogNodes,
   ): CatalogNodes {
-    const [members, service] = [backend.members(), backend.state.service(NODES_SERVICE)];
-    return known && known.#members === members && known.#service === service
+    const { state } = backend;
+    const [members, machines, service] = [backend.members(), state.machines(), state.service(NODE_CHECKS_SERVICE)];
+    return known && known.#members === members && known.#machines === machines && known.#service === service
       ? known
-      : new CatalogNodes(members, service);
+      : new CatalogNodes(members, machines, service);
   }
 
-  private constructor(members: readonly Member[], service: Service | undefined) {
+  private constructor(members: readonly Member[], machines: readonly PublicMachine[], service: Service | undefined) {
     this.#members = members;
+    this.#machines = machines;
     this.#service = service;
-    for (const instance of service?.node ?? [])
-      this.#add({ ...impliedBy(instance), entry: { service: service!, instance } });
-    for (const member of members) {
-      this.#add({ name: member.name, address: member.address.host, member, entry: this.get(member.name)?.entry });
+    for (const machine of machines) this.#add({ name: machine.name, address: machine.address, machine });
+    for (const member of members)
+      this.#add({ ...this.get(member.name), name: member.name, address: member.address.host, member });
+    for (const instance of service?.node ?? []) {
+      const node = this.get(nodeNameOf(instance));
+      // An agent cannot give checks to another machine.
+      const isOwn = instance.agent === undefined || instance.agent === node?.machine?.agent;
+      if (node !== undefined && isOwn) this.#add({ ...node, checks: { service: service!, instance } });
     }
   }
 

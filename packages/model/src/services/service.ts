@@ -1,15 +1,14 @@
 import {
-  AGENT_CHECK,
   CHECK_STATUSES,
   type CheckStatus,
   checksOf,
+  hasSettings,
   INSTANCE_STATE_FIELDS,
   type InstanceConfig,
   type InstanceName,
   type InstanceState,
   type InstanceView,
   type LeaseDependency,
-  NO_CHECK,
   NUMBER_FIELDS,
   type Service,
   type ServiceConfig,
@@ -31,15 +30,23 @@ export function instanceKey({ service, id }: InstanceName): string {
 export interface Installable {
   readonly installed?: string | true | undefined;
   readonly lease?: string | number | undefined;
+  readonly expired?: true | undefined;
 }
 
 interface Checked extends Installable, Pick<ServiceInstance, "mode" | "checked" | "status" | "warning"> {
   readonly checks?: readonly unknown[] | undefined;
 }
 
-/** Whether an instance is installed on a machine but does not run there. Such an instance has status 0 and is not checked. */
-export function isAbsent({ installed, lease }: Installable): boolean {
-  return installed !== undefined && lease === undefined;
+/** Whether an instance has outlasted its lease, because it is installed or a last resort. It has status 0 and is not checked. */
+export function isAbsent({ installed, expired, lease }: Installable): boolean {
+  return (installed ?? expired) !== undefined && lease === undefined;
+}
+
+/** Returns a service without its expired instances, as replies show it; undefined if it is stored only because of them. */
+export function listed(service: Service | undefined): Service | undefined {
+  if (!service?.node.some(({ expired }) => expired)) return service;
+  const node = service.node.filter(({ expired }) => !expired);
+  return node.length > 0 || hasSettings(service) ? { ...service, node } : undefined;
 }
 
 /** Whether DNS, the Consul API, and the targets for Prometheus include an instance. Their answers are the same for all machines. */
@@ -66,26 +73,34 @@ export function isAvailable(instance: Pick<ServiceInstance, "mode" | "status" | 
   return isHealthy(instance) || (instance.mode === "active" && instance.retained);
 }
 
-/** Time after which the instances of an agent that is down are removed: three days, as in Consul. */
-const AGENT_FORGET_MS = 72 * 3_600_000;
+/** Whether callers get an instance if no other one is available: it has fallen silent, and nobody has seen it fail. */
+export function isLastResort({
+  mode,
+  lastResortUntilMs,
+}: Pick<ServiceInstance, "mode" | "lastResortUntilMs">): boolean {
+  return mode === "active" && lastResortUntilMs !== undefined;
+}
+
+/** @param nowMs - log time. */
+export function isLastResortOver({ lastResortUntilMs }: ServiceInstance, nowMs: number): boolean {
+  return lastResortUntilMs !== undefined && lastResortUntilMs <= nowMs;
+}
+
+/** Time after which a machine that is away is removed with its instances: three days, as in Consul. */
+export const AWAY_FORGET_MS: number = 72 * 3_600_000;
 
 /** The status of an instance with these checks; unknown without any. */
 export function worstStatus(checks: readonly { readonly status: CheckStatus }[]): CheckStatus {
   return CHECK_STATUSES.findLast((one) => checks.some(({ status }) => status === one)) ?? "unknown";
 }
 
-/** True from the end of the lease of its agent until that has a new one. */
-export function isAgentDown({ checkStates }: Pick<ServiceInstance, "checkStates">): boolean {
-  return checkStates.at(-1)?.id === AGENT_CHECK;
-}
-
 /** Whether a lease can continue. A check without a result does not end it. */
 export function isDependencyMet({ check }: LeaseDependency, instance: ServiceInstance | undefined): boolean {
   if (instance === undefined || isAbsent(instance)) return false;
   if (check === undefined) return instance.status === 1;
-  if (check === NO_CHECK) return true;
-  if (check === AGENT_CHECK) return !isAgentDown(instance);
-  return instance.checkStates.some(({ id, status }) => id === check && status !== "critical");
+  // An agent that is away has lost the results of its probes.
+  const failing = instance.away ? ["critical", "unknown"] : ["critical"];
+  return instance.checkStates.some(({ id, status }) => id === check && !failing.includes(status));
 }
 
 /** Settings of mass-failure protection with defaults; null if it is off. */
@@ -130,19 +145,23 @@ export function isProtectionOver(service: Service, settings: Protection, nowMs: 
  * @param nowMs - log time.
  */
 export function isForgotten(
-  { checked, status, mode, statusChangedAtMs, checkStates, forget: own }: ServiceInstance,
+  { checked, status, mode, statusChangedAtMs, away, machineDrained, forget: own }: ServiceInstance,
   { forget: ofService }: Pick<Service, "forget">,
   nowMs: number,
 ): boolean {
-  // Its program can be well, and would not know that it has to register again.
-  const forget = isAgentDown({ checkStates }) ? AGENT_FORGET_MS : (own ?? ofService);
+  // A drained machine is expected back, with its instances.
+  if (away && machineDrained) return false;
+  // If only the agent is away, the program may be healthy and will not register again, so keep the instance longer.
+  const forget = away ? AWAY_FORGET_MS : (own ?? ofService);
   if (forget === undefined || !checked || status === 1 || mode === "maintenance") return false;
   return nowMs - statusChangedAtMs >= Number(forget);
 }
 
-/** Whether {@link isForgotten} can select one of these instances of a service later. */
+/** Whether {@link isForgotten} or {@link isLastResortOver} can select one of these instances of a service later. */
 export function forgets(service: Service, instances = service.node): boolean {
-  return instances.some((instance) => isForgotten(instance, service, Number.POSITIVE_INFINITY));
+  return instances.some(
+    (one) => one.lastResortUntilMs !== undefined || isForgotten(one, service, Number.POSITIVE_INFINITY),
+  );
 }
 
 /** An instance as it was registered. */
@@ -163,6 +182,10 @@ export function viewInstance(instance: ServiceInstance): InstanceView {
     failedAtMs: _fell,
     mode: _mode,
     operatorMode,
+    machineDrained: _machineDrained,
+    away: _away,
+    lastResortUntilMs: _untilMs,
+    expired: _expired,
     retained,
     warning: _warning,
     checkStates: _checkStates,
@@ -181,6 +204,7 @@ export function viewInstance(instance: ServiceInstance): InstanceView {
     {
       ...(sinceMs !== 0 && { since: new Date(sinceMs).toISOString() }),
       ...(installed !== undefined && { installed: true as const }),
+      ...(isLastResort(instance) && { lastResort: true as const }),
       ...(operatorMode && { draining: true as const }),
     },
   );

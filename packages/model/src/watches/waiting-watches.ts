@@ -1,7 +1,7 @@
 import { type ChangeEvent, type Clock, DisterError, type LogId, type Timer, type WatchTarget } from "@dister/types";
 
 /** What a watch or a blocking query waits for. */
-export type WaitTarget = WatchTarget | { readonly type: "leases" };
+export type WaitTarget = WatchTarget | { readonly type: "leases" | "machines" };
 
 type Wake = (unchangedThrough: LogId) => void;
 
@@ -23,6 +23,7 @@ export class WaitingWatches {
     locks: new Map(),
     members: new Map(),
     leases: new Map(),
+    machines: new Map(),
   };
   /** Number of watched prefixes of each length, of keys and of locks. */
   readonly #prefixLengths = new Map<number, number>();
@@ -69,6 +70,7 @@ export class WaitingWatches {
     const { logId } = event;
     if (event.type === "lease") return this.#wake("leases", "", logId);
     if (event.type === "members") return this.#wake("members", "", logId);
+    if (event.type === "machine") return this.#wake("machines", "", logId);
     if (event.type === "kv") {
       this.#wake("key", event.key, logId);
       return this.#wakePrefixes("prefix", event.key, logId);

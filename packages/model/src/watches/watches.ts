@@ -156,7 +156,8 @@ function stateBefore(change: WatchEvent): WatchEvent | null {
 
 /** Changes that were requested for {@link rewind} have more than the consumer has asked for. */
 function withoutPrevious(events: readonly WatchEvent[]): readonly WatchEvent[] {
-  if (events[0] === undefined || !("previous" in events[0])) return events;
+  const first = events.find(({ type }) => type !== "machine");
+  if (first === undefined || !("previous" in first)) return events;
   return events.map((event) => {
     if (!("previous" in event)) return event;
     const { previous: _previous, ...rest } = event;

@@ -1,5 +1,5 @@
 import { compareText, ServiceState, valueBytes } from "@dister/model";
-import type { KvRecord, LogId, RecordEvent, Service, ServiceChange, WatchEvent } from "@dister/types";
+import type { KvRecord, LogId, PublicMachine, RecordEvent, Service, ServiceChange, WatchEvent } from "@dister/types";
 import type { Copy } from "./cached-watch.ts";
 
 /** One key. */
@@ -24,10 +24,12 @@ export class KeyCopy implements Copy {
   }
 }
 
-/** One service or all of them, without secrets, in the form in which a member has them. */
+/** One service, or all services and machines, without secrets, in the form in which a member has them. */
 export class ServicesCopy implements Copy {
   bytes = 0;
   #services = new Map<string, ServiceState>();
+  readonly #machines = new Map<string, PublicMachine>();
+  #machineList: readonly PublicMachine[] | undefined;
   readonly #changeListeners = new Set<(change: ServiceChange) => void>();
   readonly #resetListeners = new Set<(logId: LogId) => void>();
 
@@ -44,14 +46,24 @@ export class ServicesCopy implements Copy {
     return this.#services.get(name)?.whole;
   }
 
+  /** The same list until a machine changes. */
+  machines(): readonly PublicMachine[] {
+    this.#machineList ??= [...this.#machines.values()];
+    return this.#machineList;
+  }
+
   load(events: readonly WatchEvent[]): void {
     this.#services = new Map();
+    this.#machines.clear();
+    this.#machineList = undefined;
     this.bytes = 0;
+    this.#changeMachines(events);
     for (const ofService of byChange(events)) this.#change(ofService);
     for (const listener of this.#resetListeners) listener(events[0]?.logid ?? 0);
   }
 
   apply(events: readonly WatchEvent[]): void {
+    this.#changeMachines(events);
     for (const ofService of byChange(events)) {
       const change = this.#change(ofService);
       for (const listener of this.#changeListeners) listener(change);
@@ -66,6 +78,15 @@ export class ServicesCopy implements Copy {
   onReset(listener: (logId: LogId) => void): () => void {
     this.#resetListeners.add(listener);
     return () => this.#resetListeners.delete(listener);
+  }
+
+  #changeMachines(events: readonly WatchEvent[]): void {
+    for (const { machine, record } of events.filter((event) => event.type === "machine")) {
+      this.bytes += valueBytes(record) - valueBytes(this.#machines.get(machine));
+      this.#machineList = undefined;
+      if (record === null) this.#machines.delete(machine);
+      else this.#machines.set(machine, record);
+    }
   }
 
   #change(events: readonly RecordEvent[]): ServiceChange {

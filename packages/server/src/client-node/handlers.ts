@@ -22,7 +22,7 @@ import { SharedReads } from "./shared-requests.ts";
 /** Time after which the status is returned without the members, in milliseconds. */
 const MEMBERS_HOLD_MS = 500;
 /** Operations that neither return nor change keys. */
-const OF_SERVICES = /^(?:service|balance|follower)\./;
+const OF_SERVICES = /^(?:service|machine|balance|follower)\./;
 
 type CachedQuery = WaitingRead & { consistency?: Consistency; maxStale?: number; prefix?: string };
 

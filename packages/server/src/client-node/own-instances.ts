@@ -7,6 +7,8 @@ import { decodeBody } from "../dispatch/dispatcher.ts";
 import type { Agent } from "../features/agents/agent.ts";
 import { checkedLoopback } from "../features/health/loopback-checks.ts";
 
+const REFUSALS = ["DISTER_ERR_FORBIDDEN", "DISTER_ERR_CONFLICT", "DISTER_ERR_STATE_VERSION"] as const;
+
 interface OwnInstancesParts {
   readonly agent: Pick<Agent, "join">;
   readonly self: Pick<Self, "info">;
@@ -47,7 +49,7 @@ export async function withOwnAgent(
       node: service.node.map((instance) => (isOwn(service, instance) ? { ...instance, agent: id } : instance)),
     }));
   } catch (error) {
-    if (isDisterError(error, "DISTER_ERR_FORBIDDEN") || isDisterError(error, "DISTER_ERR_CONFLICT")) return sent;
+    if (REFUSALS.some((code) => isDisterError(error, code))) return sent;
     throw error;
   }
 }

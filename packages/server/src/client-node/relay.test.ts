@@ -9,7 +9,15 @@ import { Forwarder } from "./forwarder.ts";
 import { Relay } from "./relay.ts";
 import type { Servers } from "./servers.ts";
 
-const credentials = async () => ({ name: "web1", key: "a".repeat(64), ip: "", leaseMs: 15_000 });
+const credentials = async () => ({
+  name: "web1",
+  key: "a".repeat(64),
+  ip: "",
+  addresses: [],
+  place: { folder: "", boot: "" },
+  isCopy: false,
+  leaseMs: 15_000,
+});
 
 function through(fake: object, clock: ManualClock): { servers: Servers; forwarder: Forwarder } {
   const servers = fake as Servers;

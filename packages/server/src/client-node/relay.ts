@@ -2,7 +2,7 @@ import { sleep } from "@dister/model";
 import { type AdapterReply, type Clock, DisterError, type NodeId, type RelayedRequest } from "@dister/types";
 import type { AgentLink } from "../features/agents/agent.ts";
 import { classifyError, RETRY_MS, unknownOutcome } from "../gateway/retry.ts";
-import type { AgentJoin } from "../peers/agent-messages.ts";
+import type { AgentCredentials } from "../peers/agent-messages.ts";
 import type { AgentCall, PeerReply, PeerRequest } from "../peers/peer-calls.ts";
 import { decodeRelayedReply } from "../transport/forwarded.ts";
 import type { ClientReads } from "./client-reads.ts";
@@ -17,7 +17,7 @@ interface RelayParts {
   readonly servers: Pick<Servers, "ranked" | "call" | "recordFailure" | "unavailable" | "holdMs">;
   readonly forwarder: Pick<Forwarder, "exchange">;
   readonly reads: Pick<ClientReads, "answered">;
-  readonly credentials: () => Promise<AgentJoin>;
+  readonly credentials: () => Promise<AgentCredentials>;
   /** True if a token could be read on the way to a server. */
   readonly isUnencrypted: boolean;
   readonly clock: Clock;

@@ -149,5 +149,6 @@ function describe(need: Permission): string {
   if (need.right === "checks")
     return "the right checks, for a script, a loopback address, or another address than that of the instance";
   if (!PREFIX_RIGHTS.some((right) => right === need.right)) return `the right ${need.right}`;
-  return `${need.right} for ${need.name ? `'${need.name.slice(0, 200)}'` : "all names"}`;
+  const other = need.or === undefined ? "" : `the right ${need.or}, or `;
+  return `${other}${need.right} for ${need.name ? `'${need.name.slice(0, 200)}'` : "all names"}`;
 }

@@ -50,6 +50,7 @@ export class Policy {
   }
 
   allows(need: Permission, leases: LeaseOwners): boolean {
+    if (need.right !== "lease" && need.or !== undefined && this.#has(need.or)) return true;
     // A node chooses its own name, which must not cover the names that start with it.
     if (need.right === "agent" && this.token?.node) return this.token.rules.includes(`agent ${need.name}`);
     if (need.right !== "lease") return this.#has(need.right, need.name);

@@ -180,7 +180,7 @@ export class ClientNode {
     this.#refresh();
     this.#heartbeat.start();
     this.#cache.start();
-    this.agent.start();
+    this.agent.start(true);
     this.#slowness.start();
     return url;
   }
@@ -264,7 +264,7 @@ interface ClientAgentParts {
 
 /** The agent of a client node, and the way of its Consul API to the servers. */
 function clientAgent(
-  { self, identity, clock, rng, logger }: ClientComponents,
+  { self, identity, network, clock, rng, logger }: ClientComponents,
   { servers, forwarder, reads, control, write, hasTokens }: ClientAgentParts,
   options: ClientNodeOptions,
 ): { agent: Agent; relay: AdapterRelay } {
@@ -272,7 +272,7 @@ function clientAgent(
   const credentials = () => agent.credentials();
   const link = new Relay({ self: self.id, servers, forwarder, reads, credentials, isUnencrypted, clock });
   const agent: Agent = new Agent(
-    { link, write, self, identity, clock, rng, logger },
+    { link, write, self, identity, network, clock, rng, logger },
     { ...options.agent, checks: { ...CHECKER_DEFAULTS, ...options.checks } },
   );
   const identify: AdapterRelay["identify"] = (caller) => {

@@ -38,7 +38,7 @@ export class MemberAgents {
   readonly #self: NodeComponents["self"];
 
   constructor(components: NodeComponents, parts: MemberParts, options: NodeOptions) {
-    const { self, state, identity, clock, rng, logger } = components;
+    const { self, state, identity, network, clock, rng, logger } = components;
     this.#member = parts.member;
     this.#self = self;
     this.registry = new AgentRegistry(state);
@@ -67,7 +67,7 @@ export class MemberAgents {
       },
     };
     this.own = new Agent(
-      { link, write: parts.write, self, identity, clock, rng, logger },
+      { link, write: parts.write, self, identity, network, clock, rng, logger },
       { ...options.agent, checks: { ...CHECKER_DEFAULTS, ...options.checks } },
     );
   }

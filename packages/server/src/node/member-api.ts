@@ -16,6 +16,7 @@ import { adminHandlers } from "../features/admin/handlers.ts";
 import type { LeaderHistory } from "../features/admin/leader-history.ts";
 import { type Health, nodeHandlers } from "../features/admin/node-handlers.ts";
 import { agentWrite } from "../features/agents/agent-write.ts";
+import { machineHandlers } from "../features/agents/handlers.ts";
 import { ClientNodes } from "../features/client-nodes/client-nodes.ts";
 import { healthHandlers } from "../features/health/handlers.ts";
 import type { HealthMonitor } from "../features/health/health-monitor.ts";
@@ -99,6 +100,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     ...leaseHandlers({ state, reads, claims, member, peers, clock }),
     ...serviceHandlers({ reads: memberServiceReads(state, reads), watches, propagation, network, rng, clock }),
     ...healthHandlers({ peers, reads, clock }),
+    ...machineHandlers({ self: self.id, state, members, reads, transport, network, propagation }),
     ...tokenHandlers({ members, state, reads, writes, recentAudit, rng, clock, requiresTokens }),
     ...nodeTokenHandlers({ group: identity.current.group, secrets, members, state, reads, writes, rng, clock }),
     ...ownerHandlers({ state, reads }),

@@ -1,4 +1,4 @@
-import { fullestOwners, sleep } from "@dister/model";
+import { fullestOwners, listed, sleep } from "@dister/model";
 import { COMPACTION_DEFAULTS, type CoreStatus, RaftNode } from "@dister/raft";
 import { decodeCommand } from "@dister/store";
 import {
@@ -27,7 +27,6 @@ import { TransferTarget } from "../cluster/membership/transfer-target.ts";
 import { Accounts } from "../dispatch/accounts.ts";
 import { ClusterEventReporter } from "../features/admin/cluster-event-reporter.ts";
 import { leaderView } from "../features/admin/members-report.ts";
-import { AgentWatch } from "../features/agents/agent-watch.ts";
 import { HealthMonitor } from "../features/health/health-monitor.ts";
 import { LeaseKeeper } from "../features/leases/lease-keeper.ts";
 import { Gateway } from "../gateway/gateway.ts";
@@ -174,7 +173,7 @@ export class MemberNode {
         return state.serviceLogId();
       },
       "health.checks": ({ name }) => {
-        const service = state.service(name);
+        const service = listed(state.service(name));
         if (service === undefined) throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name });
         return member.services.health.checksOf(service);
       },
@@ -194,7 +193,7 @@ export class MemberNode {
         openRequests: () => this.#api.dispatcher.openCount,
         accounts: this.accounts,
         host: parts.host,
-        services: () => (this.#member.isRemoved ? [] : parts.state.services()),
+        services: () => (this.#member.isRemoved ? [] : parts.state.services().flatMap((one) => listed(one) ?? [])),
         checks: () => this.#member.current?.health.stats() ?? null,
         latenciesMs: (service) => this.#member.current?.health.latenciesOf(service) ?? new Map(),
       },
@@ -292,8 +291,7 @@ export class MemberNode {
     );
     const leases = new LeaseKeeper({ raft, state, gateway, peers, clock, logger });
     self.setRaftRole(() => this.#member.status?.raftRole ?? RAFT_ROLE.follower);
-    const agents = new AgentWatch({ raft, state, agents: this.#api.agents.registry, gateway, clock, logger });
-    const tasks = [membership, health, comparison, leases, agents];
+    const tasks = [membership, health, comparison, leases];
     const settled = gateway.readBarrier(raft.staleMs).catch(() => undefined);
     this.#member.enter({ raft, membership, isUp, gateway, health, leases, settled, tasks });
     for (const task of tasks) task.start();

@@ -11,21 +11,27 @@ import {
 import * as z from "zod";
 import { ObserverReportSchema } from "./member-messages.ts";
 
-/** Who an agent is. Its id is a hash of its key, so no other node can speak for it, even with the same token. */
+export const AGENT_ADDRESSES_MAX = 64;
+
+const PlaceSchema = z.string().regex(/^[ -~]{0,64}$/);
+
+/** Who and where an agent is. Its id is a hash of its key, so no other node can speak for it, even with the same token. */
 export const AgentSchema = z.object({
   key: z.string().max(64),
   name: z.string().min(1).max(LIMITS.nameCharsMax),
   /** The token of a client node. */
   secret: z.string().max(200).optional(),
-});
-export type AgentCredentials = z.output<typeof AgentSchema>;
-
-export const AgentJoinSchema = AgentSchema.extend({
   /** As configured; empty: that of its connection. */
   ip: z.string().max(255),
+  /** The addresses of its network interfaces, without loopback. */
+  addresses: z.array(z.string().max(64)).max(AGENT_ADDRESSES_MAX),
+  // `AgentClaim` describes these three fields.
+  place: z.object({ folder: PlaceSchema, boot: PlaceSchema }),
+  isCopy: z.boolean(),
+  knownAddress: z.string().max(255).optional(),
   leaseMs: z.int().min(1_000).max(3_600_000),
 });
-export type AgentJoin = z.output<typeof AgentJoinSchema>;
+export type AgentCredentials = z.output<typeof AgentSchema>;
 
 export const AgentSyncSchema = AgentSchema.extend({
   /** Of the checks that the agent has, or of which it has the first `offset`. */
@@ -47,6 +53,8 @@ export interface AssignedCheck {
 
 /** A part of the checks of an agent. */
 export interface AgentChecks {
+  /** Of its machine. */
+  readonly address: string;
   readonly version: string;
   readonly total: number;
   /** From the offset of the call on; from the first one if the version is another. */
@@ -57,7 +65,7 @@ export interface AgentChecks {
 export interface AgentInstances {
   /** Another one after a restore, which can have lost the secrets of checks. */
   readonly cluster: ClusterId;
-  /** The definition of its node, without secrets. */
+  /** The instance with the checks of its node, without secrets; a new one if there is none. */
   readonly node: InstanceConfig;
   /** Its instances with `CATALOG_META.file`. */
   readonly marks: readonly (InstanceName & { readonly mark: string })[];

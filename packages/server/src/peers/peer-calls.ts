@@ -15,7 +15,6 @@ import * as z from "zod";
 import {
   type AgentChecks,
   type AgentInstances,
-  AgentJoinSchema,
   AgentSchema,
   AgentSyncSchema,
   AgentVotesSchema,
@@ -64,7 +63,7 @@ export const PEER_CALLS = Object.freeze({
   /** A request of the API or of the Consul API, with the rights of the token in it. */
   "client.request": { from: "node", request: "bytes", reply: reply<Uint8Array>(), timeoutMs: CLIENT_ATTEMPT_MS },
   /** Gives an agent a lease and a node in the catalog, unless it has them. Replies with its id. */
-  "agent.join": { from: "node", request: AgentJoinSchema, reply: reply<string>(), timeoutMs: 3_000 },
+  "agent.join": { from: "node", request: AgentSchema, reply: reply<string>(), timeoutMs: 3_000 },
   /** Renews the lease of an agent, and replies when its checks have another version or the wait is over. */
   "agent.sync": { from: "node", request: AgentSyncSchema, reply: reply<AgentChecks>(), timeoutMs: 2_000 },
   /** The node of an agent, and its instances from service files. */

@@ -20,7 +20,7 @@ import type { Dispatcher } from "../dispatch/dispatcher.ts";
 import { encodeInSlices, isSmall } from "../dispatch/json-chunks.ts";
 import { countValues } from "../dispatch/json-text.ts";
 import type { Reply } from "../dispatch/request.ts";
-import { type AgentJoin, AgentJoinSchema } from "../peers/agent-messages.ts";
+import { type AgentCredentials, AgentSchema } from "../peers/agent-messages.ts";
 
 const ForwardedSchema = z.object({
   /** Unique among the attempts of its client node. */
@@ -44,7 +44,7 @@ const RelayedSchema = z.object({
   method: z.string(),
   url: z.string(),
   secret: z.string().optional(),
-  agent: AgentJoinSchema,
+  agent: AgentSchema,
   /** A server without a leader refuses it at once, so that another one can be tried. */
   needsLeader: z.boolean(),
 });
@@ -84,8 +84,8 @@ interface ForwardedRequestsParts {
   /** @throws DisterError while this node has no adapter, or no leader although one is needed. */
   readonly adapter: (needsLeader: boolean) => Promise<HttpAdapter>;
   readonly agents: {
-    identify(agent: AgentJoin, from: NodeInfo): AgentNode;
-    join(agent: AgentJoin, from: NodeInfo): Promise<string>;
+    identify(agent: AgentCredentials, from: NodeInfo): AgentNode;
+    join(agent: AgentCredentials, from: NodeInfo): Promise<string>;
   };
 }
 

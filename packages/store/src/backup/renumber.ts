@@ -54,7 +54,7 @@ export function startIndex({ index, dataMs, nowMs, above }: OldNumbers): number 
  * numbers for any record, so none keeps its own.
  */
 export function renumber(state: State, index: number): void {
-  const { keys, services, leases, locks } = state;
+  const { keys, services, machines, leases, locks } = state;
   const logId = logIdOf(index, 0);
   state.applied = { index, term: state.applied.term };
   state.appliedLogId = logId;
@@ -66,6 +66,7 @@ export function renumber(state: State, index: number): void {
   for (const stored of services.instanceRows.frozen()) {
     services.setInstance({ ...stored, instance: { ...stored.instance, definedIndex: index } });
   }
+  for (const machine of machines.values()) machines.replace(machine.name, { ...machine, modifyIndex: index });
   // A holder in the data can have lost its lock since, so its token must fence nothing, and its lease must end.
   // It can also have renewed the lease, which therefore gets its full TTL.
   for (const { endsAtMs: _endsAtMs, ...lease } of [...leases.values()])

@@ -1,34 +1,34 @@
 import type { LeaseId } from "@dister/types";
 
-/** Names of keys, locks, or services by the lease on which they depend. */
-export class Attachments {
-  readonly #names = new Map<LeaseId, Set<string>>();
-  readonly #vacated: Set<LeaseId>;
+/** Names of keys, locks, or services by the lease or the agent on which they depend. */
+export class Attachments<Holder = LeaseId> {
+  readonly #names = new Map<Holder, Set<string>>();
+  readonly #vacated: Set<Holder> | undefined;
 
-  /** @param vacated - receives each lease that loses its last name. */
-  constructor(vacated: Set<LeaseId>) {
+  /** @param vacated - receives each holder that loses its last name. */
+  constructor(vacated?: Set<Holder>) {
     this.#vacated = vacated;
   }
 
-  add(lease: LeaseId, name: string): void {
-    const names = this.#names.get(lease);
-    if (names === undefined) this.#names.set(lease, new Set([name]));
+  add(holder: Holder, name: string): void {
+    const names = this.#names.get(holder);
+    if (names === undefined) this.#names.set(holder, new Set([name]));
     else names.add(name);
   }
 
-  delete(lease: LeaseId, name: string): void {
-    const names = this.#names.get(lease);
+  delete(holder: Holder, name: string): void {
+    const names = this.#names.get(holder);
     if (!names?.delete(name) || names.size > 0) return;
-    this.#names.delete(lease);
-    this.#vacated.add(lease);
+    this.#names.delete(holder);
+    this.#vacated?.add(holder);
   }
 
-  count(lease: LeaseId): number {
-    return this.#names.get(lease)?.size ?? 0;
+  count(holder: Holder): number {
+    return this.#names.get(holder)?.size ?? 0;
   }
 
   /** Unordered. */
-  of(lease: LeaseId): string[] {
-    return [...(this.#names.get(lease) ?? [])];
+  of(holder: Holder): string[] {
+    return [...(this.#names.get(holder) ?? [])];
   }
 }

@@ -15,17 +15,22 @@ import {
   renewLeases,
   startLeaseTimers,
 } from "./lease-changes.ts";
-import { LEASE_BYTES_MAX, LEASE_OPTIONS } from "./table.ts";
+import { AGENT_OPTIONS, LEASE_BYTES_MAX, LEASE_OPTIONS } from "./table.ts";
 
-const NEW_LEASE = refine(struct<LeaseOptions>(LEASE_OPTIONS), ({ name = "", instances = [] }) => {
-  const bytes = Buffer.byteLength(name + instances.map(({ service, id, check = "" }) => service + id + check).join(""));
-  if (bytes > LEASE_BYTES_MAX) throw new InvalidValue(`names of ${bytes} bytes`, `at most ${LEASE_BYTES_MAX}`);
-});
+const NEW_LEASE = refine(
+  struct<LeaseOptions>({ ...LEASE_OPTIONS, ...AGENT_OPTIONS }),
+  ({ name = "", instances = [] }) => {
+    const bytes = Buffer.byteLength(
+      name + instances.map(({ service, id, check = "" }) => service + id + check).join(""),
+    );
+    if (bytes > LEASE_BYTES_MAX) throw new InvalidValue(`names of ${bytes} bytes`, `at most ${LEASE_BYTES_MAX}`);
+  },
+);
 
 export const LEASE_COMMANDS: CommandDefinitions<LeaseCommand["type"], LeasesState> = {
   leaseAdd: {
     tag: 15,
-    since: 1,
+    since: ({ lease }) => ((lease.agent ?? lease.needsAgent) === undefined ? 1 : 2),
     codec: struct({ lease: NEW_LEASE }),
     grows: "nothing",
     apply({ lease }, context) {

@@ -5,6 +5,7 @@ import { type Tally, textBytes } from "../core/ledger.ts";
 import type { RowMap } from "../core/row-map.ts";
 import { deleteKeys, type KeysState, putKey } from "../keys/key-changes.ts";
 import { deleteInstances } from "../services/apply-services.ts";
+import { endAgentLeases } from "../services/machine-changes.ts";
 import type { ServicesState } from "../services/services.ts";
 import type { Locks } from "./locks.ts";
 
@@ -60,7 +61,7 @@ function withDeadline(lease: Lease, logTimeMs: number): Lease {
   return lease.ttlMs === 0 ? lease : { ...lease, endsAtMs: logTimeMs + lease.ttlMs };
 }
 
-/** Ends distinct leases with their keys, claims, and instances. Each service changes once. */
+/** Ends distinct leases with their keys, claims, and instances. The machine of an agent's lease is then away. */
 export function endLeases(context: Context, leases: readonly Lease[], isExpiry: boolean): void {
   const { state, events } = context;
   for (const lease of leases) releaseKeysAndLocks(context, lease, isExpiry);
@@ -69,6 +70,10 @@ export function endLeases(context: Context, leases: readonly Lease[], isExpiry: 
     context,
     instances.sort((a, b) => compareText(a.service, b.service)),
     { isExpiry },
+  );
+  endAgentLeases(
+    context,
+    leases.map(({ id }) => id),
   );
   for (const lease of leases) {
     const { id } = lease;

@@ -16,7 +16,7 @@ import { countLease, type LeasesState } from "./lease-changes.ts";
 /** The name of a lease and those of its instances together. */
 export const LEASE_BYTES_MAX: number = 16 * 1024;
 
-export const LEASE_OPTIONS: Fields<LeaseOptions> = {
+export const LEASE_OPTIONS: Fields<Omit<LeaseOptions, "agent" | "needsAgent">> = {
   // A session of Consul lasts twice its TTL.
   ttlMs: uint(2 * LIMITS.leaseTtlMsMax),
   name: optional(text(0, LEASE_BYTES_MAX)),
@@ -26,6 +26,12 @@ export const LEASE_OPTIONS: Fields<LeaseOptions> = {
   instances: optional(
     list(struct<LeaseDependency>({ ...INSTANCE_NAME, check: optional(INSTANCE_ID) }), LEASE_BYTES_MAX),
   ),
+};
+
+/** These options came with state version 2, so they follow all other fields. */
+export const AGENT_OPTIONS: Fields<Pick<LeaseOptions, "agent" | "needsAgent">> = {
+  agent: optional(NAME),
+  needsAgent: optional(constant(true)),
 };
 
 /** What the claimant of a lock determines. */
@@ -45,6 +51,7 @@ export const LEASE_TABLE: Table<LeasesState, Lease> = defineTable({
     isInherited: optional(constant(true)),
     endsAtMs: optional(uint()),
     isImplicit: optional(constant(true)),
+    ...AGENT_OPTIONS,
   }),
   keyOf: ({ id }) => id,
   rows: ({ leases }) => leases,

@@ -5,6 +5,7 @@ import type { ApplyContext, CommandDefinitions } from "../core/command.ts";
 import { KEY, NAME } from "../core/fields.ts";
 import { deleteKeys } from "../keys/key-changes.ts";
 import { dependentCount, endLeases, type LeasesState, lockChanged } from "../leases/lease-changes.ts";
+import { deleteMachine } from "../machines/commands.ts";
 import type { RequestIds } from "../requests/request-ids.ts";
 import { deleteInstances, deleteServices } from "../services/apply-services.ts";
 
@@ -13,12 +14,15 @@ type Context = ApplyContext<OwnersState>;
 
 /** Records that one command removes, unless a single lease, entry, or second has more. */
 const STEP_RECORDS = 1_000;
+/** Fewer, because each machine takes its instances with it. */
+const STEP_MACHINES = 20;
 
 /** Each removes some records of an owner, and returns 0 if none was left. Later steps remove what earlier ones leave behind. */
 const STEPS = [
   endSomeLeases,
   endSomeDelays,
   deleteSomeInstances,
+  deleteSomeMachines,
   deleteSomeServices,
   forgetSomeVersions,
   forgetSomeRequests,
@@ -67,6 +71,11 @@ function deleteSomeInstances(context: Context, owner: string): number {
     context,
     keyed.slice(0, STEP_RECORDS).map(({ name }) => name),
   );
+}
+
+function deleteSomeMachines(context: Context, owner: string): number {
+  const own = context.state.machines.values().filter((machine) => machine.owner === owner);
+  return own.slice(0, STEP_MACHINES).reduce((count, machine) => count + deleteMachine(context, machine), 0);
 }
 
 /** A service remains while it has instances of others. */

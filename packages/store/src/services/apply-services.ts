@@ -1,17 +1,19 @@
-import { isForgotten } from "@dister/model";
+import { isAbsent, isForgotten, isLastResort, isLastResortOver } from "@dister/model";
 import {
   hasSettings,
   type InstanceName,
   type ModeChange,
   type ServiceInstance,
+  type ServiceRecord,
   type StatusChange,
 } from "@dister/types";
 import { Rejection } from "../core/command.ts";
 import { clearCheckTimer } from "./check-deadlines.ts";
 import { stringifyDefinition } from "./definition.ts";
-import { asAbsent, withMode, withResult } from "./instance-changes.ts";
+import { asAbsent, withMode } from "./instance-changes.ts";
 import { evaluateProtection } from "./protection.ts";
 import { type Context, causeOf, ServiceEdit } from "./service-edit.ts";
+import { afterResult, afterSilence, onItsMachine, withoutLastResort } from "./silence.ts";
 
 // The exported functions return the number of changed services, instances, or checks.
 
@@ -21,7 +23,7 @@ export function deleteServices(context: Context, names: readonly string[]): numb
   return existing.length;
 }
 
-/** @param leaseEnd - how their leases have ended, if that is the cause. Installed instances then become absent instead. */
+/** @param leaseEnd - how their leases have ended, if that is the cause. Some instances then become absent instead. */
 export function deleteInstances(
   context: Context,
   instances: readonly InstanceName[],
@@ -35,12 +37,9 @@ export function deleteInstances(
     if (service === undefined || ids.size === 0) continue;
     const edit = new ServiceEdit(context, name, leaseEnd?.isExpiry);
     for (const id of ids) {
-      const instance = service.instances.get(id)!;
-      if (leaseEnd === undefined || instance.installed === undefined) edit.deleteInstance(id);
-      else {
-        const absent = asAbsent(instance, causeOf(context));
-        edit.setInstance(absent, Buffer.byteLength(stringifyDefinition(absent)));
-      }
+      const absent = leaseEnd && afterLease(context, service.record, service.instances.get(id)!, leaseEnd.isExpiry);
+      if (absent === undefined) edit.deleteInstance(id);
+      else edit.setInstance(absent, Buffer.byteLength(stringifyDefinition(absent)));
     }
     if (service.instances.size === 0 && !hasSettings(service.record)) edit.remove();
     else edit.finish({ definedIndex: applied.index });
@@ -49,20 +48,38 @@ export function deleteInstances(
   return changed;
 }
 
+/** Returns what remains of an instance after its lease: nothing, unless it is installed or becomes a last resort. */
+function afterLease(context: Context, service: ServiceRecord, old: ServiceInstance, isExpiry: boolean) {
+  const absent = onItsMachine(context, service, asAbsent(old, causeOf(context)));
+  // A process that has drained itself is meant to end.
+  const isSilence = isExpiry && old.operatorMode === undefined;
+  const next = isSilence ? afterSilence(context, service, old, absent) : withoutLastResort(absent);
+  return next.expired && next.lastResortUntilMs === undefined ? undefined : next;
+}
+
 export function setModes(context: Context, changes: readonly ModeChange[]): number {
   const missing = changes.find((change) => change.lease === undefined && !context.state.services.instance(change));
   if (missing) throw new Rejection("DISTER_ERR_INSTANCE_NOT_FOUND", { name: missing.service, id: missing.id });
   const cause = causeOf(context);
-  return changeInstances(context, changes, (instance, change) => withMode(instance, change, cause));
+  return changeInstances(context, changes, (instance, service, change) => {
+    // A process can drain itself after its lease has expired. An expired instance keeps its time, after which it is removed.
+    const isLateDrain =
+      change.lease !== undefined && change.mode !== "active" && isAbsent(instance) && isLastResort(instance);
+    if (isLateDrain) return instance.expired ? { ...instance, mode: "draining" } : withoutLastResort(instance);
+    const next = withMode(instance, change, cause);
+    return next === instance ? next : onItsMachine(context, service, next);
+  });
 }
 
 export function setStatuses(context: Context, changes: readonly StatusChange[]): number {
   const { services } = context.state;
   const cause = causeOf(context);
   for (const change of changes) clearCheckTimer(context, change);
-  const changed = changeInstances(context, changes, (instance, change) => withResult(instance, change, cause));
+  const changed = changeInstances(context, changes, (old, service, change) =>
+    afterResult(context, service, old, change),
+  );
   // Log time has advanced for all services.
-  if (changes.length === 0) deleteInstances(context, forgottenInstances(context));
+  if (changes.length === 0) forgetInstances(context);
   for (const name of services.protectedNames()) {
     if (evaluateProtection(services.get(name)!, cause, []).protectedMs === 0) new ServiceEdit(context, name).finish();
   }
@@ -70,16 +87,16 @@ export function setStatuses(context: Context, changes: readonly StatusChange[]):
 }
 
 /** @param apply - returns the same object for an unchanged instance. Missing instances are ignored. */
-function changeInstances<Change extends InstanceName>(
+export function changeInstances<Change extends InstanceName>(
   context: Context,
   changes: readonly Change[],
-  apply: (instance: ServiceInstance, change: Change) => ServiceInstance,
+  apply: (instance: ServiceInstance, service: ServiceRecord, change: Change) => ServiceInstance,
 ): number {
   const edits = new Map<string, ServiceEdit>();
   let changed = 0;
   for (const change of changes) {
     const old = context.state.services.instance(change);
-    const next = old && apply(old, change);
+    const next = old && apply(old, context.state.services.get(change.service)!.record, change);
     if (next === undefined || next === old) continue;
     const edit = edits.get(change.service) ?? new ServiceEdit(context, change.service);
     edits.set(change.service, edit);
@@ -90,10 +107,11 @@ function changeInstances<Change extends InstanceName>(
   return changed;
 }
 
-/** The instances that have been critical for too long. */
-function forgottenInstances({ state }: Context): InstanceName[] {
-  return state.services.values().flatMap(({ record, instances }) => {
-    const forgotten = [...instances.values()].filter((instance) => isForgotten(instance, record, state.logTimeMs));
-    return forgotten.map(({ id }) => ({ service: record.name, id }));
-  });
+/** Removes the instances that have been critical for too long, and ends the last resorts whose time is over. */
+function forgetInstances(context: Context): void {
+  const { services, logTimeMs } = context.state;
+  const isOver = (instance: ServiceInstance): boolean => isLastResortOver(instance, logTimeMs);
+  const forgotten = services.find((one, service) => (one.expired ? isOver(one) : isForgotten(one, service, logTimeMs)));
+  deleteInstances(context, forgotten);
+  changeInstances(context, services.find(isOver), withoutLastResort);
 }

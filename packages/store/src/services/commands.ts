@@ -16,6 +16,7 @@ import type { CommandDefinitions } from "../core/command.ts";
 import { INSTANCE_ID, INSTANCE_NAME, NAME } from "../core/fields.ts";
 import { deleteInstances, deleteServices, setModes, setStatuses } from "./apply-services.ts";
 import { parseDefinition, SETTINGS } from "./definition.ts";
+import { removeForgottenMachines } from "./machine-changes.ts";
 import { setInstances, setServices } from "./registration.ts";
 import type { ServicesState } from "./services.ts";
 import { CHECK_OUTPUT } from "./table.ts";
@@ -85,7 +86,10 @@ export const SERVICE_COMMANDS: CommandDefinitions<ServiceCommand["type"], Servic
     since: 1,
     codec: struct({ changes: list(STATUS_CHANGE, INSTANCES_MAX) }),
     grows: "nothing",
-    apply: ({ changes }, context) => setStatuses(context, changes),
+    apply({ changes }, context) {
+      if (changes.length === 0) removeForgottenMachines(context);
+      return setStatuses(context, changes);
+    },
   },
   instanceSet: {
     tag: 6,

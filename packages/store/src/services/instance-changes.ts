@@ -1,14 +1,5 @@
+import { isAbsent, isRedacted, nodeIdentity, SECRET_NODE_FIELDS, secretAudience, worstStatus } from "@dister/model";
 import {
-  isAbsent,
-  isAgentDown,
-  isRedacted,
-  nodeIdentity,
-  SECRET_NODE_FIELDS,
-  secretAudience,
-  worstStatus,
-} from "@dister/model";
-import {
-  AGENT_CHECK,
   type Check,
   type CheckState,
   checksOf,
@@ -56,11 +47,11 @@ export function registered(
   const checkStates = checksOf(settings, config).map(
     ({ id }) => old?.checkStates.find((check) => check.id === id) ?? unknownCheck(id),
   );
-  if (old !== undefined && isAgentDown(old) && old.agent === config.agent) checkStates.push(old.checkStates.at(-1)!);
+  const isAway = old?.away === true && old.agent === config.agent;
   const wasAbsent = old !== undefined && isAbsent(old);
   const isSame =
     old !== undefined && !wasAbsent && nodeIdentity(settings, config) === nodeIdentity({ type: oldType }, old);
-  const keepsStatus = old?.checked && checkStates.length > 0;
+  const keepsStatus = old?.checked && (checkStates.length > 0 || isAway);
   const isDrained = draining === true || (old?.operatorMode !== undefined && old.lease === config.lease);
   const instance: ServiceInstance = {
     ...config,
@@ -68,8 +59,9 @@ export function registered(
     checkStates: isSame ? checkStates : checkStates.map(withoutDeadline),
     position,
     definedIndex: isSame ? old.definedIndex : cause.index,
-    ...modes(old?.operatorMode ?? old?.mode ?? "active", isDrained),
-    ...writersAfter(old, cause),
+    ...modes(old === undefined || old.expired ? "active" : operatorModeOf(old), isDrained),
+    ...(isAway && { away: true }),
+    ...writersAfter(old?.expired ? undefined : old, cause),
   };
   if (isAbsent(config)) return asAbsent(instance, wasAbsent ? { ...cause, wallMs: old.sinceMs } : cause);
   // An instance that registers again gets the time to pass its checks.
@@ -78,60 +70,87 @@ export function registered(
 }
 
 /**
- * Returns an installed instance without its lease, the drain of that lease, and the results of its checks. The mode that an
+ * Returns an instance without its lease, the drain of that lease, and the results of its checks. The mode that an
  * operator has set remains.
  */
 export function asAbsent(old: ServiceInstance, { index, wallMs }: Cause): ServiceInstance {
-  const { lease: _lease, warning: _warning, operatorMode, ...instance } = old;
+  const {
+    lease: _lease,
+    warning: _warning,
+    operatorMode: _mode,
+    machineDrained: _drained,
+    away: _away,
+    ...instance
+  } = old;
   return {
     ...instance,
     ...unchecked(instance),
     status: 0,
     sinceMs: wallMs,
-    mode: operatorMode ?? old.mode,
+    mode: operatorModeOf(old),
+    ...(old.installed === undefined && { expired: true }),
     definedIndex: index,
-    checkStates: old.checkStates.filter(({ id }) => id !== AGENT_CHECK).map(({ id }) => unknownCheck(id)),
+    checkStates: old.checkStates.map(({ id }) => unknownCheck(id)),
   };
 }
 
 /** Returns an instance after a result of one of its checks; the same object if nothing changes. */
 export function withResult(old: ServiceInstance, change: StatusChange, cause: Cause): ServiceInstance {
   if (isAbsent(old)) return old;
-  if (change.check === AGENT_CHECK) return withAgentResult(old, change, cause);
   const check = old.checkStates.find(({ id }) => id === change.check);
   if (check === undefined || old.definedIndex !== change.definedIndex) return old;
   const next = withDerivedStatus(withCheck(old, check, checkAfter(check, change, cause)), cause);
-  if (change.status === "unknown" && next.checked && next.checkStates.every(({ status }) => status === "unknown"))
+  if (
+    change.status === "unknown" &&
+    next.checked &&
+    !next.away &&
+    next.checkStates.every(({ status }) => status === "unknown")
+  )
     return asUnchecked(next);
   return change.reachable && next.failedAtMs > 0 ? { ...next, failedAtMs: 0, retained: false } : next;
 }
 
-/** Adds the check of an agent that is down, or removes it. */
-function withAgentResult(old: ServiceInstance, change: StatusChange, cause: Cause): ServiceInstance {
-  const isDown = change.status === "critical";
-  if (old.agent === undefined || old.definedIndex !== change.definedIndex || isDown === isAgentDown(old)) return old;
-  if (isDown) {
-    const checkStates = [...old.checkStates, checkAfter(unknownCheck(AGENT_CHECK), change, cause)];
-    return withDerivedStatus({ ...old, checkStates }, cause);
-  }
+/** Returns an instance after its agent has gone or returned. It then needs new results of the checks that the agent runs. */
+export function withAway(
+  old: ServiceInstance,
+  isAway: boolean,
+  settings: ServiceSettings,
+  cause: Cause,
+): ServiceInstance {
+  const checks = checksOf(settings, old);
+  const checkStates = old.checkStates.map((check, at) => (checks[at]!.type === "ttl" ? check : unknownCheck(check.id)));
+  if (isAway) return withDerivedStatus({ ...old, checkStates, away: true }, cause);
   // Its checks get the whole time of `forget` to pass again.
-  const next = { ...old, checkStates: old.checkStates.slice(0, -1), statusChangedAtMs: cause.timeMs };
-  return next.checkStates.every(({ status }) => status === "unknown")
-    ? asUnchecked(next)
-    : withDerivedStatus(next, cause);
+  const { away: _away, ...next } = { ...old, checkStates, statusChangedAtMs: cause.timeMs };
+  const hasNeverHadResult = checkStates.every(({ status }, at) => checks[at]!.type === "ttl" && status === "unknown");
+  return hasNeverHadResult ? asUnchecked(next) : withDerivedStatus(next, cause);
+}
+
+/** Returns an instance with or without the drain of its machine; the same object if nothing changes. */
+export function withMachineDrain(old: ServiceInstance, isDrained: boolean): ServiceInstance {
+  if (isDrained)
+    return old.mode === "active" ? { ...old, mode: "draining", machineDrained: true, retained: false } : old;
+  if (!old.machineDrained) return old;
+  const { machineDrained: _drained, ...instance } = old;
+  return { ...instance, mode: "active" };
+}
+
+/** The mode that an operator has set for the instance itself. */
+function operatorModeOf({ operatorMode, machineDrained, mode }: ServiceInstance): InstanceMode {
+  return operatorMode ?? (machineDrained ? "active" : mode);
 }
 
 function asUnchecked({ warning: _warning, ...instance }: ServiceInstance): ServiceInstance {
   return { ...instance, ...unchecked(instance) };
 }
 
-/** Returns an instance in a new mode; the same object if nothing changes. */
+/** Returns an instance in a new mode, without the drain of its machine; the same object if nothing changes. */
 export function withMode(old: ServiceInstance, { mode, lease }: ModeChange, { caller }: Cause): ServiceInstance {
   if (lease !== undefined && old.lease !== String(lease)) return old;
-  const { author: _author, operatorMode, ...rest } = old;
+  const { author: _author, operatorMode, ...rest } = withMachineDrain(old, false);
   const next =
-    lease === undefined ? modes(mode, operatorMode !== undefined) : modes(operatorMode ?? old.mode, mode !== "active");
-  if (next.mode === old.mode && next.operatorMode === operatorMode) return old;
+    lease === undefined ? modes(mode, operatorMode !== undefined) : modes(operatorModeOf(old), mode !== "active");
+  if (next.mode === rest.mode && next.operatorMode === operatorMode) return old;
   return { ...rest, ...next, ...(caller && { author: caller }) };
 }
 
@@ -160,7 +179,7 @@ function withCheck(instance: ServiceInstance, old: CheckState, next: CheckState)
 
 /** Gives an instance the worst status of its checks. While that is unknown, it keeps the one that it has. */
 function withDerivedStatus(instance: ServiceInstance, cause: Cause): ServiceInstance {
-  const worst = worstStatus(instance.checkStates);
+  const worst = instance.away ? "critical" : worstStatus(instance.checkStates);
   if (worst === "unknown") return instance;
   const next = withStatus(instance, worst === "critical" ? 0 : 1, cause);
   const { warning = false, ...rest } = next;

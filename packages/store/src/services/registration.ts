@@ -11,6 +11,7 @@ import { Demand } from "../core/ledger.ts";
 import { registered, withSecrets, writersAfter } from "./instance-changes.ts";
 import { type Context, causeOf, ServiceEdit } from "./service-edit.ts";
 import { countInstance, countService } from "./services.ts";
+import { afterRegistration, onItsMachine } from "./silence.ts";
 import type { StoredService } from "./stored-service.ts";
 
 /** Registers or replaces complete services; the last one of a name counts. @returns their number. */
@@ -91,7 +92,8 @@ class Registration {
       const definition = withSecrets(config, context);
       // As long as the definition in its row.
       const bytes = Buffer.byteLength(JSON.stringify({ ...definition, draining: undefined }));
-      this.#instances.set(config.id, { instance: registered(definition, context, cause), bytes });
+      const instance = afterRegistration(this.#context, settings, context.old, registered(definition, context, cause));
+      this.#instances.set(config.id, { instance: onItsMachine(this.#context, settings, instance), bytes });
       this.#bytes += bytes - (replaced?.bytes ?? 0);
       if (replaced === undefined) this.#count++;
     }

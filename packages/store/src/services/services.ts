@@ -7,11 +7,12 @@ import {
   type ServiceRecord,
   type Writers,
 } from "@dister/types";
-import type { Attachments } from "../core/attachments.ts";
+import { Attachments } from "../core/attachments.ts";
 import type { LeaseIds } from "../core/fields.ts";
 import type { LedgerState, Tally } from "../core/ledger.ts";
 import { RowMap, type Rows } from "../core/row-map.ts";
 import { SortedMap } from "../core/sorted-map.ts";
+import type { Machines } from "./machines.ts";
 import { StoredService } from "./stored-service.ts";
 
 /** Memory of the objects of an instance per byte of its definition. */
@@ -31,7 +32,7 @@ export function countService(tally: Tally, { owner }: Writers, sign: 1 | -1): vo
 export function countInstance(tally: Tally, { instance, bytes }: Omit<StoredInstance, "service">, sign: 1 | -1): void {
   const stateBytes = INSTANCE_BYTES + instance.checkStates.length * CHECK_BYTES;
   tally.add(instance.owner, "bytes", sign * (stateBytes + bytes * DEFINITION_FACTOR));
-  tally.add(instance.owner, "probes", sign * probesPerMinute(instance));
+  if (!instance.expired) tally.add(instance.owner, "probes", sign * probesPerMinute(instance));
 }
 
 /** Without `checks`, an instance has one of the type of its service, and only the type `ttl` has that field. */
@@ -45,6 +46,7 @@ function probesPerMinute({ checks, ttl, interval }: ServiceInstance): number {
 /** The part of the state that services use. */
 export interface ServicesState extends LeaseIds, LedgerState {
   readonly services: Services;
+  readonly machines: Machines;
 }
 
 export interface StoredInstance {
@@ -61,6 +63,7 @@ export class Services {
   readonly #byName = new Map<string, StoredService>();
   readonly #protected = new Set<string>();
   readonly #ofLease: Attachments;
+  readonly #ofAgent = new Attachments<string>();
   readonly #ledger: Tally;
 
   constructor(ledger: Tally, ofLease: Attachments) {
@@ -101,8 +104,23 @@ export class Services {
 
   /** The instances that depend on a lease, in no defined order. */
   ofLease(lease: LeaseId): InstanceName[] {
-    const stored = this.#ofLease.of(lease).map((key) => this.#instances.get(key)!);
-    return stored.map(({ service, instance }) => ({ service, id: instance.id }));
+    return this.#ofLease.of(lease).map((key) => nameOf(this.#instances.get(key)!));
+  }
+
+  /** Sorted. */
+  ofAgent(agent: string): InstanceName[] {
+    return this.#ofAgent
+      .of(agent)
+      .sort(compareText)
+      .map((key) => nameOf(this.#instances.get(key)!));
+  }
+
+  /** Reads all instances, and returns those that match, sorted by service. */
+  find(matches: (instance: ServiceInstance, service: ServiceRecord) => boolean): InstanceName[] {
+    return this.values().flatMap(({ record, instances }) => {
+      const found = [...instances.values()].filter((instance) => matches(instance, record));
+      return found.map(({ id }) => ({ service: record.name, id }));
+    });
   }
 
   countOfLease(lease: LeaseId): number {
@@ -145,6 +163,8 @@ export class Services {
     else this.#instances.set(key, next);
     if (old?.instance.lease !== undefined) this.#ofLease.delete(Number(old.instance.lease), key);
     if (next?.instance.lease !== undefined) this.#ofLease.add(Number(next.instance.lease), key);
+    if (old?.instance.agent !== undefined) this.#ofAgent.delete(old.instance.agent, key);
+    if (next?.instance.agent !== undefined) this.#ofAgent.add(next.instance.agent, key);
     const addedBytes = (next?.bytes ?? 0) - (old?.bytes ?? 0);
     if (next !== undefined) countInstance(this.#ledger, next, 1);
     if (old !== undefined) countInstance(this.#ledger, old, -1);
@@ -152,4 +172,8 @@ export class Services {
     service.bytes += addedBytes;
     service.replace(name.id, next?.instance);
   }
+}
+
+function nameOf({ service, instance }: StoredInstance): InstanceName {
+  return { service, id: instance.id };
 }

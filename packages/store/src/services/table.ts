@@ -1,4 +1,4 @@
-import { instanceKey, isAgentDown } from "@dister/model";
+import { instanceKey } from "@dister/model";
 import {
   CHECK_STATUSES,
   type CheckState,
@@ -55,6 +55,10 @@ const INSTANCE_STATUS = struct<InstanceStatus>({
   checkStates: list(CHECK_STATE, LIMITS.instanceChecksMax + 1),
   ...WRITERS,
   operatorMode: optional(choice(INSTANCE_MODES)),
+  machineDrained: optional(constant(true)),
+  away: optional(constant(true)),
+  lastResortUntilMs: optional(uint()),
+  expired: optional(constant(true)),
 });
 
 export const SERVICE_TABLE: Table<ServicesState, ServiceRecord> = defineTable({
@@ -95,11 +99,12 @@ export const INSTANCE_TABLE: Table<ServicesState, InstanceRow> = defineTable<Ser
 function restoreInstance(state: ServicesState, row: InstanceRow): void {
   const record = state.services.get(row.service)?.record;
   if (record === undefined) throw new BytesError("an instance has no service");
-  const instance: ServiceInstance = { ...parseDefinition(row.definition), ...row.state };
+  // A backup of 0.1.0 has this additional check in the instances of an agent that was down.
+  const checkStates = row.state.checkStates.filter(({ id }) => id !== "agent lease");
+  const instance: ServiceInstance = { ...parseDefinition(row.definition), ...row.state, checkStates };
   if (instance.id !== row.id) throw new BytesError("instance has a different id");
   const checkCount = instance.checks?.length ?? (record.type === undefined ? 0 : 1);
-  if (instance.checkStates.length !== checkCount + Number(isAgentDown(instance)))
-    throw new BytesError("instance has a different number of checks");
+  if (instance.checkStates.length !== checkCount) throw new BytesError("instance has a different number of checks");
   if (instance.lease !== undefined) assertLeaseRestored(state, Number(instance.lease));
   state.services.setInstance({ service: row.service, instance, bytes: Buffer.byteLength(row.definition) });
 }

@@ -6,6 +6,7 @@ import { ADMIN_OPERATIONS } from "../admin/operations.ts";
 import type { OperationName } from "../base/routes.ts";
 import { KEY_OPERATIONS } from "../keys/operations.ts";
 import { LEASE_OPERATIONS } from "../leases/operations.ts";
+import { MACHINE_OPERATIONS } from "../machines/operations.ts";
 import type { Operation } from "../schema/operation.ts";
 import { SERVICE_OPERATIONS } from "../services/operations.ts";
 import { FOLLOWER_OPERATIONS } from "../watches/followers.ts";
@@ -21,6 +22,7 @@ export const OPERATIONS = Object.freeze({
   ...ACCESS_OPERATIONS,
   ...OWNER_OPERATIONS,
   ...NODE_OPERATIONS,
+  ...MACHINE_OPERATIONS,
   ...ADMIN_OPERATIONS,
 } satisfies Record<OperationName, unknown>);
 

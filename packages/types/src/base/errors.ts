@@ -61,6 +61,7 @@ export const ERRORS = Object.freeze({
   DISTER_ERR_LOCK_HELD: decided(409, "lock '{name}' is held by another lease"),
   DISTER_ERR_SERVICE_NOT_FOUND: decided(404, "no service named '{name}'"),
   DISTER_ERR_INSTANCE_NOT_FOUND: decided(404, "service '{name}' has no instance '{id}'"),
+  DISTER_ERR_MACHINE_NOT_FOUND: decided(404, "the cluster has no record of a machine '{name}': see dister node ls"),
   DISTER_ERR_NO_HEALTHY_NODE: decided(503, "service '{name}' has no eligible instance: {reason}"),
 
   DISTER_ERR_NO_LEADER: misdirected(503, "leader not found, please try again after leader election done"),

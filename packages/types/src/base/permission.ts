@@ -9,14 +9,22 @@ export type Right = (typeof RIGHTS)[number];
 
 /** What a call requires of its caller. */
 export type Permission =
-  /** @param name - a name, or a prefix of names; default: all. */
-  | { readonly right: Right; readonly name?: string }
+  /**
+   * @param name - a name, or a prefix of names; default: all.
+   * @param or - another right that is enough too.
+   */
+  | { readonly right: Right; readonly name?: string; readonly or?: Right }
   /** Ownership of a lease; without an id, the right to create one. */
   | { readonly right: "lease"; readonly id?: LogId };
 
 /** What the use of a lease needs, in every API. */
 export function leaseNeeds(id: LeaseId | undefined): Permission[] {
   return id === undefined || id === NEW_LEASE ? [] : [{ right: "lease", id }];
+}
+
+/** What a call about one machine needs, in every API: the token of its agent, or a right for the whole cluster. */
+export function machineNeeds(name: string, or: Right = "operate"): Permission[] {
+  return [{ right: "agent", name: name.toLowerCase(), or }];
 }
 
 /** The same right for each name. */

@@ -84,6 +84,8 @@ export const ROUTES = Object.freeze({
   "certificate.issue": read("GET /certificate"),
   "certificate.rotate": once("POST /certificate/rotate"),
 
+  "machine.list": read("GET /machine"),
+  "machine.setMode": command("POST /machine/mode"),
   "member.list": read("GET /node"),
   "member.add": once("POST /node"),
   "member.remove": once("DELETE /node"),

@@ -1,9 +1,6 @@
 import type { LeaseId, LogId, NodeId } from "../base/ids.ts";
 import type { InstanceName } from "../services/commands.ts";
 
-/** In place of the id of a check: a lease depends only on the existence of the instance. */
-export const NO_CHECK = "no check";
-
 /** An instance on which a lease depends. */
 export interface LeaseDependency extends InstanceName {
   /** Id of the only check that counts; default: the status of the instance. */
@@ -23,6 +20,10 @@ export interface LeaseOptions {
   readonly member?: NodeId;
   /** It expires when one of these is removed or critical. */
   readonly instances?: readonly LeaseDependency[];
+  /** It expires when the machine of this agent is removed or gets another agent. */
+  readonly agent?: string;
+  /** With `agent`: it also expires when the lease of the agent ends. */
+  readonly needsAgent?: true;
 }
 
 export interface Lease extends LeaseOptions {

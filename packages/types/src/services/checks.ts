@@ -36,6 +36,8 @@ export interface InstanceChecks extends Writers {
   readonly since?: string;
   /** Critical but still in use, because its service is protected. */
   readonly retained: boolean;
+  /** Present if it is critical because its agent is away. */
+  readonly away?: true;
   /** Observers that have reported; a majority of all assigned observers decides. */
   readonly observers: readonly ObserverChecks[];
   /** For an instance with `checks`; its own `observers` are then empty. */

@@ -66,7 +66,8 @@ export interface StatusChange extends InstanceName {
 
 /**
  * Changes the status of checks in order, and reevaluates every protected service, including those without a change. Without
- * any change, also removes the instances that have been critical for as long as their `forget` allows.
+ * any change, also removes the instances that have been critical for as long as their `forget` allows and the
+ * machines that have been away for too long, and ends the last resorts whose time is over.
  */
 export interface ServiceStatusCommand {
   readonly type: "serviceStatus";

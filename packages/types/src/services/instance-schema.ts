@@ -216,7 +216,7 @@ const InstanceFieldsSchema = z
       .string()
       .refine(isHexId, { error: "the id of an agent, 16 hexadecimal digits" })
       .optional()
-      .describe("Agent that runs the checks; the instance is critical while it is down. Set by that agent."),
+      .describe("Agent that runs the checks. Set by that agent."),
     lease: z
       .union([z.string(), z.number()], { error: "the id of a lease" })
       .transform((id) => String(Number(id)))
@@ -263,13 +263,20 @@ const InstanceFieldsSchema = z
       .transform(() => undefined)
       .optional()
       .meta({ type: "boolean", description: "Critical, but in use during a protection; ignored in a registration." }),
+    lastResort: z
+      .unknown()
+      .transform(() => undefined)
+      .optional()
+      .meta({ type: "boolean", description: "Silent, but used if no other instance is; ignored in a registration." }),
     since: z
       .unknown()
       .transform(() => undefined)
       .optional()
       .meta({ type: "string", description: "Time of the last status change; ignored in a registration." }),
   })
-  .transform(({ state: _state, retained: _retained, since: _since, ...node }) => withAddress(node));
+  .transform(({ state: _state, retained: _retained, lastResort: _lastResort, since: _since, ...node }) =>
+    withAddress(node),
+  );
 
 /** An instance of a service as stored, with numbers as text. */
 export const ServiceNodeSchema = ignoringEmpty(InstanceFieldsSchema).meta({ id: "Instance" });

@@ -5,7 +5,13 @@ import { jsonBody, operation } from "../schema/operation.ts";
 import { integerText, pollMs } from "../schema/query.ts";
 import { count, listOf, next, WrittenSchema } from "../schema/reply.ts";
 import { registrationNeeds } from "./registration-needs.ts";
-import { BalanceExplanationSchema, InstanceViewSchema, ServiceChecksSchema, ServiceViewSchema } from "./replies.ts";
+import {
+  BalanceExplanationSchema,
+  InstanceViewSchema,
+  ModeWrittenSchema,
+  ServiceChecksSchema,
+  ServiceViewSchema,
+} from "./replies.ts";
 import {
   BalanceQuerySchema,
   ChecksQuerySchema,
@@ -98,11 +104,7 @@ export const SERVICE_OPERATIONS = {
     summary: "Takes instances out of use, or puts them back",
     query: WaitQuerySchema,
     body: jsonBody(ModeChangesSchema, SERVICES_BODY),
-    reply: WrittenSchema.extend({
-      propagation: z
-        .object({ acknowledged: count, pending: listOf(z.string()), omitted: count.exactOptional() })
-        .exactOptional(),
-    }),
+    reply: ModeWrittenSchema,
     needs: (input) => [...writesNamed(input), ...input.body.flatMap(({ lease }) => leaseNeeds(lease))],
     waitMs: ({ wait }) => wait,
   }),

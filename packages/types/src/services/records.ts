@@ -18,9 +18,6 @@ export type CheckStatus = (typeof CHECK_STATUSES)[number];
  */
 export type InstanceState = CheckStatus | "draining" | "maintenance" | "absent";
 
-/** Id of the critical check that an instance has while its agent is down. Ids of other checks have no spaces. */
-export const AGENT_CHECK = "agent lease";
-
 /** The replicated result of one check. */
 export interface CheckState {
   /** As in `checksOf`: "1" for the check of the type of a service. */
@@ -46,7 +43,7 @@ export interface Writers {
 
 /** An instance in the state machine: its definition and its state. */
 export interface ServiceInstance extends Omit<InstanceConfig, "draining">, Writers {
-  /** One for each check, in the order of their definitions; while its agent is down, followed by {@link AGENT_CHECK}. */
+  /** One for each check, in the order of their definitions. */
   readonly checkStates: readonly CheckState[];
   /** The worst status of its checks. It does not change while that is unknown, and starts as configured in `start`. */
   readonly status: Status;
@@ -65,10 +62,18 @@ export interface ServiceInstance extends Omit<InstanceConfig, "draining">, Write
   readonly sinceMs: number;
   /** Log time at which the instance became critical while in use; 0 if it has not, or has recovered. */
   readonly failedAtMs: number;
-  /** The mode that an operator has set, or else `draining` while the holder of its lease drains it. */
+  /** The mode that an operator has set, or else `draining` while the holder of its lease drains it or its machine is drained. */
   readonly mode: InstanceMode;
   /** Present while the holder of its lease drains it: the mode that it has without this drain. */
   readonly operatorMode?: InstanceMode;
+  /** Present if it is `draining` only because its machine is. */
+  readonly machineDrained?: true;
+  /** Present while it is critical because its agent has no lease. */
+  readonly away?: true;
+  /** Present if it is out of use only because it has fallen silent: the log time until which callers get it if there is no other. */
+  readonly lastResortUntilMs?: number;
+  /** Present if its lease has expired, and it is stored only as a last resort. It is absent, and no list shows it. */
+  readonly expired?: true;
   /** Critical but still in use, because its service is protected. */
   readonly retained: boolean;
   /** Sorts the instances of a service; there can be gaps. */
@@ -107,7 +112,7 @@ export interface InstanceChange<Instance = ServiceInstance> {
 /** The state of an instance that the choice of instances depends on. */
 export type BalancingState = Pick<
   ServiceInstance,
-  "position" | "definedIndex" | "mode" | "status" | "checked" | "retained" | "sinceMs"
+  "position" | "definedIndex" | "mode" | "status" | "checked" | "retained" | "sinceMs" | "lastResortUntilMs"
 >;
 
 /** Fields that are stored as text, as in the original, and are numbers in replies. */
@@ -133,6 +138,8 @@ export interface InstanceView extends WithNumbers<Omit<InstanceConfig, "checks" 
   readonly state: InstanceState;
   /** Present if it is critical but can be chosen, because its service is protected. */
   readonly retained?: true;
+  /** Present if it has fallen silent but may be fine, so that callers get it if no other instance is in use. */
+  readonly lastResort?: true;
   /** Time of the last status change by checks, or at which it became absent. ISO 8601 in UTC; missing before the first result. */
   readonly since?: string;
 }

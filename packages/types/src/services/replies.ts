@@ -1,7 +1,7 @@
 // A reply can be registered again, so the schemas of a registration describe it. Their output is the stored form.
 
 import { z } from "zod";
-import { count, listOf } from "../schema/reply.ts";
+import { count, listOf, WrittenSchema } from "../schema/reply.ts";
 import type { BalanceExplanation } from "./balance.ts";
 import type { ServiceChecks } from "./checks.ts";
 import { ServiceNodeSchema, ServiceTypeSchema } from "./instance-schema.ts";
@@ -13,6 +13,13 @@ export const SettingsViewSchema = z
   .looseObject({ name: z.string() })
   .describe("The fields of a service, without `node` and `protection`.") as z.ZodType as z.ZodType<SettingsView>;
 export const InstanceViewSchema = ServiceNodeSchema as z.ZodType as z.ZodType<InstanceView>;
+
+/** The reply to a drain: with `wait`, the number of nodes and callers that have acknowledged it, and the names of the others. */
+export const ModeWrittenSchema = WrittenSchema.extend({
+  propagation: z
+    .object({ acknowledged: count, pending: listOf(z.string()), omitted: count.exactOptional() })
+    .exactOptional(),
+});
 
 const name = z.string();
 const checkState = z.enum(["passing", "warning", "critical", "unknown"]);
@@ -38,6 +45,7 @@ export const ServiceChecksSchema: z.ZodType<ServiceChecks> = z.object({
       since: z.string().exactOptional().describe("Time of the last status change by checks."),
       status: z.literal([0, 1]),
       retained: z.boolean(),
+      away: z.literal(true).exactOptional().describe("It is critical because its agent is away."),
       owner: name.exactOptional().describe("The token that first registered the instance."),
       author: name.exactOptional().describe("The token that last registered it or changed its mode."),
       observers,

@@ -33,6 +33,8 @@ export type BackendState = Pick<
   | "service"
   | "services"
   | "instance"
+  | "machines"
+  | "machineOfAgent"
   | "lease"
   | "leases"
   | "access"

@@ -5,6 +5,7 @@ import type { LogId } from "../base/ids.ts";
 import type { KeyCommand, TxnCommand } from "../keys/commands.ts";
 import type { KvRecord } from "../keys/records.ts";
 import type { LeaseCommand } from "../leases/commands.ts";
+import type { MachineCommand } from "../machines/commands.ts";
 import type { ServiceCommand } from "../services/commands.ts";
 
 /** Makes every member compute a digest of its complete state at this entry. */
@@ -16,6 +17,7 @@ export type Command =
   | TxnCommand
   | LeaseCommand
   | ServiceCommand
+  | MachineCommand
   | AccessCommand
   | OwnerEndCommand
   | DigestCommand;

@@ -6,6 +6,8 @@ export interface AgentNode {
   readonly id: string;
   readonly name: string;
   readonly address: string;
+  /** Why the machine with this name is not its own. */
+  readonly conflict?: string | undefined;
 }
 
 export interface AdapterRequest {

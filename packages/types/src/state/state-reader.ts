@@ -5,6 +5,7 @@ import type { Membership } from "../cluster/membership.ts";
 import type { TxnCommand } from "../keys/commands.ts";
 import type { KeyVersion, KvRecord } from "../keys/records.ts";
 import type { Lease, Lock } from "../leases/records.ts";
+import type { Machine } from "../machines/records.ts";
 import type { InstanceName } from "../services/commands.ts";
 import type { InstanceChange, Service, ServiceInstance, ServiceRecord } from "../services/records.ts";
 import type { CommandOutcome } from "./command.ts";
@@ -25,7 +26,16 @@ export type ChangeEvent =
   | { readonly type: "lock"; readonly logId: LogId; readonly name: string; readonly lock: Lock | null }
   | { readonly type: "members"; readonly logId: LogId; readonly membership: Membership }
   | { readonly type: "lease"; readonly logId: LogId; readonly id: LeaseId; readonly lease: Lease | null }
+  | MachineChange
   | ServiceChange;
+
+/** A machine after and before a change; null where it does not exist. */
+export interface MachineChange {
+  readonly type: "machine";
+  readonly logId: LogId;
+  readonly machine: Machine | null;
+  readonly previous: Machine | null;
+}
 
 /** A change of a service, of some of its instances, or of both. It has no instance that the command left untouched. */
 export interface ServiceChange {
@@ -109,6 +119,13 @@ export interface StateReader {
   service(name: string): Service | undefined;
   /** Takes constant time. */
   instance(name: InstanceName): ServiceInstance | undefined;
+  /** Sorted by name; the same list until a machine changes. */
+  machines(): readonly Machine[];
+  /** @param name - in any case. */
+  machine(name: string): Machine | undefined;
+  machineOfAgent(agent: string): Machine | undefined;
+  /** Sorted by service and id. */
+  instancesOfAgent(agent: string): InstanceName[];
   leases(): Iterable<Lease>;
   lease(id: LeaseId): Lease | undefined;
   /** Number of keys that depend on a lease. It can include a part of an entry that is being applied. */

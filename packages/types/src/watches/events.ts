@@ -2,6 +2,7 @@ import type { ClusterId, LogId } from "../base/ids.ts";
 import type { Member } from "../cluster/membership.ts";
 import type { KvRecord } from "../keys/records.ts";
 import type { LockView } from "../leases/records.ts";
+import type { PublicMachine } from "../machines/records.ts";
 import type {
   BalancingState,
   InstanceView,
@@ -96,12 +97,16 @@ export type WatchEvent =
       readonly balancing?: BalancingState;
       /** Present if the instance was removed, or has become absent, because its lease has expired. */
       readonly expired?: true;
+      /** In a watch of one service: an instance that was removed, while it is the last resort. Another event ends that. */
+      readonly lastResort?: InstanceView;
       /** With `recent`: the time of the change, ISO 8601 in UTC. */
       readonly time?: string;
       /** With `recent`: the output with which a check has given the instance a state of `critical` or `warning`. */
       readonly output?: string;
     }
   | RecordEvent
+  /** In a watch of all services with `records`, for the DNS server of a client node. `machine` is its name in lower case. */
+  | { readonly type: "machine"; readonly logid: LogId; readonly machine: string; readonly record: PublicMachine | null }
   | { readonly type: "lock"; readonly logid: LogId; readonly name: string; readonly lock: LockView | null }
   | { readonly type: "members"; readonly logid: LogId; readonly members: readonly Member[] }
   /** All changes up to this log id have been sent. A watch can be resumed from here at any node. */

@@ -26,6 +26,7 @@ const balancing = z.object({
   checked: z.boolean(),
   retained: z.boolean(),
   sinceMs: count,
+  lastResortUntilMs: count.exactOptional(),
 });
 const EventSchema: z.ZodType<WatchEvent> = z
   .discriminatedUnion("type", [
@@ -44,10 +45,12 @@ const EventSchema: z.ZodType<WatchEvent> = z
         .literal(true)
         .exactOptional()
         .describe("The instance was removed or is absent because its lease has expired."),
+      lastResort: InstanceViewSchema.exactOptional().describe("A removed instance that is still the last resort."),
       time: z.string().exactOptional().describe("With `recent=1`: the time of the change."),
       output: z.string().exactOptional().describe("With `recent=1`: the output of a failing check."),
     }),
     z.object({ type: z.literal("record"), logid, name, id: name.nullable(), record, previous: record.exactOptional() }),
+    z.object({ type: z.literal("machine"), logid, machine: name, record }),
     z.object({ type: z.literal("lock"), logid, name, lock: LockViewSchema.nullable() }),
     z.object({ type: z.literal("members"), logid, members: listOf(MemberSchema) }),
     z.object({ type: z.enum(["progress", "compacted"]), logid }),

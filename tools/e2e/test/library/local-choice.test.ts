@@ -1,6 +1,14 @@
 import { encodeCommand, openStore } from "@dister/store";
 import { SeededRng } from "@dister/testing";
-import { type Command, ENTRY_KIND, isDisterError, NO_LOGGER, type WatchEvent } from "@dister/types";
+import {
+  type Command,
+  ENTRY_KIND,
+  encodeMembership,
+  isDisterError,
+  NO_LOGGER,
+  NO_MEMBERSHIP,
+  type WatchEvent,
+} from "@dister/types";
 import { ServiceConfigSchema } from "@dister/types/schemas";
 import { expect, onTestFinished, test } from "vitest";
 
@@ -37,7 +45,7 @@ async function open() {
   const balancers = new ServiceBalancers(rng, clock);
   const events: WatchEvent[] = [];
   state.onChange((change) => {
-    if (change.type !== "service" || !isWatched(QUERY.target, change)) return;
+    if (change.type !== "service" || !isWatched(QUERY, change)) return;
     balancers.changed(NAME, state.service(NAME) ?? null, change);
     events.push(...watchEventsOf(change, QUERY));
   });
@@ -145,16 +153,22 @@ test("a client that starts during a slow start gives the new instance its share"
 });
 
 test.each([true, false])(
-  "a client keeps the instances of an ended lease only if it has expired: %s",
+  "a node, a client, and a later client keep the instance of an ended lease only if it has expired: %s",
   async (isExpiry) => {
-    const { state, watched, apply, sweep } = await open();
+    const { state, watched, balancers, apply, sweep } = await open();
+    const payload = encodeMembership({ ...NO_MEMBERSHIP, stateVersion: 2 });
+    await state.apply([{ index: 1, term: 1, r: 0, kind: ENTRY_KIND.membership, payload }]);
     const balancer = await watched.connect().balancer(NAME);
     await apply({ type: "leaseAdd", lease: { ttlMs: 15_000 } });
     const lease = state.appliedLogId();
     const services = [ServiceConfigSchema.parse({ name: NAME, node: [{ id: "a", host: "h", checks: [], lease }] })];
     await apply({ type: "instanceSet", services });
     await apply({ type: "leaseEnd", leases: [lease], isExpiry });
-    expect(state.service(NAME)).toBeUndefined();
     expect(sweep(() => balancer.pick())).toBe(isExpiry ? "a".repeat(PICKS) : "no service named 'orders'");
+    if (!isExpiry) return expect(state.service(NAME)).toBeUndefined();
+    expect(balancers.of(state.service(NAME)!, { policy: "priority" }).pick().id).toBe("a");
+    const late = new FakeService();
+    await late.publish(...serviceEvents(state.service(NAME)!, 1, QUERY));
+    expect((await late.connect().balancer(NAME)).pick()).toMatchObject({ id: "a", lastResort: true });
   },
 );

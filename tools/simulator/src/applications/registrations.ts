@@ -47,7 +47,8 @@ export class Registrations implements Workload {
     for (const id of new Set(this.#registered.map((one) => one.id))) {
       const modes = this.#registered.filter((one) => one.id === id).map(modeOf);
       const expected = ["active", "draining"].find((mode) => modes.some((one) => one === mode)) ?? "left";
-      const got = this.#world.cluster.history.state.instance({ service: SERVICE, id })?.mode ?? "left";
+      const stored = this.#world.cluster.history.state.instance({ service: SERVICE, id });
+      const got = stored === undefined || stored.expired ? "left" : stored.mode;
       if (got !== expected)
         return [id === SHARED ? "shared-ids" : "registration", `${id} is ${got}, expected ${expected}`];
     }

@@ -19,7 +19,7 @@ export const RULES = {
   "config-updates": "`update` changes the stored JSON",
   "balancer-shares": "`fetch` and a balancer give each instance the share",
   "last-instances": "Their first call for a service waits",
-  "expired-instances": "If the last eligible instances are removed",
+  "expired-instances": "If no instance is eligible",
   "fetch-retries": "`fetch` repeats a request only",
   drains: "A drain that ends with nothing pending",
   stalls: "After a stall",

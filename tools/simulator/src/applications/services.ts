@@ -71,7 +71,7 @@ export class Services implements Workload {
   #eligible(): { id: string; weight: number }[] {
     const instances = this.#world.cluster.history.state.service(SERVICE)?.node ?? [];
     return instances
-      .filter(({ mode }) => mode === "active")
+      .filter(({ mode, expired }) => mode === "active" && !expired)
       .map(({ id, priority }) => ({ id, weight: Number(priority) }));
   }
 
@@ -140,11 +140,11 @@ export class Services implements Workload {
     if (this.#history !== world.cluster.history) this.#removedMs = this.#emptyMs = world.nowMs;
     this.#history = world.cluster.history;
     const chosen = tryPick(balancer);
-    world.count("id" in chosen ? (chosen.expired ? "expired choices" : "choices") : "failed choices");
+    world.count("id" in chosen ? (chosen.lastResort ? "expired choices" : "choices") : "failed choices");
     if ("id" in chosen) {
-      if (chosen.expired && this.#instances.get(chosen.id)!.expiredMs === undefined)
+      if (chosen.lastResort && this.#instances.get(chosen.id)!.expiredMs === undefined)
         world.fail("expired-instances", `${name} uses ${chosen.id}, which was drained or removed`);
-      return chosen.expired ? last : chosen.id;
+      return chosen.lastResort ? last : chosen.id;
     }
     const { registeredMs, expiredMs } = this.#instances.get(last ?? "") ?? {};
     if (registeredMs === undefined) return undefined;

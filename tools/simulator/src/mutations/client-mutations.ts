@@ -134,8 +134,8 @@ const BUGS: readonly ClientMutation[] = [
     bug: "a balancer does not retain expired instances",
     rule: "expired-instances",
     workload: "services",
-    file: "services/expired-instances.ts",
-    find: "if (wasInUse) this.#add(previous);",
+    file: "services/followed-instance.ts",
+    find: "event.lastResort ?? ",
     replace: "",
   },
   {

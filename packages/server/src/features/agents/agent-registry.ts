@@ -1,17 +1,13 @@
 import { createHash } from "node:crypto";
-import { CATALOG_META, instanceKey, isAbsent, NODES_SERVICE, nodeInstanceId, ServiceIndex } from "@dister/model";
-import {
-  hexIdOf,
-  type InstanceName,
-  type Lease,
-  type ServiceChange,
-  type ServiceInstance,
-  type StateReader,
-} from "@dister/types";
+import { instanceKey, isAbsent } from "@dister/model";
+import { hexIdOf, type InstanceName, type ServiceChange, type ServiceInstance, type StateReader } from "@dister/types";
 import type { AgentCredentials, AssignedCheck } from "../../peers/agent-messages.ts";
 import { type KnownCheck, knownChecks } from "../health/instances.ts";
 
-export type AgentState = Pick<StateReader, "service" | "services" | "instance" | "lease" | "onChange" | "onReset">;
+export type AgentState = Pick<
+  StateReader,
+  "service" | "instance" | "instancesOfAgent" | "machine" | "lease" | "onChange" | "onReset"
+>;
 
 interface AgentsChecks {
   readonly version: string;
@@ -28,19 +24,14 @@ export function agentIdOf({ key, name }: Pick<AgentCredentials, "key" | "name">)
   );
 }
 
-/** The agents in the state of a member: each is an instance of `consul.nodes`, whose `meta` names its lease. */
+/** The instances and the checks of each agent, from the state of a member. */
 export class AgentRegistry {
   readonly #state: AgentState;
-  readonly #index: ServiceIndex;
   readonly #checks = new Map<string, AgentsChecks>();
   readonly #stopListening: readonly (() => void)[];
 
   constructor(state: AgentState) {
     this.#state = state;
-    // An agent neither checks nor removes absent instances.
-    this.#index = new ServiceIndex(state, (_service, one) =>
-      one.agent === undefined || isAbsent(one) ? [] : [one.agent],
-    );
     this.#stopListening = [
       state.onChange((event) => {
         if (event.type === "service") for (const agent of agentsIn(event)) this.#checks.delete(agent);
@@ -49,24 +40,10 @@ export class AgentRegistry {
     ];
   }
 
-  /** The node with a name; it belongs to an agent if it has that field. */
-  node(name: string): ServiceInstance | undefined {
-    return this.#state.instance({ service: NODES_SERVICE, id: nodeInstanceId(name) });
-  }
-
-  /** All nodes of the catalog. */
-  nodes(): readonly ServiceInstance[] {
-    return this.#state.service(NODES_SERVICE)?.node ?? [];
-  }
-
-  /** Undefined if it has ended. */
-  leaseOf(node: ServiceInstance | undefined): Lease | undefined {
-    return node?.agent === undefined ? undefined : this.#state.lease(leaseIdOf(node));
-  }
-
-  /** Including its node. */
+  /** Omits absent instances, which an agent neither checks nor removes. */
   instancesOf(agent: string): (InstanceName & { readonly instance: ServiceInstance })[] {
-    return this.#index.instances(agent).map((name) => ({ ...name, instance: this.#state.instance(name)! }));
+    const all = this.#state.instancesOfAgent(agent).map((name) => ({ ...name, instance: this.#state.instance(name)! }));
+    return all.filter(({ instance }) => !isAbsent(instance));
   }
 
   /** The checks that an agent runs, and their version: the same on every member, and independent of their results. */
@@ -95,13 +72,7 @@ export class AgentRegistry {
 
   stop(): void {
     for (const stop of this.#stopListening) stop();
-    this.#index.stop();
   }
-}
-
-/** Not a number for a node without an agent. */
-export function leaseIdOf(node: ServiceInstance): number {
-  return Number(node.meta?.[CATALOG_META.lease]);
 }
 
 /** The agents that had or have one of the instances that were registered or removed. */

@@ -1,15 +1,23 @@
-import { CATALOG_META, definitionOf, NODES_SERVICE, nodeInstanceId, redactNode } from "@dister/model";
+import { isDeepStrictEqual } from "node:util";
 import {
+  CATALOG_META,
+  definitionOf,
+  joinConflict,
+  NODE_CHECKS_SERVICE,
+  nodeInstanceId,
+  redactNode,
+} from "@dister/model";
+import {
+  type AgentClaim,
   type AgentNode,
   type Clock,
   type ClusterId,
-  type Command,
-  type CommandOutcome,
   DisterError,
   isDisterError,
   isOwnMachine,
   LIMITS,
   type Logger,
+  type Machine,
   type Member,
   type NodeInfo,
   ROLE,
@@ -20,20 +28,18 @@ import type { Writes } from "../../dispatch/call.ts";
 import { type AccessControl, RequestAuth } from "../../dispatch/request-auth.ts";
 import type { Reads } from "../../gateway/reads.ts";
 import { atAnyLeader, type LeaderCaller } from "../../gateway/retry.ts";
-import type { AgentChecks, AgentCredentials, AgentInstances, AgentJoin } from "../../peers/agent-messages.ts";
+import type { AgentChecks, AgentCredentials, AgentInstances } from "../../peers/agent-messages.ts";
 import type { PeerRequest } from "../../peers/peer-calls.ts";
-import { type AgentRegistry, type AgentState, agentIdOf, agentsIn, leaseIdOf } from "./agent-registry.ts";
+import { type AgentRegistry, type AgentState, agentIdOf, agentsIn } from "./agent-registry.ts";
 
 /** Checks in one reply. The largest ones fit into a frame. */
 const PART_CHECKS = 100;
-/** Instances that one command removes. */
-const DELETED_MAX = 1_000;
 
 /** The node that calls. */
 type From = Pick<NodeInfo, "ip" | "role">;
 
 interface AgentServerParts extends LeaderCaller {
-  readonly state: Pick<AgentState, "onChange" | "onReset">;
+  readonly state: AgentState;
   readonly agents: AgentRegistry;
   /** Of this member. */
   readonly address: () => string | undefined;
@@ -64,38 +70,34 @@ export class AgentServer {
     ];
   }
 
-  /** An agent as a node of the catalog. One that connects over loopback is on the machine of this member. */
-  identify(request: AgentJoin, from: From): AgentNode {
-    const address = request.ip || ((isOwnMachine(from.ip) ? this.#parts.address() : undefined) ?? from.ip);
-    return { id: agentIdOf(request), name: request.name, address };
+  /** An agent as a node of the catalog. */
+  identify(request: AgentCredentials, from: From): AgentNode {
+    const claim = this.#claim(request, from);
+    return { id: claim.agent, name: claim.name, address: claim.address, conflict: this.#conflict(claim) };
   }
 
-  /** Handles `agent.join`. The name of an agent that is down is free, and its instances are removed with it. */
-  async join(request: AgentJoin, from: From): Promise<string> {
-    const { agents, members, reads, writes, logger } = this.#parts;
-    const [{ id, name, address }, { leaseMs }] = [this.identify(request, from), request];
+  /** Handles `agent.join`. @returns the id of the agent. @throws DisterError `DISTER_ERR_CONFLICT`, `DISTER_ERR_FORBIDDEN`. */
+  async join(request: AgentCredentials, from: From): Promise<string> {
+    const { state, reads, writes, logger } = this.#parts;
     await reads.ready("linearizable");
     const auth = await this.#authorize(request, from);
-    const write = (command: Command): Promise<CommandOutcome> => writes.write(command, { address: from.ip, auth });
-    if (from.role === ROLE.client && members().some((member) => member.name.toLowerCase() === name.toLowerCase()))
-      throw new DisterError("DISTER_ERR_CONFLICT", { reason: `a member has the name ${name}: set another Name` });
-    const old = agents.node(name);
-    const lease = agents.leaseOf(old);
-    const isOwn = old?.agent === id;
-    const hasLease = lease !== undefined && !lease.isInherited;
-    if (hasLease && !isOwn) {
-      const reason = `the agent at ${old!.host} has the name ${name}: set another Name, or wait for the end of its lease`;
-      throw new DisterError("DISTER_ERR_CONFLICT", { reason });
-    }
-    if (hasLease && lease.ttlMs === leaseMs && old!.host === address) return id;
-    const node = nodeOf({ id, name, address }, isOwn ? old : undefined);
-    if (old?.agent !== undefined && !isOwn) for (const command of this.#removal(old.agent)) await write(command);
-    if (isOwn && old.host !== address) for (const command of this.#move(id, address)) await write(command);
-    const { logId } = await write({ type: "leaseAdd", lease: { ttlMs: leaseMs, name: `agent ${name}` } });
-    const meta = { ...node.meta, [CATALOG_META.lease]: String(logId) };
-    await write({ type: "instanceSet", services: [{ name: NODES_SERVICE, node: [{ ...node, meta }] }] });
-    logger.info("agent joined", { name, address, agent: id });
-    return id;
+    const claim = this.#claim(request, from);
+    const { agent, name, address } = claim;
+    // The state machine decides this too, but a refused agent asks again and again.
+    const reason = this.#conflict(claim);
+    if (reason !== undefined) throw new DisterError("DISTER_ERR_CONFLICT", { reason });
+    const old = state.machine(name);
+    const lease = this.#leaseOf(old);
+    if (isRecordOf(claim, old) && lease?.ttlMs === request.leaseMs && !lease.isInherited) return agent;
+    // The name and the address become part of instances, so they must be valid there.
+    checksInstance(claim, undefined);
+    const keepsAddress = old !== undefined && (isOwnMachine(old.address) || request.addresses.includes(old.address));
+    await writes.write(
+      { type: "machineJoin", ...claim, leaseMs: request.leaseMs, keepsAddress },
+      { address: from.ip, auth },
+    );
+    logger.info("agent joined", { name, address, agent });
+    return agent;
   }
 
   /** Handles `agent.sync`. @throws DisterError `DISTER_ERR_LEASE_NOT_FOUND` if the agent must join again. */
@@ -104,7 +106,8 @@ export class AgentServer {
     const [id, endMs] = [agentIdOf(request), clock.nowMs() + request.waitMs];
     await reads.ready("linearizable");
     const auth = await this.#authorize(request, from);
-    await atAnyLeader(this.#parts, "lease.renew", [this.#leaseId(request)]);
+    const { lease, address } = this.#ownMachine(request, from);
+    await atAnyLeader(this.#parts, "lease.renew", [lease!]);
     for (;;) {
       if (this.#isStopped) throw new DisterError("DISTER_ERR_STOPPED", { what: "the node" });
       const { version, checks } = agents.checksOf(id);
@@ -112,6 +115,7 @@ export class AgentServer {
       if (version !== request.version || offset < checks.length || clock.nowMs() >= endMs) {
         auth?.confirm();
         return {
+          address,
           version,
           total: checks.length,
           checks: checks.slice(offset, offset + PART_CHECKS).map((check) => agents.assigned(check)),
@@ -123,18 +127,18 @@ export class AgentServer {
 
   /** Handles `agent.instances`. */
   async instances(request: AgentCredentials, from: From): Promise<AgentInstances> {
-    const { agents, reads } = this.#parts;
+    const { state, agents, reads } = this.#parts;
     await reads.ready("linearizable");
     await this.#authorize(request, from);
-    this.#leaseId(request);
-    const [agent, node] = [agentIdOf(request), agents.node(request.name)!];
+    const [{ name, address }, agent] = [this.#ownMachine(request, from), agentIdOf(request)];
+    const stored = state.instance({ service: NODE_CHECKS_SERVICE, id: nodeInstanceId(name) });
     const marks = agents.instancesOf(agent).flatMap(({ service, id, instance }) => {
       const mark = instance.meta?.[CATALOG_META.file];
       return mark === undefined ? [] : [{ service, id, mark }];
     });
     return {
       cluster: this.#parts.cluster(),
-      node: nodeOf({ id: agent, name: request.name, address: node.host! }, node),
+      node: checksInstance({ agent, name, address }, stored),
       marks,
     };
   }
@@ -142,7 +146,7 @@ export class AgentServer {
   /** Handles `agent.votes`. */
   async votes(request: PeerRequest<"agent.votes">, from: From): Promise<{ readonly wantsAll: boolean }> {
     await this.#authorize(request, from);
-    this.#leaseId(request);
+    this.#ownMachine(request, from);
     const votes = request.votes.map((vote) => ({ ...vote, output: vote.output.slice(0, LIMITS.checkOutputCharsMax) }));
     return this.#parts.peers.atLeader("health.votes", { votes, agent: agentIdOf(request) });
   }
@@ -153,26 +157,40 @@ export class AgentServer {
     this.#wakeAll();
   }
 
-  /** Removes the instances of an agent. Its node comes last, so that a repetition finds the rest. */
-  *#removal(agent: string): Generator<Command> {
-    const all = this.#parts.agents.instancesOf(agent).map(({ service, id }) => ({ service, id }));
-    all.sort((a, b) => Number(a.service === NODES_SERVICE) - Number(b.service === NODES_SERVICE));
-    while (all.length > 0) yield { type: "instanceDelete", instances: all.splice(0, DELETED_MAX) };
+  /** Adds what this member sees of an agent to what the agent says. */
+  #claim(request: AgentCredentials, from: From): AgentClaim {
+    const { name, ip, addresses, place, isCopy, knownAddress } = request;
+    const isMember = from.role !== ROLE.client;
+    // An agent that connects over loopback is on the machine of this member.
+    const seen = (isOwnMachine(from.ip) ? this.#parts.address() : undefined) ?? from.ip;
+    const isOwn = (address: string): boolean =>
+      addresses.includes(address) || (isOwnMachine(address) && isOwnMachine(seen));
+    // Two servers can see a machine at different addresses, so it keeps its address for as long as it has it.
+    const address = ip || (!isMember && knownAddress && isOwn(knownAddress) ? knownAddress : seen);
+    // Behind NAT, the address of the connection is that of another machine.
+    const aliases = isOwn(seen) ? [seen] : [];
+    return { agent: agentIdOf(request), name, address, aliases, place, isMember, isCopy, knownAddress };
   }
 
-  /** Gives the new address of an agent to its instances that were registered without one. */
-  *#move(agent: string, host: string): Generator<Command> {
-    for (const { service: name, instance } of this.#parts.agents.instancesOf(agent)) {
-      if (instance.meta?.[CATALOG_META.nodeAddress] === undefined || instance.host === host) continue;
-      yield { type: "instanceSet", services: [{ name, node: [{ ...definitionOf(instance), host }] }] };
-    }
+  #conflict(claim: AgentClaim): string | undefined {
+    const { state, members } = this.#parts;
+    const hasName = ({ name }: Member): boolean => name.toLowerCase() === claim.name.toLowerCase();
+    if (!claim.isMember && members().some(hasName)) return `a member has the name ${claim.name}: set another Name`;
+    const machine = state.machine(claim.name);
+    return joinConflict(claim, machine, this.#leaseOf(machine));
   }
 
-  #leaseId({ key, name }: AgentCredentials): number {
-    const node = this.#parts.agents.node(name);
-    const id = node?.agent === agentIdOf({ key, name }) ? leaseIdOf(node) : Number.NaN;
-    if (Number.isSafeInteger(id) && id > 0) return id;
-    throw new DisterError("DISTER_ERR_LEASE_NOT_FOUND", { id: `of the agent ${name}` });
+  #leaseOf(machine: Machine | undefined) {
+    return machine?.lease === undefined ? undefined : this.#parts.state.lease(machine.lease);
+  }
+
+  /** Verifies the identity and the address of an agent. @throws DisterError `DISTER_ERR_LEASE_NOT_FOUND` if it must join again. */
+  #ownMachine(request: AgentCredentials, from: From): Machine {
+    const [claim, machine] = [this.#claim(request, from), this.#parts.state.machine(request.name)];
+    if (machine?.lease !== undefined && isRecordOf(claim, machine)) return machine;
+    const hasMoved = machine?.lease !== undefined && machine.address !== claim.address;
+    const problem = hasMoved ? `is at ${claim.address}, but its lease is for ${machine.address}` : "has lost its lease";
+    throw new DisterError("DISTER_ERR_LEASE_NOT_FOUND", {}, { message: `agent ${claim.name} ${problem}` });
   }
 
   async #authorize({ name, secret }: AgentCredentials, from: From): Promise<RequestAuth | undefined> {
@@ -209,15 +227,22 @@ export class AgentServer {
   }
 }
 
+function isRecordOf({ agent, address, place }: AgentClaim, machine: Machine | undefined): boolean {
+  return machine?.agent === agent && machine.address === address && isDeepStrictEqual(machine.place, place);
+}
+
 /**
- * The definition of the node of an agent.
+ * The definition of the instance with the checks of an agent's node.
  * @param old - its checks and metadata remain.
  * @throws DisterError `DISTER_ERR_INVALID` for a name or address that no instance can have.
  */
-function nodeOf({ id, name, address }: AgentNode, old: ServiceInstance | undefined) {
+function checksInstance(
+  { agent, name, address }: Pick<AgentClaim, "agent" | "name" | "address">,
+  old: ServiceInstance | undefined,
+) {
   const node = {
     ...{ checks: [], start: "passing", ...(old && redactNode(definitionOf(old))) },
-    ...{ id: nodeInstanceId(name), host: address, agent: id, meta: { ...old?.meta, [CATALOG_META.node]: name } },
+    ...{ id: nodeInstanceId(name), host: address, agent, meta: { ...old?.meta, [CATALOG_META.node]: name } },
   };
-  return parseOrThrow(ServiceConfigSchema, { name: NODES_SERVICE, node: [node] }, "node").node[0]!;
+  return parseOrThrow(ServiceConfigSchema, { name: NODE_CHECKS_SERVICE, node: [node] }, "node").node[0]!;
 }

@@ -1,9 +1,10 @@
 import { type Backoff, backoffMs, sleep, withJitter } from "@dister/model";
-import { type Clock, isDisterError, type Logger, type NodeInfo, type Rng } from "@dister/types";
+import { type AgentPlace, type Clock, isDisterError, type Logger, type NodeInfo, type Rng } from "@dister/types";
 import { CONFIG_DEFAULTS } from "@dister/types/schemas";
+import type { HostNetwork } from "../../cluster/discovery/host-network.ts";
 import type { IdentityFile } from "../../cluster/identity/identity.ts";
 import { classifyError, retryUntilKnown } from "../../gateway/retry.ts";
-import type { AgentJoin, AssignedCheck } from "../../peers/agent-messages.ts";
+import { AGENT_ADDRESSES_MAX, type AgentCredentials, type AssignedCheck } from "../../peers/agent-messages.ts";
 import { type AgentCall, PEER_CALLS, type PeerReply, type PeerRequest } from "../../peers/peer-calls.ts";
 import { Checker, type CheckerOptions } from "../health/checker.ts";
 import { ReportSender } from "../health/report-sender.ts";
@@ -17,12 +18,16 @@ const WAIT_MS_MAX = 30_000;
 const BACKOFF: Backoff = { firstMs: 100, maxMs: 400 };
 /** Time for which a registration waits for a server, in milliseconds. */
 const JOIN_HOLD_MS = 4_000;
+/** The lease of a stopped agent ends within twice its time. An agent that is refused for this many has a running rival. */
+const COPY_LEASES = 3;
 
 export interface AgentOptions {
   /** For a client node in a cluster with tokens. */
   readonly token?: string | undefined;
   /** Time without contact after which its instances are critical and its sessions end; default: that of `Agent.leaseMs`. */
   readonly leaseMs?: number;
+  /** Without it, the cluster cannot tell a copy of the data folder from a restart. */
+  readonly place?: AgentPlace;
   /** Its service files; default: it leaves the instances of files as they are. */
   readonly folder?: {
     /** Lets the agent join at its start. */
@@ -43,6 +48,7 @@ export interface AgentParts {
   readonly write: AgentWrite;
   readonly self: { info(): Pick<NodeInfo, "name" | "ip"> };
   readonly identity: Pick<IdentityFile, "current" | "setAgentKey">;
+  readonly network: Pick<HostNetwork, "interfaces">;
   readonly clock: Clock;
   readonly rng: Rng;
   readonly logger: Logger;
@@ -51,6 +57,7 @@ export interface AgentParts {
 /**
  * A node of any role as the agent of its machine: it keeps a lease, runs the checks of the instances that belong to it, and reports
  * their results. It stores nothing but its key: the cluster has its instances. It does nothing until it first joins.
+ * Every call says who and where it is. If the record of its machine differs, the call is refused, and the agent joins again.
  */
 export class Agent {
   readonly #parts: AgentParts;
@@ -63,11 +70,20 @@ export class Agent {
   #joined: Promise<string> | undefined;
   #isRunning = false;
   #problem: string | undefined;
+  /** The addresses of this machine, read before each renewal. */
+  #addresses: string[] = [];
+  /** Whether the machine has had its configured address. If it never has, it is behind NAT. */
+  #hasHadIp = false;
+  /** The address of its machine at the last renewal. */
+  #knownAddress: string | undefined;
+  /** The time for which it has waited for its name since the last renewal. */
+  #refusedMs = 0;
 
   constructor(parts: AgentParts, options: AgentOptions & { readonly checks: CheckerOptions }) {
     const { link, write, clock, rng, logger } = parts;
     this.#parts = parts;
     this.#options = options;
+    this.#readAddresses();
     this.#folder =
       options.folder &&
       new ServiceFolder({
@@ -113,11 +129,17 @@ export class Agent {
   }
 
   /** What a member needs to let this agent join. The key is durable on return. */
-  async credentials(): Promise<AgentJoin> {
+  async credentials(): Promise<AgentCredentials> {
     const { identity, self, rng } = this.#parts;
     const { name, ip } = self.info();
     if (identity.current.agentKey === undefined) await identity.setAgentKey(Buffer.from(rng.bytes(32)).toString("hex"));
-    return { key: identity.current.agentKey!, name, ip, secret: this.#options.token, leaseMs: this.#leaseMs };
+    const { token: secret, place = { folder: "", boot: "" } } = this.#options;
+    const hasLostIp = this.#hasHadIp && !this.#addresses.includes(ip);
+    return {
+      ...{ key: identity.current.agentKey!, name, secret, place, leaseMs: this.#leaseMs },
+      ...{ ip: hasLostIp ? "" : ip, addresses: this.#addresses, knownAddress: this.#knownAddress },
+      isCopy: this.#refusedMs > COPY_LEASES * this.#leaseMs,
+    };
   }
 
   /** Statistics of its checks. */
@@ -127,6 +149,13 @@ export class Agent {
 
   get #leaseMs(): number {
     return this.#options.leaseMs ?? CONFIG_DEFAULTS.Agent.leaseMs;
+  }
+
+  #readAddresses(): void {
+    const { network, self } = this.#parts;
+    const reachable = network.interfaces().filter(({ address, internal }) => !internal && !address.startsWith("fe80:"));
+    this.#addresses = reachable.slice(0, AGENT_ADDRESSES_MAX).map(({ address }) => address);
+    this.#hasHadIp ||= this.#addresses.includes(self.info().ip);
   }
 
   #joinOnce(): Promise<string> {
@@ -156,8 +185,9 @@ export class Agent {
     let failures = 0;
     while (!signal.aborted) {
       try {
+        this.#readAddresses();
         await this.#joinOnce();
-        await this.#sync(received, periodMs);
+        await this.#sync(received, wasConnected ? periodMs : 0);
         this.#report(undefined);
         if (!wasConnected) this.#folder?.apply();
         wasConnected = true;
@@ -169,6 +199,7 @@ export class Agent {
         if (isRefused) this.#joined = undefined;
         if (isRefused && !signal.aborted) this.#report(error);
         const delayMs = isRefused && !hasLostLease ? withJitter(periodMs, rng) : backoffMs(failures++, rng, BACKOFF);
+        if (isDisterError(error, "DISTER_ERR_CONFLICT")) this.#refusedMs += delayMs;
         await sleep(clock, delayMs, signal);
       }
     }
@@ -183,7 +214,9 @@ export class Agent {
       waitMs,
     };
     const timeoutMs = waitMs + PEER_CALLS["agent.sync"].timeoutMs;
-    const { version, total, checks } = await this.#parts.link.call("agent.sync", request, timeoutMs);
+    const { address, version, total, checks } = await this.#parts.link.call("agent.sync", request, timeoutMs);
+    this.#knownAddress = address;
+    this.#refusedMs = 0;
     if (this.#stopped.signal.aborted || (version === received.version && checks.length === 0)) return;
     if (version !== received.version) Object.assign(received, { version, checks: [] });
     received.checks.push(...checks);

@@ -1,5 +1,5 @@
 import { createHmac } from "node:crypto";
-import { CATALOG_META, instanceKey, NODES_SERVICE } from "@dister/model";
+import { CATALOG_META, instanceKey, NODE_CHECKS_SERVICE } from "@dister/model";
 import type { FileInstance, InstanceConfig, ServiceConfig } from "@dister/types";
 import * as z from "zod";
 import type { AgentInstances } from "../../peers/agent-messages.ts";
@@ -48,15 +48,15 @@ export function changesOf(
       .digest("hex")
       .slice(0, 32);
     if (digest === old?.digest) continue;
-    const isNode = service.name === NODES_SERVICE;
+    const isNode = service.name === NODE_CHECKS_SERVICE;
     const mark = JSON.stringify({ digest, files, checks: isNode ? given.checks?.map(({ id }) => id) : undefined });
     const instance = isNode ? withChecks(node, old, given) : { ...given, agent: node.agent };
     const set = { ...service, node: [{ ...instance, meta: { ...instance.meta, [CATALOG_META.file]: mark } }] };
     changes.push({ key, files: [...files, ...(old?.files ?? [])], set });
   }
   for (const [key, { name, id, mark }] of stored) {
-    const change =
-      name === NODES_SERVICE ? { set: { name, node: [withChecks(node, mark)] } } : { remove: { name, id } };
+    const rest = name === NODE_CHECKS_SERVICE ? withChecks(node, mark) : undefined;
+    const change = rest?.checks?.length ? { set: { name, node: [rest] } } : { remove: { name, id } };
     changes.push({ key, files: mark.files, ...change });
   }
   return changes;

@@ -1,4 +1,4 @@
-import { CATALOG_META, NODES_SERVICE } from "@dister/model";
+import { CATALOG_META, NODE_CHECKS_SERVICE } from "@dister/model";
 import { ManualClock, SeededRng } from "@dister/testing";
 import { DisterError, type FileInstance, type InstanceConfig, NO_LOGGER, type ServiceConfig } from "@dister/types";
 import { ServiceConfigSchema } from "@dister/types/schemas";
@@ -28,7 +28,9 @@ class Machine {
   isReadable = true;
   cluster = "first";
   failure: DisterError | undefined;
-  readonly stored = new Map([[NODES_SERVICE, serviceOf(NODES_SERVICE, { agent: AGENT, ...withTtl("api") }).node[0]!]]);
+  readonly stored = new Map([
+    [NODE_CHECKS_SERVICE, serviceOf(NODE_CHECKS_SERVICE, { agent: AGENT, ...withTtl("api") }).node[0]!],
+  ]);
   readonly clock = new ManualClock();
   readonly warnings: unknown[] = [];
   readonly #writes: string[] = [];
@@ -45,7 +47,11 @@ class Machine {
       },
       rng: new SeededRng(1),
       credentials: async () => ({ key: "key", name: "n" }),
-      stored: async () => ({ cluster: this.cluster, node: this.stored.get(NODES_SERVICE)!, marks: this.#marks() }),
+      stored: async () => ({
+        cluster: this.cluster,
+        node: this.stored.get(NODE_CHECKS_SERVICE)!,
+        marks: this.#marks(),
+      }),
       write: async (_operation, body) => this.#write(body as { name: string; node?: InstanceConfig[] }[]),
       ...{ signal: new AbortController().signal, clock: this.clock, logger: { ...NO_LOGGER, warn } },
     });
@@ -131,9 +137,9 @@ test("an agent repeats the write of a file while no server answers", async () =>
 test("files add checks to the node and remove them, and those from the API remain", async () => {
   const machine = new Machine();
   for (const ids of [["disk"], ["memory"], []]) {
-    machine.instances = ids.map((id) => inFile("a", NODES_SERVICE, withTtl(id)));
+    machine.instances = ids.map((id) => inFile("a", NODE_CHECKS_SERVICE, withTtl(id)));
     await machine.start();
-    expect(machine.stored.get(NODES_SERVICE)!.checks!.map(({ id }) => id)).toEqual(["api", ...ids]);
+    expect(machine.stored.get(NODE_CHECKS_SERVICE)!.checks!.map(({ id }) => id)).toEqual(["api", ...ids]);
   }
   expect(await machine.start()).toEqual([]);
 });

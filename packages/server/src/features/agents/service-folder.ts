@@ -21,7 +21,7 @@ export type ServiceFiles = (node: CatalogNode) => FolderContent;
 interface ServiceFolderParts {
   /** @throws Error if the folder cannot be read. */
   readonly read: () => Promise<ServiceFiles>;
-  readonly credentials: () => Promise<AgentCredentials>;
+  readonly credentials: () => Promise<Pick<AgentCredentials, "name" | "key">>;
   readonly stored: () => Promise<AgentInstances>;
   readonly write: AgentWrite;
   readonly signal: AbortSignal;

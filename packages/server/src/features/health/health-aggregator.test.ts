@@ -34,7 +34,7 @@ class Bench {
     const aggregator = new HealthAggregator(
       {
         self: "A",
-        state: { services: () => [this.service], service: () => this.service },
+        state: { machines: () => [], services: () => [this.service], service: () => this.service },
         gateway: {
           writeAsLeader: (command) => this.#write(command),
           caughtUp: async () => {},

@@ -1,5 +1,4 @@
 import { isReachable } from "@dister/health";
-import { isAgentDown } from "@dister/model";
 import type { PeerProgress } from "@dister/raft";
 import {
   type Clock,
@@ -25,7 +24,7 @@ const SILENT_MS = 3 * VOTES_EVERY_MS;
 
 export interface HealthAggregatorParts {
   readonly self: NodeId;
-  readonly state: Pick<StateReader, "service" | "services">;
+  readonly state: Pick<StateReader, "service" | "services" | "machines">;
   readonly gateway: LeaderGateway;
   readonly clock: Clock;
   readonly scheduler: Scheduler;
@@ -127,12 +126,10 @@ export class HealthAggregator {
 
   /** Result of a check by the majority of its observers; null while undecided. */
   decisionOf(known: KnownCheck): Decision | null {
-    if (known.type === "ttl") return null;
+    if (known.type === "ttl" || known.instance.away) return null;
     const observers = this.#parts.observersOf(known);
     const votes = this.#votesOf(known, observers);
     const status = majorityStatus(votes, observers.length);
-    // So that an instance needs new results when its machine returns.
-    if (status === null && isAgentDown(known.instance)) return { status: "critical", output: "the agent is down" };
     if (status === null) return this.#uncheckedOf(observers);
     const notPassing = votes.filter(([, vote]) => vote.warning || vote.status === STATUS.dead);
     const warning = status === STATUS.alive && 2 * notPassing.length > observers.length;

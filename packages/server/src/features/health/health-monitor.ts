@@ -1,4 +1,4 @@
-import { instanceKey, isAbsent, isAgentDown, NODES_SERVICE, nodeNameOf, viewInstance } from "@dister/model";
+import { instanceKey, isAbsent, viewInstance } from "@dister/model";
 import type { CoreStatus } from "@dister/raft";
 import {
   type CheckResults,
@@ -54,7 +54,10 @@ const HEALTH_DEFAULTS: HealthOptions = Object.freeze({
 export interface HealthParts {
   readonly self: NodeId;
   readonly raft: { status(): Pick<CoreStatus, "role" | "term" | "leader" | "membership" | "progress"> };
-  readonly state: Pick<StateReader, "services" | "service" | "instance" | "onChange" | "onReset">;
+  readonly state: Pick<
+    StateReader,
+    "services" | "service" | "instance" | "machines" | "machineOfAgent" | "onChange" | "onReset"
+  >;
   readonly gateway: LeaderGateway;
   readonly peers: Peers;
   readonly clock: Clock;
@@ -187,22 +190,27 @@ export class HealthMonitor {
    */
   checksOf({ name, type, node, protectedMs }: Service): ServiceChecks {
     const aggregator = this.#leader();
-    const agentNames = new Map(
-      this.#parts.state.service(NODES_SERVICE)?.node.map((one) => [one.agent, nodeNameOf(one)]),
-    );
     const checks = node.map((instance): InstanceChecks => {
       const known = this.#instances.get(instanceKey({ service: name, id: instance.id }));
       const { id, state, status, since } = viewInstance(instance);
       const results =
         known?.checks.map((check) =>
-          check.type === "ttl" ? this.#reportedResults(check) : resultsOf(check, aggregator, agentNames),
+          check.type === "ttl" ? this.#reportedResults(check) : resultsOf(check, aggregator, this.#parts.state),
         ) ?? [];
-      if (isAgentDown(instance)) results.push(this.#agentResults(instance));
       const details =
         instance.checks === undefined ? { observers: results[0]?.observers ?? [] } : { observers: [], checks: results };
-      const { retained, owner, author } = instance;
+      const { retained, away, owner, author } = instance;
       const writers = { ...(owner && { owner }), ...(author && { author }) };
-      return { id, state, status, ...(since === undefined ? {} : { since }), retained, ...writers, ...details };
+      return {
+        id,
+        state,
+        status,
+        ...(since === undefined ? {} : { since }),
+        retained,
+        ...(away && { away }),
+        ...writers,
+        ...details,
+      };
     });
     return { name, type, protected: protectedMs > 0, instances: checks };
   }
@@ -252,12 +260,6 @@ export class HealthMonitor {
     const observers =
       state === "unknown" ? [] : [{ node: this.#parts.self, state, output, latencyMs: null, ...reports }];
     return { id, type: known.type, state, observers };
-  }
-
-  #agentResults({ checkStates }: ServiceInstance): CheckResults {
-    const { id, output } = checkStates.at(-1)!;
-    const observers = [{ node: this.#parts.self, state: "critical", output, latencyMs: null, checks: 1 } as const];
-    return { id, type: "ttl", state: "critical", observers };
   }
 
   #serviceChanged(change: ServiceChange): void {
@@ -345,13 +347,9 @@ export class HealthMonitor {
   }
 }
 
-function resultsOf(
-  check: KnownCheck,
-  aggregator: HealthAggregator,
-  agentNames: ReadonlyMap<string | undefined, string>,
-): CheckResults {
+function resultsOf(check: KnownCheck, aggregator: HealthAggregator, state: HealthParts["state"]): CheckResults {
   const observers = aggregator.votesOf(check).map(([id, vote]) => {
-    const node = agentNames.get(id) ?? id;
+    const node = state.machineOfAgent(id)?.name ?? id;
     const latencyMs = vote.latencyMs === null ? null : Math.round(vote.latencyMs * 1_000) / 1_000;
     const { output, checks } = vote;
     return { node, state: resultState(vote), output, latencyMs, checks, silentMs: aggregator.silentMs(id) };

@@ -17,7 +17,7 @@ class Bench {
 
   watch(): ProtectionWatch {
     const watch = new ProtectionWatch({
-      state: { services: () => this.services },
+      state: { machines: () => [], services: () => this.services },
       gateway: {
         writeAsLeader: async (command) => {
           this.written.push(command);

@@ -1,5 +1,14 @@
-import { forgets, instanceKey, isForgotten, isProtectionOver, protectionOf } from "@dister/model";
-import type { Clock, Logger, Service, ServiceChange, Timer } from "@dister/types";
+import {
+  forgets,
+  instanceKey,
+  isAway,
+  isForgotten,
+  isLastResortOver,
+  isMachineForgotten,
+  isProtectionOver,
+  protectionOf,
+} from "@dister/model";
+import type { Clock, Logger, Service, ServiceChange, StateReader, Timer } from "@dister/types";
 import type { LeaderGateway } from "../../gateway/leader-timers.ts";
 
 const CHECK_MS = 1_000;
@@ -7,7 +16,7 @@ const CHECK_MS = 1_000;
 const FIRST_CHECK_MS = 100;
 
 interface WatchParts {
-  readonly state: { services(): Service[] };
+  readonly state: Pick<StateReader, "services" | "machines">;
   readonly gateway: Pick<LeaderGateway, "writeAsLeader" | "logClock">;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -19,7 +28,7 @@ interface WatchParts {
 
 /**
  * Logs the start and end of protections. Lets the state machine, which has no clock of its own, end them after their time
- * limit and remove instances that have been critical for too long. While any of this waits, it logs the time.
+ * limit, end last resorts, and remove instances and machines that have been gone for too long. While any of this waits, it logs the time.
  */
 export class ProtectionWatch {
   readonly #parts: WatchParts;
@@ -63,7 +72,7 @@ export class ProtectionWatch {
   }
 
   async #check(): Promise<void> {
-    const { gateway, logger, recheck } = this.#parts;
+    const { state, gateway, logger, recheck } = this.#parts;
     for (const { name, node } of this.#protected.values()) {
       for (const { id, retained } of node) if (retained) recheck(instanceKey({ service: name, id }));
     }
@@ -80,9 +89,14 @@ export class ProtectionWatch {
         first: forgotten.slice(0, 10),
       });
     }
-    const isWaiting = this.#protected.size + this.#forgetting.size > 0 || this.#parts.waitsForLogTime();
-    const isTimeDue = isWaiting && gateway.logClock.untilLoggingMs() <= 0;
-    if (isTimeDue || forgotten.length > 0 || [...this.#protected.values()].some((service) => isOver(service, nowMs))) {
+    const away = state.machines().filter(isAway);
+    const isWaiting = this.#protected.size + this.#forgetting.size + away.length > 0 || this.#parts.waitsForLogTime();
+    const isDue =
+      forgotten.length > 0 ||
+      away.some((machine) => isMachineForgotten(machine, nowMs)) ||
+      [...this.#forgetting.values()].some(({ node }) => node.some((one) => isLastResortOver(one, nowMs))) ||
+      [...this.#protected.values()].some((service) => isOver(service, nowMs));
+    if (isDue || (isWaiting && gateway.logClock.untilLoggingMs() <= 0)) {
       await gateway.writeAsLeader({ type: "serviceStatus", changes: [] }).catch((error: unknown) => {
         if (!this.#stopped) logger.warn("cannot end protections or remove instances, retrying", { error });
       });

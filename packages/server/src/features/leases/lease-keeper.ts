@@ -6,6 +6,7 @@ import {
   type LeaseId,
   LIMITS,
   type Logger,
+  type MachineChange,
   type ServiceChange,
   type StateReader,
   type Timer,
@@ -28,14 +29,14 @@ export interface LeaseKeeperParts extends LeaderCaller {
   readonly raft: { status(): Pick<CoreStatus, "role" | "term" | "membership"> };
   readonly state: Pick<
     StateReader,
-    "lease" | "leases" | "leaseKeyCount" | "leaseInstanceCount" | "locks" | "instance" | "onChange"
+    "lease" | "leases" | "leaseKeyCount" | "leaseInstanceCount" | "locks" | "instance" | "machineOfAgent" | "onChange"
   >;
   readonly gateway: LeaderGateway;
   readonly logger: Logger;
 }
 
 /**
- * Ends leases that are not renewed in time or have lost their member or an instance, and the delays of locks. Only the leader
+ * Ends leases that are not renewed in time or have lost their member, their agent, or an instance, and the delays of locks. Only the leader
  * does this. Only the first renewal of a lease at each leader is in the log, see `gateway/leader-timers.ts`. So a lease ends at
  * the earliest one TTL after its last renewal, and at the latest after about two, however often the leader changes. A pause
  * of the leader does not count.
@@ -50,7 +51,7 @@ export class LeaseKeeper {
   #renewals: BatchedWrites<LeaseId> | null = null;
   /** Log time at which the delay of each lock is over. */
   readonly #delays = new Map<string, number>();
-  /** Leases that depend on instances. */
+  /** Leases that depend on instances or an agent. */
   readonly #dependent = new Map<LeaseId, Lease>();
   /** The same by the key of each instance. */
   readonly #ofInstance = new Map<string, Set<LeaseId>>();
@@ -73,6 +74,7 @@ export class LeaseKeeper {
       if (event.type === "lock") this.#lockChanged(event.name, event.lock?.delayedUntilMs ?? 0);
       if (event.type === "members") for (const lease of state.leases()) this.#endIfOrphaned(lease);
       if (event.type === "service") this.#serviceChanged(event);
+      if (event.type === "machine") this.#machineChanged(event);
     });
     this.statusChanged();
   }
@@ -175,7 +177,7 @@ export class LeaseKeeper {
   }
 
   #add(lease: Lease, leftMs: number): void {
-    if (lease.instances !== undefined) this.#dependent.set(lease.id, lease);
+    if ((lease.instances ?? lease.agent) !== undefined) this.#dependent.set(lease.id, lease);
     for (const key of instanceKeys(lease))
       this.#ofInstance.set(key, (this.#ofInstance.get(key) ?? new Set()).add(lease.id));
     this.#expire(lease.id, lease.ttlMs === 0 ? Number.POSITIVE_INFINITY : this.#clock.nowMs() + leftMs);
@@ -190,13 +192,20 @@ export class LeaseKeeper {
     for (const id of leases) this.#endIfOrphaned(this.#dependent.get(id)!);
   }
 
-  #endIfOrphaned({ id, member, isInherited, instances = [] }: Lease): void {
+  #machineChanged({ previous }: MachineChange): void {
+    if (previous?.agent === undefined) return;
+    for (const lease of this.#dependent.values()) if (lease.agent === previous.agent) this.#endIfOrphaned(lease);
+  }
+
+  #endIfOrphaned({ id, member, agent, needsAgent, isInherited, instances = [] }: Lease): void {
     const { raft, state } = this.#parts;
     // A restore replaces all members, and the holder of such a lease counts on its TTL.
     const hasMember =
       member === undefined || isInherited || raft.status().membership.members.some((one) => one.id === member);
     const hasInstances = instances.every((one) => isDependencyMet(one, state.instance(one)));
-    if (!hasMember || !hasInstances) this.#expire(id, OVER);
+    const machine = agent === undefined ? undefined : state.machineOfAgent(agent);
+    const hasAgent = agent === undefined || (needsAgent ? machine?.lease : machine) !== undefined;
+    if (!hasMember || !hasAgent || !hasInstances) this.#expire(id, OVER);
   }
 
   #expire(id: LeaseId, atMs: number): void {

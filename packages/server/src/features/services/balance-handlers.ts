@@ -72,8 +72,9 @@ function shown({
     policy,
     chosen: chosen.map(({ instance }) => viewInstance(instance)),
     candidates: candidates.map(({ candidate, weight, effectiveWeight, excluded, chosen, summary }) => {
-      const { id, retained } = candidate.instance;
+      const { id, retained, status } = candidate.instance;
       const { host, port } = instanceAddress(candidate.instance);
+      const reason = retained ? "critical, but its service is protected" : "silent, but the last resort";
       return {
         id,
         host,
@@ -82,7 +83,7 @@ function shown({
         effectiveWeight,
         chosen,
         excluded,
-        summary: retained && excluded === null ? `${summary}; critical, but its service is protected` : summary,
+        summary: status === 0 && excluded === null ? `${summary}; ${reason}` : summary,
       };
     }),
     totalWeight,

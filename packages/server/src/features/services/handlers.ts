@@ -1,6 +1,7 @@
-import type { Handlers } from "../../dispatch/call.ts";
+import type { OperationReply } from "@dister/types";
+import type { Call, Handlers } from "../../dispatch/call.ts";
 import type { MemberWatches } from "../watches/member-watches.ts";
-import type { PropagationTracker } from "../watches/propagation.ts";
+import type { ModeChanges, PropagationTracker } from "../watches/propagation.ts";
 import { type BalanceParts, balanceHandlers } from "./balance-handlers.ts";
 import { serviceReadHandlers } from "./read-handlers.ts";
 import { withAllowedReports } from "./report-rights.ts";
@@ -28,10 +29,20 @@ export function serviceHandlers(parts: ServiceParts): Handlers<"service" | "inst
     "instance.setMode": async ({ query, body }, call) => {
       const changes = body.map(({ name, ...change }) => ({ service: name, ...change }));
       const written = await call.writeAndReply({ type: "instanceMode", changes });
-      if (call.waitMs === 0) return written;
-      const options = { waitMs: call.waitMs, minWaitMs: query.minWait, signal: call.signal };
-      const propagation = await parts.propagation.waitUntilAcknowledged({ logId: written.logid, changes }, options);
-      return { ...written, propagation };
+      return withPropagation(parts.propagation, call, { written, changes, minWaitMs: query.minWait });
     },
   };
+}
+
+type ModeReply = OperationReply<"instance.setMode">;
+
+/** Returns the reply to a change of modes, after waiting for the nodes and callers if the call asks for that. */
+export async function withPropagation(
+  tracker: ServiceParts["propagation"],
+  { waitMs, signal }: Call,
+  { written, changes, minWaitMs }: { written: ModeReply; changes: ModeChanges["changes"]; minWaitMs: number },
+): Promise<ModeReply> {
+  if (waitMs === 0) return written;
+  const options = { waitMs, minWaitMs, signal };
+  return { ...written, propagation: await tracker.waitUntilAcknowledged({ logId: written.logid, changes }, options) };
 }

@@ -1,4 +1,4 @@
-import { isHealthy, mapLazily, viewInstance, viewService } from "@dister/model";
+import { isHealthy, listed, mapLazily, viewInstance, viewService } from "@dister/model";
 import { LIMITS, type OperationInput, type Service, type ServiceInstance, type ServiceView } from "@dister/types";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import { type Lazy, LazyFields } from "../../dispatch/json-chunks.ts";
@@ -21,7 +21,7 @@ export function serviceReadHandlers(
   const readOne = async (name: string, query: ServiceQuery, call: Call): Promise<Answer<Service | undefined>> => {
     await watches?.beforeRead({ type: "service", name }, query, call);
     const answer = await reads.service(name, query.consistency, call, query.maxStale);
-    const service = call.accept(answer, query.maxStale);
+    const service = listed(call.accept(answer, query.maxStale));
     if (query.index !== undefined) await call.turn();
     return { ...answer, value: service && filtered(service, query) };
   };
@@ -31,6 +31,7 @@ export function serviceReadHandlers(
     if (query.index !== undefined) await call.turn();
     return services
       .filter(({ name }) => name.startsWith(query.prefix ?? ""))
+      .flatMap((service) => listed(service) ?? [])
       .map((service) => filtered(service, query));
   };
 

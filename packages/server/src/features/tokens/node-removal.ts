@@ -5,12 +5,12 @@ import type { Writes } from "../../dispatch/call.ts";
 interface RemovalParts {
   readonly membership: Pick<MembershipManager, "remove">;
   readonly members: () => readonly Member[];
-  readonly state: Pick<StateReader, "access">;
+  readonly state: Pick<StateReader, "access" | "machine">;
   readonly writes: Writes;
 }
 
 /**
- * On the leader, removes nodes and revokes the tokens that they got when they joined. A client node has only its token.
+ * On the leader, removes nodes with their machines, and revokes the tokens that they got when they joined.
  * @throws DisterError as {@link MembershipManager.remove}.
  */
 export async function removeNodes(names: readonly string[], parts: RemovalParts): Promise<void> {
@@ -20,8 +20,10 @@ export async function removeNodes(names: readonly string[], parts: RemovalParts)
   const revoke = async (name: string): Promise<void> => {
     const token = tokenOf(name);
     if (token !== undefined) await writes.write({ type: "tokenDelete", ids: [token.id] });
+    if (state.machine(name) !== undefined) await writes.write({ type: "machineDelete", name });
   };
-  const others = names.filter((name) => tokenOf(name) && !members().some((member) => member.name === name));
+  const isMember = (name: string): boolean => members().some((one) => one.name.toLowerCase() === name.toLowerCase());
+  const others = names.filter((name) => (tokenOf(name) ?? state.machine(name)) && !isMember(name));
   // The token goes first, because a leader that has removed itself cannot write.
   await membership.remove(
     names.filter((name) => !others.includes(name)),

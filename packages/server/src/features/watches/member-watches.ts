@@ -1,4 +1,12 @@
-import { compareText, contentChars, readPage, WaitingWatches, type Watches } from "@dister/model";
+import {
+  compareText,
+  contentChars,
+  readPage,
+  valueBytes,
+  WaitingWatches,
+  type WaitTarget,
+  type Watches,
+} from "@dister/model";
 import type {
   ChangeEvent,
   Clock,
@@ -117,7 +125,7 @@ export class MemberWatches {
     if (found === undefined) return undefined;
     if (found.changes.length > 0) return found.changes[0]!.logId - 1;
     // The target has not changed up to this log id, so it does not matter whether the history still has that part.
-    const woken = waitMs === 0 ? found.logid : await this.#waiting.next([query.target], waitMs, signal);
+    const woken = waitMs === 0 ? found.logid : await this.#waiting.next(waitTargets(query), waitMs, signal);
     const unchanged = Math.max(found.logid, woken);
     // Only a current node can report that nothing has changed.
     const confirming = unchanged < state.appliedLogId() ? undefined : reads.current();
@@ -154,7 +162,8 @@ export class MemberWatches {
   #services(query: WatchQuery, after: string): StatePart {
     const { state } = this.#parts;
     const logId = state.appliedLogId();
-    const events: WatchEvent[] = [];
+    const machines = query.records && after === "" ? state.machines() : [];
+    const events = machines.map((machine) => watchEventOf({ type: "machine", logId, machine, previous: null }));
     let instances = 0;
     for (const service of state.services()) {
       if (compareText(service.name, after) <= 0) continue;
@@ -228,7 +237,7 @@ export class MemberWatches {
       for (const event of intact) {
         if (chars > CHARS_MAX && event.logId > logid) return { changes, logid };
         logid = event.logId;
-        if (!isWatched(query.target, event)) continue;
+        if (!isWatched(query, event)) continue;
         changes.push(event);
         chars += charsOf(event, query);
       }
@@ -245,7 +254,7 @@ export class MemberWatches {
     if (all.compacted) return this.#recentStart(query, all.oldestLogId);
     let chars = 0;
     for (const event of all.events.toReversed()) {
-      if (isWatched(query.target, event)) chars += charsOf(event, query);
+      if (isWatched(query, event)) chars += charsOf(event, query);
       if (chars > CHARS_MAX) return event.logId - 1;
     }
     return from;
@@ -265,6 +274,10 @@ export class MemberWatches {
   }
 }
 
+function waitTargets({ target, records }: WatchQuery): WaitTarget[] {
+  return target.type === "services" && records ? [target, { type: "machines" }] : [target];
+}
+
 /** Whether a purge has erased a value that the watch would receive with this change. */
 function isErased(event: ChangeEvent, { previous }: WatchQuery): boolean {
   return event.type === "kv" && (event.erased === "record" || (event.erased === "previous" && previous));
@@ -273,6 +286,7 @@ function isErased(event: ChangeEvent, { previous }: WatchQuery): boolean {
 /** Estimates the size of the events for a change, without building them. */
 function charsOf(event: WatchedEvent, { previous }: WatchQuery): number {
   if (event.type === "service") return event.instances.length * INSTANCE_CHARS;
+  if (event.type === "machine") return valueBytes(event.machine);
   if (event.type === "lock") return event.name.length + (event.lock?.claims[0]?.value.length ?? 0);
   if (event.type !== "kv") return 0;
   return contentChars(event.record) + (previous ? contentChars(event.previous) : 0);

@@ -1,11 +1,12 @@
 import { isDeepStrictEqual } from "node:util";
-import { isAbsent, redactNode, stateOf, viewInstance, viewSettings } from "@dister/model";
+import { isAbsent, listed, redactNode, stateOf, viewInstance, viewSettings } from "@dister/model";
 import type {
   ChangeEvent,
   KvRecord,
   Lock,
   LockView,
   LogId,
+  MachineChange,
   RecordEvent,
   Service,
   ServiceChange,
@@ -18,14 +19,14 @@ import type {
 
 export type WatchedEvent = Exclude<ChangeEvent, { type: "lease" }>;
 
-/** Returns whether a watch of the target follows this change. */
-export function isWatched(target: WatchTarget, event: ChangeEvent): event is WatchedEvent {
+/** Returns whether a watch follows this change. */
+export function isWatched({ target, records }: WatchQuery, event: ChangeEvent): event is WatchedEvent {
   switch (target.type) {
     case "key":
     case "prefix":
       return event.type === "kv" && isWatchedKey(target, event.key);
     case "services":
-      return event.type === "service";
+      return event.type === "service" || (event.type === "machine" && records === true);
     case "service":
     case "lock":
       return event.type === target.type && event.name === target.name;
@@ -57,9 +58,11 @@ export function serviceEvents(service: Service, logid: LogId, query: WatchQuery)
     const instances = node.map((instance) => ({ id: instance.id, instance, previous: null }));
     return recordEvents({ name, logId: logid, service: record, previous: null, instances }, false);
   }
+  const instances = showsLastResorts(query) ? node : listed(service)?.node;
+  if (instances === undefined) return [];
   return [
     { type: "settings", name, settings: viewSettings(record), logid },
-    ...node.map((one): WatchEvent => ({ type: "instance", name, id: one.id, ...shown(one, query), logid })),
+    ...instances.map((one): WatchEvent => ({ type: "instance", name, id: one.id, ...shown(one, query), logid })),
   ];
 }
 
@@ -106,11 +109,27 @@ function circumstances({ wallMs }: ServiceChange, instance: ServiceInstance | nu
   return { ...(wallMs !== undefined && { time: new Date(wallMs).toISOString() }), ...(output && { output }) };
 }
 
-function shown(instance: ServiceInstance | null, { target }: WatchQuery) {
-  if (instance === null || target.type !== "service") return { instance: instance && viewInstance(instance) };
-  const { position, definedIndex, mode, status, checked, retained, sinceMs } = instance;
-  const balancing = { position, definedIndex, mode, status, checked, retained, sinceMs };
-  return { instance: viewInstance(instance), balancing };
+function shown(instance: ServiceInstance | null, query: WatchQuery) {
+  if (instance === null || (instance.expired && !showsLastResorts(query))) return { instance: null };
+  if (query.target.type !== "service") return { instance: viewInstance(instance) };
+  const { position, definedIndex, mode, status, checked, retained, sinceMs, lastResortUntilMs } = instance;
+  const balancing = {
+    position,
+    definedIndex,
+    mode,
+    status,
+    checked,
+    retained,
+    sinceMs,
+    ...(lastResortUntilMs && { lastResortUntilMs }),
+  };
+  const view = viewInstance(instance);
+  return instance.expired ? { instance: null, lastResort: view, balancing } : { instance: view, balancing };
+}
+
+/** Only the watches from which a caller chooses need the instances that were removed but are still a last resort. */
+function showsLastResorts({ target, recent }: WatchQuery): boolean {
+  return target.type === "service" && !recent;
 }
 
 /** Returns one event if the change affects the settings of the service, and otherwise none. */
@@ -135,7 +154,14 @@ export function watchEventOf(event: Exclude<WatchedEvent, ServiceChange>, withPr
       return { type: "lock", name: event.name, lock: event.lock && viewLock(event.lock), logid };
     case "members":
       return { type: "members", members: event.membership.members, logid };
+    case "machine":
+      return machineEvent(event);
   }
+}
+
+function machineEvent({ machine, previous, logId: logid }: MachineChange): WatchEvent {
+  const { owner: _owner, place: _place, ...record } = (machine ?? previous)!;
+  return { type: "machine", machine: record.name.toLowerCase(), record: machine && record, logid };
 }
 
 export function putEvent(record: KvRecord, logid: LogId, more: { previous?: KvRecord | null } = {}): WatchEvent {

@@ -1,0 +1,84 @@
+// The rules of machines: which instances are on a machine, and which agent may have it (docs/guides/agents.md).
+
+import {
+  type AgentClaim,
+  instanceAddress,
+  type Lease,
+  type Machine,
+  type Member,
+  nodeTokenName,
+  type PublicMachine,
+  type ServiceNode,
+} from "@dister/types";
+import { CATALOG_META } from "./catalog.ts";
+import { AWAY_FORGET_MS } from "./service.ts";
+
+/** Whether a machine has an agent whose lease has ended. */
+export function isAway(machine: PublicMachine | undefined): boolean {
+  return machine?.awaySinceMs !== undefined;
+}
+
+/** Whether a machine has been away for so long that it is removed. A drained machine is expected back. @param nowMs - log time. */
+export function isMachineForgotten({ awaySinceMs, mode }: Machine, nowMs: number): boolean {
+  return awaySinceMs !== undefined && mode === "active" && nowMs - awaySinceMs >= AWAY_FORGET_MS;
+}
+
+/** An instance is on each machine whose {@link machineKeys} include this key. Several nodes can share an address. */
+export function machineKeyOf(instance: ServiceNode): string {
+  const { agent, member, local, meta } = instance;
+  const node = meta?.[CATALOG_META.node];
+  if (agent !== undefined) return `agent ${agent}`;
+  if (node !== undefined) return `name ${node.toLowerCase()}`;
+  return `alias ${member ?? local ?? instanceAddress(instance).host}`;
+}
+
+/** See {@link machineKeyOf}. */
+export function machineKeys({ name, agent, aliases }: Pick<Machine, "name" | "agent" | "aliases">): string[] {
+  const keys = [`name ${name.toLowerCase()}`, ...aliases.map((alias) => `alias ${alias}`)];
+  return agent === undefined ? keys : [`agent ${agent}`, ...keys];
+}
+
+/** The machine of a member. @param resolved - its IP addresses, if its address is a host name. */
+export function memberMachine(member: Member, resolved: readonly string[] = []): Pick<Machine, "address" | "aliases"> {
+  const { host } = member.address;
+  return { address: host, aliases: [...new Set([member.id, host, ...resolved])] };
+}
+
+/**
+ * Returns why an agent cannot have the machine with its name, or undefined if it can.
+ * @param lease - the lease of that machine.
+ * @param caller - the name of the agent's token.
+ */
+export function joinConflict(
+  claim: AgentClaim,
+  machine: Machine | undefined,
+  lease: Lease | undefined,
+  caller?: string,
+): string | undefined {
+  if (machine === undefined) return undefined;
+  const { name, address, agent, owner } = machine;
+  const isHeld = lease !== undefined && !lease.isInherited;
+  if (agent !== claim.agent && isHeld) {
+    return `the agent at ${address} has the name ${name}: set another Name, or wait for the end of its lease`;
+  }
+  if (claim.isMember) return undefined;
+  const remedy = `set another Name, or first run dister node rm ${name}`;
+  if (agent === undefined) return `the catalog has another node named ${name}, at ${address}: ${remedy}`;
+  if (owner === nodeTokenName(name) && caller !== undefined && caller !== owner) {
+    return `the machine ${name} belongs to the token ${owner}: ${remedy}`;
+  }
+  if (agent !== claim.agent || !(isHeld || claim.isCopy) || isSameAgent(claim, machine)) return undefined;
+  return (
+    `this node has a copy of the data folder of ${name}, which runs at ${address}. Give this machine an empty data folder ` +
+    "and a name of its own. If it is meant to replace the other one, stop that node and restart this one"
+  );
+}
+
+/** Whether a claim comes from the agent that last joined, possibly after a restart or a reboot, and not from a copy. */
+function isSameAgent({ place, aliases, address, knownAddress }: AgentClaim, machine: Machine): boolean {
+  if (place.folder !== machine.place?.folder) return false;
+  // Two running machines cannot have the same address, so this is a reboot.
+  if (place.boot !== machine.place.boot) return aliases.some((alias) => machine.aliases.includes(alias));
+  // A snapshot of a running machine copies even the place. Only one of the two may change the address, or they would take turns.
+  return address === machine.address || (knownAddress ?? machine.address) === machine.address;
+}

@@ -1,0 +1,156 @@
+// The operations on machines. The list joins three sources: the members, the table of machines, and the tokens of nodes.
+
+import { isIP } from "node:net";
+import { compareText, isAvailable, isAway, machineKeyOf, machineKeys, memberMachine } from "@dister/model";
+import {
+  type Machine,
+  type Member,
+  type NodeId,
+  nodeTokenName,
+  type OperationReply,
+  type RoleName,
+  roleName,
+  type ServiceInstance,
+  type StateReader,
+  type Transport,
+} from "@dister/types";
+import type { HostNetwork } from "../../cluster/discovery/host-network.ts";
+import type { Call, Handlers } from "../../dispatch/call.ts";
+import type { Reads } from "../../gateway/reads.ts";
+import { withPropagation } from "../services/handlers.ts";
+import type { PropagationTracker } from "../watches/propagation.ts";
+
+/** Addresses of one member that are stored with its drain. */
+const RESOLVED_MAX = 16;
+
+interface MachineParts {
+  readonly self: NodeId;
+  readonly state: StateReader;
+  readonly members: () => readonly Member[];
+  readonly reads: Pick<Reads, "ready" | "answer">;
+  readonly transport: Pick<Transport, "isUp">;
+  readonly network: Pick<HostNetwork, "lookup">;
+  readonly propagation: Pick<PropagationTracker, "waitUntilAcknowledged">;
+}
+
+type MachineView = OperationReply<"machine.list">[number];
+type KnownMachine = Omit<MachineView, "services"> & { readonly keys: readonly string[] };
+
+/** An instance, with the name of its service and the number of instances that the service has in use. */
+interface Placed {
+  readonly service: string;
+  readonly instance: ServiceInstance;
+  readonly inUseCount: number;
+}
+
+export function machineHandlers(parts: MachineParts): Handlers<"machine"> {
+  const { state, members, reads } = parts;
+  return {
+    "machine.list": async ({ query }, call) => {
+      await reads.ready("local");
+      const known = (await knownMachines(parts)).filter(({ name }) => isSameName(name, query.name ?? name));
+      const [byKey, policy] = [await instancesByKey(state, call), call.auth.confirm()];
+      const isReadable = ({ service }: Placed) => policy.allows({ right: "service:read", name: service }, state);
+      const views: MachineView[] = [];
+      for (const { keys, ...machine } of known) {
+        views.push({
+          ...machine,
+          services: servicesOf(keys.flatMap((key) => byKey.get(key) ?? []).filter(isReadable)),
+        });
+        if (call.isBusy) await call.turn();
+      }
+      return call.accept(reads.answer(views, "local"));
+    },
+    "machine.setMode": async ({ query, body: { name, mode, reason } }, call) => {
+      const found = members().find((member) => isSameName(member.name, name));
+      const member = found && (await resolvedMachine(found, parts));
+      const written = await call.writeAndReply({
+        type: "machineMode",
+        name: found?.name ?? name,
+        mode,
+        reason,
+        member,
+      });
+      // A repeated drain changes nothing, but must wait for the same callers.
+      const byKey = await instancesByKey(state, call);
+      const changes = machineKeys({ name, aliases: [], ...state.machine(name), ...member })
+        .flatMap((key) => byKey.get(key) ?? [])
+        .map(({ service, instance }) => ({ service, id: instance.id, mode }));
+      return withPropagation(parts.propagation, call, { written, changes, minWaitMs: query.minWait });
+    },
+  };
+}
+
+/** Sorted by name. */
+async function knownMachines(parts: MachineParts): Promise<KnownMachine[]> {
+  const { self, state, members, transport } = parts;
+  const byName = new Map<string, KnownMachine>();
+  for (const { name: owner, node } of state.access().tokens.values()) {
+    if (!node?.joinedMs) continue;
+    const [name, role] = [owner.slice(nodeTokenName("").length), roleName(node.role) as RoleName];
+    byName.set(name, { name, address: "", role, state: "away", mode: "active", owner, keys: [] });
+  }
+  for (const machine of state.machines()) byName.set(machine.name.toLowerCase(), knownMachine(machine));
+  for (const member of members()) {
+    const { id, name, role } = member;
+    const { address, aliases } = await resolvedMachine(member, parts);
+    byName.set(name.toLowerCase(), {
+      ...{ mode: "active", ...byName.get(name.toLowerCase()), name, address, role: roleName(role) as RoleName },
+      state: id === self || transport.isUp(id) ? "alive" : "away",
+      keys: machineKeys({ ...state.machine(name), name, aliases }),
+    });
+  }
+  return [...byName.values()].sort((a, b) => compareText(a.name, b.name));
+}
+
+function knownMachine(machine: Machine): KnownMachine {
+  const { name, address, mode, reason, owner, agent } = machine;
+  const common = {
+    name,
+    address,
+    mode,
+    ...(reason && { reason }),
+    ...(owner && { owner }),
+    keys: machineKeys(machine),
+  };
+  if (agent === undefined) return { ...common, role: "external", state: "unknown" };
+  return { ...common, role: "client", state: isAway(machine) ? "away" : "alive" };
+}
+
+/** A member can have a host name as its address, while its programs register with an IP address. */
+async function resolvedMachine(member: Member, { network }: MachineParts) {
+  const { host } = member.address;
+  const resolved = host === "" || isIP(host) !== 0 ? [] : await network.lookup(host).catch(() => []);
+  return memberMachine(member, resolved.slice(0, RESOLVED_MAX));
+}
+
+/** Groups all instances by `machineKeyOf`. */
+async function instancesByKey(state: StateReader, call: Call): Promise<Map<string, Placed[]>> {
+  const byKey = new Map<string, Placed[]>();
+  for (const { name: service, node } of state.services()) {
+    const inUseCount = node.filter(isAvailable).length;
+    for (const instance of node) {
+      const key = machineKeyOf(instance);
+      if (!byKey.has(key)) byKey.set(key, []);
+      byKey.get(key)!.push({ service, instance, inUseCount });
+    }
+    if (call.isBusy) await call.turn();
+  }
+  return byKey;
+}
+
+function servicesOf(placed: readonly Placed[]): MachineView["services"] {
+  const shown = placed.filter(({ instance }) => !instance.expired);
+  const services = Array.from(
+    Map.groupBy(shown, ({ service }) => service),
+    ([name, here]) => {
+      const inUse = here.filter(({ instance }) => isAvailable(instance)).length;
+      return { name, instances: here.length, inUse, inUseElsewhere: here[0]!.inUseCount - inUse };
+    },
+  );
+  return services.sort((a, b) => compareText(a.name, b.name));
+}
+
+function isSameName(a: string, b: string): boolean {
+  return a.toLowerCase() === b.toLowerCase();
+}

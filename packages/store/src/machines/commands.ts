@@ -1,0 +1,166 @@
+import { CATALOG_META, definitionOf, joinConflict } from "@dister/model";
+import {
+  LIMITS,
+  MACHINE_MODES,
+  type Machine,
+  type MachineCommand,
+  type MachineJoinCommand,
+  type MachineModeCommand,
+  type MachineSetCommand,
+} from "@dister/types";
+import { choice, flag, uint } from "../codec/codec.ts";
+import { optional, struct } from "../codec/composite.ts";
+import { type ApplyContext, busy, type CommandDefinitions, Rejection } from "../core/command.ts";
+import { NAME } from "../core/fields.ts";
+import { Demand } from "../core/ledger.ts";
+import { addLease, countLease, endLeases, type LeasesState } from "../leases/lease-changes.ts";
+import { deleteInstances } from "../services/apply-services.ts";
+import { putMachine, removeMachine, updateDrains, updatePresence } from "../services/machine-changes.ts";
+import { machineBytes } from "../services/machines.ts";
+import { setInstances } from "../services/registration.ts";
+import { ADDRESS, ALIASES, META, PLACE, REASON } from "./table.ts";
+
+type Context = ApplyContext<LeasesState>;
+type Join = Omit<MachineJoinCommand, "type">;
+
+const NEW_MACHINE: Omit<Machine, "name" | "address" | "modifyIndex"> = { aliases: [], mode: "active", meta: {} };
+
+export const MACHINE_COMMANDS: CommandDefinitions<MachineCommand["type"], LeasesState> = {
+  machineJoin: {
+    tag: 24,
+    since: 2,
+    codec: struct({
+      ...{ name: NAME, address: ADDRESS, aliases: ALIASES, agent: NAME, place: PLACE },
+      ...{ isMember: flag, isCopy: flag, knownAddress: optional(ADDRESS) },
+      ...{ leaseMs: uint(LIMITS.leaseTtlMsMax), keepsAddress: flag },
+    }),
+    // An agent must be able to return to a cluster whose memory is full.
+    grows: "nothing",
+    apply: join,
+  },
+  machineSet: {
+    tag: 25,
+    since: 2,
+    codec: struct({ name: NAME, address: ADDRESS, meta: META }),
+    grows: "services",
+    apply: set,
+  },
+  machineMode: {
+    tag: 26,
+    since: 2,
+    codec: struct({
+      name: NAME,
+      mode: choice(MACHINE_MODES),
+      reason: optional(REASON),
+      member: optional(struct<Pick<Machine, "address" | "aliases">>({ address: ADDRESS, aliases: ALIASES })),
+    }),
+    grows: "nothing",
+    apply: setMode,
+  },
+  machineDelete: {
+    tag: 27,
+    since: 2,
+    codec: struct({ name: NAME }),
+    grows: "nothing",
+    apply: ({ name }, context) => deleteMachine(context, context.state.machines.get(name)),
+  },
+};
+
+/** @returns the number of removed machines. */
+export function deleteMachine(context: Context, machine: Machine | undefined): number {
+  if (machine === undefined) return 0;
+  removeMachine(context, machine);
+  if (machine.lease !== undefined) endLeases(context, [context.state.leases.get(machine.lease)!], false);
+  return 1;
+}
+
+function join(command: Join, context: Context): number {
+  const { state, caller } = context;
+  const { name, address, agent, place, leaseMs, isMember } = command;
+  const old = state.machines.get(name);
+  const oldLease = old?.lease === undefined ? undefined : state.leases.get(old.lease);
+  const hasOtherName = (state.machines.ofAgent(agent) ?? old) !== old;
+  const reason = hasOtherName ? `another machine has the id ${agent}` : joinConflict(command, old, oldLease, caller);
+  if (reason !== undefined) throw new Rejection("DISTER_ERR_CONFLICT", { reason });
+  if (old?.agent === undefined && state.machines.agentCount >= LIMITS.serviceNodesMax) {
+    throw busy("the table of machines", LIMITS.serviceNodesMax);
+  }
+
+  const keepsLease = oldLease?.ttlMs === leaseMs && !oldLease.isInherited;
+  const lease = { ttlMs: leaseMs, name: `agent ${name}`, ...(caller && { owner: caller }) };
+  const { awaySinceMs: _sinceMs, owner: _owner, ...kept } = old ?? NEW_MACHINE;
+  const machine = {
+    ...{ ...kept, name, address, agent, place, ...(caller && { owner: caller }) },
+    // A member gets its aliases when it is drained.
+    aliases: isMember ? kept.aliases : command.aliases,
+    lease: keepsLease ? oldLease.id : state.appliedLogId,
+  };
+  const demand = demandOf(machine, old);
+  if (!keepsLease) countLease(demand, lease, 1);
+  demand.assertRoom(context);
+
+  // The move comes first, because it can be rejected.
+  if (old?.agent === agent) moveInstances(context, command, old.address);
+  else if (old?.agent !== undefined) deleteInstances(context, state.services.ofAgent(old.agent));
+  if (!keepsLease) addLease(context, lease);
+  putMachine(context, name, machine);
+  updatePresence(context, [agent]);
+  if (machine.mode !== "active") updateDrains(context);
+  return 1;
+}
+
+/** Gives the new address of a machine to the instances of its agent that have the old one. */
+function moveInstances(context: Context, { agent, address, keepsAddress }: Join, from: string): void {
+  if (address === from) return;
+  const { services } = context.state;
+  const names = services.ofAgent(agent);
+  const moved = names.flatMap((name) => {
+    const instance = services.instance(name)!;
+    const field = instance.local === undefined ? "host" : "local";
+    const moves =
+      instance.meta?.[CATALOG_META.nodeAddress] !== undefined || (!keepsAddress && instance[field] === from);
+    return moves && !instance.expired
+      ? [{ name: name.service, node: [{ ...definitionOf(instance), [field]: address }] }]
+      : [];
+  });
+  setInstances({ ...context, caller: undefined }, { services: moved });
+  if (!keepsAddress)
+    deleteInstances(
+      context,
+      names.filter((name) => services.instance(name)!.expired),
+    );
+}
+
+function set({ name, address, meta }: Omit<MachineSetCommand, "type">, context: Context): number {
+  const { state, caller } = context;
+  const old = state.machines.get(name);
+  const base = old ?? { ...NEW_MACHINE, name, ...(caller && { owner: caller }) };
+  const machine = { ...base, meta, address: old?.agent === undefined ? address : old.address };
+  // A client node receives all machines in one reply, so together they have the limit of one service.
+  const addedBytes = machineBytes(machine) - (old === undefined ? 0 : machineBytes(old));
+  const [bytes, allowed] = [state.machines.bytes + addedBytes, LIMITS.serviceBytesMax];
+  if (addedBytes > 0 && bytes > allowed)
+    throw new Rejection("DISTER_ERR_TOO_LARGE", { field: "machines", bytes, allowed });
+  demandOf(machine, old).assertRoom(context);
+  putMachine(context, name, machine);
+  return 1;
+}
+
+/** @returns the number of changed instances. */
+function setMode({ name, mode, reason, member }: Omit<MachineModeCommand, "type">, context: Context): number {
+  const old = context.state.machines.get(name) ?? (member && { ...NEW_MACHINE, name, ...member });
+  if (old === undefined) throw new Rejection("DISTER_ERR_MACHINE_NOT_FOUND", { name });
+  if (mode === "active" && old.mode === mode) return 0;
+  const { reason: _reason, ...kept } = old;
+  const machine = { ...kept, mode, aliases: (member ?? old).aliases, ...(mode !== "active" && reason && { reason }) };
+  const wasOnlyDrain = member && mode === "active" && old.agent === undefined && Object.keys(old.meta).length === 0;
+  putMachine(context, name, wasOnlyDrain ? null : machine);
+  return updateDrains(context);
+}
+
+function demandOf(machine: Pick<Machine, "owner" | "meta">, old: Machine | undefined): Demand {
+  const demand = new Demand();
+  demand.add(machine.owner, "bytes", machineBytes(machine));
+  if (old !== undefined) demand.add(old.owner, "bytes", -machineBytes(old));
+  return demand;
+}

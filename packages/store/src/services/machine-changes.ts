@@ -1,0 +1,66 @@
+// Changes the record of a machine, and its instances with it.
+
+import { isMachineForgotten } from "@dister/model";
+import type { InstanceName, LeaseId, Machine } from "@dister/types";
+import { changeInstances, deleteInstances, deleteServices } from "./apply-services.ts";
+import type { Context } from "./service-edit.ts";
+import { afterSilence, onItsMachine } from "./silence.ts";
+
+/** Stores a machine and emits its event. Its instances do not change. @param given - null removes it. */
+export function putMachine({ state, events }: Context, name: string, given: Omit<Machine, "modifyIndex"> | null): void {
+  const previous = state.machines.get(name) ?? null;
+  const machine = given && { ...given, modifyIndex: state.applied.index };
+  state.machines.replace(name, machine);
+  events.push({ type: "machine", logId: state.appliedLogId, machine, previous });
+}
+
+/** Marks the machines of ending leases as away. */
+export function endAgentLeases(context: Context, leases: readonly LeaseId[]): void {
+  const { machines, logTimeMs } = context.state;
+  const away = leases.flatMap((id) => machines.ofLease(id) ?? []);
+  for (const { lease: _lease, ...machine } of away)
+    putMachine(context, machine.name, { ...machine, awaySinceMs: logTimeMs });
+  updatePresence(
+    context,
+    away.map(({ agent }) => agent!),
+  );
+}
+
+/** Updates the instances of agents that have gone or returned. Those that are already silent get a new time as the last resort. */
+export function updatePresence(context: Context, agents: readonly string[]): void {
+  const names = agents.flatMap((agent) => context.state.services.ofAgent(agent));
+  changeInstances(context, names, (old, settings) => {
+    const next = onItsMachine(context, settings, old);
+    return next.lastResortUntilMs === undefined ? next : afterSilence(context, settings, next, next);
+  });
+}
+
+/** Gives every instance the mode of its machine. @returns the number of changed instances. */
+export function updateDrains(context: Context): number {
+  return changeInstances(context, withWrongDrain(context), (old, settings) => onItsMachine(context, settings, old));
+}
+
+/** Removes a machine and the instances of its agent. The caller ends its lease. */
+export function removeMachine(context: Context, { name, agent, mode }: Machine): void {
+  if (agent !== undefined) deleteInstances(context, context.state.services.ofAgent(agent));
+  putMachine(context, name, null);
+  if (mode === "active") return;
+  // A machine that has left must not get requests again, so its drain becomes that of each instance.
+  changeInstances(context, withWrongDrain(context), ({ machineDrained: _drained, ...instance }) => instance);
+}
+
+export function removeForgottenMachines(context: Context): void {
+  const { machines, logTimeMs } = context.state;
+  for (const machine of machines.values()) if (isMachineForgotten(machine, logTimeMs)) removeMachine(context, machine);
+}
+
+/** Runs when state version 2 begins. Release 0.1.0 stored machines as a service; their agents are away until they join again. */
+export function startMachines(context: Context): void {
+  deleteServices(context, ["consul.nodes"]);
+  const names = context.state.services.find(({ agent }) => agent !== undefined);
+  changeInstances(context, names, (old, settings) => onItsMachine(context, settings, old));
+}
+
+function withWrongDrain({ state }: Context): InstanceName[] {
+  return state.services.find((one) => (one.machineDrained ?? false) !== state.machines.drains(one));
+}

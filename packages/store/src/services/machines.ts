@@ -1,0 +1,85 @@
+import { compareText, machineKeyOf, machineKeys } from "@dister/model";
+import type { LeaseId, Machine, ServiceNode } from "@dister/types";
+import { type Tally, textBytes } from "../core/ledger.ts";
+import { RowMap, type Rows } from "../core/row-map.ts";
+
+/** Memory of a machine without metadata, and of each entry of its metadata besides the texts. */
+const MACHINE_BYTES = 700;
+const META_BYTES = 64;
+
+/** What a machine counts towards the share of its owner. */
+export function machineBytes({ meta }: Pick<Machine, "meta">): number {
+  return Object.entries(meta).reduce((sum, [name, value]) => sum + META_BYTES + textBytes(name + value), MACHINE_BYTES);
+}
+
+/** All machines. */
+export class Machines {
+  /** The sum of {@link machineBytes}. */
+  bytes = 0;
+  readonly #byName = new RowMap<string, Machine>();
+  readonly #byAgent = new Map<string, Machine>();
+  readonly #byLease = new Map<LeaseId, Machine>();
+  /** The number of drained machines with each of the `machineKeys`. */
+  readonly #drained = new Map<string, number>();
+  readonly #ledger: Tally;
+  #sorted: readonly Machine[] | undefined;
+
+  constructor(ledger: Tally) {
+    this.#ledger = ledger;
+  }
+
+  get rows(): Rows<Machine> {
+    return this.#byName;
+  }
+
+  get agentCount(): number {
+    return this.#byAgent.size;
+  }
+
+  get(name: string): Machine | undefined {
+    return this.#byName.get(name.toLowerCase());
+  }
+
+  ofAgent(agent: string): Machine | undefined {
+    return this.#byAgent.get(agent);
+  }
+
+  ofLease(lease: LeaseId): Machine | undefined {
+    return this.#byLease.get(lease);
+  }
+
+  /** Sorted by name; the same list until a machine changes. */
+  values(): readonly Machine[] {
+    this.#sorted ??= [...this.#byName.values()].sort((a, b) => compareText(a.name, b.name));
+    return this.#sorted;
+  }
+
+  /** Whether an instance is on a drained machine. */
+  drains(instance: ServiceNode): boolean {
+    return this.#drained.size > 0 && this.#drained.has(machineKeyOf(instance));
+  }
+
+  /** @param machine - null removes it. */
+  replace(name: string, machine: Machine | null): void {
+    const old = this.get(name);
+    this.#sorted = undefined;
+    if (machine === null) this.#byName.delete(name.toLowerCase());
+    else this.#byName.set(name.toLowerCase(), machine);
+    if (old?.agent !== undefined) this.#byAgent.delete(old.agent);
+    if (old?.lease !== undefined) this.#byLease.delete(old.lease);
+    if (machine?.agent !== undefined) this.#byAgent.set(machine.agent, machine);
+    if (machine?.lease !== undefined) this.#byLease.set(machine.lease, machine);
+    if (machine !== null) this.#count(machine, 1);
+    if (old !== undefined) this.#count(old, -1);
+  }
+
+  #count(machine: Machine, sign: 1 | -1): void {
+    this.bytes += sign * machineBytes(machine);
+    this.#ledger.add(machine.owner, "bytes", sign * machineBytes(machine));
+    for (const key of machine.mode === "active" ? [] : machineKeys(machine)) {
+      const count = (this.#drained.get(key) ?? 0) + sign;
+      if (count > 0) this.#drained.set(key, count);
+      else this.#drained.delete(key);
+    }
+  }
+}

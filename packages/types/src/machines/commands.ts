@@ -1,0 +1,48 @@
+import type { AgentPlace, Machine, MachineMode } from "./records.ts";
+
+/** What an agent says about itself, with the address at which a server sees it. */
+export interface AgentClaim extends Pick<Machine, "name" | "address" | "aliases"> {
+  readonly agent: string;
+  readonly place: AgentPlace;
+  /** The membership has already verified the name and the identity of a member. */
+  readonly isMember: boolean;
+  /** The process has been refused for so long that another agent with its key must be running. */
+  readonly isCopy: boolean;
+  /** The address that the cluster last confirmed to this process. */
+  readonly knownAddress?: string | undefined;
+}
+
+/**
+ * Gives a machine to an agent, with a lease. It replaces another agent that is away, whose instances are removed. If the address
+ * has changed, the instances of the agent move with it. Rejected with `DISTER_ERR_CONFLICT` as `joinConflict` describes.
+ */
+export interface MachineJoinCommand extends AgentClaim {
+  readonly type: "machineJoin";
+  readonly leaseMs: number;
+  /** The machine can still be reached at its previous address, so only instances that were registered without an address move. */
+  readonly keepsAddress: boolean;
+}
+
+/** Creates or replaces an external node of Consul's catalog. Of a machine with an agent, it replaces only `meta`. */
+export interface MachineSetCommand extends Pick<Machine, "name" | "address" | "meta"> {
+  readonly type: "machineSet";
+}
+
+/** Drains a machine with its present and future instances, or resumes it. Rejected with `DISTER_ERR_MACHINE_NOT_FOUND`. */
+export interface MachineModeCommand {
+  readonly type: "machineMode";
+  readonly name: string;
+  readonly mode: MachineMode;
+  readonly reason?: string | undefined;
+  /** Present for a member, which may have no record yet. */
+  readonly member?: Pick<Machine, "address" | "aliases"> | undefined;
+}
+
+/** Removes a machine with the lease and the instances of its agent. Its other instances stay drained if they are. */
+export interface MachineDeleteCommand {
+  readonly type: "machineDelete";
+  readonly name: string;
+}
+
+/** Commands for machines. */
+export type MachineCommand = MachineJoinCommand | MachineSetCommand | MachineModeCommand | MachineDeleteCommand;

@@ -1,0 +1,59 @@
+import { z } from "zod";
+import { LIMITS } from "../base/limits.ts";
+import { machineNeeds, only } from "../base/permission.ts";
+import { jsonBody, operation } from "../schema/operation.ts";
+import { count, listOf } from "../schema/reply.ts";
+import { text } from "../services/instance-schema.ts";
+import { ModeWrittenSchema } from "../services/replies.ts";
+import { WaitQuerySchema } from "../services/schemas.ts";
+import { MACHINE_MODES } from "./records.ts";
+
+const name = text(LIMITS.nameCharsMax).min(1);
+const mode = z.enum(MACHINE_MODES, { error: "active or draining" });
+
+const MachineViewSchema = z.object({
+  name: z.string(),
+  address: z.string().describe("Empty for a node that has a token but no record."),
+  role: z.enum(["server", "monitor", "client", "external"]).describe("`external`: from Consul's `catalog/register`."),
+  state: z
+    .enum(["alive", "away", "unknown"])
+    .describe("`away`: a member does not answer, or an agent has no lease. `unknown`: an external node."),
+  mode,
+  reason: z.string().exactOptional().describe("Why it is drained."),
+  owner: z.string().exactOptional().describe("Name of the token that owns the record."),
+  services: listOf(
+    z.object({
+      name: z.string(),
+      instances: count.describe("Its instances on this machine."),
+      inUse: count.describe("Those of them that callers can get."),
+      inUseElsewhere: count.describe(
+        "The instances in use on other machines. If there are none, a drain takes the last one.",
+      ),
+    }),
+  ).describe("Only the services that the caller can read."),
+});
+
+export const MACHINE_OPERATIONS = {
+  "machine.list": operation({
+    summary: "Returns the machines with their services",
+    query: z.strictObject({ name: name.optional().describe("Only this machine.") }),
+    reply: listOf(MachineViewSchema),
+    needs: ({ query }) => (query.name === undefined ? only("observe")() : machineNeeds(query.name, "observe")),
+  }),
+  "machine.setMode": operation({
+    summary: "Takes a machine with all its instances out of use, or puts it back",
+    query: WaitQuerySchema,
+    body: jsonBody(
+      z.strictObject({
+        name,
+        mode,
+        reason: text(LIMITS.reportOutputCharsMax)
+          .regex(/^\P{Cc}*$/u, { error: "one line" })
+          .optional(),
+      }),
+    ),
+    reply: ModeWrittenSchema,
+    needs: ({ body }) => machineNeeds(body.name),
+    waitMs: ({ wait }) => wait,
+  }),
+};

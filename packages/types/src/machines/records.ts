@@ -1,0 +1,43 @@
+import type { LeaseId } from "../base/ids.ts";
+
+/** The instances of a machine are out of use while it is `draining`. */
+export const MACHINE_MODES = Object.freeze(["active", "draining"] as const);
+/** Whether a machine is in use. */
+export type MachineMode = (typeof MACHINE_MODES)[number];
+
+/** Distinguishes an agent from a copy of its data folder. A folder has a lock, so only one running process has both values. */
+export interface AgentPlace {
+  /** Identifies the data folder within its file system. */
+  readonly folder: string;
+  /** Identifies the running system. A reboot changes it. */
+  readonly boot: string;
+}
+
+/** A machine in the state machine. A member has a record only if it has been an agent, is drained, or has metadata. */
+export interface Machine {
+  /** Unique, whatever its case. */
+  readonly name: string;
+  readonly address: string;
+  /** Verified addresses, and for a member its id. An instance without an agent is on this machine if it has one of them. */
+  readonly aliases: readonly string[];
+  readonly mode: MachineMode;
+  /** From Consul's `catalog/register`. */
+  readonly meta: Readonly<Record<string, string>>;
+  /** Index of the entry that last changed it. */
+  readonly modifyIndex: number;
+  /** Why it is drained. */
+  readonly reason?: string;
+  /** Name of the token that created the record, or with which its agent has joined. */
+  readonly owner?: string;
+  /** Id of its agent. A machine without an agent is a member, or an external node of Consul's catalog. */
+  readonly agent?: string;
+  /** Where the agent ran when it last joined. */
+  readonly place?: AgentPlace;
+  /** The lease of the agent; absent while the agent is away. */
+  readonly lease?: LeaseId;
+  /** Present while the agent is away: the log time at which its lease ended. */
+  readonly awaySinceMs?: number;
+}
+
+/** What Consul's clients and DNS can see of a machine. */
+export type PublicMachine = Omit<Machine, "owner" | "place">;

@@ -89,7 +89,7 @@ const LAYERS = {
   "packages/wire": ["codec", "tls", "connection", "peers"],
   "packages/health": ["probes", "scheduler"],
   "packages/log": ["format", "file-system", "files", "checks", "recovery", "store", "dump"],
-  "packages/consul": ["base", "definitions", "calls", "filter", "kv", "services"],
+  "packages/consul": ["base", "definitions", "calls", "filter", "kv", "services", "outage"],
   "packages/client": [
     ...["connection", "kv", "services/instances\\.ts", "watches"],
     ...["coordination", "services", "config", "rollout", "admin"],

@@ -9,7 +9,7 @@ import { EXIT, exitCodeOf, stoppedCodeOf } from "./exit-code.ts";
 import { type OpenLogger, openLogger } from "./logging/logger.ts";
 import { shrinkHeap } from "./machine/heap-size.ts";
 import { startNotifier } from "./machine/systemd.ts";
-import { openNode, type RunningNode } from "./node/node.ts";
+import { type Outputs, openNode, type RunningNode } from "./node/node.ts";
 import { openTerminal } from "./offline/terminal.ts";
 import { VERSION } from "./version.ts";
 
@@ -38,9 +38,11 @@ async function main(): Promise<void> {
   const withSecret = fileWithSecret(sources);
   if (withSecret !== undefined) warnIfReadable(withSecret, "Secret", log.logger);
   const notifyStarted = startNotifier(log.logger);
-  const opening = openNode(config, { ...log, onWaiting: notifyStarted }).catch((error: unknown) => {
+  const left = Promise.withResolvers<void>();
+  const outputs = { ...log, onWaiting: notifyStarted, onLeft: left.resolve };
+  const opening = openNode(config, outputs).catch((error: unknown) => {
     if (!isDisterError(error) || !("leader" in error.details)) throw error;
-    return joinAgain(config, log, error);
+    return joinAgain(config, outputs, error);
   });
   const reload = (): void =>
     void opening.then(
@@ -50,7 +52,7 @@ async function main(): Promise<void> {
   // Without certificates and service files, SIGHUP ends the process, as is the default.
   if (config.Tls.cert !== "" || config.Agent.folder !== "") process.on("SIGHUP", reload);
   let running = await opening;
-  stopOnSignals(() => running.stop(), log);
+  stopOnSignals(() => running.stop(), left.promise, log);
   notifyStarted();
   // It runs on every machine, and is idle on most.
   if (config.Role === ROLE.client) shrinkHeap();
@@ -62,7 +64,7 @@ async function main(): Promise<void> {
       process.exit(stoppedCodeOf(error));
     }
     await running.stop();
-    running = await joinAgain(config, log, error);
+    running = await joinAgain(config, outputs, error);
   }
 }
 
@@ -77,19 +79,22 @@ function reportLostOutput(): void {
 }
 
 /** Moves the data aside and starts a new member. */
-async function joinAgain(config: Config, log: OpenLogger, cause: DisterError): Promise<RunningNode> {
+async function joinAgain(config: Config, outputs: Outputs, cause: DisterError): Promise<RunningNode> {
   const { moveDataAside } = await import("./node/member.ts");
   const { aside } = await moveDataAside(config.SavePath);
-  log.logger.error("data directory moved aside, joining as a new member", { reason: cause.message, aside });
+  outputs.logger.error("data directory moved aside, joining as a new member", { reason: cause.message, aside });
   // The first node of a cluster can have no peers and `MinNode` 1, and would found an empty cluster.
   const { leader } = cause.details;
   const Peers = typeof leader === "string" ? [...config.Peers, leader] : config.Peers;
-  return openNode({ ...config, Peers, MinNode: Math.max(config.MinNode, 3) }, log);
+  return openNode({ ...config, Peers, MinNode: Math.max(config.MinNode, 3) }, outputs);
 }
 
-function stopOnSignals(stopNode: () => Promise<void>, log: OpenLogger): void {
+function stopOnSignals(stopNode: () => Promise<void>, left: Promise<void>, log: OpenLogger): void {
   let stopping = false;
+  let hasLeft = false;
   const stop = (reason: string): void => {
+    // After `ExecStop=consul leave`, systemd sends SIGTERM too.
+    if (stopping && hasLeft) return;
     if (stopping) return process.exit(EXIT.failed);
     stopping = true;
     log.logger.info("stopping", { reason });
@@ -106,6 +111,10 @@ function stopOnSignals(stopNode: () => Promise<void>, log: OpenLogger): void {
       },
     );
   };
+  void left.then(() => {
+    hasLeft = true;
+    stop("consul leave");
+  });
   process.on("SIGTERM", () => stop("SIGTERM"));
   process.on("SIGINT", () => stop("SIGINT"));
   // A node of `dister up` ends with its parent process.

@@ -17,23 +17,28 @@ import {
 } from "@dister/types";
 import { ConsulError, errorReply, unsupported } from "./base/errors.ts";
 import { Fields, parseJson } from "./base/fields.ts";
+import { decodedPath } from "./base/ids.ts";
 import { BlockingQueries } from "./calls/blocking-queries.ts";
 import { Catalog } from "./calls/catalog.ts";
 import type { Call, Routes } from "./calls/route.ts";
 import { kvRoutes } from "./kv/kv-routes.ts";
 import { sessionRoutes } from "./kv/session-routes.ts";
+import { briefingRoutes } from "./outage/briefing.ts";
 import { agentRoutes } from "./services/agent-routes.ts";
 import { catalogReads } from "./services/catalog-reads.ts";
 import { catalogRoutes } from "./services/catalog-routes.ts";
+import { type Daemon, daemonRoutes } from "./services/daemon-routes.ts";
 import { healthRoutes } from "./services/health-routes.ts";
 import { Registrar } from "./services/registrar.ts";
-import { statusRoutes } from "./status-routes.ts";
+import { statusRoutes } from "./services/status-routes.ts";
 
 export interface ConsulComponents {
   readonly backend: Backend;
   readonly clock: Clock;
   readonly rng: Pick<Rng, "next">;
   readonly logger: Logger;
+  /** Without it, the routes to reload and to leave do not exist. */
+  readonly daemon?: Daemon;
 }
 
 export interface ConsulOptions {
@@ -48,7 +53,7 @@ const RENEWAL = /\/(?:session\/renew|check\/(?:pass|warn|fail|update))\/$/;
 /** Routes for every caller, whatever its token. */
 const OPEN = /^GET \/v1\/(?:status\/|catalog\/datacenters)/;
 /** Routes with lists, which are empty for a caller without a token. */
-const LISTS = /^GET \/v1\/(?:kv\/|catalog\/|health\/|session\/|agent\/(?:services|checks|members)$)/;
+const LISTS = /^GET \/v1\/(?:kv\/|catalog\/|health\/|session\/|agent\/(?:services|checks|members|dister-briefing)$)/;
 /** Parameters that would change the result. */
 const UNSUPPORTED = ["hash", "peer", "sameness-group"];
 
@@ -61,7 +66,7 @@ export class ConsulApi implements HttpAdapter {
   readonly #handlers = new Map<string, Map<string, Routes[keyof Routes]>>();
 
   constructor(components: ConsulComponents, { datacenter = "dc1", legacyGet = false }: ConsulOptions = {}) {
-    const { backend } = components;
+    const { backend, daemon } = components;
     this.#components = components;
     this.#queries = new BlockingQueries(components);
     this.#catalog = new Catalog(components.backend, datacenter);
@@ -75,6 +80,8 @@ export class ConsulApi implements HttpAdapter {
       catalogRoutes,
       catalogReads,
       healthRoutes,
+      briefingRoutes,
+      (): Routes => (daemon === undefined ? {} : daemonRoutes(parts, daemon)),
     ]) {
       for (const [route, handler] of Object.entries(routesOf(parts, registrar))) {
         const [method, path] = route.split(" ") as [string, string];
@@ -138,7 +145,7 @@ export class ConsulApi implements HttpAdapter {
 
   #match({ method, url }: AdapterRequest) {
     const [encoded = ""] = url.split("?", 1);
-    const rest = encoded.startsWith("/v1/") ? decoded(encoded.slice("/v1/".length)) : "";
+    const rest = encoded.startsWith("/v1/") ? decodedPath(encoded.slice("/v1/".length)) : "";
     const path = [...this.#handlers.keys()].find((one) =>
       one.endsWith("/") ? `${rest}/`.startsWith(one) : rest === one,
     );
@@ -190,12 +197,4 @@ export function secretOf({ headers, caller }: AdapterRequest, query: URLSearchPa
 export function effectOf(route: string): Effect {
   if (RENEWAL.test(route)) return "renewal";
   return route.startsWith("GET ") ? "read" : "command";
-}
-
-function decoded(path: string): string {
-  try {
-    return decodeURIComponent(path);
-  } catch {
-    throw new ConsulError(400, "Invalid URL path: expected UTF-8 in percent-encoding");
-  }
 }

@@ -8,13 +8,17 @@ import {
   type RelayedRequest,
 } from "@dister/types";
 import { errorReply } from "./base/errors.ts";
+import { decodedPath } from "./base/ids.ts";
 import { WAIT_MS_MAX, waitMsOf } from "./calls/blocking-queries.ts";
 import { type ConsulOptions, effectOf, LEGACY_GET, secretOf } from "./consul-api.ts";
+import { type Daemon, LEAVE_WAIT_MS } from "./services/daemon-routes.ts";
 
 /** Writes that have the same result if they are executed twice in a row. A second removal would be answered with 404. */
 const REPEATABLE = /^\/v1\/(?:agent\/(?!\w+\/deregister)|catalog\/|session\/(?:renew|destroy)\/)/;
 /** The start of a path that continues with the id of a session, a service, or a check. */
 const NAMED_ROUTE = /^\/v1\/(?:session|agent\/\w+)\/\w+\//;
+/** Requests that would let the agent join again. */
+const JOINING = /^PUT \/v1\/(?:agent\/|session\/create)/;
 const TOKEN = /(?<=[?&])token=[^&]*&?/g;
 const WAIT = /(?<=[?&])wait=[^&]*&?/g;
 
@@ -23,8 +27,11 @@ export class ConsulRelay implements HttpAdapter {
   readonly #relay: AdapterRelay;
   readonly #legacyGet: boolean;
   readonly #stopped = new AbortController();
+  readonly #daemon: Daemon | undefined;
+  #isLeaving = false;
 
-  constructor(relay: AdapterRelay, { legacyGet = false }: Pick<ConsulOptions, "legacyGet"> = {}) {
+  constructor(relay: AdapterRelay, { legacyGet = false }: Pick<ConsulOptions, "legacyGet"> = {}, daemon?: Daemon) {
+    this.#daemon = daemon;
     this.#relay = relay;
     this.#legacyGet = legacyGet;
   }
@@ -49,7 +56,7 @@ export class ConsulRelay implements HttpAdapter {
       const later = (elapsedMs: number): string => (waitMs === undefined ? url : withWait(url, waitMs - elapsedMs));
       const repeatUrl = method === "GET" || REPEATABLE.test(path) ? later : undefined;
       const signal = waits ? AbortSignal.any([request.signal, this.#stopped.signal]) : request.signal;
-      return await this.#relay.send({
+      return await this.#send(`${method} ${decodedPath(path)}`, {
         method,
         url,
         repeatUrl,
@@ -72,6 +79,19 @@ export class ConsulRelay implements HttpAdapter {
 
   stop(): void {
     this.#stopped.abort();
+  }
+
+  /** Relays a request, and acts on the daemon once a server has accepted the rights of the caller. */
+  async #send(line: string, request: RelayedRequest): Promise<AdapterReply> {
+    if (this.#isLeaving && JOINING.test(line)) throw new DisterError("DISTER_ERR_STOPPED", { what: "the agent" });
+    const reply = await this.#relay.send(request);
+    if (reply.status !== 200 || this.#daemon === undefined) return reply;
+    if (line === "PUT /v1/agent/reload") this.#daemon.reload();
+    if (line !== "PUT /v1/agent/leave") return reply;
+    this.#isLeaving = true;
+    const url = "/v1/agent/leave?agent-stopped";
+    const removal = { ...request, url, repeatUrl: () => url, waitMs: LEAVE_WAIT_MS, signal: this.#stopped.signal };
+    return this.#daemon.leave(() => this.#relay.send(removal));
   }
 }
 

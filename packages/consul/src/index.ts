@@ -2,3 +2,5 @@ export { ConsulApi, type ConsulComponents, type ConsulOptions } from "./consul-a
 export { ConsulRelay } from "./consul-relay.ts";
 export { type ImportedServices, servicesOfFile } from "./definitions/service-file.ts";
 export { instancesOfFolder } from "./definitions/service-folder.ts";
+export { type KeepingComponents, KeepingRelay } from "./outage/keeping-relay.ts";
+export type { Daemon } from "./services/daemon-routes.ts";

@@ -59,6 +59,7 @@ export class Agent {
         end: () => undefined,
       }),
       renew: async (id) => store.lease(id) ?? Promise.reject(new DisterError("DISTER_ERR_LEASE_NOT_FOUND", { id })),
+      waitForCallers: async () => undefined,
       report: async () => undefined,
     };
     this.#api = new ConsulApi(

@@ -1,13 +1,13 @@
 import { rulesOf } from "@dister/model";
 import type { Store } from "@dister/store";
-import { type BackendCall, DisterError, type Permission, RIGHTS, type Rule } from "@dister/types";
+import { type BackendCall, DisterError, type Permission, RIGHTS, type Rule, tokenIdOf } from "@dister/types";
 
-/** Access control by the tokens of a store, in which the name of a token is its secret. */
+/** Access control by the tokens of a store, in which the name of a token is its secret, and so is any secret with its id. */
 export function rightsOf(store: Store, secret: string | undefined): Omit<BackendCall, "write" | "end"> {
   const rules = (): readonly Rule[] => {
     const access = store.access();
     if (access.tokens.size === 0) return RIGHTS;
-    const token = [...access.tokens.values()].find(({ name }) => name === secret);
+    const token = [...access.tokens.values()].find(({ id, name }) => name === secret || id === tokenIdOf(secret ?? ""));
     if (token === undefined) throw new DisterError("DISTER_ERR_TOKEN", { got: "an unknown token" });
     return rulesOf(token, access);
   };

@@ -1,3 +1,8 @@
+import { existsSync } from "node:fs";
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { replaceFile } from "@dister/certificates";
+import type { Daemon } from "@dister/consul";
 import type { DnsBackend } from "@dister/dns";
 import { retry } from "@dister/model";
 import type { ApiOptions, ClientNode, MemberNode } from "@dister/server";
@@ -12,6 +17,7 @@ import {
   writtenAddress,
 } from "@dister/types";
 import type { Config } from "@dister/types/schemas";
+import { dataFolders } from "../offline/data-folders.ts";
 
 interface AdapterParts {
   readonly clock: Clock;
@@ -21,6 +27,9 @@ interface AdapterParts {
   readonly config: Config;
   readonly api: ApiOptions;
   readonly closers: (() => unknown)[];
+  readonly reloadCertificates: () => void;
+  /** Stops the node after its machine has left. */
+  readonly onLeft: () => void;
 }
 
 interface Listener {
@@ -40,7 +49,10 @@ export async function openMemberAdapters(node: MemberNode, parts: AdapterParts):
   let loaded: Promise<HttpAdapter> | undefined;
   const load = async (): Promise<HttpAdapter> => {
     const { ConsulApi } = await import("@dister/consul");
-    return new ConsulApi({ ...parts, backend }, { datacenter, legacyGet: Consul.legacyGet });
+    return new ConsulApi(
+      { ...parts, backend, daemon: daemonOf(agents.own, parts) },
+      { datacenter, legacyGet: Consul.legacyGet },
+    );
   };
   agents.adapter = () => (loaded ??= load());
   if (Consul.port > 0) {
@@ -72,14 +84,36 @@ export async function openClientAdapters(node: ClientNode, parts: AdapterParts):
   const { Consul, Dns, Agent } = parts.config;
   if (Dns.port > 0) await openDns(node, node.catalog(Agent.token || undefined), parts);
   if (Consul.port > 0) {
-    const { ConsulRelay } = await import("@dister/consul");
-    const adapter = new ConsulRelay(node.relay, Consul);
+    const { ConsulRelay, KeepingRelay } = await import("@dister/consul");
+    const path = join(dataFolders(parts.config.SavePath).folder, "agent.json");
+    const file = {
+      read: async () => (existsSync(path) ? readFile(path, "utf8") : undefined),
+      write: (text: string) => replaceFile(path, text, 0o600),
+    };
+    const components = { ...parts, file, relay: node.relay, rules: () => node.rulesLogId };
+    const relay = new KeepingRelay(components, Agent.token || undefined);
+    await relay.start();
+    parts.closers.push(() => relay.stop());
+    const adapter = new ConsulRelay(relay, Consul, daemonOf(node.agent, parts));
     await open(
       "Consul",
       new AdapterServer({ ...parts, accounts: node.accounts, adapter }, { ...parts.api, ...Consul }),
       parts,
     );
   }
+}
+
+export function daemonOf(agent: ClientNode["agent"], { reloadCertificates, onLeft }: AdapterParts): Daemon {
+  return {
+    reload() {
+      reloadCertificates();
+      agent.reload();
+    },
+    leave(remove) {
+      agent.stop();
+      return remove().finally(onLeft);
+    },
+  };
 }
 
 async function openDns({ metrics }: MemberNode | ClientNode, backend: DnsBackend, parts: AdapterParts): Promise<void> {

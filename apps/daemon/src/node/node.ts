@@ -26,7 +26,7 @@ import { machineNetwork } from "../machine/machine-network.ts";
 import { DamagedStart } from "../offline/damaged-start.ts";
 import { assertFinished, dataFolders, LOCK_NAME } from "../offline/data-folders.ts";
 import { VERSION } from "../version.ts";
-import { openClientAdapters } from "./adapters.ts";
+import { daemonOf, openClientAdapters } from "./adapters.ts";
 import { CertificateRenewal, type RenewedNode } from "./certificate-renewal.ts";
 import { Handshakes } from "./handshakes.ts";
 import type { KnownServer } from "./known-servers.ts";
@@ -37,11 +37,13 @@ const HEAP_BYTES = lastingHeapBytes(getHeapStatistics().heap_size_limit);
 const FOUNDING_MS = 10_000;
 
 /** Where a node writes its log and its audit trail, and what it reports to its process. */
-interface Outputs {
+export interface Outputs {
   readonly logger: Logger;
   readonly audit: ApiOptions["audit"];
   /** Called if the start has to wait for a server, which can take any time. */
   readonly onWaiting?: () => void;
+  /** Called after `consul leave`, and has to stop the node. By default, the node closes itself. */
+  readonly onLeft?: () => void;
 }
 
 /** A running node. */
@@ -116,7 +118,7 @@ async function closeAll(closers: (() => unknown)[]): Promise<void> {
 }
 
 async function compose(config: Config, outputs: Outputs, closers: (() => unknown)[]): Promise<RunningNode> {
-  const { logger, audit } = outputs;
+  const { logger, audit, onLeft = () => void closeAll(closers).catch(() => undefined) } = outputs;
   const fileSystem: FileSystem = new NodeFileSystem(takeFileLock);
   const place = dataFolders(config.SavePath);
   assertFinished(fileSystem, place);
@@ -154,15 +156,13 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
   const network = machineNetwork;
   const parts = { identity, self, transport: peers, rpc: peers, network, clock, scheduler, rng, logger, host };
   const api = { ...apiOptions(config), audit, tls: tls && (() => tls.current.context) };
-  const adapters = { scheduler, clock, rng, logger, config, api, closers };
+  const reloadCertificates = (): void => void tls?.reload();
+  const adapters = { scheduler, clock, rng, logger, config, api, closers, reloadCertificates, onLeft };
   const started = (node: RunningNode["node"], url: string, failed: Promise<never>): RunningNode => {
     const { ports } = self.info();
     renewal?.start(renewedNode(node, async () => tls?.reload()));
     closers.push(() => renewal?.stop());
-    const reload = (): void => {
-      void tls?.reload();
-      (node instanceof ClientNode ? node.agent : node.agents.own).reload();
-    };
+    const { reload } = daemonOf(node instanceof ClientNode ? node.agent : node.agents.own, adapters);
     return { url, ports, id: nodeId, node, failed, reload, stop: () => closeAll(closers) };
   };
   if (role === ROLE.client) {

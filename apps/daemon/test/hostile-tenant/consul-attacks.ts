@@ -11,6 +11,7 @@ import {
   pairs,
   readUntil,
   sendAll,
+  TestedElsewhere,
   times,
 } from "./attack.ts";
 import { get, post, put } from "./attacker.ts";
@@ -28,6 +29,11 @@ export const CONSUL_ATTACKS = {
       expectRefusal(answer, { status: 400 });
     },
   },
+  // It takes an outage.
+  agentKeptBytesMax: new TestedElsewhere(
+    "packages/consul/test/outage.test.ts",
+    "a token that has filled its half is refused, and displaces nothing",
+  ),
   consulBodyBytesMax: {
     "the largest registration": largest(
       LIMITS.consulBodyBytesMax,

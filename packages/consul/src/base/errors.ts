@@ -22,6 +22,9 @@ const NO_LEADER: ReadonlySet<ErrorCode> = new Set([
   "DISTER_ERR_PEER_UNREACHABLE",
 ]);
 
+/** Marks an error that ends by itself, which its status does not show. An agent then repeats a kept request. */
+export const RETRYABLE_HEADER = "X-Dister-Retryable";
+
 /** Every failure of the cluster is a 500: Patroni repeats a request after that, but demotes its primary after a 503. */
 export function errorReply(error: unknown): AdapterReply {
   if (error instanceof ConsulError) return text(error.consulStatus, error.message);
@@ -30,9 +33,12 @@ export function errorReply(error: unknown): AdapterReply {
   if (status === 401 || status === 403)
     return text(403, `Permission denied: ${message.replace(/^permission denied: /, "")}`);
   if (status === 405) return text(status, message, { Allow: String(details["allowed"]) });
-  if (status === 400 || status === 404 || status === 413 || status === 429) return text(status, message);
-  if (code === "DISTER_ERR_UNKNOWN_OUTCOME") return text(500, "No cluster leader: the write may still be applied");
-  return text(500, NO_LEADER.has(code) ? "No cluster leader" : message);
+  // A full state or disk needs an operator, and must not hold up the reports that wait behind a registration.
+  const marks = error.retryable && status !== 507 ? { [RETRYABLE_HEADER]: "true" } : {};
+  if (status === 400 || status === 404 || status === 413 || status === 429) return text(status, message, marks);
+  if (code === "DISTER_ERR_UNKNOWN_OUTCOME")
+    return text(500, "No cluster leader: the write may still be applied", marks);
+  return text(500, NO_LEADER.has(code) ? "No cluster leader" : message, marks);
 }
 
 function text(status: number, message: string, headers = {}): AdapterReply {

@@ -1,5 +1,6 @@
 import { CATALOG_META, escapedId, nodeNameOf } from "@dister/model";
 import { type InstanceConfig, SERVICE_NAME } from "@dister/types";
+import { ConsulError } from "./errors.ts";
 
 /** The name of a service in dister: in lower case, because Consul ignores it, and with other characters encoded as in a URL. */
 export function foldedName(name: string): string {
@@ -32,4 +33,12 @@ export function serviceIdOf(instance: InstanceConfig): string {
 /** The id of a check that has none of its own. */
 export function defaultCheckId(serviceId: string, at: number, count: number): string {
   return count === 1 ? `service:${serviceId}` : `service:${serviceId}:${at + 1}`;
+}
+
+export function decodedPath(path: string): string {
+  try {
+    return decodeURIComponent(path);
+  } catch {
+    throw new ConsulError(400, "Invalid URL path: expected UTF-8 in percent-encoding");
+  }
 }

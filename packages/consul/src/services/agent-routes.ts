@@ -52,9 +52,7 @@ function changeRoutes({ catalog }: RouteParts, registrar: Registrar): Routes {
       await access.require([{ right: "service:write", name: draft.service }]);
       draft.agent = await joinAgent();
       const old = registrar.stored(draft);
-      const replaces =
-        query.has("replace-existing-checks") && booleanOf(query.get("replace-existing-checks") || "true");
-      if (old !== undefined && !replaces) draft.keepChecks(old);
+      if (old !== undefined && !replacesChecks({ query })) draft.keepChecks(old);
       draft.meta.set(CATALOG_META.reason, old?.meta?.[CATALOG_META.reason]);
       draft.setChecks(checksIn(fields).map(([check, id]) => checkDefinitionOf(check, id)));
       return registrar.save(access, [draft]);
@@ -110,8 +108,7 @@ function reportRoutes({ backend, catalog }: RouteParts): Routes {
     "PUT agent/check/fail/": (call) => report(call, "critical"),
     "PUT agent/check/update/": async (call) => {
       const fields = await call.fields();
-      if (fields.text("Status") === undefined) throw fields.invalid("Status", "passing, warning, critical");
-      return report(call, statusIn(fields), fields.text("Output"));
+      return report(call, updatedStatus(fields), fields.text("Output"));
     },
   };
 }
@@ -193,11 +190,28 @@ function found(catalog: Catalog, kind: Lookup["kind"], call: Call): Entry {
   const id = call.name;
   const entry = catalog.findForAgent({ kind, id }, call);
   if (entry !== undefined) return entry;
-  throw new ConsulError(404, `Unknown ${kind} ID "${id}". Ensure that the ${kind} ID is passed, not the ${kind} name.`);
+  throw unknownId(kind, id);
+}
+
+export function unknownId(kind: Lookup["kind"], id: string): ConsulError {
+  return new ConsulError(
+    404,
+    `Unknown ${kind} ID "${id}". Ensure that the ${kind} ID is passed, not the ${kind} name.`,
+  );
+}
+
+export function replacesChecks({ query }: Pick<Call, "query">): boolean {
+  return query.has("replace-existing-checks") && booleanOf(query.get("replace-existing-checks") || "true") === true;
+}
+
+/** The status in the body of `check/update`. */
+export function updatedStatus(fields: Fields): CheckStatus {
+  if (fields.text("Status") === undefined) throw fields.invalid("Status", "passing, warning, critical");
+  return statusIn(fields);
 }
 
 /** Undefined for the end of a maintenance. */
-function reasonOf({ query }: Call): string | undefined {
+export function reasonOf({ query }: Pick<Call, "query">): string | undefined {
   const enable = booleanOf(query.get("enable") ?? "");
   if (enable === undefined)
     throw new ConsulError(400, `${query.has("enable") ? "Invalid" : "Missing"} value for enable`);

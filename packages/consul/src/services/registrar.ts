@@ -189,7 +189,7 @@ function isSame(a: InstanceName, b: InstanceName): boolean {
   return a.service === b.service && a.id === b.id;
 }
 
-function oneLine(text: string): string {
+export function oneLine(text: string): string {
   return text
     .slice(0, LIMITS.reportOutputCharsMax)
     .replaceAll(/\p{Cc}/gu, " ")

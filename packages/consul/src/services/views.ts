@@ -97,7 +97,7 @@ export class CheckViews {
   }
 }
 
-function viewCheck({ id, name, status, notes, output, type }: CheckState, node: CatalogNode, entry?: Entry) {
+export function viewCheck({ id, name, status, notes, output, type }: CheckState, node: CatalogNode, entry?: Entry) {
   const ofService = entry?.service.name === NODE_CHECKS_SERVICE ? undefined : entry;
   return {
     Node: node.name,

@@ -1,6 +1,6 @@
 import type { Access, Authorization, Rule, Token } from "@dister/types";
 
-export function isExpired({ expiresMs }: Token, wallMs: number): boolean {
+export function isExpired({ expiresMs }: Pick<Token, "expiresMs">, wallMs: number): boolean {
   return expiresMs !== 0 && wallMs >= expiresMs;
 }
 

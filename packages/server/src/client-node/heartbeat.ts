@@ -61,6 +61,11 @@ export class Heartbeat {
     return this.#last?.memberIds?.includes(id) ?? true;
   }
 
+  /** Changes with the tokens and roles; undefined while no server is followed. */
+  get rulesLogId(): LogId | undefined {
+    return this.#following === null ? undefined : this.#last!.rulesLogId;
+  }
+
   get hasTokens(): boolean {
     return this.#parts.requiresTokens || (this.#last?.hasTokens ?? false);
   }

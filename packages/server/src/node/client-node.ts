@@ -190,6 +190,11 @@ export class ClientNode {
     return this.operations.health().reason ?? undefined;
   }
 
+  /** Changes with the tokens and roles of the cluster; undefined while no server with a leader answers. */
+  get rulesLogId(): number | undefined {
+    return this.#heartbeat.rulesLogId;
+  }
+
   /** The servers to which it is connected. */
   get servers(): readonly NodeInfo[] {
     return this.#servers.connected.filter(({ id }) => this.#heartbeat.isMember(id));

@@ -146,7 +146,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     "followers.acknowledged": (request) => propagation.acknowledgedHere(request),
     "followers.list": (target) => propagation.listHere(target),
   } satisfies Partial<PeerHandlers>;
-  const backend = new MemberBackend({ self, state, member, reads, control, writes, peers, clock });
+  const backend = new MemberBackend({ self, state, member, reads, control, writes, peers, propagation, clock });
 
   /** Ends all waits, and completes the other requests. */
   const close = async (): Promise<void> => {

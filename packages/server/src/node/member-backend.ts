@@ -7,6 +7,7 @@ import {
   type Consistency,
   DisterError,
   type Freshness,
+  type InstanceName,
   isDisterError,
   type Lease,
   type LeaseId,
@@ -23,9 +24,13 @@ import type { LeaseOwners } from "../dispatch/policy.ts";
 import { type AccessControl, RequestAuth } from "../dispatch/request-auth.ts";
 import { sendReports } from "../features/health/handlers.ts";
 import type { LeaseKeeper } from "../features/leases/lease-keeper.ts";
+import type { PropagationTracker } from "../features/watches/propagation.ts";
 import type { Gateway } from "../gateway/gateway.ts";
 import type { Reads } from "../gateway/reads.ts";
 import type { Peers } from "../peers/peers.ts";
+
+/** Callers that use DNS acknowledge nothing, so a wait for callers takes at least this time. */
+const DNS_WAIT_MS = 1_000;
 
 interface MemberBackendParts {
   readonly self: { readonly id: NodeId };
@@ -35,6 +40,7 @@ interface MemberBackendParts {
   readonly writes: Writes;
   readonly peers: Pick<Peers, "atLeader">;
   readonly reads: Reads;
+  readonly propagation: Pick<PropagationTracker, "waitUntilAcknowledged">;
   readonly clock: Clock;
 }
 
@@ -116,6 +122,12 @@ export class MemberBackend implements Backend {
 
   async renew(id: LeaseId): Promise<Lease> {
     return (await this.#parts.member.services.leases.renew([id]))[0]!;
+  }
+
+  async waitForCallers(removed: { logId: LogId; instances: readonly InstanceName[] }, waitMs: number): Promise<void> {
+    const changes = removed.instances.map((name) => ({ ...name, mode: "draining" as const }));
+    const options = { waitMs, minWaitMs: DNS_WAIT_MS, signal: new AbortController().signal };
+    await this.#parts.propagation.waitUntilAcknowledged({ logId: removed.logId, changes }, options);
   }
 
   async report(reports: readonly ServiceReport[]): Promise<void> {

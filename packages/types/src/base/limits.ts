@@ -227,6 +227,8 @@ export const LIMITS = Object.freeze({
   consulValueBytesMax: 512 * KIB,
   /** Any other body in the Consul API. */
   consulBodyBytesMax: 128 * KIB,
+  /** Requests that an agent keeps during an outage; it writes all of them for each new one. A token gets half. */
+  agentKeptBytesMax: 1024 * KIB,
   /** Operations of one transaction in the Consul API; as in Consul. */
   consulOperationsMax: 128,
   /** Keys of all its `get-tree` operations: each becomes a comparison in one log entry. */

@@ -1,9 +1,10 @@
 import type { ErrorCode } from "../base/errors.ts";
-import type { LeaseId, NodeId } from "../base/ids.ts";
+import type { LeaseId, LogId, NodeId } from "../base/ids.ts";
 import type { Permission, Right } from "../base/permission.ts";
 import type { Freshness } from "../cluster/freshness.ts";
 import type { Member } from "../cluster/membership.ts";
 import type { Lease } from "../leases/records.ts";
+import type { InstanceName } from "../services/commands.ts";
 import type { ServiceReport } from "../services/schemas.ts";
 import type { Command, CommandOutcome } from "./command.ts";
 import type { StateReader } from "./state-reader.ts";
@@ -35,6 +36,7 @@ export type BackendState = Pick<
   | "instance"
   | "machines"
   | "machineOfAgent"
+  | "instancesOfAgent"
   | "lease"
   | "leases"
   | "access"
@@ -95,6 +97,8 @@ export interface Backend {
   open(caller: Caller, name: string): BackendCall;
   /** @throws DisterError `DISTER_ERR_LEASE_NOT_FOUND`. */
   renew(id: LeaseId): Promise<Lease>;
+  /** Resolves when all callers have stopped using instances that a write has removed, or after `waitMs`. */
+  waitForCallers(removed: { logId: LogId; instances: readonly InstanceName[] }, waitMs: number): Promise<void>;
   /** Reports the status of `ttl` checks. */
   report(reports: readonly ServiceReport[]): Promise<void>;
 }

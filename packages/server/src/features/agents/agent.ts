@@ -1,5 +1,13 @@
 import { type Backoff, backoffMs, sleep, withJitter } from "@dister/model";
-import { type AgentPlace, type Clock, isDisterError, type Logger, type NodeInfo, type Rng } from "@dister/types";
+import {
+  type AgentPlace,
+  type Clock,
+  DisterError,
+  isDisterError,
+  type Logger,
+  type NodeInfo,
+  type Rng,
+} from "@dister/types";
 import { CONFIG_DEFAULTS } from "@dister/types/schemas";
 import type { HostNetwork } from "../../cluster/discovery/host-network.ts";
 import type { IdentityFile } from "../../cluster/identity/identity.ts";
@@ -122,6 +130,7 @@ export class Agent {
    */
   async join(): Promise<string> {
     const { clock } = this.#parts;
+    if (this.#stopped.signal.aborted) throw new DisterError("DISTER_ERR_STOPPED", { what: "the agent" });
     const attempt = () => this.#joinOnce();
     const id = await retryUntilKnown({ clock, holdMs: JOIN_HOLD_MS, requestId: "", isRead: true, attempt });
     void this.#run();

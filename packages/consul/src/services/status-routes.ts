@@ -1,10 +1,10 @@
 import { type CatalogNode, isAway, NODES_SCOPE } from "@dister/model";
 import { type Member, ROLE, writtenAddress } from "@dister/types";
-import { NS_PER_MS } from "./base/duration.ts";
-import { json, jsonList, type RouteParts, type Routes } from "./calls/route.ts";
-import { VisibleNames } from "./calls/visible-names.ts";
-import { SESSION_TTL_MS } from "./kv/session-routes.ts";
-import { nodeIdOf } from "./services/views.ts";
+import { NS_PER_MS } from "../base/duration.ts";
+import { json, jsonList, type RouteParts, type Routes } from "../calls/route.ts";
+import { VisibleNames } from "../calls/visible-names.ts";
+import { SESSION_TTL_MS } from "../kv/session-routes.ts";
+import { nodeIdOf } from "./views.ts";
 
 /** The version of Consul whose API this is; clients select features by it. */
 const VERSION = "1.15.0";
@@ -45,7 +45,7 @@ export function statusRoutes(parts: RouteParts): Routes {
   };
 }
 
-function viewSelf(node: CatalogNode, parts: RouteParts) {
+export function viewSelf(node: CatalogNode, parts: RouteParts) {
   const { backend, catalog, indexes } = parts;
   const isLeader = node.member?.id === backend.leader();
   return {

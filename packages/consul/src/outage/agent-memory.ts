@@ -1,0 +1,196 @@
+import { createHash } from "node:crypto";
+import { isExpired } from "@dister/model";
+import {
+  type AdapterReply,
+  ANONYMOUS,
+  assertNotNewer,
+  type Clock,
+  DisterError,
+  LIMITS,
+  type Logger,
+} from "@dister/types";
+import type { Inventory, ListedCheck, Rights } from "./briefing.ts";
+import { LocalCall, type LocalRequest } from "./local-call.ts";
+
+const FILE_VERSION = 1;
+const REPORT_ROUTE = /^check\/(?:pass|warn|fail|update)\//;
+const EXPIRED = { Status: "critical", Output: "TTL expired" } as const;
+
+export interface MemoryComponents {
+  /** Only the user of the daemon may be able to read it, because kept requests contain tokens. */
+  readonly file: {
+    /** Returns undefined if the file does not exist. */
+    read(): Promise<string | undefined>;
+    /** Replaces the file atomically and durably. */
+    write(text: string): Promise<void>;
+  };
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export interface Sent {
+  readonly url: string;
+  readonly body: string;
+  readonly secret?: string | undefined;
+}
+
+/** A PUT that the agent has acknowledged, and that no server has answered yet. */
+export interface KeptRequest extends Sent {
+  /** The name of its token. */
+  readonly owner: string;
+  /** The service that it changes; empty for the machine, and absent for a report. */
+  readonly serviceId?: string;
+  /** For the report of a TTL check. Its time is that of the wall clock, which continues during a restart. */
+  readonly report?: { readonly checkId: string; readonly wallMs: number; readonly ttlMs: number };
+}
+
+/**
+ * What the agent of a client node needs during an outage, and its file. `inventory` is the last one from a server, with all later
+ * changes through this agent, including the `kept` ones. `kept` is in the order of acknowledgment, and has at most one report for
+ * each check. `rights` are stored by the hash of a token, so the file contains a token only while one of its requests is kept.
+ */
+export class AgentMemory {
+  inventory: Inventory | undefined;
+  kept: readonly KeptRequest[] = [];
+  /** `rules` is the version of the cluster's access rules from which they were derived. */
+  rights = new Map<string, Rights & { readonly rules: number }>();
+  readonly #components: MemoryComponents;
+  #savedText = this.#text();
+  #saving = Promise.resolve();
+
+  constructor(components: MemoryComponents) {
+    this.#components = components;
+  }
+
+  /** An unusable file is logged, and counts as empty. */
+  async load(): Promise<void> {
+    try {
+      const text = await this.#components.file.read();
+      if (text === undefined) return;
+      const { version, inventory, kept, rights } = JSON.parse(text);
+      assertNotNewer("the file of the agent", { got: version, supported: FILE_VERSION });
+      [this.inventory, this.kept, this.rights, this.#savedText] = [inventory, [...kept], new Map(rights), text];
+    } catch (error) {
+      // The message of a syntax error quotes the text, which can be a token.
+      const reason = error instanceof SyntaxError ? "it is not JSON" : (error as Error).message;
+      this.#components.logger.error("the file of the agent is unusable", { reason });
+    }
+  }
+
+  /** Resolves when the present state, or a later one, is durable. */
+  save(): Promise<void> {
+    const write = async (): Promise<void> => {
+      const text = this.#text();
+      if (text !== this.#savedText) await this.#components.file.write(text);
+      this.#savedText = text;
+    };
+    this.#saving = this.#saving.then(write, write);
+    return this.#saving;
+  }
+
+  /** Returns undefined for a token that no server has confirmed to this agent. */
+  rightsOf(secret: string | undefined): Rights | undefined {
+    const anonymous = this.rights.get(keyOf(undefined));
+    return anonymous?.hasTokens === false ? anonymous : this.rights.get(keyOf(secret));
+  }
+
+  canAnswer(secret: string | undefined): boolean {
+    return this.inventory !== undefined && this.rightsOf(secret) !== undefined;
+  }
+
+  /** Answers in place of a server, and keeps a write. {@link canAnswer} must be true. */
+  async answer(request: LocalRequest, sent: Sent): Promise<AdapterReply> {
+    const rights = this.rightsOf(sent.secret)!;
+    const { token, prefixes } = rights;
+    const isList = request.route === "services" || request.route === "checks";
+    if (token !== undefined && isExpired(token, this.#components.clock.wallMs()))
+      throw new DisterError("DISTER_ERR_TOKEN", { got: "an expired token" });
+    if (sent.secret === undefined && Object.keys(prefixes).length === 0 && !isList)
+      throw new DisterError("DISTER_ERR_TOKEN", { got: "none" });
+    const before = this.#withExpiredChecks();
+    const call = new LocalCall(before, rights);
+    const reply = call.run(request, sent.body);
+    if (call.inventory === before) return reply;
+    const kept = this.#keptAfter(call, { ...sent, owner: token?.name ?? ANONYMOUS }, REPORT_ROUTE.test(request.route));
+    assertRoom(kept, LIMITS.agentKeptBytesMax);
+    const own = kept.filter(({ owner }) => owner === (token?.name ?? ANONYMOUS));
+    if (rights.hasTokens) assertRoom(own, LIMITS.agentKeptBytesMax / 2);
+    [this.inventory, this.kept] = [call.inventory, kept];
+    await this.save();
+    return reply;
+  }
+
+  /** Adds a write that a server has accepted to the inventory, because an outage can begin before the next briefing. */
+  applied(request: LocalRequest, { secret, body }: Sent): void {
+    if (!this.canAnswer(secret)) return;
+    const call = new LocalCall(this.inventory!, this.rightsOf(secret)!);
+    try {
+      call.run(request, body);
+      this.inventory = call.inventory;
+    } catch {
+      // The inventory is behind the server, and the next briefing corrects it.
+    }
+  }
+
+  /** Returns the body to send now. A report that is older than its TTL must not start the TTL again. */
+  bodyOf(request: KeptRequest): string {
+    return this.#isOutdated(request) ? JSON.stringify(EXPIRED) : request.body;
+  }
+
+  #keptAfter(call: LocalCall, request: KeptRequest, isReport: boolean): KeptRequest[] {
+    const { serviceId, reported, inventory } = call;
+    // Many programs repeat their registration periodically.
+    const last = this.kept.findLast((one) => one.serviceId === serviceId);
+    const isRepeated = last?.url === request.url && last.body === request.body && last.secret === request.secret;
+    const isNeeded = !isReport && !(isRepeated && checkOwners(inventory) === checkOwners(this.inventory!));
+    const unchanged = inventory.checks.filter((check) => check.ttlMs !== undefined && !reported.includes(check));
+    const unchangedIds = new Set(unchanged.map(({ shown }) => shown.CheckID));
+    return [
+      ...this.kept.filter(({ report }) => report === undefined || unchangedIds.has(report.checkId)),
+      ...(isNeeded ? [{ ...request, serviceId }] : []),
+      ...reported.map((check) => ({ ...request, ...this.#reportOf(check) })),
+    ];
+  }
+
+  #reportOf({ shown: { CheckID, Status, Output }, ttlMs }: ListedCheck) {
+    return {
+      url: `/v1/agent/check/update/${encodeURIComponent(CheckID)}`,
+      body: JSON.stringify({ Status, Output }),
+      report: { checkId: CheckID, wallMs: this.#components.clock.wallMs(), ttlMs: ttlMs! },
+    };
+  }
+
+  /** After the clock was set back, the age of a report is unknown. */
+  #isOutdated({ report }: KeptRequest): boolean {
+    const wallMs = this.#components.clock.wallMs();
+    return report !== undefined && (wallMs < report.wallMs || wallMs >= report.wallMs + report.ttlMs);
+  }
+
+  #withExpiredChecks(): Inventory {
+    const expired = new Set(this.kept.filter((one) => this.#isOutdated(one)).map(({ report }) => report!.checkId));
+    const checks = this.inventory!.checks.map((check) =>
+      expired.has(check.shown.CheckID) ? { ...check, shown: { ...check.shown, ...EXPIRED } } : check,
+    );
+    return { ...this.inventory!, checks };
+  }
+
+  #text(): string {
+    const { inventory, kept, rights } = this;
+    return JSON.stringify({ version: FILE_VERSION, inventory, kept, rights: [...rights] });
+  }
+}
+
+/** Returns the key of a token in {@link AgentMemory.rights}. */
+export function keyOf(secret: string | undefined): string {
+  return secret === undefined ? "" : createHash("sha256").update(secret).digest("hex");
+}
+
+/** Returns a text that changes when a check moves to another service. */
+function checkOwners({ checks }: Inventory): string {
+  return JSON.stringify(checks.map(({ shown }) => [shown.CheckID, shown.ServiceID]).sort());
+}
+
+function assertRoom(kept: readonly KeptRequest[], bytesMax: number): void {
+  if (Buffer.byteLength(JSON.stringify(kept)) <= bytesMax) return;
+  throw new DisterError("DISTER_ERR_NO_SERVER", { reason: "the agent cannot keep more requests. Try again later" });
+}

@@ -1,0 +1,89 @@
+// What a client node asks of a server in advance, so that it can answer under `/v1/agent` while no server does.
+
+import { type CatalogNode, NODE_CHECKS_SERVICE, NODES_SCOPE } from "@dister/model";
+import { machineNeeds, RIGHTS, type Right, tokenIdOf } from "@dister/types";
+import { json, type RouteParts, type Routes } from "../calls/route.ts";
+import { checkIdsOf, type Entry, SERF_CHECK } from "../definitions/checks.ts";
+import { viewSelf } from "../services/status-routes.ts";
+import { CheckViews, type viewCheck, viewService } from "../services/views.ts";
+
+/** What the token of a caller may do. */
+export interface Rights {
+  /** False if the cluster has no tokens, so that these rights are those of every caller. */
+  readonly hasTokens: boolean;
+  readonly token?: { readonly name: string; readonly expiresMs: number } | undefined;
+  readonly prefixes: Readonly<Partial<Record<Right, readonly string[]>>>;
+  /** True if it may drain the machine of the client node. */
+  readonly ownsMachine: boolean;
+}
+
+/** A service or a check as the Consul API shows it. */
+export interface Listed<Shown> {
+  readonly shown: Shown;
+  /** The name of its service in dister, to which rights apply. */
+  readonly scope: string;
+  /** Only for a TTL check. */
+  readonly ttlMs?: number | undefined;
+}
+
+export type ListedService = Listed<ReturnType<typeof viewService>>;
+export type ListedCheck = Listed<ReturnType<typeof viewCheck>>;
+
+/** A machine with its services and checks. It contains no secrets of checks. */
+export interface Inventory {
+  readonly self: ReturnType<typeof viewSelf>;
+  readonly services: readonly ListedService[];
+  readonly checks: readonly ListedCheck[];
+}
+
+export interface Briefing {
+  readonly rights: Rights;
+  /** Only with the parameter `inventory`, for the token of the agent. */
+  readonly inventory?: Inventory | undefined;
+}
+
+export function briefingRoutes(parts: RouteParts): Routes {
+  const { backend } = parts;
+  return {
+    "GET agent/dister-briefing": async ({ access, secret, query, node }) => {
+      await backend.sync("linearizable");
+      const { tokens } = backend.state.access();
+      const token = tokens.get(tokenIdOf(secret ?? "") ?? "");
+      const granted = RIGHTS.map((right) => [right, access.prefixes(right)] as const).filter(
+        ([, all]) => all.length > 0,
+      );
+      const rights: Rights = {
+        hasTokens: tokens.size > 0,
+        token: token && { name: token.name, expiresMs: token.expiresMs },
+        prefixes: Object.fromEntries(granted),
+        ownsMachine: granted.length > 0 && machineNeeds(node().name).every((need) => access.allows(need)),
+      };
+      const isAgent = rights.ownsMachine && access.allows({ right: "agent", name: node().name.toLowerCase() });
+      return json({ rights, inventory: isAgent && query.has("inventory") ? inventoryOf(node(), parts) : undefined });
+    },
+  };
+}
+
+export function hasRight({ prefixes }: Rights, right: Right, name = ""): boolean {
+  const needed = right === "service:read" && name === NODE_CHECKS_SERVICE ? NODES_SCOPE : name;
+  return prefixes[right]?.some((prefix) => needed.startsWith(prefix)) ?? false;
+}
+
+/** Adds to a check what only its definition says. @param entry - the instance that has the check. */
+export function listedCheck(shown: ListedCheck["shown"], entry: Entry | undefined): ListedCheck {
+  const ttl = entry?.instance.checks?.[checkIdsOf(entry).indexOf(shown.CheckID)]?.ttl;
+  return { shown, scope: entry?.service.name ?? NODE_CHECKS_SERVICE, ttlMs: Number(ttl) || undefined };
+}
+
+function inventoryOf(node: CatalogNode, parts: RouteParts): Inventory {
+  const [entries, views] = [[...parts.catalog.ofNode(node.name)], new CheckViews(parts.catalog)];
+  const ofNode = views.ofNode(node).filter(({ CheckID }) => CheckID !== SERF_CHECK.id);
+  return {
+    self: viewSelf(node, parts),
+    services: entries.map((entry) => ({ shown: viewService(entry), scope: entry.service.name })),
+    checks: [
+      ...ofNode.map((shown) => listedCheck(shown, node.checks)),
+      ...entries.flatMap((entry) => views.ofEntry(entry).map((shown) => listedCheck(shown, entry))),
+    ],
+  };
+}

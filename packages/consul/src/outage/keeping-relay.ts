@@ -1,0 +1,214 @@
+import { sleep } from "@dister/model";
+import { type AdapterRelay, type AdapterReply, DisterError, LIMITS, type RelayedRequest } from "@dister/types";
+import { errorReply, RETRYABLE_HEADER } from "../base/errors.ts";
+import { AgentMemory, keyOf, type MemoryComponents, type Sent } from "./agent-memory.ts";
+import type { Briefing } from "./briefing.ts";
+import { localRequestOf } from "./local-call.ts";
+
+/** Time between two rounds of the background work, and between two looks of a waiting request at the connection. */
+const ROUND_MS = 1_000;
+const POLL_MS = 100;
+/** A shorter time without a server is only a change of the server, or the start of this node. */
+const OUTAGE_MS_MIN = 1_500;
+/** Longest wait of a request for the delivery of the kept ones. After that, it is kept too. */
+const DELIVERY_WAIT_MS = 2_000;
+/** Largest age of the inventory while a server answers. */
+const BRIEFING_MS = 10_000;
+
+export interface KeepingComponents extends MemoryComponents {
+  readonly relay: AdapterRelay;
+  /** Returns the version of the cluster's access rules, or undefined while no server with a leader answers. */
+  readonly rules: () => number | undefined;
+}
+
+/**
+ * A relay that lets the agent of a client node work through an outage (docs/guides/agents.md). It is in one of three states:
+ *
+ * - Connected, and nothing is kept: servers answer all requests, and briefings keep the memory current.
+ * - Cut off: the memory answers the requests about this machine, and keeps the writes among them.
+ * - Connected, and requests are kept: they are delivered one at a time. No later write of the agent goes to a server before them.
+ */
+export class KeepingRelay implements AdapterRelay {
+  readonly #components: KeepingComponents;
+  readonly #agentToken: string | undefined;
+  readonly #memory: AgentMemory;
+  readonly #stopped = new AbortController();
+  /** The tokens that have rights in the memory and were used since the start, by their keys. */
+  readonly #secrets = new Map<string, string | undefined>([[keyOf(undefined), undefined]]);
+  /** Attempts that were open when their requests were kept. They must not arrive after the delivery of later requests. */
+  readonly #abandoned = new Set<Promise<unknown>>();
+  #connectedMs: number;
+  #briefingDueMs = 0;
+  /** Number of the writes that a server has accepted at once. */
+  #writeCount = 0;
+
+  constructor(components: KeepingComponents, agentToken: string | undefined) {
+    this.#components = components;
+    this.#agentToken = agentToken;
+    this.#memory = new AgentMemory(components);
+    this.#connectedMs = components.clock.nowMs();
+  }
+
+  async start(): Promise<void> {
+    await this.#memory.load();
+    void this.#run();
+  }
+
+  async stop(): Promise<void> {
+    this.#stopped.abort();
+    await this.#save();
+  }
+
+  /** Needs no server for the account of a known token. */
+  identify: AdapterRelay["identify"] = (caller) => {
+    const { account, secret } = this.#components.relay.identify(caller);
+    return { secret, account: this.#memory.rightsOf(secret)?.token?.name ?? account };
+  };
+
+  async send(request: RelayedRequest): Promise<AdapterReply> {
+    const [{ relay, clock }, memory] = [this.#components, this.#memory];
+    const { method, url, secret, body } = request;
+    if (!url.startsWith("/v1/agent/")) return relay.send(request);
+    const endMs = clock.nowMs() + DELIVERY_WAIT_MS;
+    while (memory.kept.length > 0 && !this.#isCutOff() && clock.nowMs() < endMs) await sleep(clock, POLL_MS);
+
+    const local = localRequestOf(method, url);
+    const sent = { url, secret, body: Buffer.from(body).toString() };
+    const canAnswer = () => local !== undefined && body.length <= LIMITS.consulBodyBytesMax && memory.canAnswer(secret);
+    if (canAnswer() && (memory.kept.length > 0 || this.#isCutOff())) return memory.answer(local!, sent);
+    if (method !== "GET" && memory.kept.length > 0) {
+      const reason = "the agent cannot verify this request alone, and earlier ones wait for a server. Try again later";
+      throw new DisterError("DISTER_ERR_NO_SERVER", { reason });
+    }
+    const reply = await this.#attempt(request, canAnswer);
+    if (reply === undefined) return memory.answer(local!, sent);
+    if (reply.status === 200 && url.startsWith("/v1/agent/leave"))
+      memory.inventory &&= { ...memory.inventory, services: [], checks: [] };
+    if (reply.status !== 200 || local === undefined) return reply;
+    if (memory.rightsOf(secret) === undefined) await this.#brief(secret).catch(() => undefined);
+    else if (memory.rights.has(keyOf(secret))) this.#secrets.set(keyOf(secret), secret);
+    if (method === "GET") return reply;
+    this.#writeCount++;
+    memory.applied(local, sent);
+    return reply;
+  }
+
+  /** Returns the reply of a server, or undefined if an outage has begun and the memory can answer. */
+  async #attempt(request: RelayedRequest, canAnswer: () => boolean): Promise<AdapterReply | undefined> {
+    const { relay, clock } = this.#components;
+    const [ended, abandoned] = [new AbortController(), new AbortController()];
+    const signal = AbortSignal.any([request.signal, abandoned.signal]);
+    const attempt = relay.send({ ...request, signal }).catch(errorReply);
+    void attempt.then(() => {
+      ended.abort();
+      this.#abandoned.delete(attempt);
+    });
+    while (!ended.signal.aborted) {
+      if (this.#isCutOff() && canAnswer()) {
+        if (request.method !== "GET") this.#abandoned.add(attempt);
+        abandoned.abort();
+        return undefined;
+      }
+      await sleep(clock, POLL_MS, ended.signal);
+    }
+    const reply = await attempt;
+    return reply.status === 500 && RETRYABLE_HEADER in reply.headers && canAnswer() ? undefined : reply;
+  }
+
+  #isCutOff(): boolean {
+    const { rules, clock } = this.#components;
+    if (rules() !== undefined) this.#connectedMs = clock.nowMs();
+    return clock.nowMs() - this.#connectedMs >= OUTAGE_MS_MIN;
+  }
+
+  async #run(): Promise<void> {
+    const { signal } = this.#stopped;
+    while (!signal.aborted) {
+      try {
+        if (!this.#isCutOff()) await this.#catchUp();
+      } catch {
+        // No server has answered, and the next round tries again.
+      }
+      if (signal.aborted) return;
+      await this.#save();
+      await sleep(this.#components.clock, ROUND_MS, signal);
+    }
+  }
+
+  async #catchUp(): Promise<void> {
+    const [{ rules, clock }, memory] = [this.#components, this.#memory];
+    while (memory.kept.length > 0) await this.#deliverOldest();
+    for (const key of new Set([keyOf(undefined), ...memory.rights.keys()])) {
+      if (rules() === undefined || memory.rights.get(key)?.rules === rules()) continue;
+      if (this.#secrets.has(key)) await this.#brief(this.#secrets.get(key));
+      else memory.rights.delete(key);
+    }
+    if (clock.nowMs() < this.#briefingDueMs) return;
+    const writeCount = this.#writeCount;
+    // Without TLS, this refuses to send the token of the agent.
+    const { secret } = this.identify({ secret: this.#agentToken, address: "127.0.0.1", channel: "loopback" });
+    const briefing = await this.#brief(secret, "?inventory");
+    // The briefing can lack a write that was acknowledged in the meantime.
+    if (this.#writeCount !== writeCount || memory.kept.length > 0) return;
+    memory.inventory = briefing?.inventory;
+    this.#briefingDueMs = clock.nowMs() + BRIEFING_MS;
+  }
+
+  async #deliverOldest(): Promise<void> {
+    const memory = this.#memory;
+    await Promise.all(this.#abandoned);
+    const request = memory.kept[0]!;
+    const { status, text: reason } = await this.#exchange("PUT", { ...request, body: memory.bodyOf(request) });
+    if (status !== 200) {
+      const { url, serviceId, owner: token } = request;
+      this.#components.logger.warn("kept request refused", {
+        path: url.split("?")[0],
+        serviceId,
+        token,
+        status,
+        reason,
+      });
+    }
+    memory.kept = memory.kept.filter((one) => one !== request);
+    this.#briefingDueMs = 0;
+    await this.#save();
+  }
+
+  /** Learns the rights of a token, or forgets them if the server refuses it. */
+  async #brief(secret: string | undefined, query = ""): Promise<Briefing | undefined> {
+    const rules = this.#components.rules() ?? -1;
+    const { status, text } = await this.#exchange("GET", {
+      url: `/v1/agent/dister-briefing${query}`,
+      body: "",
+      secret,
+    });
+    if (status !== 200) {
+      this.#memory.rights.delete(keyOf(secret));
+      if (secret !== undefined) this.#secrets.delete(keyOf(secret));
+      return undefined;
+    }
+    const briefing = JSON.parse(text) as Briefing;
+    const confirmed = briefing.rights.hasTokens ? secret : undefined;
+    this.#memory.rights.set(keyOf(confirmed), { ...briefing.rights, rules });
+    this.#secrets.set(keyOf(confirmed), confirmed);
+    return briefing;
+  }
+
+  /** Returns the final answer of a server. @throws DisterError if the request has to be repeated. */
+  async #exchange(method: "GET" | "PUT", { url, body, secret }: Sent): Promise<{ status: number; text: string }> {
+    const { signal } = this.#stopped;
+    const changes = method === "GET" ? [] : (["services"] as const);
+    const request = { method, url, secret, body: Buffer.from(body), waitMs: 0, changes, signal };
+    const { status, headers, body: received } = await this.#components.relay.send(request);
+    signal.throwIfAborted();
+    const text = received instanceof Uint8Array ? Buffer.from(received).toString() : [...received].join("");
+    if (RETRYABLE_HEADER in headers) throw new DisterError("DISTER_ERR_NO_SERVER", { reason: text });
+    return { status, text };
+  }
+
+  #save(): Promise<void> {
+    return this.#memory.save().catch(({ message: reason }: Error) => {
+      this.#components.logger.error("the file of the agent is unusable", { reason });
+    });
+  }
+}

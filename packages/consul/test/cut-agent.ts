@@ -1,0 +1,106 @@
+import { ManualClock } from "@dister/testing";
+import { type AdapterReply, DisterError, NO_LOGGER, type RelayedRequest } from "@dister/types";
+import { onTestFinished } from "vitest";
+import { errorReply } from "../src/base/errors.ts";
+import { KeepingRelay } from "../src/index.ts";
+import type { Agent } from "./agent.ts";
+
+/** `dropping`: requests get no reply for eight seconds. `deaf`: the same, but the server has executed them. */
+export type Link = "up" | "refusing" | "dropping" | "deaf" | "leaderless";
+
+/** The agent of a client node, with a file in memory and a link to one server that the test controls. */
+export class CutAgent {
+  readonly clock = new ManualClock();
+  readonly warnings: unknown[] = [];
+  /** The writes that have reached the server. */
+  readonly delivered: string[] = [];
+  text: string | undefined;
+  isDiskFull = false;
+  rules = 1;
+  readonly #server: Agent;
+  readonly #token: string | undefined;
+  #link: Link = "up";
+  #relay!: KeepingRelay;
+  #startCount = 0;
+
+  static async start(server: Agent, token?: string): Promise<CutAgent> {
+    const agent = new CutAgent(server, token);
+    await agent.restart();
+    await agent.pass(2_000);
+    onTestFinished(() => agent.#relay.stop());
+    return agent;
+  }
+
+  private constructor(server: Agent, token: string | undefined) {
+    this.#server = server;
+    this.#token = token;
+  }
+
+  set link(link: Link) {
+    this.#link = link;
+  }
+
+  /** As after a crash: the old process writes nothing more. */
+  async restart(): Promise<void> {
+    const start = ++this.#startCount;
+    if (start > 1) await this.#relay.stop();
+    const write = async (text: string): Promise<void> => {
+      if (this.isDiskFull) throw new DisterError("DISTER_ERR_DISK_FULL", { path: "agent.json" });
+      if (start === this.#startCount) this.text = text;
+    };
+    this.#relay = new KeepingRelay(
+      {
+        clock: this.clock,
+        logger: { ...NO_LOGGER, warn: (_message, fields) => this.warnings.push(fields) },
+        file: { read: async () => this.text, write },
+        rules: () => (this.#link === "up" ? this.rules : undefined),
+        relay: { identify: ({ secret }) => ({ account: undefined, secret }), send: (request) => this.#send(request) },
+      },
+      this.#token,
+    );
+    await this.#relay.start();
+  }
+
+  async pass(ms: number): Promise<void> {
+    for (let left = ms; left > 0; left -= 100) {
+      this.clock.advance(100);
+      await new Promise(setImmediate);
+    }
+  }
+
+  /** Resolves when everything is delivered. */
+  async heal(): Promise<void> {
+    this.#link = "up";
+    do await this.pass(1_000);
+    while (JSON.parse(this.text!).kept.length > 0);
+  }
+
+  /** Lets time pass until the reply. @param line - such as `GET agent/self`. */
+  async call(line: string, given: unknown = {}, secret?: string) {
+    const [method, path] = line.split(" ") as [string, string];
+    const [body, { signal }, startMs] = [Buffer.from(JSON.stringify(given)), new AbortController(), this.clock.nowMs()];
+    const replies: AdapterReply[] = [];
+    void this.#relay
+      .send({ method, url: `/v1/${path}`, secret, body, signal, waitMs: 0, changes: [] })
+      .catch(errorReply)
+      .then((reply) => replies.push(reply));
+    await new Promise(setImmediate);
+    while (replies.length === 0) await this.pass(100);
+    return { status: replies[0]!.status, text: [...replies[0]!.body].join(""), ms: this.clock.nowMs() - startMs };
+  }
+
+  async #send({ method, url, secret = "", body, signal }: RelayedRequest): Promise<AdapterReply> {
+    const link = this.#link;
+    signal.throwIfAborted();
+    if (link === "refusing") throw new DisterError("DISTER_ERR_NO_SERVER", { reason: "refused" });
+    if (link === "leaderless") return errorReply(new DisterError("DISTER_ERR_NO_LEADER"));
+    if (link !== "dropping") {
+      const line = `${method} ${url.slice("/v1/".length)}${url.includes("?") ? "&" : "?"}token=${secret}`;
+      if (method === "PUT") this.delivered.push(`${url} ${body}`);
+      const { status, headers, text } = await this.#server.call(line, Buffer.from(body));
+      if (link === "up") return { status, headers, body: [text] };
+    }
+    await new Promise<void>((resolve) => this.clock.setTimer(8_000, resolve));
+    throw new DisterError("DISTER_ERR_UNKNOWN_OUTCOME", { requestId: "" });
+  }
+}

@@ -22,13 +22,16 @@ type Subject = "keys" | "services";
 
 /**
  * Local reads of a client node. A watch can answer if it includes everything that this node has returned or written. Thus, its
- * readers never see older keys or services, and they see their own writes. Only services that are marked as stale can be older.
+ * readers never see older keys or services, and they see their own writes. Only answers that are marked as stale can be older:
+ * a service than any earlier answer, and a key than other stale keys.
  */
 export class ClientReads implements ServiceReads {
   readonly #cache: WatchCache;
   readonly #tally: { hit(): void; miss(): void };
   /** Newest log ids that this node has returned or written. */
   #returned: Record<Subject, LogId> = { keys: 0, services: 0 };
+  /** The log id that a stale key must include. A stale answer does not raise it, or one read would make other keys unreadable. */
+  #staleKeysMin: LogId = 0;
 
   constructor(parts: { cache: WatchCache; tally: { hit(): void; miss(): void } }) {
     this.#cache = parts.cache;
@@ -38,6 +41,7 @@ export class ClientReads implements ServiceReads {
   /** For a change to another cluster. */
   reset(): void {
     this.#returned = { keys: 0, services: 0 };
+    this.#staleKeysMin = 0;
     this.#cache.reset();
   }
 
@@ -49,6 +53,7 @@ export class ClientReads implements ServiceReads {
   /** Records the log id of a server's answer: later reads return this state or a newer one. */
   answered(logId: LogId, subjects: readonly Subject[] = ["keys", "services"]): void {
     for (const subject of subjects) this.#returned[subject] = Math.max(this.#returned[subject], logId);
+    if (subjects.includes("keys")) this.#staleKeysMin = Math.max(this.#staleKeysMin, logId);
   }
 
   /** @throws DisterError {@link NOT_CACHED}, `DISTER_ERR_TOKEN`, `DISTER_ERR_DENIED`, as do the other reads. */
@@ -83,7 +88,7 @@ export class ClientReads implements ServiceReads {
     read: (copy: C) => T,
   ): Promise<Answer<T>> {
     // What this node returns during the wait is concurrent with this read.
-    const needed = this.#returned[subject];
+    const [needed, staleKeysMin] = [this.#returned[subject], this.#staleKeysMin];
     const isHit = watch?.includes(needed) === true;
     if (isHit) this.#tally.hit();
     else {
@@ -94,9 +99,10 @@ export class ClientReads implements ServiceReads {
     if (watch?.logId === undefined) throw watch?.denial ?? NOT_CACHED;
     const { logId, ageMs } = watch;
     const isStale = !isHit && !watch.includes(needed);
-    if (ageMs > LIMITS.cacheStaleMsMax || (subject === "keys" && logId < needed)) throw NOT_CACHED;
+    if (ageMs > LIMITS.cacheStaleMsMax || (subject === "keys" && logId < staleKeysMin)) throw NOT_CACHED;
     // Not `logId`: each read would make the other watches catch up, although it has shown no change.
-    this.answered(watch.changedLogId, [subject]);
+    if (isStale) this.#returned[subject] = Math.max(this.#returned[subject], watch.changedLogId);
+    else this.answered(watch.changedLogId, [subject]);
     return { value: read(watch.copy), logId, ...(isStale && { metadata: { stale: true, ageMs, logid: logId } }) };
   }
 }

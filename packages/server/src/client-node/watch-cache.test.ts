@@ -256,6 +256,17 @@ describe("the cache of a client node", () => {
     await expect(bench.service("web")).rejects.toBe(NOT_CACHED);
   });
 
+  it("without a server, a key that was served is still served after a read of a newer key", async () => {
+    const bench = await Bench.start();
+    bench.put("a", "1");
+    for (const key of ["a", "b"]) await bench.value(key);
+    bench.put("b", "2");
+    [...bench.waiting].find(({ query }) => query["k"] === "b")!.answer();
+    await bench.pass(1);
+    await bench.cutOff();
+    expect([await bench.value("a"), await bench.value("b"), await bench.value("a")]).toEqual(["1", "2", "1"]);
+  });
+
   it("without a server, it returns no key that can lack a write of the node", async () => {
     const bench = await Bench.start();
     await bench.value("a");

@@ -1,8 +1,13 @@
 // A real client node without its server, and Consul's requests that act on the daemon.
 
+import { once } from "node:events";
 import { mkdirSync, statSync, writeFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
+import { createServer, type ServerResponse } from "node:http";
+import type { AddressInfo } from "node:net";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { connect } from "@dister/client";
 import { reservePorts, until } from "@dister/testing/system";
 import { expect, onTestFinished, test } from "vitest";
 import { api, DaemonCluster } from "./daemons.ts";
@@ -105,4 +110,25 @@ test("leave keeps the drain of an operator, force-leave removes only an agent th
   await cluster.run(SERVER).prints(/"node started/);
   await cluster.ready([SERVER]);
   expect((await call(SERVER, "GET catalog/service/own")).text).toBe("[]");
+});
+
+test("leave waits for a request that is open at one of its instances", async () => {
+  const { cluster, asRoot, root, put, register, isListed } = await start();
+  const program = createServer().listen(0, "127.0.0.1");
+  await once(program, "listening");
+  onTestFinished(() => void program.close());
+  await register("slow", { Address: "127.0.0.1", Port: (program.address() as AddressInfo).port });
+  await using client = connect({ urls: cluster.url(SERVER), token: root });
+  const fetched = client.fetch("http://slow/");
+  const [, response] = (await once(program, "request")) as [unknown, ServerResponse];
+  await until(async () =>
+    JSON.stringify(await asRoot("GET", "/follower?service=slow")).includes('"acknowledges":true'),
+  );
+
+  const left = put(AGENT, "leave", root);
+  await until(async () => !(await isListed()));
+  // Without an open request, it takes one second.
+  expect(await Promise.race([left, sleep(2_000, "waiting")])).toBe("waiting");
+  response.end("done");
+  expect([await (await fetched).text(), await left]).toEqual(["done", 200]);
 });

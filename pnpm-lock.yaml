@@ -654,6 +654,9 @@ importers:
       '@dister/client':
         specifier: workspace:*
         version: link:../../packages/client
+      '@dister/dns':
+        specifier: workspace:*
+        version: link:../../packages/dns
       '@dister/linearizability':
         specifier: workspace:*
         version: link:../linearizability
@@ -681,6 +684,12 @@ importers:
       '@dister/types':
         specifier: workspace:*
         version: link:../../packages/types
+      '@types/dns-packet':
+        specifier: ^5.6.5
+        version: 5.6.5
+      dns-packet:
+        specifier: ^5.6.1
+        version: 5.6.1
     devDependencies:
       esbuild:
         specifier: ^0.28.0

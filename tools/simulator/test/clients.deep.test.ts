@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { runClients, WORKLOADS } from "../src/applications/client-run.ts";
 
-test.each(WORKLOADS.filter((name) => name !== "deployments"))(
+test.each(WORKLOADS.filter((name) => name !== "deployments" && name !== "machines"))(
   "applications with %s violate no rule",
   async (workload) => {
     let activity = 0;

@@ -1,8 +1,9 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { DEPLOYMENT_RULES, RULES } from "../src/applications/rules.ts";
+import { DEPLOYMENT_RULES, MACHINE_RULES, RULES } from "../src/applications/rules.ts";
 import { CLIENT_MUTATIONS } from "../src/mutations/client-mutations.ts";
 import { DEPLOYMENT_MUTATIONS } from "../src/mutations/deployment-mutations.ts";
+import { MACHINE_MUTATIONS } from "../src/mutations/machine-mutations.ts";
 
 const README = new URL("../../../packages/client/README.md", import.meta.url);
 
@@ -20,6 +21,9 @@ test("each rule has a planted bug", () => {
   expect(new Set(CLIENT_MUTATIONS.flatMap(({ detectedBy }) => detectedBy))).toEqual(new Set(Object.keys(RULES)));
 });
 
-test("each rule of deployments has a planted bug", () => {
-  expect(new Set(DEPLOYMENT_MUTATIONS.flatMap(({ detectedBy }) => detectedBy))).toEqual(new Set(DEPLOYMENT_RULES));
+test.each([
+  ["deployments", DEPLOYMENT_MUTATIONS, DEPLOYMENT_RULES],
+  ["machines", MACHINE_MUTATIONS, MACHINE_RULES],
+])("each rule of %s has a planted bug", (_, mutations, rules) => {
+  expect(new Set(mutations.flatMap(({ detectedBy }) => detectedBy))).toEqual(new Set(rules));
 });

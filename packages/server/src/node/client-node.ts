@@ -82,7 +82,7 @@ export class ClientNode {
   readonly #cache: WatchCache;
   readonly #dispatcher: Dispatcher;
   readonly #self: Self;
-  readonly #api: HttpApi;
+  readonly #api: Pick<HttpApi, "listen" | "close">;
   readonly #slowness: SlownessMonitor;
   #timer: Timer | null = null;
   #stopping = false;
@@ -166,7 +166,8 @@ export class ClientNode {
       forward: async (call, sent) => forward(call, await withOwnAgent({ agent, self, network }, call, sent)),
     });
     this.#self = self;
-    this.#api = new HttpApi({ dispatcher: this.#dispatcher, accounts, scheduler, clock, logger }, options.api);
+    const httpParts = { dispatcher: this.#dispatcher, accounts, scheduler, clock, logger };
+    this.#api = components.createApi?.(httpParts) ?? new HttpApi(httpParts, options.api);
   }
 
   /**

@@ -1,4 +1,5 @@
 import { Deployments } from "../deployments/deployments.ts";
+import { MACHINE_RUN_MS, MachineRun } from "../machines/machine-run.ts";
 import { Simulation } from "../simulation/simulation.ts";
 import { Trace } from "../simulation/trace.ts";
 import { Violation } from "../simulation/violation.ts";
@@ -23,7 +24,17 @@ const RECOVERY_MS = 90_000;
 const CHECK_MS = 100;
 const MACHINES = 3;
 
-export const WORKLOADS = ["calls", "watches", "locks", "services", "registrations", "configs", "deployments"] as const;
+/** `machines` has its own machines and faults, so it runs only alone. */
+export const WORKLOADS = [
+  "calls",
+  "watches",
+  "locks",
+  "services",
+  "registrations",
+  "configs",
+  "deployments",
+  "machines",
+] as const;
 export type WorkloadName = (typeof WORKLOADS)[number];
 
 export interface ClientRunOptions {
@@ -49,17 +60,19 @@ export async function runClients(seed: number, options: ClientRunOptions = {}): 
   const world = new World(simulation, cluster, options.without);
   const { trace } = simulation;
   const onUnhandled = (error: unknown): void => world.fail("background-errors", `unhandled: ${textOf(error)}`);
+  const hasAgents = options.workload === "machines";
   let isOver = false;
   process.on("unhandledRejection", onUnhandled).on("uncaughtException", onUnhandled);
   try {
     await cluster.create();
     simulation.after(0, "start", () => {
-      new ClientRun(world, options.workload).run(options.faults).then(
+      const run = hasAgents ? new MachineRun(world) : new ClientRun(world, options.workload);
+      run.run(options.faults).then(
         () => (isOver = true),
         (error: unknown) => simulation.fail(error as Error),
       );
     });
-    await simulation.run(2 * (FAULTS_MS + 2 * RECOVERY_MS), () => isOver);
+    await simulation.run(hasAgents ? MACHINE_RUN_MS : 2 * (FAULTS_MS + 2 * RECOVERY_MS), () => isOver);
     if (!isOver) throw new Error("the run does not end");
     return { violation: null, counts: world.counts, trace };
   } catch (error) {
@@ -97,7 +110,7 @@ class ClientRun {
       registrations: new Registrations(world),
       configs: new Configs(world),
       deployments: new Deployments(world, () => this.#machines),
-    } satisfies Record<WorkloadName, Workload>);
+    } satisfies Record<Exclude<WorkloadName, "machines">, Workload>);
     const [first] = random.pick(workloads);
     const isChosen = (name: string): boolean =>
       only === undefined ? name === first || random.chance(0.2) : name === only;

@@ -24,12 +24,12 @@ const START_WALL_MS = Date.UTC(2027, 0, 1);
 /** The servers at a fixed list of addresses. A restore replaces them with those of a new cluster. */
 export class Cluster {
   readonly size: number;
+  readonly network: MemoryNetwork;
   readonly histories: History[] = [];
   readonly listeners = new Set<(event: ChangeEvent) => void>();
   servers: readonly Server[] = [];
   readonly #simulation: Simulation;
   readonly #random: Random;
-  readonly #network: MemoryNetwork;
   readonly #all: Server[] = [];
   /** Servers that are cut off from the others, or have slow links. */
   readonly #disturbed = new Set<Server>();
@@ -39,7 +39,7 @@ export class Cluster {
     this.#simulation = simulation;
     this.#random = simulation.random("cluster");
     const { clock } = new Host(simulation, "network", (error) => simulation.fail(error as Error));
-    this.#network = new MemoryNetwork(
+    this.network = new MemoryNetwork(
       { clock, rng: this.#random },
       { delayMsMin: 0.2, delayMsMax: 3, reconnectMs: 200 },
     );
@@ -85,7 +85,7 @@ export class Cluster {
     const history = new History(state, (event) => {
       for (const listener of this.listeners) listener(event);
     });
-    const parts = { simulation: this.#simulation, network: this.#network, history, random: this.#random };
+    const parts = { simulation: this.#simulation, network: this.network, history, random: this.#random };
     const cluster = { clusterId: hexIdOf(this.#random.bytes(8)), membership };
     for (const server of this.servers) server.retire();
     this.histories.push(history);
@@ -96,7 +96,7 @@ export class Cluster {
   /** Cuts a server off from the others, or delays what it receives. Returns the function that ends this. */
   disturb(server: Server, delayMs?: number): () => void {
     if (this.#disturbed.has(server)) return () => undefined;
-    const [network, { id }] = [this.#network, server.member];
+    const [network, { id }] = [this.network, server.member];
     const others = this.servers.filter((other) => other !== server).map(({ member }) => member.id);
     this.#disturbed.add(server);
     for (const other of others) {

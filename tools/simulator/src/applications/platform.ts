@@ -1,10 +1,11 @@
 import type { Platform, Socket, SocketListener } from "@dister/client";
 import type { Timer } from "@dister/types";
 import type { Random } from "../simulation/random.ts";
-import { type Cluster, hostAt } from "./cluster.ts";
+import { hostAt } from "./cluster.ts";
 import { Connection, type Route } from "./connection.ts";
 import type { HttpRequest } from "./entrance.ts";
 import type { Host } from "./host.ts";
+import type { Server } from "./server.ts";
 
 /** The first message of a connection, in place of the handshakes. */
 type Greeting = "opened" | "refused" | "502" | "400";
@@ -20,7 +21,8 @@ export interface OpenSocket {
 
 interface PlatformParts {
   readonly host: Host;
-  readonly cluster: Cluster;
+  /** The servers, or only the agent of its machine. */
+  readonly cluster: { readonly servers: readonly Pick<Server, "entrance" | "hasPower">[] };
   /** One for each address of the cluster. */
   readonly routes: readonly Route[];
   readonly random: Random;
@@ -76,7 +78,7 @@ export class SimulatedPlatform {
 
   #connect({ hostname }: URL, isSocket: boolean): Connection {
     const { cluster, routes, host } = this.#parts;
-    const position = routes.findIndex((_, at) => hostAt(at) === hostname);
+    const position = routes.length === 1 ? 0 : routes.findIndex((_, at) => hostAt(at) === hostname);
     const route = routes[position]!;
     const connection = new Connection(route, `${host.name}-node${position + 1}#${++this.#connectionCount}`);
     connection.client.transmit(() => {

@@ -45,4 +45,7 @@ export const DEPLOYMENT_RULES = [
   "fetched-code",
 ] as const;
 
-export type Rule = keyof typeof RULES | (typeof DEPLOYMENT_RULES)[number];
+/** The rules of the workload `machines`, which the same page explains. */
+export const MACHINE_RULES = ["healthy-instances", "true-catalog", "copies", "drained-machines"] as const;
+
+export type Rule = keyof typeof RULES | (typeof DEPLOYMENT_RULES | typeof MACHINE_RULES)[number];

@@ -1,7 +1,7 @@
 import { IdentityFile, MemberNode, Self } from "@dister/server";
 import { STATE_VERSION, type Store } from "@dister/store";
 import { MemoryFileSystem, type MemoryLogStore, type MemoryNetwork, type MemoryPeer } from "@dister/testing";
-import { type ClusterId, type Member, type Membership, NO_LOGGER } from "@dister/types";
+import { type ClusterId, type Member, type Membership, NO_LOGGER, type Scheduler } from "@dister/types";
 import { openReplica } from "../restores/replica.ts";
 import type { Random } from "../simulation/random.ts";
 import type { Simulation } from "../simulation/simulation.ts";
@@ -9,7 +9,8 @@ import { Entrance } from "./entrance.ts";
 import type { History } from "./history.ts";
 import { Host } from "./host.ts";
 
-const [FOLDER, GROUP] = ["/dister.db", "sim"];
+export const FOLDER = "/dister.db";
+export const GROUP = "sim";
 /** Fewer heartbeats make a run faster. */
 const RAFT = { heartbeatMs: 250 };
 const NO_NETWORK = { lookup: () => Promise.reject(new Error("no names")), interfaces: () => [] };
@@ -26,6 +27,16 @@ export interface ServerData {
   readonly cluster: { readonly clusterId: ClusterId; readonly membership: Membership };
   readonly log: MemoryLogStore;
   readonly state: Store;
+}
+
+/** Lets long work pause at random. */
+export function schedulerOf({ defer }: Host, rng: Random): Scheduler {
+  return {
+    get isBusy() {
+      return rng.chance(0.02);
+    },
+    next: () => new Promise<void>(defer),
+  };
 }
 
 /** A member with its data, across restarts. All but its port, its disk, and its network is the real node. */
@@ -67,12 +78,7 @@ export class Server {
     const software = { version: "0.0.0", stateVersion: STATE_VERSION };
     const self = new Self({ identity, name, role, ip: address.host, ports: address.ports, rng, ...software });
     const peer = network.join(() => self.info());
-    const scheduler = {
-      get isBusy() {
-        return rng.chance(0.02);
-      },
-      next: () => new Promise<void>(defer),
-    };
+    const scheduler = schedulerOf(host, rng);
     const node = new MemberNode(
       {
         ...{ identity, self, state, clock, scheduler, rng, defer },

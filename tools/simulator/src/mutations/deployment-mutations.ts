@@ -1,14 +1,8 @@
 // Bugs in the supervisor and in rollouts, which the workload `deployments` detects.
 
-import type { Rule } from "../applications/rules.ts";
-import type { Mutation } from "./mutation.ts";
+import { type Mutation, type PlantedBug, workloadMutations } from "./mutation.ts";
 
-/** Above the limit for `npm run test:deep`, because every change of the client or the supervisor changes the runs. */
-const SEEDS_MAX = 500;
-
-const BUGS: readonly (Pick<Mutation, "name" | "bug" | "file" | "find" | "replace"> & {
-  readonly rule: Rule | Rule[];
-})[] = [
+const BUGS: readonly PlantedBug[] = [
   {
     name: "siblings-stopped",
     bug: "a process that fails takes its siblings with it",
@@ -205,10 +199,4 @@ const BUGS: readonly (Pick<Mutation, "name" | "bug" | "file" | "find" | "replace
   },
 ];
 
-export const DEPLOYMENT_MUTATIONS: readonly Mutation[] = BUGS.map(({ rule, file, ...bug }) => ({
-  ...bug,
-  file: `packages/${file}`,
-  workload: "deployments",
-  seedsMax: SEEDS_MAX,
-  detectedBy: [rule].flat(),
-}));
+export const DEPLOYMENT_MUTATIONS: readonly Mutation[] = workloadMutations("deployments", BUGS);

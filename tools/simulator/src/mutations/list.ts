@@ -2,6 +2,7 @@ import { CLIENT_MUTATIONS } from "./client-mutations.ts";
 import { CORE_MUTATIONS } from "./core-mutations.ts";
 import { DEPLOYMENT_MUTATIONS } from "./deployment-mutations.ts";
 import { LOG_MUTATIONS } from "./log-mutations.ts";
+import { MACHINE_MUTATIONS } from "./machine-mutations.ts";
 import type { Mutation } from "./mutation.ts";
 import { RESTORE_MUTATIONS } from "./restore-mutations.ts";
 import { GATEWAY_MUTATIONS, LEASE_MUTATIONS, TOKEN_MUTATIONS } from "./server-mutations.ts";
@@ -19,4 +20,5 @@ export const MUTATIONS: readonly Mutation[] = [
   ...RESTORE_MUTATIONS,
   ...CLIENT_MUTATIONS,
   ...DEPLOYMENT_MUTATIONS,
+  ...MACHINE_MUTATIONS,
 ];

@@ -1,4 +1,5 @@
 import type { WorkloadName } from "../applications/client-run.ts";
+import type { Rule } from "../applications/rules.ts";
 
 /** A planted bug, which exists only in a build of the simulator and must be detected. */
 export interface Mutation {
@@ -20,4 +21,22 @@ export interface Mutation {
   readonly hasRestores?: boolean;
   /** The runs are those of `--clients`, with this workload. */
   readonly workload?: WorkloadName;
+}
+
+/** A bug in a file below `packages`, with the rules that detect it. */
+export interface PlantedBug extends Pick<Mutation, "name" | "bug" | "file" | "find" | "replace"> {
+  readonly rule: Rule | Rule[];
+}
+
+/** Above the limit for `npm run test:deep`, because every change of the simulated code changes the runs. */
+const SEEDS_MAX = 500;
+
+export function workloadMutations(workload: WorkloadName, bugs: readonly PlantedBug[]): Mutation[] {
+  return bugs.map(({ rule, file, ...bug }) => ({
+    ...bug,
+    workload,
+    file: `packages/${file}`,
+    seedsMax: SEEDS_MAX,
+    detectedBy: [rule].flat(),
+  }));
 }

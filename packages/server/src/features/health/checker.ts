@@ -9,7 +9,7 @@ import {
   probeFor,
   sharedLookup,
 } from "@dister/health";
-import { type Clock, invariant, LIMITS, type Logger, type Rng, type Status } from "@dister/types";
+import { type Check, type Clock, invariant, LIMITS, type Logger, type Rng, type Status } from "@dister/types";
 import type { AssignedCheck } from "../../peers/agent-messages.ts";
 import type { ObserverReport } from "./observer-reports.ts";
 
@@ -25,6 +25,8 @@ export interface CheckerOptions {
   readonly openMax: number;
   /** Maximum random delay of each check as a fraction of its interval, 0 to 0.5. An instance can override it. */
   readonly jitter: number;
+  /** For simulations: replaces all probes. */
+  readonly probe?: (check: Check) => Promise<ProbeResult>;
 }
 
 export const CHECKER_DEFAULTS: CheckerOptions = Object.freeze({
@@ -60,7 +62,7 @@ export class Checker {
       onState: (key: string) => void;
       isOwnScript?: IsOwnScript;
     },
-    { custom, targets, secureContext, openMax, jitter }: CheckerOptions,
+    { custom, targets, secureContext, openMax, jitter, probe }: CheckerOptions,
   ) {
     const { clock, rng, logger, onState } = parts;
     this.#isOwnScript = parts.isOwnScript;
@@ -70,7 +72,8 @@ export class Checker {
       allow: allowChecks(targets),
       secureContext: secureContext ?? undefined,
     };
-    const prober = (target: Target, signal: AbortSignal) => this.#check(target, signal);
+    const prober = (target: Target, signal: AbortSignal) =>
+      probe?.(target.known.definition) ?? this.#check(target, signal);
     this.#scheduler = new CheckScheduler<Target>(
       { clock, rng, logger, prober, onState },
       { jitter, checksOpenMax: openMax },

@@ -1,0 +1,169 @@
+import { type Client, connect } from "@dister/client";
+import { DnsServer } from "@dister/dns";
+import { ClientNode, IdentityFile, Self } from "@dister/server";
+import { STATE_VERSION } from "@dister/store";
+import { MemoryFileSystem, type MemoryPeer } from "@dister/testing";
+import { DEFAULT_PORTS, NO_LOGGER, type PeerRpc, ROLE } from "@dister/types";
+import { Route } from "../applications/connection.ts";
+import { Entrance } from "../applications/entrance.ts";
+import { Host } from "../applications/host.ts";
+import { SimulatedPlatform } from "../applications/platform.ts";
+import { FOLDER, GROUP, schedulerOf } from "../applications/server.ts";
+import { textOf, type World } from "../applications/world.ts";
+
+interface Running {
+  readonly node: ClientNode;
+  readonly host: Host;
+  readonly peer: MemoryPeer;
+  readonly dns: DnsServer;
+}
+
+/** A process with a client of the agent on its machine. */
+export interface Program {
+  readonly host: Host;
+  readonly client: Client;
+}
+
+/** A machine with a real client node as its agent. Its address is only a text: nothing is sent to it. */
+export class AgentMachine {
+  readonly name: string;
+  readonly leaseMs: number;
+  /** The ports at which a program answers its checks. */
+  readonly listening = new Set<number>();
+  readonly hasPower = true;
+  address: string;
+  running: Running | undefined;
+  entrance: Entrance | undefined;
+  readonly #world: World;
+  readonly #identity: IdentityFile;
+  readonly #programs: Host[] = [];
+  #boot: string;
+  #processCount = 0;
+  #cutCount = 0;
+
+  constructor(world: World, { name, address, leaseMs }: Pick<AgentMachine, "name" | "address" | "leaseMs">) {
+    this.name = name;
+    this.address = address;
+    this.leaseMs = leaseMs;
+    this.#world = world;
+    this.#boot = address;
+    const [fileSystem, rng] = [new MemoryFileSystem(), world.simulation.random(address)];
+    fileSystem.makeDirectory(FOLDER);
+    this.#identity = IdentityFile.open({ fileSystem, rng, folder: FOLDER, group: GROUP });
+  }
+
+  /** Returns another machine with the name and the key of this agent. It has its own node id, which the simulated network needs. */
+  async copy(address: string): Promise<AgentMachine> {
+    const copy = new AgentMachine(this.#world, { name: this.name, address, leaseMs: this.leaseMs });
+    await copy.#identity.setAgentKey(this.#identity.current.agentKey!);
+    return copy;
+  }
+
+  async startAgent(): Promise<void> {
+    if (this.running !== undefined) return;
+    const { simulation, cluster } = this.#world;
+    const [identity, host] = [this.#identity, this.#newProcess("agent")];
+    const rng = simulation.random(host.name);
+    const software = { version: "0.0.0", stateVersion: STATE_VERSION };
+    const self = new Self({
+      identity,
+      name: this.name,
+      role: ROLE.client,
+      ip: "",
+      ports: DEFAULT_PORTS,
+      rng,
+      ...software,
+    });
+    const peer = cluster.network.join(() => ({ ...self.info(), ip: this.address }));
+    const parts = { clock: host.clock, scheduler: schedulerOf(host, rng), rng, logger: NO_LOGGER };
+    const interfaces = () => [{ address: this.address, prefixLength: 24, internal: false }];
+    const node = new ClientNode(
+      {
+        ...{ ...parts, identity, self, transport: peer, rpc: inProcess(peer, host) },
+        network: { lookup: () => Promise.reject(new Error("no names")), interfaces },
+        createApi: (api) => (this.entrance = new Entrance(api, host, DEFAULT_PORTS.api)),
+      },
+      {
+        peers: cluster.servers.map(({ member }) => ({ host: member.address.host, raftPort: DEFAULT_PORTS.raft })),
+        api: { host: "127.0.0.1", port: 0, hosts: [], origins: [] },
+        agent: { leaseMs: this.leaseMs, place: { folder: "1", boot: this.#boot } },
+        checks: { probe: async ({ port }) => this.#probe(Number(port)) },
+        cacheBytes: 1_000_000,
+      },
+    );
+    const dns = new DnsServer({ ...parts, backend: node.catalog(undefined) }, { port: 0 });
+    this.running = { node, host, peer, dns };
+    await node.start();
+  }
+
+  killAgent(): void {
+    if (this.running === undefined) return;
+    this.running.host.isAlive = false;
+    void this.running.peer.close();
+    this.entrance!.destroy(true);
+    this.running = undefined;
+    this.entrance = undefined;
+  }
+
+  /** Ends all processes. Later ones belong to another boot. */
+  powerOff(): void {
+    this.running?.peer.vanish();
+    this.killAgent();
+    for (const host of this.#programs.splice(0)) host.isAlive = false;
+    this.listening.clear();
+    this.#boot += "+";
+  }
+
+  startProgram(name: string): Program {
+    const { simulation } = this.#world;
+    const host = this.#newProcess(name);
+    const [routes, random] = [[new Route(simulation, `${host.name} route`)], simulation.random(host.name)];
+    const { components } = new SimulatedPlatform({ host, cluster: { servers: [this] }, routes, random });
+    const platform = { ...components, localAddress: async () => this.address, ownAddresses: () => [this.address] };
+    const onError = (error: Error): void => this.#world.log(`${host.name} reports ${textOf(error)}`);
+    this.#programs.push(host);
+    return { host, client: connect({ urls: ["http://agent.invalid"], onError }, platform) };
+  }
+
+  /** Drops all packets between this machine and the servers for a time. Cuts can overlap. */
+  async cut(durationMs: number): Promise<void> {
+    const { simulation, cluster } = this.#world;
+    const [{ network }, { nodeId }] = [cluster, this.#identity.current];
+    const servers = cluster.servers.map(({ member }) => member.id);
+    this.#cutCount++;
+    for (const server of servers) {
+      network.cut(nodeId, server);
+      network.cut(server, nodeId);
+    }
+    await simulation.sleep(durationMs, `the cut of ${this.name} heals`);
+    for (const server of --this.#cutCount === 0 ? servers : []) {
+      network.heal(nodeId, server);
+      network.heal(server, nodeId);
+      // TCP loses nothing without closing the connection.
+      network.reset(nodeId, server);
+    }
+  }
+
+  #probe(port: number) {
+    const ok = this.listening.has(port);
+    return { ok, latencyMs: 1, output: ok ? "connected" : "refused" };
+  }
+
+  #newProcess(name: string): Host {
+    const { simulation } = this.#world;
+    return new Host(simulation, `${name}${++this.#processCount}@${this.address}`, (error) =>
+      simulation.fail(error as Error),
+    );
+  }
+}
+
+/** Delivers the replies of calls only while a process runs. */
+function inProcess(peer: MemoryPeer, host: Host): PeerRpc {
+  const running = () => new Promise<void>((resolve) => host.run(resolve));
+  return {
+    serve: (method, handler) => peer.serve(method, handler),
+    ports: () => peer.ports(),
+    hello: (address) => peer.hello(address).finally(running),
+    call: (...args) => peer.call(...args).finally(running),
+  };
+}

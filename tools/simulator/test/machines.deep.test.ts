@@ -1,0 +1,13 @@
+import { expect, test } from "vitest";
+import { runClients } from "../src/applications/client-run.ts";
+
+test("20 runs with agents violate no rule, have every story, and can be repeated", async () => {
+  const run = (seed: number) => runClients(seed, { workload: "machines" });
+  const results = [];
+  for (let seed = 1; seed <= 20; seed++) results.push({ seed, ...(await run(seed)) });
+  expect(results.flatMap(({ seed, violation }) => (violation ? [{ seed, violation }] : []))).toEqual([]);
+  const stories = ["new addresses", "clones", "drained reboots", "power losses"];
+  const storms = ["cuts of all agents", "hanging agents", "restarts of an agent", "answers without a passing instance"];
+  expect([...stories, ...storms].filter((name) => !results.some(({ counts }) => name in counts))).toEqual([]);
+  expect((await run(1)).trace.checksum).toBe(results[0]!.trace.checksum);
+});

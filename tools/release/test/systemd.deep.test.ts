@@ -269,7 +269,9 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
     await expect.poll(received).toContain("received");
     const urls = ["", ...["127.0.0.1", "localhost", "127.0.0.9"].map((host) => `--api http://${host}:4168`)];
     for (const command of [library, ...urls.map((url) => `${ADMIN} kv get shop/env ${url}`)]) {
-      expect((await vm1.attempt(command)).stderr).toContain("could not be verified with /etc/dister-node-4168.pub");
+      const { stdout, stderr } = await vm1.attempt(command);
+      expect(stderr).toContain("could not be verified with /etc/dister-node-4168.pub");
+      expect(stdout, "the answer of another server").toContain("COLOR");
     }
     expect((await about(vm1)).env["COLOR"]).toBe("blue");
     expect(await received()).not.toMatch(/HTTP|dister_/);
@@ -343,7 +345,9 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
   });
 
   test("without the cluster, --uninstall removes the unit, and prints the command that removes the instance", async () => {
-    const { code, stderr } = await vm2.attempt("systemctl stop disterd; dister run shop --uninstall");
+    for (const machine of [vm1, vm2, vm3]) await machine.sh("systemctl stop disterd");
+    const { code, stderr } = await vm2.attempt("dister run shop --uninstall");
+    for (const machine of [vm1, vm3]) await machine.sh("systemctl start disterd");
     expect({ code, leftovers: await leftovers(vm2) }).toEqual({ code: 0, leftovers: "" });
     const [, command] = /dister (service rm shop --instance vm2)/.exec(stderr) ?? [];
     expect(command, stderr).toBeDefined();

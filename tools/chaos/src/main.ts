@@ -8,7 +8,7 @@ import { type Options, optionsOf, USAGE } from "./options.ts";
 import { clusterReport, phaseLine, type Report, reportText } from "./report.ts";
 import { runRestores } from "./restores/restore-run.ts";
 import { runRollouts } from "./rollouts/rollout-run.ts";
-import { runInSandbox } from "./sandbox.ts";
+import { isInSandbox, runInSandbox } from "./sandbox.ts";
 import { bestDiskKind, type DiskKind } from "./small-disk.ts";
 
 /** Exit codes: 0 no violation, 1 violations, 2 wrong usage or an impossible run. */
@@ -24,6 +24,10 @@ async function main(): Promise<number> {
 }
 
 async function run(options: Options): Promise<number> {
+  if (options.machines && !isInSandbox()) {
+    console.log("this machine allows no namespaces, which --machines needs");
+    return 2;
+  }
   await Promise.all([bundleDaemon(), bundleCli()]);
   const folder = mkdtempSync(join(options.folder ?? tmpdir(), "dister-chaos-"));
   const ending = new AbortController();

@@ -37,3 +37,12 @@ test("a minute of rollouts with faults breaks no promise", async () => {
   expect(output).toMatch(/\d+ x broken-fetch value for released, code 10\b/);
   expect(output).toMatch(/requests: .*\d+ x 200\b/);
 });
+
+test("callers without retries lose no request while agents are cut off, restarted, drained, and cloned", async ({
+  skip,
+}) => {
+  const { output, code } = await runChaos(["--machines=scene"]);
+  skip(output.includes("allows no namespaces"), "this machine allows no network namespaces");
+  expect(code, output).toBe(0);
+  expect(output.match(/: 0 of \d{3,} requests failed/g), output).toHaveLength(8);
+});

@@ -134,9 +134,9 @@ export class Tasks {
   }
 
   #warn(error: Error): void {
-    // A failed verification gets its own warning, so that an earlier warning about the outage does not suppress it.
+    // A failed verification and a fallback get their own warnings, so that an earlier warning about the outage does not suppress them.
     const outage = error.message.includes(UNVERIFIED) ? "stranger" : "outage";
-    const kind = isRetryable(error) ? outage : error.message;
+    const kind = isRetryable(error) && !(error as DisterError).details["fallback"] ? outage : error.message;
     const [lastMs, nowMs] = [this.#warnedMs.get(kind), this.#platform.clock.nowMs()];
     if (this.#warnedMs.size >= WARNINGS_MAX) this.#warnedMs.clear();
     this.#warnedMs.set(kind, nowMs);

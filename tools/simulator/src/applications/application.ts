@@ -37,6 +37,8 @@ export class Application {
   readonly leases = new Map<LogId, AbortSignal>();
   /** Ends each activity that would last for ever. */
   readonly endings = new Set<() => void>();
+  /** The IP addresses of its machine. */
+  readonly addresses = new Set(["127.0.0.1"]);
   isClosing = false;
   readonly #world: World;
   readonly #platform: SimulatedPlatform;
@@ -69,7 +71,8 @@ export class Application {
       if (random.chance(0.2)) throw new Error("a bug in onError");
     };
     world.log(`${name} connects to ${urls.join(", ")} by ${transport}`);
-    this.client = connect({ urls, transport, token, timeoutMs: TIMEOUT_MS, onError }, this.#platform.components);
+    const components = { ...this.#platform.components, ownAddresses: () => [...this.addresses] };
+    this.client = connect({ urls, transport, token, timeoutMs: TIMEOUT_MS, onError }, components);
   }
 
   get connections(): Connection[] {

@@ -18,9 +18,10 @@ interface Registered {
   registration?: Registration;
   mode: "active" | "draining" | "left";
   isDrained: boolean;
+  hasLostAddress?: boolean;
 }
 
-/** Processes that register themselves, drain, and leave; and an operator who removes their instances. */
+/** Processes that register themselves, lose their address, drain, and leave; and an operator who removes their instances. */
 export class Registrations implements Workload {
   readonly #world: World;
   readonly #registered: Registered[] = [];
@@ -70,17 +71,33 @@ export class Registrations implements Workload {
     const [port, startMs] = [this.#registered.length + 1, host.runningMs];
     const id = random.chance(0.3) ? SHARED : `r${port}`;
     const registered: Registered = { application, id, port, mode: "active", isDrained: false };
-    const options = { id, host: "127.0.2.1", ttlMs: random.pick([1_000, 3_000, 15_000]) };
+    const address = `127.2.${port >> 8}.${port & 255}`;
+    application.addresses.add(address);
+    const options = { id, host: address, ttlMs: random.pick([1_000, 3_000, 15_000]) };
     this.#registered.push(registered);
     const result = await application.await("register()", "registration", client.register(SERVICE, { port }, options));
     if (host.runningMs - startMs > START_MS + 2) world.fail("registration", `register() of ${name} has taken too long`);
     if ("error" in result) return application.isClosing ? undefined : world.fail("registration", textOf(result.error));
     world.count("registrations");
     registered.registration = result.value;
+    if (id !== SHARED) application.spawn(() => this.#loseAddress(registered, address));
     await this.#awkwardMoment(application, result.value);
     if (random.chance(0.6)) await this.#drain(registered, result.value);
     registered.mode = "left";
     await application.await("leave()", "registration", result.value.leave());
+  }
+
+  /** Sometimes takes an address from the machine of a process, for a while or for good. */
+  async #loseAddress(registered: Registered, address: string): Promise<void> {
+    const { addresses, host } = registered.application;
+    const random = this.#world.simulation.random(`address ${address}`);
+    for (const isLost of [true, false]) {
+      if (random.chance(isLost ? 0.7 : 0.5)) return;
+      await host.sleep(random.below(5_000));
+      registered.hasLostAddress = isLost;
+      if (isLost) addresses.delete(address);
+      else addresses.add(address);
+    }
   }
 
   /** Resolves at any time, or often soon after the registration has been lost. */
@@ -108,6 +125,6 @@ export class Registrations implements Workload {
   }
 }
 
-function modeOf({ application, mode }: Registered): Registered["mode"] {
-  return application.host.isAlive && !application.isClosing ? mode : "left";
+function modeOf({ application, mode, hasLostAddress }: Registered): Registered["mode"] {
+  return application.host.isAlive && !application.isClosing && !hasLostAddress ? mode : "left";
 }

@@ -193,6 +193,15 @@ const BUGS: readonly ClientMutation[] = [
     replace: "",
   },
   {
+    name: "lost-address-kept",
+    bug: "an instance stays registered at an address that its machine has lost",
+    rule: "registration",
+    workload: "registrations",
+    file: "services/registration.ts",
+    find: "(isTied || id !== this.#instance.id)",
+    replace: "false",
+  },
+  {
     name: "drain-forgotten",
     bug: "a registration with a new lease is not draining",
     rule: "drained-instances",

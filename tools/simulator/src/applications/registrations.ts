@@ -51,7 +51,10 @@ export class Registrations implements Workload {
       const stored = this.#world.cluster.history.state.instance({ service: SERVICE, id });
       const got = stored === undefined || stored.expired ? "left" : stored.mode;
       if (got !== expected)
-        return [id === SHARED ? "shared-ids" : "registration", `${id} is ${got}, expected ${expected}`];
+        return [
+          id === SHARED && got !== "left" ? "shared-ids" : "registration",
+          `${id} is ${got}, expected ${expected}`,
+        ];
     }
     return undefined;
   }
@@ -59,7 +62,9 @@ export class Registrations implements Workload {
   #changed({ id, instance, previous }: InstanceChange): void {
     const owner = this.#registered[Number((instance ?? previous)!.port) - 1]!;
     const { name, isRunning } = owner.application;
-    if (instance?.mode === "active" && owner.isDrained)
+    // A restore can bring back an instance from before its drain, whose lease then expires.
+    const hasOnlyExpired = instance?.expired && previous?.mode === "active";
+    if (instance?.mode === "active" && owner.isDrained && !hasOnlyExpired)
       this.#world.fail("drained-instances", `${id} of ${name} is in use again after its drain`);
     if (id !== SHARED || modeOf(owner) !== "active") return;
     if (instance === null ? isRunning && owner.registration?.isRegistered : instance.mode === "draining")

@@ -118,12 +118,12 @@ describe("node and service", () => {
 
   test("service ls --json and service get print the data of the API", async () => {
     const db = { name: "db", type: "tcp", node: [] };
-    api.on("GET /service", { db }).on("GET /service?name=db", db).on("GET /node", []);
+    api.on("GET /service", { db }).on("GET /service?name=db", db).on("GET /node", []).on("GET /machine", []);
     expect(await dister("service", "ls", "--json")).toBe(0);
     expect(document()).toEqual({ result: 1, message: "ok", data: { db } });
     expect(await dister("service", "get", "db")).toBe(0);
     expect(await dister("node", "ls")).toBe(0);
-    expect(io.out).toMatch(/ Id .* Version\n$/);
+    expect(io.out).toMatch(/ Id .* Version\n\nMachine .* Services\n$/);
   });
 });
 
@@ -319,7 +319,7 @@ describe("node ls", () => {
   test("shows role, lag, and version; nodes prints the table of the original system", async () => {
     api.on("GET /node", MEMBERS);
     expect(await dister("node", "ls")).toBe(0);
-    expect(io.out.split("\n")).toEqual([...TABLE, ""]);
+    expect(io.out.split("\n")).toEqual([...TABLE, "", expect.stringMatching(/^The other machines are unknown/), ""]);
     io.out = "";
     expect(await dister("nodes")).toBe(0);
     expect(io.out).toMatch(/^ *Id +Name +Group +Ip +Type +Role +Status\n/);

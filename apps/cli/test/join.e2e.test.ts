@@ -124,7 +124,7 @@ describe("a join fails with", () => {
   test("the name of another node", async () => {
     const token = await site.invite(one, "--role", "client");
     await expectRefusal("a member has the name two", token, "--name", "two");
-    await expectRefusal("the token 'node:agent' exists", token, "--name", "agent");
+    await expectRefusal("a node has the name agent", token, "--name", "agent");
   });
 
   test("a server of another CA, of a copy of the CA's certificate, or a client node; none gets a byte", async () => {

@@ -69,6 +69,14 @@ export class TestMachine {
     return outcome;
   }
 
+  /** Runs `join` without a name or an address, as a machine from an image does. */
+  async joinUnnamed(token: string): Promise<Outcome> {
+    const ports = ["--base-port", String(await freeBase("127.0.0.1"))];
+    const outcome = await this.#site.dister(["join", "--dir", this.dir, ...ports], {}, token);
+    this.#pid = Number(/started process (\d+)/.exec(outcome.err)?.[1]) || this.#pid;
+    return outcome;
+  }
+
   start(): Promise<Outcome> {
     const [command = "", token] = this.#command;
     if (token === undefined) return this.setUp(command);
@@ -148,7 +156,7 @@ export class Site {
   }
 
   async voters(at: TestMachine): Promise<number> {
-    const { data = [] } = JSON.parse((await this.admin(at, "node", "ls", "--json")).out);
+    const { data = [] } = JSON.parse((await this.admin(at, "members", "--json")).out);
     return data.filter(({ voter }: { voter: boolean }) => voter).length;
   }
 

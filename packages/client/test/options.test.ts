@@ -55,6 +55,7 @@ const ARGUMENTS: Record<string, readonly unknown[] | null> = {
   "nodes.resume": ["n"],
   "nodes.add": ["n"],
   "nodes.remove": ["n"],
+  "nodes.leave": [],
   "nodes.invite": [],
   "nodes.rotateAuthority": [],
   "tokens.bootstrap": [],

@@ -1,4 +1,4 @@
-export { isExpired, rulesOf, storedRequestId } from "./access/access.ts";
+export { isExpired, nodeOfToken, rulesOf, storedRequestId, tokenOfNode } from "./access/access.ts";
 export { grantedPrefixes } from "./access/granted-prefixes.ts";
 export { type OpenRequest, parseRequestId, type RequestIdParts, RequestNumbers } from "./access/request-id.ts";
 export { fullestOwners, sharesByOwner } from "./access/shares.ts";
@@ -119,11 +119,13 @@ export {
 export {
   isAway,
   isMachineForgotten,
+  isOfAgent,
   joinConflict,
   machineKeyOf,
   machineKeys,
   memberMachine,
 } from "./services/machine.ts";
+export { lastInstancesWarning, machineServices } from "./services/machine-texts.ts";
 export {
   definitionOf,
   forgets,

@@ -121,6 +121,7 @@ const OTHER_ROWS: readonly Row[] = [
   ["POST /certificate/rotate", ["admin"]],
   // No rule allows these.
   ["POST /invitation/use", ["an-invitation"], { name: "n", role: "client", secret: newTokenSecret(systemRng) }],
+  ["POST /machine/leave", ["a-node"], {}],
   ["GET /certificate?key=k", ["a-node"]],
 ];
 

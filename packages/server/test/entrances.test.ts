@@ -129,6 +129,7 @@ const SAMPLES: { readonly [Name in OperationName]: Sample<Name> } = {
   "certificate.issue": { query: { key: "k" }, code: "DISTER_ERR_DENIED" },
   "certificate.rotate": { code: "DISTER_ERR_CONFLICT" },
   "machine.list": {},
+  "machine.leave": { body: {}, code: "DISTER_ERR_DENIED" },
   "machine.setMode": { body: { name: "node1", mode: "active" }, waiting: { query: { wait: "60000" } } },
   "member.list": poll({}),
   "member.add": { body: ["127.0.0.1:1"], code: "DISTER_ERR_PEER_UNREACHABLE" },

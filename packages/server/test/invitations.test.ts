@@ -23,8 +23,9 @@ const authority = await firstAuthority({ group: "test", secrets: secrets.Secret,
 await nodes[0]!.node.write({ type: "authoritySet", authority });
 await asRoot("POST", "/role", { name: "node", rules: ["service:read"] });
 
-async function invite(role: RoleName): Promise<string> {
-  return parseJoinToken((await asRoot<{ token: string }>("POST", "/invitation", { role })).body.data.token).secret;
+async function invite(role: RoleName, name?: string): Promise<string> {
+  return parseJoinToken((await asRoot<{ token: string }>("POST", "/invitation", { role, name })).body.data.token)
+    .secret;
 }
 
 async function use(at: TestNode, invitation: string, name: string, role: RoleName) {
@@ -39,7 +40,7 @@ async function use(at: TestNode, invitation: string, name: string, role: RoleNam
   return { status, secret };
 }
 
-const join = async (name: string, role: RoleName) => use(nodes[0]!, await invite(role), name, role);
+const join = async (name: string, role: RoleName) => use(nodes[0]!, await invite(role, name), name, role);
 const certificate = (token: { secret: string }, at = nodes[0]!, publicKey = key) =>
   request<OperationReply<"certificate.issue">>(at, "GET", `/certificate?key=${publicKey}`, undefined, bearer(token));
 
@@ -47,6 +48,14 @@ it("of several nodes that use one invitation at the same time, one gets a token"
   const invitation = await invite("client");
   const outcomes = await Promise.all(nodes.map((node, at) => use(node, invitation, `racer${at}`, "client")));
   expect(outcomes.map(({ status }) => status).sort((a, b) => a - b)).toEqual([200, 401, 401]);
+});
+
+it("of several nodes that ask for one name at the same time, one gets it, and nobody gets the name of a member", async () => {
+  const { token } = (await asRoot<{ token: string }>("POST", "/invitation", { role: "client", reusable: true })).body
+    .data;
+  const outcomes = await Promise.all(nodes.map((node) => use(node, parseJoinToken(token).secret, "twin", "client")));
+  expect(outcomes.map(({ status }) => status).sort((a, b) => a - b)).toEqual([200, 409, 409]);
+  expect((await use(nodes[0]!, await invite("server"), "node1", "server")).status).toBe(409);
 });
 
 it("the repeated requests of a node for its certificate are counted, and displace no audit line of others", async () => {
@@ -58,10 +67,10 @@ it("the repeated requests of a node for its certificate are counted, and displac
   expect(body.data.slice(0, 2)).toMatchObject([{ call: "GET /certificate", count: 510 }, { names: ["kept"] }]);
 });
 
-it("a client node gets a certificate for its own address and name, and nothing of servers", async () => {
+it("a client node gets a certificate without an address, and nothing of servers", async () => {
   const web = await join("web1", "client");
   const { data } = (await certificate(web)).body;
-  expect(new X509Certificate(data.cert).subjectAltName).toBe("URI:dister://test/client, IP Address:127.0.0.1");
+  expect(new X509Certificate(data.cert).subjectAltName).toBe("URI:dister://test/client");
   expect([data.authority, data.secrets]).toEqual([undefined, { ...secrets, Secret: [] }]);
   expect((await certificate(web, nodes[0], "AAAA")).body.code).toBe("DISTER_ERR_INVALID");
 
@@ -86,7 +95,9 @@ it("a new invitation removes the expired ones, and a new CA all", async () => {
   await invite("client");
   aheadMs += HOUR_MS;
   await invite("client");
-  expect(invitations()).toHaveLength(1);
+  expect(invitations().map(({ invitation }) => invitation?.reusable)).toEqual([true, false]);
+  // More than one command can remove.
+  await Promise.all(Array.from({ length: 100 }, () => invite("client")));
   expect((await asRoot("POST", "/certificate/rotate")).body.data).toMatchObject({ generation: 2 });
   expect(invitations()).toEqual([]);
 });

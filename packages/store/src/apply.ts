@@ -16,6 +16,7 @@ import { commandGrowth, decodeCommand, definitionOf } from "./commands.ts";
 import { Rejection } from "./core/command.ts";
 import type { StateDigests } from "./digest.ts";
 import { endUnusedLeases } from "./leases/lease-changes.ts";
+import { assertConfined } from "./machines/confinement.ts";
 import { outcomeError } from "./requests/table.ts";
 import { startMachines } from "./services/machine-changes.ts";
 import type { State } from "./state.ts";
@@ -91,6 +92,7 @@ function applyCommand(state: State, stamped: StampedCommand, events: ChangeEvent
     requests.makeRoom(caller, !needsRoom);
     if (needsRoom) requests.assertRoom(request, caller, returnsRecords);
     isAccepted = true;
+    assertConfined(state, stamped);
     const context = { state, events, wallMs, caller };
     const result = definition.apply(command, context);
     endUnusedLeases(context);

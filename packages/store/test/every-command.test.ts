@@ -146,6 +146,7 @@ const FIELDS: { readonly [Type in Command["type"]]: fc.Arbitrary<Variant<Command
     token: fc.record({
       ...{ id: text, hash: text, name: text, rules, roles: few(text), expiresMs: number },
       node: fc.record({ role: fc.constantFrom(0, 1, 2), joinedMs: number }),
+      invitation: fc.record({ name: text, services: few(text), reusable: fc.boolean() }),
     }),
   }),
   authoritySet: fc.record({ authority: fc.record({ generation: number, cert: text, key: text, bridge: text }) }),

@@ -88,6 +88,7 @@ export {
   NO_MEMBERSHIP,
   type PeerAddress,
   parseMembership,
+  REMOVED_REASON,
   stateVersionOf,
   voterIds,
   withMembers,

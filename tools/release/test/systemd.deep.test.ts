@@ -354,6 +354,26 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
     await eventually(() => vm1.sh(`${ADMIN} ${command}`));
     expect(await vm1.sh(`${ADMIN} service ls`)).not.toContain("shop");
   });
+
+  test("dister leave undoes the join of a server and of a client node, and disables the units of dister run", async () => {
+    const join = async (role: string) => vm2.sh(await vm1.sh(`${ADMIN} invite vm2 --role ${role}`));
+    await vm2.sh("systemctl start disterd; mkdir -p /etc/dister-keypairs");
+    await eventually(() => vm2.sh("dister leave"));
+    await join("client");
+    vm2.write("/root/token", await vm1.sh("cat /etc/dister/root.token"));
+    await vm2.sh(
+      `cd /srv/shop/current; DISTER_TOKEN_FILE=/root/token dister run cart --install --listen cluster:82 -- node server.js`,
+    );
+    expect(await vm2.sh("dister leave 2>&1")).toMatch(
+      /last instance in use of cart.*disabled dister-cart.*vm2 has left/s,
+    );
+    expect(await vm2.sh("find /etc /var -name dister -o -name 'disterd.*' -o -name 'dister-node-*'")).toBe("");
+    expect(await vm2.sh("ls -d /etc/dister-keypairs; systemctl is-active disterd dister-cart || true")).toBe(
+      "/etc/dister-keypairs\ninactive\ninactive",
+    );
+    expect(await vm1.sh(`${ADMIN} node ls; ${ADMIN} service ls`)).not.toMatch(/vm2|cart/);
+    expect(await join("server")).toBe("vm2 has joined as a server");
+  });
 });
 
 /** Returns a folder with Node.js and the packed packages, which becomes the `/usr/local` of each machine. */

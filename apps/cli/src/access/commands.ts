@@ -1,5 +1,6 @@
 import type { Client, NewToken } from "@dister/client";
 import { environmentKey, keypairsOf } from "@dister/model";
+import type { TokenView } from "@dister/types";
 import { type Amounts, DisterError, RESOURCE_NAMES, type Rule } from "@dister/types";
 import { type Command, InvalidArgumentError } from "commander";
 import { DAEMON_FLAGS, forDaemon } from "../backup/commands.ts";
@@ -87,7 +88,7 @@ export function addToken(program: Command, session: Session): void {
           one.name,
           sinceText(one.expires ?? undefined),
           one.roles,
-          one.rules,
+          one.invitation ? invitationTexts(one.invitation) : one.rules,
           shareTexts(one),
         ]);
         return { data, text: table(["Id", "Name", "Expires", "Roles", "Rules", "Share"], rows) };
@@ -209,4 +210,10 @@ function table(titles: readonly string[], rows: readonly (readonly (string | rea
     titles.map((title) => ({ title })),
     rows.map((row) => row.map((cell) => [cell].flat().join(", ") || "-")),
   );
+}
+
+/** An invitation has no rules, so the list shows what it is for. */
+function invitationTexts({ name, services, reusable }: NonNullable<TokenView["invitation"]>): string[] {
+  const names = reusable ? `reusable for ${name ?? ""}*` : `once for ${name ?? "any name"}`;
+  return [names, ...services.map((service) => `service ${service}`)];
 }

@@ -4,6 +4,7 @@ import { DisterError, isHexId } from "@dister/types";
 import { EXIT } from "../terminal/exit-code.ts";
 import type { Reply } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
+import { machineLines } from "./machines.ts";
 import { clientText, problemsText, statusText } from "./status-text.ts";
 
 /** Shows the leader, the members, and problems. The exit code is `EXIT.noLeader` if the node is not ready. */
@@ -24,6 +25,9 @@ export async function showStatus(client: Client): Promise<Reply> {
   };
   // A node that is not ready would show outdated instances, or keep the command waiting.
   if (exitCode !== EXIT.done) return reply;
+  // A server of an older release cannot list machines.
+  const lines = machineLines(await client.nodes.machines().catch(() => []));
+  if (lines.length > 0) reply.text += `\n\n${lines.join("\n")}`;
   try {
     const problems = await readProblems(client);
     const text = problems.length === 0 ? reply.text : `${reply.text}\n\n${problemsText(problems)}`;

@@ -1,22 +1,51 @@
 import type { Command } from "commander";
+import { type WaitFlags, withWait } from "../service/commands.ts";
+import { propagatedReply } from "../service/instances.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
 import { finishUpgrade, showStatus, transferLeadership } from "./cluster.ts";
-import { addNodes, listMembers, removeNodes } from "./nodes.ts";
+import { confirmDrain, drainMachine, listMachines } from "./machines.ts";
+import { addNodes, listAll, listMembers, removeNodes } from "./nodes.ts";
 
 /** Adds `members` and `node`, and returns the command `node`. */
 export function addNode(program: Command, session: Session): Command {
   program
     .command("members")
-    .description("Same as node ls")
+    .description("List the members with role, status, replication lag, and version")
     .addHelpText("after", examples("dister members"))
     .action(() => session.read(({ client }) => listMembers(client)));
-  const node = program.command("node").description("Manage the members of the cluster");
+  const node = program.command("node").description("Manage the members and other machines of the cluster");
   node
     .command("ls")
-    .description("List the members with role, status, replication lag, and version")
-    .addHelpText("after", examples("dister node ls"))
-    .action(() => session.read(({ client }) => listMembers(client)));
+    .description("List the members, and all machines with their services")
+    .option("--machines", "Only the machines; without it, --json prints only the members")
+    .addHelpText("after", examples("dister node ls", "dister node ls --machines --json"))
+    .action(({ machines }: { machines?: true }) =>
+      session.read(({ client }) => (machines ? listMachines(client) : listAll(client))),
+    );
+  withWait(node.command("drain"))
+    .description("Take all instances of a machine out of use, and wait for their callers")
+    .argument("<machine>", "Its name")
+    .option("--reason <text>", "Shown by node ls")
+    .option("-y, --yes", "Do not ask before the last instance of a service is drained")
+    .addHelpText("after", examples("dister node drain web1 --reason 'new kernel'"))
+    .action(
+      (name: string, { wait: waitMs, minWait: minWaitMs, reason, yes }: WaitFlags & { reason?: string; yes?: true }) =>
+        session.write(async ({ client, write }) => {
+          await confirmDrain(client, name, session.io, yes);
+          return drainMachine(client, name, { ...write, waitMs, minWaitMs, reason });
+        }),
+    );
+  withWait(node.command("resume"))
+    .description("End the drain of a machine")
+    .argument("<machine>", "Its name")
+    .addHelpText("after", examples("dister node resume web1"))
+    .action((name: string, { wait: waitMs, minWait: minWaitMs }: WaitFlags) =>
+      session.write(async ({ client, write }) => {
+        const result = await client.nodes.resume(name, { ...write, waitMs, minWaitMs });
+        return propagatedReply(`${name} is back in service, subject to health checks`, result, waitMs);
+      }),
+    );
   node
     .command("add")
     .description("Add nodes by address")
@@ -25,7 +54,7 @@ export function addNode(program: Command, session: Session): Command {
     .action((addresses: string[]) => session.write(({ client, write }) => addNodes(client, addresses, write)));
   node
     .command("rm")
-    .description("Remove members or client nodes from the cluster")
+    .description("Remove members or other machines, with the instances of their agents")
     .argument("<node...>", "Id or name")
     .addHelpText("after", examples("dister node rm node4"))
     .action((names: string[]) => session.write(({ client, write }) => removeNodes(client, names, write)));

@@ -2,7 +2,8 @@ import type { Client, WriteOptions } from "@dister/client";
 import { RAFT_ROLE, raftRoleName, roleName, STATUS } from "@dister/types";
 import { repeatable } from "../session/repeatable.ts";
 import { done, type Reply } from "../terminal/output.ts";
-import { type Column, formatTable } from "../terminal/table.ts";
+import { type Column, formatTable, printable } from "../terminal/table.ts";
+import { listMachines } from "./machines.ts";
 import { MEMBER_COLUMNS, memberRow } from "./members.ts";
 
 /** The columns of the original system; ids now have 16 digits. */
@@ -37,6 +38,15 @@ export async function listMembers(client: Client): Promise<Reply> {
       nodes.map((node) => memberRow(node, leader)),
     ),
   };
+}
+
+/** The members, followed by all machines. A node without a cluster, or of an older release, knows only the members. */
+export async function listAll(client: Client): Promise<Reply> {
+  const members = await listMembers(client);
+  const machines = await listMachines(client).catch(({ message }: Error) => ({
+    text: `The other machines are unknown: ${printable(message)}`,
+  }));
+  return { ...members, text: `${members.text}\n\n${machines.text}` };
 }
 
 export async function addNodes(client: Client, addresses: readonly string[], options: WriteOptions): Promise<Reply> {

@@ -207,20 +207,15 @@ function readIds(id: string, before: readonly string[] = []): readonly string[] 
   return [...before, readNonEmpty(id)];
 }
 
-interface DrainOptions {
+export interface WaitFlags {
   readonly wait: number;
   readonly minWait?: number;
-  readonly off?: boolean;
-  readonly maintenance?: boolean;
 }
 
-function addDrain(service: Command, session: Session): void {
+/** Adds the options of a command that waits for callers. */
+export function withWait(command: Command): Command {
   const waitMsMax = LIMITS.propagationWaitMsMax;
-  service
-    .command("drain")
-    .description("Take an instance out of use, and wait for its callers")
-    .addArgument(filled("<name>"))
-    .addArgument(filled("<id>"))
+  return command
     .addOption(
       durationOption("--wait", "Time to wait for all nodes and callers; 0 does not wait", 0, waitMsMax).default(
         WAIT_MS,
@@ -234,7 +229,19 @@ function addDrain(service: Command, session: Session): void {
         0,
         waitMsMax,
       ),
-    )
+    );
+}
+
+interface DrainOptions extends WaitFlags {
+  readonly off?: boolean;
+  readonly maintenance?: boolean;
+}
+
+function addDrain(service: Command, session: Session): void {
+  withWait(service.command("drain"))
+    .description("Take an instance out of use, and wait for its callers")
+    .addArgument(filled("<name>"))
+    .addArgument(filled("<id>"))
     .addOption(new Option("--maintenance", "Set maintenance instead of draining").conflicts("off"))
     .option("--off", "Put the instance back into service")
     .addHelpText("after", examples("dister service drain web web-1", "dister service drain web web-1 --off"))

@@ -36,10 +36,19 @@ export interface SetModeRequest {
 export async function setMode(client: Client, request: SetModeRequest, options: WriteOptions): Promise<Reply> {
   const { name, id, mode, waitMs, minWaitMs } = request;
   const result = await client.services.setMode({ name, id, mode }, { ...options, waitMs, minWaitMs });
+  return propagatedReply(
+    `${id} of ${name} ${result.changed === 0 ? "was already" : "is"} ${MODE_WORDS[mode]}`,
+    result,
+    waitMs,
+  );
+}
+
+/** Reports a change of a mode, with the nodes and callers that have acknowledged it. */
+export function propagatedReply(fact: string, result: ModeResult, waitMs: number): Reply {
   const { pending = [], omitted = 0 } = result.propagation ?? {};
   return {
     data: result,
-    text: printable(modeText(request, result)),
+    text: printable(modeText(fact, result, waitMs)),
     ...(pending.length + omitted === 0 ? {} : { exitCode: EXIT.notPropagated }),
   };
 }
@@ -50,8 +59,7 @@ const MODE_WORDS: Readonly<Record<InstanceMode, string>> = {
   maintenance: "in maintenance",
 };
 
-function modeText({ name, id, mode, waitMs }: SetModeRequest, { changed, propagation }: ModeResult): string {
-  const fact = `${id} of ${name} ${changed === 0 ? "was already" : "is"} ${MODE_WORDS[mode]}`;
+function modeText(fact: string, { propagation }: ModeResult, waitMs: number): string {
   if (propagation === undefined) return fact;
   const { acknowledged, pending, omitted = 0 } = propagation;
   const count = `acknowledged by ${acknowledged} of ${acknowledged + pending.length + omitted} nodes and callers`;

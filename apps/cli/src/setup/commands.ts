@@ -1,6 +1,7 @@
 import { isIP } from "node:net";
 import { DEFAULT_PORTS, LIMITS, NODE_NAME, ROLE, type RoleName } from "@dister/types";
 import { type Command, InvalidArgumentError, Option } from "commander";
+import { type WaitFlags, withWait } from "../service/commands.ts";
 import { durationOption, readInteger } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
@@ -9,12 +10,20 @@ import { DEFAULT_GROUP } from "./default-group.ts";
 import type { InitOptions } from "./init.ts";
 import type { JoinOptions } from "./join.ts";
 import { joinLine } from "./join-line.ts";
+import type { LeaveOptions } from "./leave.ts";
 
-const WEEK_MS = 7 * 86_400_000;
+interface InviteFlags {
+  readonly role?: RoleName;
+  readonly service?: string[];
+  readonly reusable?: true;
+  readonly ttl?: number;
+}
+
+const TTL_MS_MAX = 3_650 * 86_400_000;
 const LABEL = "[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?";
 const DNS_NAME = new RegExp(`^${LABEL}(\\.${LABEL})*$`);
 
-/** Adds `init`, `invite`, and `join`, which load their code on demand. */
+/** Adds `init`, `invite`, `join`, and `leave`, which load their code on demand. */
 export function addSetup(program: Command, session: Session): void {
   const { io } = session;
   withMachine(program.command("init"), "its only one")
@@ -28,15 +37,35 @@ export function addSetup(program: Command, session: Session): void {
   program
     .command("invite")
     .description("Print the command with which one more machine joins")
-    .addOption(roleOption("Role of the new node").default("server"))
-    .addOption(durationOption("--ttl", "Time until it expires (default: 1h)", 1_000, WEEK_MS))
-    .addHelpText("after", examples("dister invite --role client"))
-    .action(({ role, ttl }: { role: RoleName; ttl?: number }) =>
-      session.write(async ({ client }) => {
-        const data = await client.nodes.invite({ role, ...(ttl && { ttlMs: ttl }) });
-        const note = `works once, for a ${role}, until ${data.expires}; to revoke it: dister token rm ${data.id}`;
-        return { data, text: joinLine(data.token), note };
-      }),
+    .argument(
+      "[name]",
+      "Name of the node; with --reusable, the start of each name (default: chosen at the join)",
+      readName,
+    )
+    .addOption(roleOption("Role of the new node (default: server; with --reusable, client)"))
+    .option("--service <name...>", "Services that the node can register from its service files")
+    .option("--reusable", "Let any number of client nodes join, for an image or a scaling group")
+    .addOption(
+      durationOption("--ttl", "Time until it expires (default: 1h; with --reusable, never)", 1_000, TTL_MS_MAX),
+    )
+    .addHelpText(
+      "after",
+      examples("dister invite db1 --role client --service postgres", "dister invite web- --reusable --service web"),
+    )
+    .action(
+      (name: string | undefined, { reusable, role = reusable ? "client" : "server", service = [], ttl }: InviteFlags) =>
+        session.write(async ({ client }) => {
+          const data = await client.nodes.invite({
+            name,
+            role,
+            services: service,
+            ...(reusable && { reusable }),
+            ...(ttl && { ttlMs: ttl }),
+          });
+          const uses = reusable ? "for any number of client nodes" : `once, for a ${role}`;
+          const note = `works ${uses}, until ${data.expires ?? "it is revoked"}; to revoke it: dister token rm ${data.id}`;
+          return { data, text: joinLine(data.token), note };
+        }),
     );
   withMachine(program.command("join"), "that of its connections")
     .description("Make this machine a node of the cluster that has issued the token")
@@ -51,6 +80,16 @@ export function addSetup(program: Command, session: Session): void {
       const line = isArgument ? given : await readSecretInput("the join token", io);
       const token = line.trim().replace(/^dister join (<<< )?/, "");
       session.show(await join({ ...options, token }, io, await session.daemonScript()));
+    });
+  withWait(program.command("leave"))
+    .description("Drain this machine, take it out of its cluster, and delete its node")
+    .option("--dir <folder>", "The folder that was given to init or join")
+    .option("--force", "Only delete the node, without a drain and without telling the cluster")
+    .option("-y, --yes", "Do not ask for confirmation")
+    .addHelpText("after", examples("dister leave"))
+    .action(async ({ wait: waitMs, minWait: minWaitMs, ...options }: WaitFlags & Omit<LeaveOptions, "drain">) => {
+      const { leave } = await import("./leave.ts");
+      session.show(await leave({ ...options, drain: { waitMs, minWaitMs } }, io));
     });
 }
 
@@ -73,7 +112,7 @@ export function addCert(program: Command, session: Session): void {
 
 function withMachine(command: Command, defaultAddress: string): Command {
   return command
-    .option("--name <name>", "Name of the node (default: that of the host)", readName)
+    .option("--name <name>", "Name of the node (default: from the invitation, or that of the host)", readName)
     .option("--address <host>", `Address of this machine for other nodes (default: ${defaultAddress})`, readAddress)
     .option(
       "--base-port <port>",

@@ -93,11 +93,17 @@ async function joinItself(admin: Client, machine: Machine, service: Service): Pr
   // A restored backup has the token of the lost machine.
   const old = (await admin.tokens.list()).find((token) => token.name === nodeTokenName(name));
   if (old !== undefined) await admin.tokens.revoke([old.id]);
+  // Until an upgrade is finished, an invitation cannot contain a name, and needs none.
+  const invite = () =>
+    admin.nodes.invite({ name }).catch((error: unknown) => {
+      if (!isDisterError(error, "DISTER_ERR_STATE_VERSION")) throw error;
+      return admin.nodes.invite();
+    });
   let invitation: JoinToken | undefined;
   // The node stores its CA in the cluster a moment after it has become the leader, or takes that of a restored backup.
   await service.waitFor(async () => {
     try {
-      invitation ??= parseJoinToken((await admin.nodes.invite()).token);
+      invitation ??= parseJoinToken((await invite()).token);
       return fingerprintOf(readText(paths.ca)) === invitation.authority ? undefined : OTHER_CA;
     } catch (error) {
       if (!isDisterError(error, "DISTER_ERR_CONFLICT")) throw error;

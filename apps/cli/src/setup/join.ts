@@ -8,9 +8,9 @@ import {
   saveCredentials,
   useInvitation,
 } from "@dister/certificates";
-import { DisterError, isDisterError, newTokenSecret, type RoleName } from "@dister/types";
+import { DisterError, isDisterError, newTokenSecret, type RoleName, tokenIdOf } from "@dister/types";
 import { systemRng } from "@dister/types/system";
-import { readText } from "../files/files.ts";
+import { exists, readText } from "../files/files.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
 import { Machine, type MachineOptions, setupError } from "./machine.ts";
@@ -28,14 +28,18 @@ export const JOINED_MIN_NODE = 3;
 /** Makes this machine a node of the cluster that has issued the token. Can be repeated after any failure. */
 export async function join(options: JoinOptions, io: Io, script: string): Promise<Reply> {
   const token = parseJoinToken(options.token);
-  const machine = new Machine(options, io);
+  const { config, paths } = new Machine(options, io);
+  const nodeToken = exists(paths.nodeToken) ? readText(paths.nodeToken).trim() : newTokenSecret(systemRng);
+  // Machines from one image can have the same host name. The id of the token differs, and stays when a join is repeated.
+  const generated = token.prefix && (config?.Name ?? token.prefix + tokenIdOf(nodeToken)?.slice(-8).toLowerCase());
+  const machine = new Machine({ ...options, name: options.name ?? token.name ?? generated }, io);
   const service = await Service.open(machine, script, io);
-  const { paths, name } = machine;
+  const { name } = machine;
   const role = options.role ?? token.role;
   const startOver = machine.howToStartOver;
-  if (machine.config === undefined) {
+  if (config === undefined) {
     await machine.prepare(new URL(`https://${token.servers[0]}`).hostname.replace(/^\[|\]$/g, ""));
-    const { group, servers } = await getCredentials(machine, { ...token, role });
+    const { group, servers } = await getCredentials(machine, { ...token, role }, nodeToken);
     await service.handOverFiles();
     await machine.writeConfig({ group, role, minNode: JOINED_MIN_NODE, servers });
   } else if (fingerprintOf(readText(paths.ca)) === token.authority) machine.keepConfig({ Role: role });
@@ -56,11 +60,15 @@ export async function hasValidToken({ paths }: Machine, service: Service): Promi
   return self !== undefined;
 }
 
-async function getCredentials(machine: Machine, { servers, authority, role, secret: invitation }: JoinToken) {
+async function getCredentials(
+  machine: Machine,
+  { servers, authority, role, secret: invitation }: JoinToken,
+  token: string,
+) {
   const { paths, name } = machine;
   const issuers = { servers, ca: await fetchAuthority({ servers }, authority) };
   // On disk before the invitation is used, so that a later attempt can go on with them.
-  const token = await machine.ensure(paths.nodeToken, () => newTokenSecret(systemRng));
+  await machine.ensure(paths.nodeToken, () => token);
   const key = await machine.ensure(paths.key, createKey);
   // These refusals count only if no earlier attempt has made this token valid.
   const refusal = await useInvitation(issuers, invitation, { name, role, secret: token }).catch((error: unknown) => {

@@ -1,6 +1,6 @@
-// What `dister run` reads about the other processes of a Linux machine.
+// What `dister run` and `dister leave` read about the other processes of a Linux machine.
 
-import { readFileSync, realpathSync } from "node:fs";
+import { readdirSync, readFileSync, realpathSync } from "node:fs";
 import { writtenAddress } from "@dister/types";
 import { exists } from "../files/files.ts";
 import type { Io } from "../terminal/io.ts";
@@ -10,6 +10,16 @@ import type { System } from "./system.ts";
 /** True if the process is running, and belongs to the systemd unit with this name. */
 export function isInUnit(pid: number | undefined, unit: string): boolean {
   return procFile(pid, "cgroup").split(/[/\n]/).includes(`${unit}.service`);
+}
+
+/** Returns the ids of the processes that run a script with exactly these arguments. Other systems than Linux have none. */
+export function processesWith(args: readonly string[]): number[] {
+  const pids = exists("/proc") ? readdirSync("/proc").map(Number).filter(Number.isInteger) : [];
+  return pids.filter((pid) => {
+    // The same path means another file in a container, whose processes the host sees too.
+    const isHere = () => procFile(pid, "mountinfo") === procFile(process.pid, "mountinfo");
+    return procFile(pid, "cmdline").split("\0").slice(2, -1).join("\0") === args.join("\0") && isHere();
+  });
 }
 
 /** Returns a variable of the environment with which a process was started. */

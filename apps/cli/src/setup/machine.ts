@@ -1,7 +1,7 @@
 import { createPublicKey } from "node:crypto";
 import { lookup } from "node:dns/promises";
 import { once } from "node:events";
-import { chmodSync, mkdirSync } from "node:fs";
+import { chmodSync, mkdirSync, readdirSync, rmdirSync, rmSync } from "node:fs";
 import { createServer, isIPv6 } from "node:net";
 import { hostname } from "node:os";
 import { join, resolve } from "node:path";
@@ -23,7 +23,7 @@ import type { Io } from "../terminal/io.ts";
 
 /** Options of `init` and `join`. */
 export interface MachineOptions {
-  readonly name?: string;
+  readonly name?: string | undefined;
   /** Its address for other nodes. */
   readonly address?: string;
   readonly basePort: number;
@@ -181,8 +181,46 @@ export class Machine {
   }
 
   get howToStartOver(): string {
-    const { configFolder, data } = this.paths;
-    return `To set it up again, stop its node and remove ${configFolder}${this.isSystem ? `, ${data}, and ${localNodeKeyPath(this.#apiPort)}` : ""}.`;
+    return `To set it up again, first run dister leave${this.isSystem ? "" : ` --dir ${this.paths.configFolder}`}.`;
+  }
+
+  /** Removes what `init`, `join`, and the node have written. The root token stays, because it may be the only copy. */
+  removeFiles(): void {
+    const { paths } = this;
+    const keys = this.isSystem ? [this.#apiPort, DEFAULT_PORTS.api].map(localNodeKeyPath) : [];
+    const written = [
+      ...[
+        join(paths.data, "dister.db"),
+        paths.certificates,
+        paths.firstToken,
+        join(paths.cache, "fallback"),
+        paths.log,
+      ],
+      ...[
+        paths.secret,
+        paths.clientSecret,
+        paths.publicKey,
+        ...keys,
+        paths.nodeToken,
+        paths.config,
+        paths.revokedToken,
+      ],
+    ];
+    for (const path of written) this.remove(path);
+    for (const folder of [...new Set([paths.cache, paths.data, paths.configFolder])].filter(exists)) {
+      try {
+        rmdirSync(folder);
+      } catch {
+        // It contains files of the operator, or it is a mount point.
+        this.report(`kept ${folder}, with ${readdirSync(folder).join(", ") || "no files"}`);
+      }
+    }
+  }
+
+  remove(path: string): void {
+    if (!exists(path)) return;
+    onDisk("write", path, () => rmSync(path, { recursive: true }));
+    this.report(`removed ${path}`);
   }
 
   /** Changes one key of the configuration, and keeps its comments. */
@@ -220,6 +258,7 @@ function pathsOf(dir: string | undefined) {
     secret: join(configFolder, "secret"),
     clientSecret: join(configFolder, "client-secret"),
     nodeToken: join(configFolder, "node.token"),
+    revokedToken: join(configFolder, "node.token.revoked"),
     rootToken: join(configFolder, "root.token"),
     publicKey: join(configFolder, "node.pub"),
     firstToken: join(data, FIRST_TOKEN_FILE),

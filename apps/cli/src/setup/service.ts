@@ -5,6 +5,7 @@ import { type Client, connect } from "@dister/client";
 import { onDisk } from "@dister/types/system";
 import { exists } from "../files/files.ts";
 import type { Io } from "../terminal/io.ts";
+import { processesWith } from "./linux-process.ts";
 import { type Machine, setupError } from "./machine.ts";
 import { type Account, hasSystemd, System } from "./system.ts";
 import { USER, unitText } from "./unit.ts";
@@ -32,7 +33,8 @@ export class Service {
     return service;
   }
 
-  private constructor(machine: Machine, script: string, env: Io["env"]) {
+  /** @param script - that of the daemon; only {@link start} needs it. */
+  constructor(machine: Machine, script: string, env: Io["env"]) {
     this.#machine = machine;
     this.#script = script;
     this.#system = new System(env);
@@ -67,6 +69,21 @@ export class Service {
     await this.waitFor(async () => {
       return (await client.health().catch((error: Error) => ({ reason: error.message }))).reason ?? undefined;
     });
+  }
+
+  /** Stops the node, and removes its unit. @throws DisterError `DISTER_ERR_CONFIG` if the node keeps running. */
+  async remove(): Promise<void> {
+    const machine = this.#machine;
+    if (this.#hasSystemd && exists(UNIT_PATH)) await this.#system.run("systemctl", ["disable", "--now", "disterd"]);
+    const running = () => processesWith(["--cfg", machine.paths.config]);
+    for (const pid of running()) process.kill(pid, "SIGTERM");
+    const endMs = performance.now() + READY_MS;
+    while (running().length > 0 && performance.now() < endMs) await sleep(POLL_MS);
+    if (running().length > 0 || (exists(machine.paths.publicKey) && (await this.#answers()))) {
+      throw setupError("the node is still running: stop it, and repeat this command");
+    }
+    if (machine.isSystem) machine.remove(UNIT_PATH);
+    if (this.#hasSystemd) await this.#system.run("systemctl", ["daemon-reload"]);
   }
 
   /** Returns a client that verifies the node by its key, and ignores the token of the environment. */

@@ -9,6 +9,7 @@ const COLORS = {
   failed: "red",
   "failed:": "red",
   critical: "red",
+  away: "red",
   dead: "red",
   damaged: "red",
   "ERROR:": "red",

@@ -1,5 +1,5 @@
-import type { NodeView } from "@dister/client";
-import { bytesText, commandLine } from "@dister/model";
+import type { MachineView, NodeView } from "@dister/client";
+import { bytesText, commandLine, lastInstancesWarning } from "@dister/model";
 import { client, denied, health } from "../live/session.ts";
 import type { Status } from "../model/status.ts";
 import type { Action } from "./action.ts";
@@ -24,6 +24,27 @@ export function removeMember({ id, name }: NodeView): Action {
     isDestructive: true,
     command: () => commandLine("node rm", id),
     run: () => client.nodes.remove(id).then(() => `Removed ${name}`),
+  };
+}
+
+/** Drains a machine, or resumes it. */
+export function toggleMachine(machine: MachineView): Action {
+  const { name, mode } = machine;
+  const [verb, method] = mode === "active" ? (["Drain", "drain"] as const) : (["Resume", "resume"] as const);
+  return {
+    verb,
+    title: `${verb} ${name}?`,
+    effect:
+      mode === "active"
+        ? "Its instances are no longer chosen, also after a reboot, until you resume it."
+        : "Its instances are chosen again while their checks pass.",
+    disabledReason: denied("operate"),
+    warning: () => lastInstancesWarning(machine),
+    command: () => commandLine(`node ${method}`, name),
+    async run() {
+      const { acknowledged, pending } = (await client.nodes[method](name, { waitMs: 5_000 })).propagation!;
+      return `${verb} of ${name} acknowledged by ${acknowledged} of ${acknowledged + pending.length} nodes and callers`;
+    },
   };
 }
 

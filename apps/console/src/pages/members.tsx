@@ -1,15 +1,18 @@
 import type { NodeView } from "@dister/client";
-import { countText, durationText } from "@dister/model";
+import { countText, durationText, machineServices } from "@dister/model";
 import { writtenAddress } from "@dister/types";
-import { removeMember, saveBackup, transferLeadership } from "../actions/members.ts";
-import { denied, health } from "../live/session.ts";
+import { removeMember, saveBackup, toggleMachine, transferLeadership } from "../actions/members.ts";
+import { client, denied, health } from "../live/session.ts";
 import type { Cluster } from "../live/use-cluster.ts";
+import { REFRESH_MS, useRead } from "../live/use-read.ts";
 import { numberText, visible } from "../model/format.ts";
 import { type Leadership, roleOf } from "../model/status.ts";
 import { ActionButton } from "../parts/action-dialog.tsx";
 import { Ago, Badge, MemberState, Tags } from "../parts/labels.tsx";
 import { Card, Facts, Loaded, Page } from "../parts/layout.tsx";
 import { Table } from "../parts/table.tsx";
+
+const MACHINE_BADGES = { alive: "passing", away: "critical", unknown: "unknown" };
 
 export function MembersPage({ status }: Cluster) {
   const voters = status.data?.members.filter(({ voter }) => voter).length;
@@ -26,6 +29,7 @@ export function MembersPage({ status }: Cluster) {
                   <Member key={member.id} member={member} />
                 ))}
             </div>
+            <Machines />
             <Card title="Elections" note={leaders && `since the start of ${node.name}`}>
               {leaders?.length ? (
                 <Elections leaders={leaders} />
@@ -51,6 +55,40 @@ export function MembersPage({ status }: Cluster) {
         )}
       </Loaded>
     </Page>
+  );
+}
+
+function Machines() {
+  const machines = useRead(() => client.nodes.machines(), [], REFRESH_MS);
+  return (
+    <Card title="Machines" note="with the instances in use of each service">
+      <Table
+        label="Machines"
+        isWide
+        idOf={({ name }) => name}
+        rows={machines.data ?? []}
+        empty={machines.error?.message ?? "Loading…"}
+        columns={[
+          ["Name", ({ name }) => visible(name)],
+          ["Address", ({ address }) => visible(address)],
+          ["Role", ({ role }) => role],
+          ["Status", ({ state }) => <Badge state={MACHINE_BADGES[state]} text={state} />],
+          [
+            "Mode",
+            ({ mode, reason = "" }) =>
+              mode === "active" ? (
+                mode
+              ) : (
+                <>
+                  <Badge state={mode} /> {visible(reason)}
+                </>
+              ),
+          ],
+          ["Services", ({ services }) => <Tags tags={machineServices(services)} />, "broad"],
+          ["Actions", (machine) => <ActionButton action={toggleMachine(machine)} />, "actions"],
+        ]}
+      />
+    </Card>
   );
 }
 

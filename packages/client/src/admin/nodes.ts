@@ -11,7 +11,13 @@ export type Invitation = OperationReply<"invitation.create">;
 export interface InviteOptions extends CallOptions {
   /** Default: `server`. */
   readonly role?: RoleName;
-  /** Milliseconds until the token expires, up to a week; default: an hour. */
+  /** The name of the node; with `reusable`, the start of each name. Default: the machine chooses a free name. */
+  readonly name?: string | undefined;
+  /** The services of which the node's own token can register instances, as it does for service files. */
+  readonly services?: readonly string[];
+  /** Lets any number of client nodes join, until the token is revoked. */
+  readonly reusable?: boolean;
+  /** Milliseconds until the token expires: by default an hour, and up to a week. With `reusable`, the default is never. */
   readonly ttlMs?: number;
 }
 
@@ -28,13 +34,15 @@ export interface NodesClient {
   drain(name: string, options?: ModeOptions & { readonly reason?: string | undefined }): Promise<ModeResult>;
   /** Ends the drain of a machine. Instances that were drained one by one stay drained. */
   resume(name: string, options?: ModeOptions): Promise<ModeResult>;
+  /** Removes the node whose own token this client has, as `remove` does. With `dryRun`, it only checks that the node can leave. */
+  leave(options?: CallOptions & { readonly dryRun?: boolean }): Promise<void>;
   /** Adds addresses of nodes: `host`, `host:raftPort`, or `[IPv6]:raftPort`. Nodes join when they have replied. */
   add(addresses: string | readonly string[], options?: WriteOptions): Promise<void>;
   /** Removes members by id or name, or other machines by name, with the instances of their agents. Revokes their tokens. */
   remove(names: string | readonly string[], options?: WriteOptions): Promise<void>;
   /**
-   * Creates a token with which one node can run `dister join`. Needs the right `admin`.
-   * @throws DisterError `DISTER_ERR_CONFLICT` in a cluster that `dister init` has not made.
+   * Creates a token with which a node can run `dister join`. Needs the right `admin`.
+   * @throws DisterError `DISTER_ERR_CONFLICT` in a cluster that `dister init` has not made, and for a name in use.
    */
   invite(options?: InviteOptions): Promise<Invitation>;
   /** Replaces the CA, and returns the certificate of the new one. The nodes follow by themselves. Needs the right `admin`. */
@@ -50,17 +58,20 @@ export function nodesClient(caller: Caller): NodesClient {
     drain: (name, options) => setMode({ name, mode: "draining", reason: options?.reason }, options, ["reason"]),
     resume: (name, options) => setMode({ name, mode: "active" }, options),
     list: (options) => caller.call("member.list", {}, options),
+    async leave(options) {
+      await caller.call("machine.leave", { body: { dryRun: options?.dryRun } }, options, ["dryRun", ...CALL_OPTIONS]);
+    },
     async add(addresses, options) {
       await caller.call("member.add", { body: [addresses].flat() }, options);
     },
     async remove(names, options) {
       await caller.call("member.remove", { body: [names].flat() }, options);
     },
-    invite: (options = {}) =>
-      caller.call("invitation.create", { body: { role: options.role, ttl: options.ttlMs } }, options, [
-        "role",
-        "ttlMs",
-      ]),
+    invite(options = {}) {
+      const { role, name, services = [], reusable, ttlMs: ttl } = options;
+      const body = { role, name, services: services.length > 0 ? [...services] : undefined, reusable, ttl };
+      return caller.call("invitation.create", { body }, options, ["role", "name", "services", "reusable", "ttlMs"]);
+    },
     rotateAuthority: (options) => caller.call("certificate.rotate", {}, options),
   };
 }

@@ -110,6 +110,7 @@ const SCALAR_REPLIES: Partial<Record<OperationName, string>> = {
   "kv.get": "string",
   "kv.raw": "string",
   "node.metrics": "string",
+  "machine.leave": "null",
   "member.add": "null",
   "member.remove": "null",
   "invitation.use": "null",

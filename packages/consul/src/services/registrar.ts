@@ -178,7 +178,11 @@ export function reportOf(
 }
 
 export function writeNeeds(entries: readonly Entry[]): Permission[] {
-  return entries.map(({ service }) => ({ right: "service:write", name: service.name }));
+  return entries.map(({ service, instance }) => ({
+    right: "service:write",
+    name: service.name,
+    instance: instance.id,
+  }));
 }
 
 export function nameOf({ service, instance }: Entry): InstanceName {

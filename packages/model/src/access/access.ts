@@ -1,7 +1,17 @@
-import type { Access, Authorization, Rule, Token } from "@dister/types";
+import { type Access, type Authorization, nodeTokenName, type Rule, type Token } from "@dister/types";
 
 export function isExpired({ expiresMs }: Pick<Token, "expiresMs">, wallMs: number): boolean {
   return expiresMs !== 0 && wallMs >= expiresMs;
+}
+
+/** The name of the node that got this token when it joined; undefined for all other tokens. */
+export function nodeOfToken(token: Token | undefined): string | undefined {
+  return token?.node?.joinedMs ? token.name.slice(nodeTokenName("").length) : undefined;
+}
+
+/** The token that a node got when it joined. */
+export function tokenOfNode(name: string, { tokens }: Access): Token | undefined {
+  return [...tokens.values()].find((token) => nodeOfToken(token) === name.toLowerCase());
 }
 
 /** Rules of a token, including those of its roles. */

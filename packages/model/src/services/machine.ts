@@ -23,6 +23,11 @@ export function isMachineForgotten({ awaySinceMs, mode }: Machine, nowMs: number
   return awaySinceMs !== undefined && mode === "active" && nowMs - awaySinceMs >= AWAY_FORGET_MS;
 }
 
+/** Whether an instance belongs to the agent of a machine. */
+export function isOfAgent({ agent }: Pick<ServiceNode, "agent">, machine: Machine | undefined): boolean {
+  return agent !== undefined && agent === machine?.agent;
+}
+
 /** An instance is on each machine whose {@link machineKeys} include this key. Several nodes can share an address. */
 export function machineKeyOf(instance: ServiceNode): string {
   const { agent, member, local, meta } = instance;

@@ -1,5 +1,5 @@
 import type { CoreStatus, RaftNode } from "@dister/raft";
-import { type CommandOutcome, DisterError, type Freshness, type NodeId } from "@dister/types";
+import { type CommandOutcome, DisterError, type Freshness, type NodeId, REMOVED_REASON } from "@dister/types";
 import type { MembershipManager } from "./membership/membership-manager.ts";
 
 /** What every node has once it belongs to a cluster. */
@@ -59,7 +59,7 @@ export class MemberState<More extends object = object> {
   /** Why the node does not serve; undefined if it does. */
   get notReady(): string | undefined {
     if (this.#services === null) return this.#waitingFor();
-    if (this.isRemoved) return "removed from the cluster";
+    if (this.isRemoved) return REMOVED_REASON;
     return notReadyReason(this.#services.raft, this.#services.isUp);
   }
 }

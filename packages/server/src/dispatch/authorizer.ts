@@ -38,6 +38,8 @@ interface ClientAuthorizerParts {
   readonly nameOf: (secret: string) => Promise<string>;
 }
 
+const NODE_LIMIT = ". A node has that right only for its own instances of the services in dister invite --service";
+
 /** Names of tokens that a client node retains: more than a cluster can have. */
 const NAMES_MAX = 10_000;
 
@@ -119,7 +121,8 @@ export class MemberAuthorizer implements Authorizer {
     const missing = policy.firstMissing(needs, state);
     if (missing === undefined) return policy;
     const caller = describeCaller(token);
-    throw new DisterError("DISTER_ERR_DENIED", { caller, need: describe(missing) }, { cause: missing });
+    const limit = token?.node && missing.right === "service:write" ? NODE_LIMIT : "";
+    throw new DisterError("DISTER_ERR_DENIED", { caller, need: describe(missing) + limit }, { cause: missing });
   }
 
   #findPolicy(secret: string | undefined, access: Access): Policy {

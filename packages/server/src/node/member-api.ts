@@ -1,4 +1,4 @@
-import { type Authorization, type CommandOutcome, logIdIndex, type NodeId } from "@dister/types";
+import { type Authorization, type CommandOutcome, logIdIndex, type NodeId, stateVersionOf } from "@dister/types";
 import type { Discovery } from "../cluster/discovery/discovery.ts";
 import type { OtherClusters } from "../cluster/discovery/other-clusters.ts";
 import type { PeerDirectory } from "../cluster/discovery/peer-directory.ts";
@@ -30,7 +30,7 @@ import { serviceHandlers } from "../features/services/handlers.ts";
 import { memberServiceReads } from "../features/services/service-reads.ts";
 import { tokenHandlers } from "../features/tokens/handlers.ts";
 import { nodeTokenHandlers } from "../features/tokens/node-handlers.ts";
-import { removeNodes } from "../features/tokens/node-removal.ts";
+import { leaveHandler, removeNodes } from "../features/tokens/node-removal.ts";
 import { Followers } from "../features/watches/followers.ts";
 import { followerHandlers, watchHandlers } from "../features/watches/handlers.ts";
 import { MemberWatches } from "../features/watches/member-watches.ts";
@@ -93,6 +93,8 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const backups = new Backups({ state, reads, member, self, clock, rng, logger }, secrets.Secret[0]);
   const { requiresTokens } = options.api;
   const members = () => member.current?.raft.membership.members ?? [];
+  const stateVersion = () => stateVersionOf(member.services.raft.membership);
+  const { group } = identity.current;
   const handlers: Handlers = {
     ...keyHandlers({ state, reads, watches }),
     ...watchHandlers((call, signal) => watches.of(call, signal), followers),
@@ -102,7 +104,8 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     ...healthHandlers({ peers, reads, clock }),
     ...machineHandlers({ self: self.id, state, members, reads, transport, network, propagation }),
     ...tokenHandlers({ members, state, reads, writes, recentAudit, rng, clock, requiresTokens }),
-    ...nodeTokenHandlers({ group: identity.current.group, secrets, members, state, reads, writes, rng, clock }),
+    ...nodeTokenHandlers({ group, secrets, members, state, stateVersion, reads, writes, rng, clock }),
+    "machine.leave": leaveHandler({ self: self.id, members, state, writes, peers, transport }),
     ...ownerHandlers({ state, reads }),
     ...adminHandlers({ ...cluster, self, identity, state, transport, host, clock, clients, watches, reads, backups }),
     ...nodeHandlers({ health: () => memberHealth(member), metrics, self }),

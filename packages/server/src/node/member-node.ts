@@ -277,8 +277,9 @@ export class MemberNode {
       { raft, state, peers, clock, isUp, self: self.id, session, defer },
       this.#options.gateway,
     );
+    const access = () => state.access();
     const membership = new MembershipManager(
-      { raft, self, directory: this.#directory, transport, peers, duplicates: this.#duplicates, clock, logger },
+      { raft, self, directory: this.#directory, transport, peers, duplicates: this.#duplicates, access, clock, logger },
       { cleanup: this.#options.cleanup ?? NO_CLEANUP },
     );
     const health = new HealthMonitor(

@@ -1,21 +1,34 @@
-import { isExpired, rulesOf } from "@dister/model";
-import { type Access, type AccessCommand, ANONYMOUS, type Authorization, LIMITS } from "@dister/types";
+import { isExpired, nodeOfToken, rulesOf } from "@dister/model";
+import {
+  type Access,
+  type AccessCommand,
+  ANONYMOUS,
+  type Authorization,
+  LIMITS,
+  stateVersionOf,
+  type Token,
+} from "@dister/types";
 import { encode, flag } from "../codec/codec.ts";
 import { list, struct } from "../codec/composite.ts";
 import { type ApplyContext, type CommandDefinitions, Rejection } from "../core/command.ts";
 import { NAME } from "../core/fields.ts";
+import { invitedName, type NamesState, nameConflict } from "./node-names.ts";
 import { ACCESS_TABLE, type AccessState, AUTHORITY, getAccess, ROLE, setAccess, TOKEN, TOKEN_ID } from "./table.ts";
 
-export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], AccessState> = {
+/** Whoever has a reusable invitation must not be able to use up the room for the tokens of administrators. */
+const REUSABLE_BYTES_MAX = 0.75 * LIMITS.accessBytesMax;
+
+export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], NamesState> = {
   tokenAdd: {
     tag: 11,
-    since: 1,
+    since: tokenVersion,
     codec: struct({ token: TOKEN, isFirst: flag }),
     grows: "nothing",
     apply({ token, isFirst }, context) {
       const { tokens } = getAccess(context.state);
       if (tokens.has(token.id)) return 0;
       if (isFirst && tokens.size > 0) throw conflict("the cluster already has tokens");
+      assertFreeName(invitedName(token), token, context);
       update(context, { tokens: new Map(tokens).set(token.id, token) });
       return 1;
     },
@@ -56,16 +69,19 @@ export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], AccessSt
   },
   invitationUse: {
     tag: 21,
-    since: 1,
+    since: tokenVersion,
     codec: struct({ id: TOKEN_ID, token: TOKEN }),
     grows: "nothing",
     apply({ id, token }, context) {
       const tokens = new Map(getAccess(context.state).tokens);
-      if (tokens.get(id)?.node?.joinedMs !== 0) throw new Rejection("DISTER_ERR_TOKEN", { got: "a used invitation" });
+      const invitation = tokens.get(id);
+      if (invitation?.node?.joinedMs !== 0) throw new Rejection("DISTER_ERR_TOKEN", { got: "a used invitation" });
+      assertFreeName(nodeOfToken(token), invitation, context);
       if (tokens.has(token.id) || [...tokens.values()].some(({ name }) => name === token.name)) {
         throw conflict(`the token '${token.name}' exists: choose another --name, or first run dister node rm`);
       }
-      tokens.delete(id);
+      if (invitation.invitation?.reusable) assertSize(getAccess(context.state), REUSABLE_BYTES_MAX);
+      else tokens.delete(id);
       update(context, { tokens: tokens.set(token.id, token) });
       return 1;
     },
@@ -121,8 +137,22 @@ function assertUsable(access: Access, isOn: boolean): void {
   if (isOn && !tokens.some((token) => token.expiresMs === 0 && rulesOf(token, access).includes("admin"))) {
     throw conflict("one token must keep the right admin and never expire");
   }
-  const [bytes, allowed] = [encode(ACCESS_TABLE.codec, access).length, LIMITS.accessBytesMax];
+  assertSize(access, LIMITS.accessBytesMax);
+}
+
+function assertSize(access: Access, allowed: number): void {
+  const bytes = encode(ACCESS_TABLE.codec, access).length;
   if (bytes > allowed) throw new Rejection("DISTER_ERR_TOO_LARGE", { field: "tokens and roles", bytes, allowed });
+}
+
+function assertFreeName(name: string | undefined, invitation: Token, context: ApplyContext<NamesState>): void {
+  if (name === undefined || stateVersionOf(context.state.membership) < 2) return;
+  const reason = nameConflict(name, invitation, context);
+  if (reason !== undefined) throw conflict(reason);
+}
+
+function tokenVersion({ token }: { readonly token: Token }): number {
+  return token.invitation === undefined ? 1 : 2;
 }
 
 function conflict(reason: string): Rejection {

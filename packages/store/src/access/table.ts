@@ -10,7 +10,7 @@ import {
   type Rule,
   type Token,
 } from "@dister/types";
-import { type Codec, choice, convert, text, uint } from "../codec/codec.ts";
+import { type Codec, choice, convert, flag, text, uint } from "../codec/codec.ts";
 import { list, optional, struct } from "../codec/composite.ts";
 import { NAME } from "../core/fields.ts";
 import type { LedgerState } from "../core/ledger.ts";
@@ -44,6 +44,13 @@ export const TOKEN: Codec<Token> = struct<Token>({
     struct<NonNullable<Token["node"]>>({
       role: choice([NODE_ROLES.server, NODE_ROLES.client, NODE_ROLES.monitor]),
       joinedMs: uint(),
+    }),
+  ),
+  invitation: optional(
+    struct<NonNullable<Token["invitation"]>>({
+      name: optional(NAME),
+      services: list(NAME, LIMITS.rulesMax),
+      reusable: flag,
     }),
   ),
 });

@@ -8,7 +8,7 @@ export type AccessCommand =
   | { readonly type: "roleSet"; readonly role: AccessRole }
   /** Rejected while a token has one of the roles. */
   | { readonly type: "roleDelete"; readonly names: readonly string[] }
-  /** Replaces an invitation by the token of a node. Rejected if the invitation is gone, or if a node has that name. */
+  /** Adds the token of a node, and removes its invitation unless that is reusable. Rejected without the invitation, or for a name in use. */
   | { readonly type: "invitationUse"; readonly id: string; readonly token: Token }
   /** Replaces the CA. Rejected for an earlier generation, and for another CA of the same generation. */
   | { readonly type: "authoritySet"; readonly authority: Authority };

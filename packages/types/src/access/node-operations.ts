@@ -1,13 +1,48 @@
 import { z } from "zod";
+import { LIMITS } from "../base/limits.ts";
 import { each, only } from "../base/permission.ts";
 import { jsonBody, operation } from "../schema/operation.ts";
 import { count, listOf } from "../schema/reply.ts";
 import { NODE_NAME } from "./records.ts";
 import { tokenIdOf } from "./token-secret.ts";
 
-const HOUR_MS = 3_600_000;
+/** Each becomes a rule of the node's token, which has three more. */
+const SERVICES_MAX = LIMITS.rulesMax - 3;
+const WEEK_MS = 7 * 86_400_000;
 
+const nodeName = z.string().regex(NODE_NAME, { error: "1 to 64 lower-case letters, digits, and . _ -" });
 const RoleNameSchema = z.enum(["server", "client", "monitor"], { error: "server, client or monitor" });
+
+const InvitationSchema = z
+  .strictObject({
+    role: RoleNameSchema.default("server"),
+    name: nodeName.optional().describe("The name of the node; with `reusable`, the start of each name."),
+    services: z
+      .array(
+        z
+          .string()
+          .max(LIMITS.nameCharsMax)
+          .regex(/^[^\s\p{C}*]+$/u, { error: "the whole name of a service" }),
+      )
+      .max(SERVICES_MAX)
+      .default([])
+      .describe("The services of which the node can register instances."),
+    reusable: z.boolean().default(false).describe("Any number of client nodes can use it."),
+    ttl: z
+      .int()
+      .min(1_000)
+      .max(522 * WEEK_MS)
+      .optional()
+      .describe("Milliseconds until it expires. Default: an hour; with `reusable`, never."),
+  })
+  .refine(({ reusable, role }) => !reusable || role === "client", {
+    path: ["role"],
+    error: "client for a reusable invitation",
+  })
+  .refine(({ reusable, ttl = 0 }) => reusable || ttl <= WEEK_MS, {
+    path: ["ttl"],
+    error: "at most a week, unless the invitation is reusable",
+  });
 
 const pem = z.string().describe("PEM.");
 const texts = listOf(z.string());
@@ -32,31 +67,21 @@ const CredentialsSchema = z.object({
 /** How nodes join a cluster that `dister init` has made, and keep their certificates. */
 export const NODE_OPERATIONS = {
   "invitation.create": operation({
-    summary: "Creates a join token for one node",
-    body: jsonBody(
-      z.strictObject({
-        role: RoleNameSchema.default("server"),
-        ttl: z
-          .int()
-          .min(1_000)
-          .max(7 * 24 * HOUR_MS)
-          .default(HOUR_MS)
-          .describe("Milliseconds until it expires."),
-      }),
-    ),
+    summary: "Creates a join token",
+    body: jsonBody(InvitationSchema),
     reply: z.object({
       id: z.string().describe("For `DELETE /token`."),
       role: RoleNameSchema,
-      expires: z.string(),
+      expires: z.string().nullable(),
       token: z.string().describe("The token for `dister join`; only in this reply."),
     }),
     needs: ({ body }) => each("admin", [body.role]),
   }),
   "invitation.use": operation({
-    summary: "Replaces the invitation of the caller by the token of a node",
+    summary: "Creates the token of a node from the invitation of the caller",
     body: jsonBody(
       z.strictObject({
-        name: z.string().regex(NODE_NAME, { error: "1 to 64 lower-case letters, digits, and . _ -" }),
+        name: nodeName,
         role: RoleNameSchema,
         secret: z
           .string()

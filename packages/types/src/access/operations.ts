@@ -9,7 +9,16 @@ import { OwnerUsageSchema, ShareSchema } from "./share-schemas.ts";
 const name = z.string();
 const rules = listOf(RuleSchema);
 const share = ShareSchema.exactOptional();
-const TokenViewSchema = z.object({ id: name, name, rules, roles: listOf(name), expires: name.nullable(), share });
+const invitation = z.object({ name: name.optional(), services: listOf(name), reusable: z.boolean() }).exactOptional();
+const TokenViewSchema = z.object({
+  id: name,
+  name,
+  rules,
+  roles: listOf(name),
+  expires: name.nullable(),
+  share,
+  invitation,
+});
 const CreatedTokenSchema = TokenViewSchema.extend({
   secret: z.string().describe("The token itself; only in this reply."),
 });

@@ -39,6 +39,15 @@ export interface Token {
     /** When the invitation was used, in milliseconds since 1970; 0: this is the invitation. */
     readonly joinedMs: number;
   };
+  /** What an invitation says besides the role. Absent below state version 2. */
+  readonly invitation?: {
+    /** The name of the node, or with `reusable` the start of each name. Default: the machine chooses. */
+    readonly name?: string | undefined;
+    /** The services of which the node can register instances. */
+    readonly services: readonly string[];
+    /** Any number of client nodes can use it. */
+    readonly reusable: boolean;
+  };
 }
 
 /** The CA with which the servers sign the certificates of nodes. All texts are PEM. */

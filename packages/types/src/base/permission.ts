@@ -12,8 +12,10 @@ export type Permission =
   /**
    * @param name - a name, or a prefix of names; default: all.
    * @param or - another right that is enough too.
+   * @param instance - the id of an instance that the call changes without a command, so that the state machine cannot check whose it is.
+   *   Null if the call names it by its address.
    */
-  | { readonly right: Right; readonly name?: string; readonly or?: Right }
+  | { readonly right: Right; readonly name?: string; readonly or?: Right; readonly instance?: string | null }
   /** Ownership of a lease; without an id, the right to create one. */
   | { readonly right: "lease"; readonly id?: LogId };
 

@@ -86,6 +86,7 @@ export const ROUTES = Object.freeze({
 
   "machine.list": read("GET /machine"),
   "machine.setMode": command("POST /machine/mode"),
+  "machine.leave": once("POST /machine/leave"),
   "member.list": read("GET /node"),
   "member.add": once("POST /node"),
   "member.remove": once("DELETE /node"),

@@ -121,3 +121,6 @@ function isText(value: unknown, charsMax: number): boolean {
 function isStateVersion(value: number): boolean {
   return Number.isInteger(value) && value >= 1 && value <= 255;
 }
+
+/** The `reason` in the health of a member that knows of its removal. */
+export const REMOVED_REASON = "removed from the cluster";

@@ -40,6 +40,12 @@ export const MACHINE_OPERATIONS = {
     reply: listOf(MachineViewSchema),
     needs: ({ query }) => (query.name === undefined ? only("observe")() : machineNeeds(query.name, "observe")),
   }),
+  "machine.leave": operation({
+    summary: "Removes the node whose token the caller has",
+    body: jsonBody(z.strictObject({ dryRun: z.boolean().default(false).describe("Only checks that it can leave.") })),
+    reply: z.null(),
+    needs: () => [],
+  }),
   "machine.setMode": operation({
     summary: "Takes a machine with all its instances out of use, or puts it back",
     query: WaitQuerySchema,

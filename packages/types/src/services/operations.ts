@@ -118,7 +118,7 @@ export const SERVICE_OPERATIONS = {
     summary: "Reports the status of instances",
     body: jsonBody(ServiceReportsSchema, SERVICES_BODY),
     reply: z.object({ taken: count.describe("Number of reports.") }),
-    needs: writesNamed,
+    needs: ({ body }) => body.map(({ name, id = null }) => ({ right: "service:write", name, instance: id })),
   }),
   "balance.explain": operation({
     ...chooses,

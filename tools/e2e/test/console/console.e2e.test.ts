@@ -189,6 +189,15 @@ describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
     await shop.stop(3);
   });
 
+  test("lists the machines with their services, and drains and resumes one", async () => {
+    await openAsAdmin("#/members");
+    const row = page.getByRole("region", { name: "Machines" }).getByRole("row", { name: /node1/ });
+    expect(await act("Drain", row.getByRole("button", { name: "Drain" }))).toContain("node drain node1");
+    await row.getByText("draining").waitFor();
+    await act("Resume", row.getByRole("button", { name: "Resume" }));
+    await row.getByText("active").waitFor();
+  });
+
   test("saves a complete backup, and transfers leadership", async () => {
     await openAsAdmin("#/members");
     const [download] = await Promise.all([page.waitForEvent("download"), act("Save backup")]);

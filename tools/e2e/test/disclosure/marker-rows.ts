@@ -19,7 +19,7 @@ const EDITOR = "sed -i.old s/DB=/DB=$N/";
 const SERVICE = `echo '[{"name":"db","node":[{"id":"a","host":"127.0.0.1","checks":[]}]}]' > db.json; dister addservice db.json;`;
 
 /** These commands change the machine or need a stopped node. Only their usage errors are tested. */
-export const NOT_RUN = ["init", "join", "up", "recover", "node reset", "token reset", "snapshot restore"];
+export const NOT_RUN = ["init", "join", "leave", "up", "recover", "node reset", "token reset", "snapshot restore"];
 
 export const ROWS: Readonly<Record<string, readonly (Row | string)[]>> = {
   deploy: [
@@ -145,6 +145,8 @@ export const ROWS: Readonly<Record<string, readonly (Row | string)[]>> = {
   "owner end": ["dister owner end root --dry-run"],
   "node add": [fails("dister node add 127.0.0.1:1", /127/)],
   addnode: [fails("dister addnode 127.0.0.1:1", /127/)],
+  "node drain": ["dister node drain node1 --wait 0; dister node resume node1 --wait 0"],
+  "node resume": ["dister node resume node1 --wait 0"],
   "node rm": [fails("dister node rm node1", /./)],
   delnode: [fails("dister delnode node1", /./)],
   "leader transfer": [fails("dister leader transfer node9", /node9/)],

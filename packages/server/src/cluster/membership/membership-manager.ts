@@ -1,6 +1,7 @@
 import { sleep } from "@dister/model";
 import type { CoreStatus, RaftNode } from "@dister/raft";
 import {
+  type Access,
   type Clock,
   type CommandOutcome,
   DisterError,
@@ -25,9 +26,10 @@ import type { PeerDirectory } from "../discovery/peer-directory.ts";
 import { memberOf } from "../founding/formation.ts";
 import type { Self } from "../identity/self.ts";
 import type { DuplicateIdentityCheck } from "./duplicate-identity-check.ts";
+import { InvitedMembers } from "./invited-members.ts";
 import { MemberAddresses } from "./member-addresses.ts";
 import { type CleanupPolicy, formerMember, nextMembershipUpdate, withNewestVersion } from "./membership-update.ts";
-import { answering, quorumOf } from "./quorum.ts";
+import { answering, assertQuorum } from "./quorum.ts";
 import { RoleReconciler } from "./role-reconciler.ts";
 
 const RECONCILE_MS = 100;
@@ -52,6 +54,7 @@ export class MembershipManager {
   readonly #duplicates: DuplicateIdentityCheck;
   readonly #cleanup: CleanupPolicy;
   readonly #roles: RoleReconciler;
+  readonly #invited: InvitedMembers;
   readonly #clock: Clock;
   readonly #logger: Logger;
   #timer: Timer | null = null;
@@ -73,6 +76,7 @@ export class MembershipManager {
       transport: Transport;
       peers: Peers;
       duplicates: DuplicateIdentityCheck;
+      access: () => Access;
       clock: Clock;
       logger: Logger;
     },
@@ -87,6 +91,7 @@ export class MembershipManager {
     this.#duplicates = parts.duplicates;
     this.#cleanup = options.cleanup;
     this.#roles = new RoleReconciler(parts);
+    this.#invited = new InvitedMembers(parts);
     this.#clock = parts.clock;
     this.#logger = parts.logger;
   }
@@ -132,11 +137,12 @@ export class MembershipManager {
   }
 
   /** On the leader, adds a node as a learner, unless it is a member. */
-  async add(info: NodeInfo): Promise<Membership> {
+  async add(given: NodeInfo): Promise<Membership> {
+    const info = this.#invited.accepted(given, this.#raft.membership.members);
     if (info.role === ROLE.client) {
       throw new DisterError("DISTER_ERR_MEMBERSHIP", { reason: "a client node cannot be a member" });
     }
-    this.#directory.observeIndirectly(info);
+    this.#directory.observeIndirectly(given);
     await this.#change((membership) => {
       if (membership.members.some((member) => member.id === info.id)) return membership;
       this.#assertRoomFor(info, membership);
@@ -162,7 +168,7 @@ export class MembershipManager {
           membership,
           membership.members.filter((member) => member.id !== id),
         );
-        this.#assertQuorum(left);
+        assertQuorum(voterIds(left), this.#answering(this.#raft.status()));
         return left;
       };
       const member = this.#raft.membership.members.find((one) => one.id === id);
@@ -225,17 +231,6 @@ export class MembershipManager {
       this.#logger.warn("this node was removed from the cluster", { cluster });
     }
     this.#wasRemoved = isRemoved;
-  }
-
-  /** Rejects a change after which no majority is reachable: no further change would be possible. */
-  #assertQuorum(membership: Membership): void {
-    const voters = voterIds(membership);
-    const { reached, needed, isMajority } = quorumOf(voters, this.#answering(this.#raft.status()));
-    if (voters.length === 0)
-      throw new DisterError("DISTER_ERR_MEMBERSHIP", { reason: "the last voter cannot be removed" });
-    if (isMajority) return;
-    const reason = `of the ${voters.length} voters left, ${reached.length} would be reachable and ${needed} are needed`;
-    throw new DisterError("DISTER_ERR_MEMBERSHIP", { reason });
   }
 
   /** Logs each change in the condition of the members' logs once. */
@@ -314,8 +309,12 @@ export class MembershipManager {
 
   /** Makes the next change; it is dropped if the membership changes first. */
   async #updateMembership(status: CoreStatus): Promise<void> {
-    const connectedPeer = (id: NodeId) => (this.#transport.isUp(id) ? this.#directory.get(id) : undefined);
-    const self = this.#self.info();
+    const accepted = (info: NodeInfo) => this.#invited.accepted(info, status.membership.members);
+    const connectedPeer = (id: NodeId) => {
+      const peer = this.#transport.isUp(id) ? this.#directory.get(id) : undefined;
+      return peer && { info: accepted(peer.info) };
+    };
+    const self = accepted(this.#self.info());
     const known = { self, connectedPeer, answers: this.#answering(status) };
     if (this.#roles.reconcile(status, known)) return;
     const update = nextMembershipUpdate(status, {

@@ -1,5 +1,5 @@
 import type { CoreStatus } from "@dister/raft";
-import type { NodeId } from "@dister/types";
+import { DisterError, type NodeId } from "@dister/types";
 
 /**
  * A voter is active if its last message is not older than this, in milliseconds. Its connection can outlive a network
@@ -21,6 +21,16 @@ export function quorumOf(voters: readonly NodeId[], isReached: (id: NodeId) => b
   const reached = voters.filter(isReached);
   const needed = Math.floor(voters.length / 2) + 1;
   return { reached, needed, isMajority: reached.length >= needed };
+}
+
+/** Rejects a removal after which no majority of the remaining voters is reachable: no further change would be possible. */
+export function assertQuorum(voters: readonly NodeId[], isReached: (id: NodeId) => boolean): void {
+  const { reached, needed, isMajority } = quorumOf(voters, isReached);
+  if (voters.length === 0)
+    throw new DisterError("DISTER_ERR_MEMBERSHIP", { reason: "the last voter cannot be removed" });
+  if (isMajority) return;
+  const reason = `of the ${voters.length} voters left, ${reached.length} would be reachable and ${needed} are needed`;
+  throw new DisterError("DISTER_ERR_MEMBERSHIP", { reason });
 }
 
 /**

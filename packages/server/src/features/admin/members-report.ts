@@ -6,6 +6,7 @@ import {
   type NodeInfo,
   type NodeView,
   RAFT_ROLE,
+  ROLE,
   STATUS,
   type Transport,
 } from "@dister/types";
@@ -54,7 +55,7 @@ export async function membersReport(parts: MembersReportParts): Promise<NodeView
     status.lastIndex,
     ...infos.filter(isAlive).map(({ logid }) => logIdIndex(logid)),
   );
-  return members.map(({ voter, id }, position) => {
+  return members.map(({ voter, id, role }, position) => {
     const info = infos[position]!;
     const known = view?.progress.find((peer) => peer.id === id);
     // Without a leader, only the log id that a live node reports is reliable.
@@ -62,6 +63,8 @@ export async function membersReport(parts: MembersReportParts): Promise<NodeView
     const silentMs = id === status.leader ? status.leaderSilentMs : (known?.silentMs ?? null);
     return {
       ...info,
+      // A monitor that calls itself a server stays a monitor until the leader agrees.
+      ...(role === ROLE.monitor && { role }),
       voter,
       lag: stored === null ? null : Math.max(0, lastIndex - stored),
       silentMs: silentMs === null ? null : Math.round(silentMs),

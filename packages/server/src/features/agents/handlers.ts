@@ -43,7 +43,7 @@ interface Placed {
   readonly inUseCount: number;
 }
 
-export function machineHandlers(parts: MachineParts): Handlers<"machine"> {
+export function machineHandlers(parts: MachineParts): Omit<Handlers<"machine">, "machine.leave"> {
   const { state, members, reads } = parts;
   return {
     "machine.list": async ({ query }, call) => {

@@ -13,7 +13,16 @@ import type { LockClaims } from "./lock-claims.ts";
 interface LeaseParts extends LeaderCaller {
   readonly state: Pick<
     StateReader,
-    "lease" | "leaseKeys" | "leaseInstanceCount" | "leaseHoldings" | "appliedLogId" | "locks" | "lock" | "kv"
+    | "lease"
+    | "leaseKeys"
+    | "leaseInstanceCount"
+    | "leaseHoldings"
+    | "instance"
+    | "machine"
+    | "appliedLogId"
+    | "locks"
+    | "lock"
+    | "kv"
   >;
   readonly reads: Reads;
   readonly claims: LockClaims;

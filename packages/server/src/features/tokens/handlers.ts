@@ -91,7 +91,7 @@ function recordToken(auth: RequestAuth, { id, name, rules, roles, share }: Token
   auth.grants = { rules, roles, ...(share && { share }) };
 }
 
-function viewToken({ hash: _hash, node: _node, expiresMs, ...token }: Token): TokenView {
+export function viewToken({ hash: _hash, node: _node, expiresMs, ...token }: Token): TokenView {
   return { ...token, expires: expiresMs === 0 ? null : new Date(expiresMs).toISOString() };
 }
 

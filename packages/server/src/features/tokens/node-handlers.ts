@@ -1,6 +1,5 @@
-import { isIP } from "node:net";
 import { fingerprintOf, formatJoinToken } from "@dister/certificates";
-import { isExpired } from "@dister/model";
+import { isExpired, NODE_CHECKS_SERVICE, nodeOfToken } from "@dister/model";
 import {
   type Authority,
   type Clock,
@@ -12,6 +11,7 @@ import {
   type Rng,
   ROLE,
   type RoleName,
+  type Rule,
   roleName,
   type StateReader,
   type Token,
@@ -21,10 +21,12 @@ import { describeCaller } from "../../dispatch/authorizer.ts";
 import type { Handler, Handlers, Writes } from "../../dispatch/call.ts";
 import { newToken, tokenWith } from "../../dispatch/token-secret.ts";
 import type { Reads } from "../../gateway/reads.ts";
-import { forbidden } from "./handlers.ts";
+import { forbidden, viewToken } from "./handlers.ts";
 
 /** Time in which a node can complete its join: it gets the secrets, and need not be a member yet. */
 const JOINING_MS = 3_600_000;
+/** Default lifetime of an invitation that works once. */
+const INVITATION_MS = 3_600_000;
 /** Addresses in a join token, which must fit a command line. */
 const SERVERS_MAX = 5;
 
@@ -39,6 +41,7 @@ interface NodeTokenParts {
   readonly secrets: GroupSecrets;
   readonly members: () => readonly Member[];
   readonly state: Pick<StateReader, "access">;
+  readonly stateVersion: () => number;
   readonly reads: Pick<Reads, "ready">;
   readonly writes: Writes;
   readonly rng: Rng;
@@ -51,22 +54,29 @@ export function nodeTokenHandlers(parts: NodeTokenParts): Handlers<"invitation" 
   /** @param isGone - true for the unused invitations to remove. */
   const removeInvitations = async (isGone: (token: Token) => boolean): Promise<void> => {
     const gone = [...state.access().tokens.values()].filter((token) => token.node?.joinedMs === 0 && isGone(token));
-    const ids = gone.slice(0, LIMITS.rulesMax).map(({ id }) => id);
-    if (ids.length > 0) await writes.write({ type: "tokenDelete", ids });
+    const ids = gone.map(({ id }) => id);
+    while (ids.length > 0) await writes.write({ type: "tokenDelete", ids: ids.splice(0, LIMITS.rulesMax) });
   };
 
   return {
-    "invitation.create": async ({ body: { role, ttl } }, call) => {
+    "invitation.create": async ({ body: { role, ttl, ...invitation } }, call) => {
       if (call.auth.caller.secret === undefined) throw forbidden("run `dister token bootstrap` first");
       const authority = fingerprintOf(authorityOf(state).cert);
       await removeInvitations((token) => isExpired(token, clock.wallMs()));
-      const [expiresMs, node] = [clock.wallMs() + ttl, { role: ROLE[role], joinedMs: 0 }];
-      const { token, secret } = newToken(rng, { name: `invitation:${role}`, rules: [], roles: [], expiresMs, node });
+      const { name, services, reusable } = invitation;
+      const expiresMs = reusable && ttl === undefined ? 0 : clock.wallMs() + (ttl ?? INVITATION_MS);
+      // Until an upgrade is finished, the cluster accepts only an invitation with nothing but a role.
+      const isPlain = parts.stateVersion() < 2 && !name && !reusable && services.length === 0;
+      const { token, secret } = newToken(rng, {
+        ...{ name: `invitation:${role}`, rules: [], roles: [], expiresMs, node: { role: ROLE[role], joinedMs: 0 } },
+        ...(!isPlain && { invitation }),
+      });
       call.auth.changed = [token.name, token.id];
       await call.write({ type: "tokenAdd", token, isFirst: false });
       const servers = serversOf(members()).map(({ host, api }) => writtenAddress(host, api));
-      const joinToken = formatJoinToken({ role, authority, secret, servers: servers.slice(0, SERVERS_MAX) });
-      return { id: token.id, role, expires: new Date(expiresMs).toISOString(), token: joinToken };
+      const naming = reusable ? { prefix: name } : { name };
+      const joinToken = formatJoinToken({ role, ...naming, authority, secret, servers: servers.slice(0, SERVERS_MAX) });
+      return { id: token.id, role, expires: viewToken(token).expires, token: joinToken };
     },
     "invitation.use": async ({ body: { name, role, secret } }, call) => {
       const { token: invitation } = call.auth.confirm();
@@ -74,17 +84,24 @@ export function nodeTokenHandlers(parts: NodeTokenParts): Handlers<"invitation" 
       if (invitation.node.role !== ROLE[role]) {
         throw forbidden(`the invitation is for a ${roleName(invitation.node.role)}, not for a ${role}`);
       }
-      // The first server is a member before it has its token.
+      const { name: invited = name, reusable } = invitation.invitation ?? {};
+      if (reusable ? !name.startsWith(invited) : name !== invited) {
+        throw forbidden(
+          `the invitation is for ${reusable ? "names that start with" : "the name"} ${invited}, not for ${name}`,
+        );
+      }
+      // Below state version 2, the state machine does not refuse this name.
       if (role === "client" && members().some((member) => member.name.toLowerCase() === name)) {
         throw new DisterError("DISTER_ERR_CONFLICT", {
           reason: `a member has the name ${name}: choose another --name`,
         });
       }
       const token = tokenWith(secret, {
-        ...{ name: nodeTokenName(name), rules: [`agent ${name}`], roles: [NODE_ROLE], expiresMs: 0 },
+        ...{ name: nodeTokenName(name), rules: nodeRules(name, invitation), roles: [NODE_ROLE], expiresMs: 0 },
         node: { role: ROLE[role], joinedMs: clock.wallMs() },
       });
       call.auth.changed = [token.name, token.id];
+      call.auth.grants = { rules: token.rules, roles: token.roles };
       call.logId = (await writes.write({ type: "invitationUse", id: invitation.id, token })).logId;
       return null;
     },
@@ -100,23 +117,29 @@ export function nodeTokenHandlers(parts: NodeTokenParts): Handlers<"invitation" 
   };
 }
 
+/** `checks` is safe here, because all instances of this token belong to its own agent, which runs their checks. */
+function nodeRules(name: string, { invitation }: Token): Rule[] {
+  if (invitation === undefined) return [`agent ${name}`];
+  const writes = [...invitation.services, NODE_CHECKS_SERVICE].map((service): Rule => `service:write ${service}`);
+  return [`agent ${name}`, ...writes, "checks"];
+}
+
 function issueCertificate(parts: NodeTokenParts): Handler<"certificate.issue"> {
   const { group, secrets, members, state, reads, clock } = parts;
   return async ({ query }, { auth }) => {
     const { token } = auth.confirm();
     if (!token?.node?.joinedMs) throw wrongKind(token, "the token of a node");
-    const name = token.name.slice(nodeTokenName("").length);
+    const name = nodeOfToken(token)!;
     const client = token.node.role === ROLE.client;
     const isJoining = clock.wallMs() < token.node.joinedMs + JOINING_MS;
     const isMember = (): boolean => !client && members().some((member) => member.name === name);
     // The cluster can lack a leader just because this member has no certificate.
     if (!isMember()) await reads.ready("linearizable");
     if (!client && !isJoining && !isMember()) throw forbidden(`${name} is not a member`);
-    // With an address of its choice, a client node could pose as a server to applications. A member signs its own later.
-    const address = auth.caller.address.replace(/^::ffff:(?=\d+\.)/, "");
-    const hosts = isIP(address) === 0 ? [] : [address];
     const { issueCredentials } = await import("@dister/certificates/signing");
-    const node = { name, client, hosts, publicKey: query.key };
+    // The address of the caller can be that of a proxy on a server, and would let it pose as that server to applications.
+    // The certificate therefore has no address. A member signs its own addresses when it starts.
+    const node = { name, client, hosts: [], publicKey: query.key };
     const { authority, ...credentials } = await issueCredentials(authorityOf(state), signerOf(parts), node);
     auth.isAudited = true;
     auth.changed = [token.name];
@@ -134,7 +157,7 @@ function issueCertificate(parts: NodeTokenParts): Handler<"certificate.issue"> {
   };
 }
 
-function wrongKind(token: Token | undefined, need: string): DisterError {
+export function wrongKind(token: Token | undefined, need: string): DisterError {
   return new DisterError("DISTER_ERR_DENIED", { caller: describeCaller(token), need });
 }
 

@@ -1,6 +1,10 @@
-import { type Member, nodeTokenName, type StateReader, type Token } from "@dister/types";
+import { nodeOfToken, tokenOfNode } from "@dister/model";
+import { type Member, type NodeId, ROLE, type StateReader, type Transport } from "@dister/types";
 import type { MembershipManager } from "../../cluster/membership/membership-manager.ts";
-import type { Writes } from "../../dispatch/call.ts";
+import { assertQuorum } from "../../cluster/membership/quorum.ts";
+import type { Handler, Writes } from "../../dispatch/call.ts";
+import type { Peers } from "../../peers/peers.ts";
+import { wrongKind } from "./node-handlers.ts";
 
 interface RemovalParts {
   readonly membership: Pick<MembershipManager, "remove">;
@@ -9,28 +13,56 @@ interface RemovalParts {
   readonly writes: Writes;
 }
 
+interface LeaveParts extends Omit<RemovalParts, "membership"> {
+  readonly self: NodeId;
+  readonly peers: Pick<Peers, "atLeader">;
+  readonly transport: Pick<Transport, "isUp">;
+}
+
+/** Lets a node remove itself. No rule allows this: only the token from its join proves which node the caller is. */
+export function leaveHandler(parts: LeaveParts): Handler<"machine.leave"> {
+  const { self, members, peers, transport } = parts;
+  return async ({ body: { dryRun } }, call) => {
+    const { token } = call.auth.confirm();
+    const name = nodeOfToken(token);
+    if (name === undefined) throw wrongKind(token, "the token of a node");
+    const ids = members().flatMap((member) => (member.name.toLowerCase() === name ? [member.id] : []));
+    if (ids.length > 0) {
+      if (token?.node?.role === ROLE.client) throw wrongKind(token, `the token of the member ${name}`);
+      const voters = members().flatMap(({ id, voter }) => (voter && !ids.includes(id) ? [id] : []));
+      assertQuorum(voters, (id) => id === self || transport.isUp(id));
+    }
+    if (dryRun) return null;
+    call.auth.changed = [name];
+    // The leader gets ids, because it would also accept an address, and a node can have the address of a server as its name.
+    if (ids.length > 0) call.logId = await peers.atLeader("members.remove", ids);
+    else await forget(name, parts);
+    return null;
+  };
+}
+
 /**
  * On the leader, removes nodes with their machines, and revokes the tokens that they got when they joined.
  * @throws DisterError as {@link MembershipManager.remove}.
  */
 export async function removeNodes(names: readonly string[], parts: RemovalParts): Promise<void> {
-  const { membership, members, state, writes } = parts;
-  const tokenOf = (name: string): Token | undefined =>
-    [...state.access().tokens.values()].find((token) => token.node && token.name === nodeTokenName(name));
-  const revoke = async (name: string): Promise<void> => {
-    const token = tokenOf(name);
-    if (token !== undefined) await writes.write({ type: "tokenDelete", ids: [token.id] });
-    if (state.machine(name) !== undefined) await writes.write({ type: "machineDelete", name });
-  };
+  const { membership, members, state } = parts;
   const isMember = (name: string): boolean => members().some((one) => one.name.toLowerCase() === name.toLowerCase());
-  const others = names.filter((name) => (tokenOf(name) ?? state.machine(name)) && !isMember(name));
+  const others = names.filter((name) => (tokenOfNode(name, state.access()) ?? state.machine(name)) && !isMember(name));
   // The token goes first, because a leader that has removed itself cannot write.
   await membership.remove(
     names.filter((name) => !others.includes(name)),
     async ({ id, name }) => {
       const hasSuccessor = members().some((member) => member.name === name && member.id !== id);
-      if (!hasSuccessor) await revoke(name);
+      if (!hasSuccessor) await forget(name, parts);
     },
   );
-  for (const name of others) await revoke(name);
+  for (const name of others) await forget(name, parts);
+}
+
+/** The token goes before the machine, so that the agent of a client node cannot join again. */
+async function forget(name: string, { state, writes }: Pick<RemovalParts, "state" | "writes">): Promise<void> {
+  const token = tokenOfNode(name, state.access());
+  if (token !== undefined) await writes.write({ type: "tokenDelete", ids: [token.id] });
+  if (state.machine(name) !== undefined) await writes.write({ type: "machineDelete", name });
 }

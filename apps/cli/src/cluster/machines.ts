@@ -1,0 +1,59 @@
+// Lists, drains, and resumes machines.
+
+import type { Client, MachineView, WriteOptions } from "@dister/client";
+import { countText, lastInstancesWarning, machineServices } from "@dister/model";
+import { isDisterError } from "@dister/types";
+import { propagatedReply } from "../service/instances.ts";
+import { confirm } from "../terminal/confirm.ts";
+import type { Io } from "../terminal/io.ts";
+import type { Reply } from "../terminal/output.ts";
+import { formatTable, printable } from "../terminal/table.ts";
+
+const COLUMNS = ["Machine", "Address", "Role", "Status", "Mode", "Services"].map((title) => ({ title }));
+/** Names in one line of `status`. */
+const NAMES_MAX = 10;
+
+export interface DrainRequest extends WriteOptions {
+  readonly waitMs: number;
+  readonly minWaitMs?: number | undefined;
+  readonly reason?: string | undefined;
+}
+
+export async function listMachines(client: Client): Promise<Reply> {
+  const machines = await client.nodes.machines();
+  const rows = machines.map(({ name, address, role, state, mode, reason, services }) => {
+    return [name, address, role, state, reason ? `${mode} (${reason})` : mode, machineServices(services).join(", ")];
+  });
+  return { data: machines, hasStates: true, text: formatTable(COLUMNS, rows) };
+}
+
+/** The lines of `status` about machines that are drained or away. */
+export function machineLines(machines: readonly MachineView[]): string[] {
+  const groups = {
+    draining: machines.filter(({ mode }) => mode === "draining"),
+    away: machines.filter(({ state, role }) => state === "away" && role === "client"),
+  };
+  return Object.entries(groups).flatMap(([word, group]) => {
+    const names = group.slice(0, NAMES_MAX).map(({ name }) => printable(name));
+    if (group.length > NAMES_MAX) names.push("and more in dister node ls");
+    return group.length === 0 ? [] : [`${countText(group.length, "machine")} ${word}: ${names.join(", ")}`];
+  });
+}
+
+/** Warns if a drain would leave a service without instances, and asks on a terminal unless `yes` is set. */
+export async function confirmDrain(client: Client, name: string, io: Io, yes = false): Promise<void> {
+  const warning = await client.nodes.machines({ name }).then(
+    ([machine]) => machine && lastInstancesWarning(machine),
+    (error: unknown) => {
+      if (!isDisterError(error, "DISTER_ERR_DENIED")) throw error;
+      return `without the right observe, it is unknown whether ${name} has the last instance of a service`;
+    },
+  );
+  if (warning === undefined) return;
+  io.stderr.write(`warning: ${printable(warning)}\n`);
+  if (!yes) await confirm("Drain it anyway?", io);
+}
+
+export async function drainMachine(client: Client, name: string, request: DrainRequest): Promise<Reply> {
+  return propagatedReply(`${name} is draining`, await client.nodes.drain(name, request), request.waitMs);
+}

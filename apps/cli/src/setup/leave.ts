@@ -1,0 +1,103 @@
+// `dister leave` undoes `dister join`. It deletes nothing until the cluster has confirmed that it no longer counts on the node.
+
+import { readdirSync, renameSync } from "node:fs";
+import type { Client } from "@dister/client";
+import { DEFAULT_PORTS, isDisterError, nodeTokenName, REMOVED_REASON } from "@dister/types";
+import { onDisk } from "@dister/types/system";
+import { confirmDrain, type DrainRequest, drainMachine } from "../cluster/machines.ts";
+import { exists, readText } from "../files/files.ts";
+import { confirm } from "../terminal/confirm.ts";
+import type { Io } from "../terminal/io.ts";
+import type { Reply } from "../terminal/output.ts";
+import { Machine, setupError } from "./machine.ts";
+import { readInstallation } from "./run-unit.ts";
+import { Service } from "./service.ts";
+import { hasSystemd, System } from "./system.ts";
+
+const UNITS = "/etc/systemd/system";
+
+export interface LeaveOptions {
+  readonly dir?: string;
+  /** Skips the cluster. */
+  readonly force?: boolean;
+  readonly yes?: boolean;
+  readonly drain: DrainRequest;
+}
+
+/** Can be repeated after an interruption: the renamed token file records that the node has left, and the configuration goes last. */
+export async function leave(options: LeaveOptions, io: Io): Promise<Reply> {
+  const machine = new Machine({ ...options, basePort: DEFAULT_PORTS.raft }, io);
+  const { paths, name } = machine;
+  if (machine.config === undefined)
+    return { data: null, text: `there is no node here: ${paths.config} does not exist` };
+  if (!options.yes)
+    await confirm(`Take ${name} out of its cluster, and delete its data, its secrets, and its configuration?`, io);
+  const service = new Service(machine, "", io.env);
+  const hasLeft = exists(paths.revokedToken) && !exists(paths.nodeToken);
+  if (!hasLeft && !options.force) {
+    // A machine that was set up with release 0.1.0 lacks the file by which the client verifies the node.
+    await machine.publishNodeKey();
+    await using client = service.connect(readText(paths.nodeToken).trim());
+    await leaveCluster(client, machine, options, io).catch((error: unknown) => {
+      throw explained(error, name);
+    });
+    onDisk("write", paths.revokedToken, () => renameSync(paths.nodeToken, paths.revokedToken));
+  }
+  await disableRunUnits(machine, io);
+  await service.remove();
+  machine.removeFiles();
+  const isKnown = !hasLeft && options.force === true;
+  const text = isKnown
+    ? `${name} is deleted here, but its cluster was not told. Run there: dister node rm ${name}`
+    : `${name} has left its cluster`;
+  return { data: { name, hasLeft: !isKnown }, text };
+}
+
+async function leaveCluster(client: Client, machine: Machine, options: LeaveOptions, io: Io): Promise<void> {
+  if ((await client.health()).reason === REMOVED_REASON) return;
+  try {
+    await client.nodes.leave({ dryRun: true });
+  } catch (error) {
+    // A client node without a valid token has been removed. A member may still have its vote.
+    if (isDisterError(error, "DISTER_ERR_TOKEN") && machine.config?.Role === "client") return;
+    throw error;
+  }
+  // The configuration may have another name than the cluster knows.
+  const name = (await client.tokens.self()).name.slice(nodeTokenName("").length);
+  await confirmDrain(client, name, io, options.yes);
+  try {
+    machine.report((await drainMachine(client, name, { ...options.drain, reason: "leaving" })).text);
+  } catch (error) {
+    if (!isDisterError(error, "DISTER_ERR_MACHINE_NOT_FOUND")) throw error;
+  }
+  await disableRunUnits(machine, io);
+  await client.nodes.leave();
+}
+
+function explained(error: unknown, name: string): unknown {
+  if (!isDisterError(error) || error.code === "DISTER_ERR_INVALID") return error;
+  const remedies: Record<string, string> = {
+    DISTER_ERR_MEMBERSHIP: "First add a server, or bring back those that are down.",
+    DISTER_ERR_TOKEN: `Run dister node rm ${name} with the token of an operator, and repeat this command.`,
+  };
+  const lines = [
+    `${name} cannot leave, and no file was deleted: ${error.message}`,
+    remedies[error.code] ?? "Repeat this command when the node is running and reaches its cluster.",
+    "To delete the node and its data without the cluster, add --force.",
+  ];
+  return setupError(lines.join("\n"));
+}
+
+/** Without the node, the units of `dister run --install` would send their tokens to any user who takes its port. */
+async function disableRunUnits(machine: Machine, io: Io): Promise<void> {
+  if (!machine.isSystem || !hasSystemd()) return;
+  const system = new System(io.env);
+  for (const file of readdirSync(UNITS)) {
+    const unit = /^(dister-.+)\.service$/.exec(file)?.[1];
+    if (unit === undefined || readInstallation(readText(`${UNITS}/${file}`)) === undefined) continue;
+    const isStopped = (await system.unitProperty(unit, "ActiveState")) === "inactive";
+    if (isStopped && (await system.unitProperty(unit, "UnitFileState")) === "disabled") continue;
+    await system.run("systemctl", ["disable", "--now", file]);
+    machine.report(`stopped and disabled ${file}; its files remain until dister run --uninstall`);
+  }
+}

@@ -1,0 +1,18 @@
+// What the command line and the console say about the services of a machine.
+
+import type { OperationReply } from "@dister/types";
+import { NODE_CHECKS_SERVICE } from "./catalog.ts";
+
+type MachineView = OperationReply<"machine.list">[number];
+
+/** Returns a text such as `web 1/2` for each service: one of its two instances on the machine is in use. */
+export function machineServices(services: MachineView["services"]): string[] {
+  return services.map(({ name, inUse, instances }) => `${name} ${inUse}/${instances}`);
+}
+
+/** Returns a warning if a drain of the machine would leave a service without an instance in use. */
+export function lastInstancesWarning({ name, services }: MachineView): string | undefined {
+  const last = services.filter((one) => one.inUse > 0 && one.inUseElsewhere === 0 && one.name !== NODE_CHECKS_SERVICE);
+  if (last.length === 0) return undefined;
+  return `${name} has the last instance in use of ${last.map((one) => one.name).join(", ")}. After the drain, callers get none`;
+}

@@ -1,0 +1,36 @@
+// Decides whether a new node can have a name.
+
+import { CATALOG_META, isExpired } from "@dister/model";
+import { type Machine, nodeTokenName, type ServiceInstance, type Token } from "@dister/types";
+import type { ApplyContext } from "../core/command.ts";
+import { type AccessState, getAccess } from "./table.ts";
+
+/** The parts of the state that contain names of nodes. */
+export interface NamesState extends AccessState {
+  readonly machines: { get(name: string): Machine | undefined };
+  readonly services: { find(matches: (instance: ServiceInstance) => boolean): readonly unknown[] };
+}
+
+/** The one name for which an invitation is valid; undefined if the machine chooses its name. */
+export function invitedName({ invitation }: Token): string | undefined {
+  return invitation?.reusable ? undefined : invitation?.name;
+}
+
+/** Returns why the node of an invitation cannot have a name, or undefined if it can. */
+export function nameConflict(name: string, invitation: Token, context: ApplyContext<NamesState>): string | undefined {
+  const { state, wallMs } = context;
+  const tokens = [...getAccess(state).tokens.values()];
+  const isNamed = invitedName(invitation) === name;
+  const inUse = (by: string) => `${by} has the name ${name}: choose another name, or first run dister node rm ${name}`;
+  if (tokens.some((token) => token.name === nodeTokenName(name))) return inUse("a node");
+  const member = state.membership?.members.find((one) => one.name.toLowerCase() === name);
+  // An administrator can invite a member that lacks a token, as `dister init` does for the first server.
+  if (member !== undefined) return isNamed && member.role === invitation.node?.role ? undefined : inUse("a member");
+  if (state.machines.get(name) !== undefined) return inUse("a machine of the catalog");
+  if (isNamed) return undefined;
+  const isReserved =
+    tokens.some((token) => invitedName(token) === name && !isExpired(token, wallMs)) ||
+    state.services.find(({ meta }) => meta?.[CATALOG_META.node]?.toLowerCase() === name).length > 0;
+  if (!isReserved) return undefined;
+  return `another invitation or an instance refers to the node ${name}: choose another name, or use the line of dister invite ${name}`;
+}

@@ -1,0 +1,85 @@
+// Limits the token of a node to its own machine and instances, whatever rules it has. Every API writes through these commands.
+
+import { isDeepStrictEqual } from "node:util";
+import { CATALOG_META, isOfAgent, NODE_CHECKS_SERVICE, nodeInstanceId, nodeOfToken } from "@dister/model";
+import {
+  type Command,
+  type InstanceConfig,
+  type InstanceName,
+  nodeTokenName,
+  type ServiceConfig,
+  type StampedCommand,
+  stateVersionOf,
+} from "@dister/types";
+import { type AccessState, getAccess } from "../access/table.ts";
+import { Rejection } from "../core/command.ts";
+import type { StateHead } from "../core/state-head.ts";
+import type { ServicesState } from "../services/services.ts";
+
+type State = ServicesState & AccessState & StateHead;
+
+/** @throws Rejection `DISTER_ERR_FORBIDDEN` if the token of a node sent the command, and it would change what belongs to others. */
+export function assertConfined(state: State, { command, authorization }: StampedCommand): void {
+  const node = authorization && nodeOfToken(getAccess(state).tokens.get(authorization.token));
+  if (node === undefined || stateVersionOf(state.membership) < 2) return;
+  const [foreign] = foreignTargets(state, node, command);
+  if (foreign === undefined) return;
+  const reason = `the token of the node ${node} can change only its own machine and the instances of its agent, not ${foreign}`;
+  throw new Rejection("DISTER_ERR_FORBIDDEN", { reason });
+}
+
+/** Describes each thing that a command would change and that does not belong to the node. */
+function foreignTargets(state: State, node: string, command: Command): string[] {
+  const machine = state.machines.get(node);
+  const instance = ({ service, id }: InstanceName, given?: InstanceConfig): string[] => {
+    const stored = state.services.instance({ service, id });
+    const wasOwn = stored === undefined || isOfAgent(stored, machine);
+    const staysOwn = given === undefined || (isOfAgent(given, machine) && namesOnly(node, service, given));
+    return wasOwn && staysOwn ? [] : [`the instance ${id} of ${service}`];
+  };
+  // A service belongs to the node that has created it, until it has an instance elsewhere.
+  const wholeService = (name: string): string[] => {
+    const stored = state.services.get(name);
+    const isOwn =
+      stored === undefined ||
+      (stored.record.owner === nodeTokenName(node) &&
+        [...stored.instances.values()].every((one) => isOfAgent(one, machine)));
+    return isOwn && name !== NODE_CHECKS_SERVICE ? [] : [`the service ${name} or its settings`];
+  };
+  switch (command.type) {
+    case "serviceSet":
+    case "instanceSet":
+      return command.services.flatMap((given) => [
+        ...(command.type === "serviceSet" || changesSettings(state, given) ? wholeService(given.name) : []),
+        ...given.node.flatMap((one) => instance({ service: given.name, id: one.id }, one)),
+      ]);
+    case "serviceDelete":
+      return command.names.flatMap(wholeService);
+    case "instanceDelete":
+      return command.instances.flatMap((name) => instance(name));
+    case "instanceMode":
+      return command.changes.flatMap((name) => instance(name));
+    case "machineJoin":
+    case "machineSet":
+    case "machineMode":
+    case "machineDelete":
+      return command.name.toLowerCase() === node ? [] : [`the machine ${command.name}`];
+    default:
+      return [];
+  }
+}
+
+/** False if an instance would appear on another node of Consul's catalog, or take an id that another agent will need. */
+function namesOnly(node: string, service: string, { id, meta }: InstanceConfig): boolean {
+  if (service === NODE_CHECKS_SERVICE && id !== nodeInstanceId(node)) return false;
+  return [meta?.[CATALOG_META.node] ?? node, ...id.split("@").slice(1)].every((name) => name.toLowerCase() === node);
+}
+
+function changesSettings(state: State, { name, node: _instances, type, ...settings }: ServiceConfig): boolean {
+  const stored = state.services.get(name)?.record;
+  // The first type of a service affects no instance that exists.
+  if (type !== undefined && type !== (stored?.type ?? type)) return true;
+  return Object.entries(settings).some(
+    ([key, value]) => !isDeepStrictEqual(value, stored?.[key as keyof typeof settings]),
+  );
+}

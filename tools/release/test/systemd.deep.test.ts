@@ -277,7 +277,7 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
     expect(await received()).not.toMatch(/HTTP|dister_/);
 
     // The node cannot start while the port is taken, and systemd keeps trying.
-    await vm1.sh("systemctl start disterd");
+    expect((await vm1.attempt("systemctl start disterd")).stderr).toContain("Job for disterd.service failed");
     await expect.poll(() => vm1.sh("journalctl -o cat -u disterd")).toContain("EADDRINUSE");
     await vm1.sh("systemctl stop stranger");
     await bothPass();

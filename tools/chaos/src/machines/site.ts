@@ -47,9 +47,8 @@ export class Site {
     this.#rootToken = readFileSync(join(first.dir, "root.token"), "utf8").trim();
     // DNS at a server answers with the rights of this role.
     await this.admin("role", "set", "anonymous", "service:read");
-    await this.admin("role", "set", "node", "service:read", "service:write", "checks");
     for (const server of this.servers.slice(1)) await this.#join(server, ["--role", "server"]);
-    for (const agent of this.agents) await this.#join(agent, ["--role", "client"]);
+    for (const agent of this.agents) await this.#join(agent, ["--role", "client", "--service", "file-1", "file-2"]);
     const rules = ["kv:read", "kv:write", "service:read", "service:write", "checks"];
     const token = (await this.admin("token", "create", "programs", ...rules)).split("\n")[0]!;
     for (const machine of [first, ...this.agents, this.spare]) machine.token = token;
@@ -94,7 +93,7 @@ export class Site {
   }
 
   async #join(machine: Machine, options: readonly string[]): Promise<void> {
-    const [invitation] = /dister_join_\S+/.exec(await this.admin("invite", ...options))!;
+    const [invitation] = /dister_join_\S+/.exec(await this.admin("invite", machine.name, ...options))!;
     await machine.setUp(["join"], invitation);
   }
 }

@@ -242,11 +242,20 @@ test("a client node that is down leaves only with --force, and an interrupted le
   expect((await admin("node", "ls")).out).not.toContain("web");
 });
 
-test("a server leaves and joins again, as a follower and as the leader, unless the cluster needs it", async () => {
-  expect((await leave(one)).err).toContain("the last voter cannot be removed");
-  const three = site.add("three");
+test("the token of an application cannot end the lease of a member's agent, which has no owner", async () => {
   await joinAs(two, "two", "--service", "web");
   await addServiceFiles(two);
+  const leases: { id: number; owner?: string }[] = JSON.parse(
+    (await send(one, one.read("root.token"), "GET /lease")).text,
+  ).data;
+  const { secret } = await data("token", "create", "app", "kv:write app/");
+  expect(await send(one, secret, "DELETE /lease", [leases.find(({ owner }) => !owner)!.id])).toMatchObject({
+    status: 403,
+  });
+});
+
+test("a server leaves and joins again, as a follower and as the leader, unless the cluster needs it", async () => {
+  const three = site.add("three");
   await joinAs(three);
   await until(async () => (await site.voters(one)) === 3);
   await three.stop();
@@ -271,4 +280,5 @@ test("a server leaves and joins again, as a follower and as the leader, unless t
   expect(readdirSync(one.dir)).toEqual(["root.token"]);
   await site.expectWorking(two);
   expect((await site.admin(two, "node", "ls")).out).not.toMatch(/^one /m);
+  expect((await leave(two)).err).toContain("the last voter cannot be removed");
 });

@@ -1,4 +1,4 @@
-import type { NodeView } from "@dister/client";
+import type { MachineView, NodeView } from "@dister/client";
 import { countText, durationText, machineServices } from "@dister/model";
 import { writtenAddress } from "@dister/types";
 import { removeMember, saveBackup, toggleMachine, transferLeadership } from "../actions/members.ts";
@@ -70,25 +70,23 @@ function Machines() {
         empty={machines.error?.message ?? "Loading…"}
         columns={[
           ["Name", ({ name }) => visible(name)],
-          ["Address", ({ address }) => visible(address)],
-          ["Role", ({ role }) => role],
-          ["Status", ({ state }) => <Badge state={MACHINE_BADGES[state]} text={state} />],
-          [
-            "Mode",
-            ({ mode, reason = "" }) =>
-              mode === "active" ? (
-                mode
-              ) : (
-                <>
-                  <Badge state={mode} /> {visible(reason)}
-                </>
-              ),
-          ],
-          ["Services", ({ services }) => <Tags tags={machineServices(services)} />, "broad"],
+          ["Address", ({ address }) => visible(address), "narrow"],
+          ["Role", ({ role }) => role, "narrow"],
+          ["Status", (machine) => <MachineState {...machine} />, "narrow"],
+          ["Services", ({ services }) => <Tags tags={machineServices(services)} />],
           ["Actions", (machine) => <ActionButton action={toggleMachine(machine)} />, "actions"],
         ]}
       />
     </Card>
+  );
+}
+
+function MachineState({ state, mode, reason = "" }: MachineView) {
+  const isDraining = mode === "draining" && state !== "away";
+  return (
+    <span title={visible(reason)}>
+      {isDraining ? <Badge state={mode} /> : <Badge state={MACHINE_BADGES[state]} text={state} />}
+    </span>
   );
 }
 

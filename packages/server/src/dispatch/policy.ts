@@ -71,6 +71,9 @@ export class Policy {
     // A missing lease of the past has ended for good. One of the future can become that of another owner.
     if (lease === undefined) return canCreate && logIdIndex(need.id) <= logIdIndex(leases.appliedLogId());
     if ((lease.owner ?? ANONYMOUS) !== ANONYMOUS) return lease.owner === this.token?.name;
+    // The lease of a member's agent has no owner, but all instances of its machine depend on it.
+    const machine = lease.name?.startsWith("agent ") ? leases.machine(lease.name.slice("agent ".length)) : undefined;
+    if (machine?.lease === need.id) return this.#has("agent", machine.name.toLowerCase());
     // Created without a token: its program continues with any token that may write all that depends on it.
     const { keys, services } = leases.leaseHoldings(need.id);
     return (

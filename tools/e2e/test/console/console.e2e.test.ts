@@ -195,7 +195,7 @@ describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
     expect(await act("Drain", row.getByRole("button", { name: "Drain" }))).toContain("node drain node1");
     await row.getByText("draining").waitFor();
     await act("Resume", row.getByRole("button", { name: "Resume" }));
-    await row.getByText("active").waitFor();
+    await row.getByText("alive").waitFor();
   });
 
   test("saves a complete backup, and transfers leadership", async () => {

@@ -107,15 +107,15 @@ export class FallbackTransport implements Transport {
     this.#tick ??= this.#parts.clock.setTimer(TICK_MS, () => this.#check());
   }
 
-  /** An attempt that can have had no effect goes to the next server, so that it needs no retry of the caller. */
-  #finish(open: OpenAttempt, outcome: Outcome): void {
+  /** An attempt that can have had no effect goes to the next node, so that it needs no retry of the caller. */
+  #finish(open: OpenAttempt, outcome: Outcome, isLocalBack = false): void {
     const { attempt, link } = open;
     this.#closeIfUnused(link);
     if (!isUnreachable(outcome)) return attempt.onOutcome(outcome);
     const isPlainRead = ROUTES[attempt.call.name].effect === "read" && !attempt.isWaiting;
     if (outcome.effect === "unknown" && !isPlainRead) return attempt.onOutcome(outcome);
     open.error ??= outcome;
-    if (this.#current === this.#local) attempt.onOutcome(open.error);
+    if (this.#current === this.#local && !isLocalBack) attempt.onOutcome(open.error);
     else this.#start(open);
   }
 
@@ -151,7 +151,8 @@ export class FallbackTransport implements Transport {
       if (ROUTES[call.name].effect === "once" || !(failure || isWaiting || !this.#hasAnswered)) continue;
       const reason = failure?.details["reason"] ?? "moved to another node";
       const details = { peer: left.url, reason, sent: open.cancel() };
-      if (this.#open.delete(open)) this.#finish(open, new DisterError("DISTER_ERR_PEER_UNREACHABLE", details));
+      const error = new DisterError("DISTER_ERR_PEER_UNREACHABLE", details);
+      if (this.#open.delete(open)) this.#finish(open, error, failure === undefined);
     }
     this.#hasAnswered = false;
     this.#closeIfUnused(left);

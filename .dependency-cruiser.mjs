@@ -75,7 +75,7 @@ const STORE_FOLDERS = {
   requests: ["codec", "core", "keys"],
   leases: ["codec", "core", "keys", "services"],
   txn: ["codec", "core", "keys", "leases"],
-  machines: ["codec", "core", "services", "leases"],
+  machines: ["codec", "core", "access", "services", "leases"],
   owners: ["codec", "core", "keys", "services", "leases", "machines", "requests"],
   backup: ["codec", "core", "snapshot", "keys", "services", "tables\\.ts", "state\\.ts", "state-version\\.ts"],
 };

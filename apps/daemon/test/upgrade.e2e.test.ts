@@ -161,7 +161,8 @@ test("a cluster with a client node rolls under load from the pinned commit to th
   const cluster = await found(3, pinned);
   const client = await cluster.add({ Role: "client" });
   const service = { name: "web", type: "tcp", node: [{ host: "127.0.0.1", port: "1" }] };
-  expect((await ask(cluster, client, "POST /service", [service])).status).toBe(200);
+  // At the client node, this would make it an agent, and a cluster of 0.1.0 with agents moves by backup instead.
+  expect((await ask(cluster, 0, "POST /service", [service])).status).toBe(200);
   for (const [program, first, rest] of [
     [PRESENT, [0], [1, 2, client]],
     [pinned, [client, 2], [1, 0]],

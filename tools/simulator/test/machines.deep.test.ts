@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { runClients } from "../src/applications/client-run.ts";
+import { type ClientRunResult, runClients } from "../src/applications/client-run.ts";
 
 test("20 runs with agents violate no rule, have every story, and can be repeated", async () => {
   const run = (seed: number) => runClients(seed, { workload: "machines" });
-  const results = [];
+  const results: (ClientRunResult & { seed: number })[] = [];
   for (let seed = 1; seed <= 20; seed++) results.push({ seed, ...(await run(seed)) });
   expect(results.flatMap(({ seed, violation }) => (violation ? [{ seed, violation }] : []))).toEqual([]);
   const stories = ["new addresses", "clones", "drained reboots", "power losses"];

@@ -1,4 +1,5 @@
 import { defineConfig, type Options } from "tsup";
+import { LIMITS } from "../types/src/base/limits.ts";
 
 /** Contains what it uses of our other packages, so that applications install neither them nor zod. */
 const bundle: Options = {
@@ -8,10 +9,20 @@ const bundle: Options = {
   },
 };
 
-/** Tree shaking keeps all fields of a frozen object. The client does not export `LIMITS`, so this lets it drop those that only servers use. */
-const unfrozenLimits = {
-  name: "unfrozen-limits",
-  renderChunk: (code: string) => ({ code: code.replace("var LIMITS = Object.freeze(", "var LIMITS = (") }),
+/** Replaces each limit by its number. The client does not export `LIMITS`, so tree shaking then drops the whole table. */
+const inlinedLimits = {
+  name: "inlined-limits",
+  renderChunk: (code: string) => ({
+    code: code
+      .replace(" LIMITS = Object.freeze(", " LIMITS = (")
+      .replaceAll(/\bLIMITS\.(\w+)/g, (_, name: keyof typeof LIMITS) => `(${LIMITS[name]})`),
+  }),
+};
+
+/** The client sends each operation to its first route, so the table needs no other. */
+const firstRoutes = {
+  name: "first-routes",
+  renderChunk: (code: string) => ({ code: code.replaceAll(/("[A-Z]+ \/[^"]*"), "[A-Z]+ \/[^"]*"\)/g, "$1)") }),
 };
 
 export default defineConfig([
@@ -30,6 +41,7 @@ export default defineConfig([
     target: "es2022",
     platform: "browser",
     treeshake: true,
-    plugins: [unfrozenLimits],
+    minifySyntax: true,
+    plugins: [inlinedLimits, firstRoutes],
   },
 ]);

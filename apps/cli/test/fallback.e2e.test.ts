@@ -70,7 +70,12 @@ test("commands say that they use a server, and those about the node itself fail"
   expect(await site.admin(agent, "status")).toMatchObject({ out: "", err: expect.stringContaining("ECONNREFUSED") });
   await using client = program({ retries: 0 });
   expect(await client.kv.get("color")).toBe("blue");
-  for (const ask of [client.health, client.status, client.audit, () => client.snapshot({ consistency: "local" })]) {
+  for (const ask of [
+    () => client.health(),
+    () => client.status(),
+    () => client.audit(),
+    () => client.snapshot({ consistency: "local" }),
+  ]) {
     await expect(ask()).rejects.toThrow("ECONNREFUSED");
   }
 });

@@ -1,12 +1,12 @@
 import { ManualClock } from "@dister/testing";
 import { type AdapterReply, DisterError, NO_LOGGER, type RelayedRequest } from "@dister/types";
 import { onTestFinished } from "vitest";
-import { errorReply } from "../src/base/errors.ts";
+import { CANNOT_JOIN, ConsulError, errorReply } from "../src/base/errors.ts";
 import { KeepingRelay } from "../src/index.ts";
 import type { Agent } from "./agent.ts";
 
 /** `dropping`: requests get no reply for eight seconds. `deaf`: the same, but the server has executed them. */
-export type Link = "up" | "refusing" | "dropping" | "deaf" | "leaderless";
+export type Link = "up" | "name taken" | "refusing" | "dropping" | "deaf" | "leaderless";
 
 /** The agent of a client node, with a file in memory and a link to one server that the test controls. */
 export class CutAgent {
@@ -53,7 +53,7 @@ export class CutAgent {
         clock: this.clock,
         logger: { ...NO_LOGGER, warn: (_message, fields) => this.warnings.push(fields) },
         file: { read: async () => this.text, write },
-        rules: () => (this.#link === "up" ? this.rules : undefined),
+        rules: () => (["up", "name taken"].includes(this.#link) ? this.rules : undefined),
         relay: { identify: ({ secret }) => ({ account: undefined, secret }), send: (request) => this.#send(request) },
       },
       this.#token,
@@ -94,9 +94,10 @@ export class CutAgent {
     signal.throwIfAborted();
     if (link === "refusing") throw new DisterError("DISTER_ERR_NO_SERVER", { reason: "refused" });
     if (link === "leaderless") return errorReply(new DisterError("DISTER_ERR_NO_LEADER"));
+    if (link === "name taken") return errorReply(new ConsulError(500, `${CANNOT_JOIN}: its old lease has not ended`));
     if (link !== "dropping") {
       const line = `${method} ${url.slice("/v1/".length)}${url.includes("?") ? "&" : "?"}token=${secret}`;
-      if (method === "PUT") this.delivered.push(`${url} ${body}`);
+      if (method === "PUT") this.delivered.push(`${url} ${Buffer.from(body).toString()}`);
       const { status, headers, text } = await this.#server.call(line, Buffer.from(body));
       if (link === "up") return { status, headers, body: [text] };
     }

@@ -1,6 +1,7 @@
 import { SeededRng } from "@dister/testing";
 import { RIGHTS, type Rule } from "@dister/types";
 import { expect, test } from "vitest";
+import { hasRight } from "../src/outage/briefing.ts";
 import { Agent } from "./agent.ts";
 import { CutAgent, type Link } from "./cut-agent.ts";
 
@@ -132,7 +133,7 @@ test("a token that has filled its half is refused, and displaces nothing", async
   expect(statuses).toEqual([...Array(9).fill(200), 500]);
   expect((await agent.call(REGISTER, { Name: "bank", Tags }, BANK)).status).toBe(200);
   await agent.heal();
-  expect(await stored()).toEqual([..."1234", "bank"]);
+  expect(await stored()).toEqual(["1", "2", "3", "4", "bank"]);
 });
 
 test("an unknown, revoked, expired, or missing token can neither read nor write during an outage", async () => {
@@ -191,4 +192,20 @@ test("without tokens any token is accepted, and a request that cannot be saved i
   expect((await agent.call(REGISTER, { Name: "a" }, "left over from Consul")).status).toBe(200);
   agent.isDiskFull = true;
   expect((await agent.call(REGISTER, { Name: "b" })).status).toBe(500);
+});
+
+test("kept requests wait while the agent cannot join, as after a reboot at another address", async () => {
+  const { agent, stored } = await start();
+  agent.link = "refusing";
+  expect((await agent.call(REGISTER, { Name: "shop" }, SHOP)).status).toBe(200);
+  agent.link = "name taken";
+  await agent.pass(15_000);
+  await agent.heal();
+  expect(await stored()).toEqual(["shop"]);
+});
+
+test("the rules of an invitation allow exactly their services in an outage", () => {
+  const rights = { hasTokens: true, ownsMachine: true, prefixes: {}, exactRules: ["service:write web", "checks"] };
+  expect(["web", "web-admin"].map((name) => hasRight(rights, "service:write", name))).toEqual([true, false]);
+  expect(hasRight(rights, "checks")).toBe(true);
 });

@@ -124,6 +124,7 @@ export {
   machineKeyOf,
   machineKeys,
   memberMachine,
+  previousAddress,
 } from "./services/machine.ts";
 export { lastInstancesWarning, machineServices } from "./services/machine-texts.ts";
 export {

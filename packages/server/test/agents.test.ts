@@ -1,6 +1,7 @@
 import { until } from "@dister/testing/system";
 import { ROLE, type ServiceInstance } from "@dister/types";
 import { afterEach, expect, it } from "vitest";
+import type { AgentOptions } from "../src/features/agents/agent.ts";
 import { agentIdOf } from "../src/features/agents/agent-registry.ts";
 import { Backend } from "./backend.ts";
 import { MemoryCluster, ready, request, type TestClient } from "./memory-cluster.ts";
@@ -12,7 +13,7 @@ afterEach(async () => {
   await Backend.closeAll();
 });
 
-async function startAgent(number: number, options: { name?: string; leaseMs?: number; token?: string } = {}) {
+async function startAgent(number: number, options: AgentOptions & { name?: string } = {}) {
   const { name = `client${number}`, ...agent } = options;
   const client = await cluster.startClient(number, { peers: [1, 2, 3], name, agent });
   await ready(client);
@@ -96,6 +97,17 @@ it("a copy of the data folder under another name is another agent", async () => 
   const id = await original.node.agent.join();
   await original.stop();
   expect(await (await startAgent(9, { name: "copy" })).node.agent.join()).not.toBe(id);
+});
+
+it("a copy of the data folder can neither join nor make the original leave", async () => {
+  cluster = new MemoryCluster();
+  await cluster.found(3);
+  const original = await startAgent(9, { leaseMs: 3_600_000 });
+  await original.node.agent.join();
+  await original.stop();
+  const copy = await startAgent(9, { place: { folder: "another", boot: "" } });
+  await expect(copy.node.agent.join()).rejects.toThrow("a copy of the data folder of client9");
+  expect((await request(copy, "POST", "/machine/leave", {})).body.message).toContain("a copy of the data folder");
 });
 
 it("a client node can neither read the checks of another agent, nor report on them, nor renew its lease", async () => {

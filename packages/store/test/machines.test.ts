@@ -103,7 +103,7 @@ for (const [kind, ttlMs, installed] of [
         for (const step of order) {
           await steps[step]();
           await pass(5_000);
-          expect(["used", "last resort"], `${step} in ${order}`).toContain(use());
+          expect(["used", "last resort"], `${step} in ${order.join()}`).toContain(use());
         }
       }
       await loseAgent();
@@ -242,19 +242,24 @@ check(
   },
 );
 
-check("the instances at the address of a machine move with it, unless it keeps that address", async (store, make) => {
-  const { join, register } = await joined(store, make);
-  await register({ id: "implied", meta: { "consul.node-address": "true" } });
-  await register({ id: "given" });
-  await register({ id: "other", host: "db.invalid" });
-  const hosts = () => store.service("web")!.node.map(({ host }) => host);
-  const { lease } = store.machine("web1")!;
-  await join({ address: THERE, knownAddress: HERE });
-  expect(hosts()).toEqual([THERE, THERE, "db.invalid"]);
-  await join({ keepsAddress: true });
-  expect(hosts()).toEqual([HERE, THERE, "db.invalid"]);
-  expect(store.machine("web1")!.lease).toBe(lease);
-});
+check(
+  "the instances at the address of a machine move with it, as soon as it has lost that address",
+  async (store, make) => {
+    const { join, register } = await joined(store, make);
+    await register({ id: "implied", meta: { "consul.node-address": "true" } });
+    await register({ id: "given" });
+    await register({ id: "other", host: "db.invalid" });
+    const hosts = () => store.service("web")!.node.map(({ host }) => host);
+    const { lease } = store.machine("web1")!;
+    await join({ address: THERE, knownAddress: HERE });
+    expect(hosts()).toEqual([THERE, THERE, "db.invalid"]);
+    await join({ keepsAddress: true });
+    expect(hosts()).toEqual([HERE, THERE, "db.invalid"]);
+    await join({ keepsAddress: false });
+    expect(hosts()).toEqual([HERE, HERE, "db.invalid"]);
+    expect(store.machine("web1")!.lease).toBe(lease);
+  },
+);
 
 check("a copy of an agent is refused, while a restart and a reboot are not", async (store, make) => {
   const { join, loseAgent } = await joined(store, make);

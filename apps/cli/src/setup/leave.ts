@@ -48,7 +48,7 @@ export async function leave(options: LeaveOptions, io: Io): Promise<Reply> {
   machine.removeFiles();
   const isKnown = !hasLeft && options.force === true;
   const text = isKnown
-    ? `${name} is deleted here, but its cluster was not told. Run there: dister node rm ${name}`
+    ? `${name} is deleted here, but its cluster was not told. Unless this was a copy of another machine, run there: dister node rm ${name}`
     : `${name} has left its cluster`;
   return { data: { name, hasLeft: !isKnown }, text };
 }
@@ -78,6 +78,7 @@ function explained(error: unknown, name: string): unknown {
   if (!isDisterError(error) || error.code === "DISTER_ERR_INVALID") return error;
   const remedies: Record<string, string> = {
     DISTER_ERR_MEMBERSHIP: "First add a server, or bring back those that are down.",
+    DISTER_ERR_CONFLICT: "Leaving would remove the other machine from the cluster.",
     DISTER_ERR_TOKEN: `Run dister node rm ${name} with the token of an operator, and repeat this command.`,
   };
   const lines = [

@@ -162,8 +162,8 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
     const { ports } = self.info();
     renewal?.start(renewedNode(node, async () => tls?.reload()));
     closers.push(() => renewal?.stop());
-    const { reload } = daemonOf(node instanceof ClientNode ? node.agent : node.agents.own, adapters);
-    return { url, ports, id: nodeId, node, failed, reload, stop: () => closeAll(closers) };
+    const daemon = daemonOf(node instanceof ClientNode ? node.agent : node.agents.own, adapters);
+    return { url, ports, id: nodeId, node, failed, reload: () => daemon.reload(), stop: () => closeAll(closers) };
   };
   if (role === ROLE.client) {
     const node = clientNode({ ...config, Peers }, parts, api);

@@ -25,6 +25,9 @@ const NO_LEADER: ReadonlySet<ErrorCode> = new Set([
 /** Marks an error that ends by itself, which its status does not show. An agent then repeats a kept request. */
 export const RETRYABLE_HEADER = "X-Dister-Retryable";
 
+/** The start of the reply to an agent whose name is taken. After a reboot at another address, that ends with the old lease. */
+export const CANNOT_JOIN = "This agent cannot join";
+
 /** Every failure of the cluster is a 500: Patroni repeats a request after that, but demotes its primary after a 503. */
 export function errorReply(error: unknown): AdapterReply {
   if (error instanceof ConsulError) return text(error.consulStatus, error.message);

@@ -18,7 +18,7 @@ import {
   type Service,
   type ServiceInstance,
 } from "@dister/types";
-import { ConsulError } from "../base/errors.ts";
+import { CANNOT_JOIN, ConsulError } from "../base/errors.ts";
 import { foldedName, serviceIdOf } from "../base/ids.ts";
 import { allCheckIdsOf, type Entry } from "../definitions/checks.ts";
 import type { Call } from "./route.ts";
@@ -163,7 +163,7 @@ export class Catalog {
 
   /** @throws ConsulError if another node has its name: the instances of that one are not its own. */
   #clientNode({ name, address, conflict }: AgentNode): CatalogNode {
-    if (conflict !== undefined) throw new ConsulError(500, `This agent cannot join: ${conflict}`);
+    if (conflict !== undefined) throw new ConsulError(500, `${CANNOT_JOIN}: ${conflict}`);
     return { ...this.nodes.get(name), name, address };
   }
 

@@ -187,7 +187,10 @@ export function keyOf(secret: string | undefined): string {
 
 /** Returns a text that changes when a check moves to another service. */
 function checkOwners({ checks }: Inventory): string {
-  return JSON.stringify(checks.map(({ shown }) => [shown.CheckID, shown.ServiceID]).sort());
+  return checks
+    .map(({ shown }) => JSON.stringify([shown.CheckID, shown.ServiceID]))
+    .sort()
+    .join();
 }
 
 function assertRoom(kept: readonly KeptRequest[], bytesMax: number): void {

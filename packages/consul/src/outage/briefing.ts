@@ -13,6 +13,8 @@ export interface Rights {
   readonly hasTokens: boolean;
   readonly token?: { readonly name: string; readonly expiresMs: number } | undefined;
   readonly prefixes: Readonly<Partial<Record<Right, readonly string[]>>>;
+  /** The rules from the invitation of a node, which name whole services and not prefixes. */
+  readonly exactRules?: readonly string[] | undefined;
   /** True if it may drain the machine of the client node. */
   readonly ownsMachine: boolean;
 }
@@ -56,6 +58,7 @@ export function briefingRoutes(parts: RouteParts): Routes {
         hasTokens: tokens.size > 0,
         token: token && { name: token.name, expiresMs: token.expiresMs },
         prefixes: Object.fromEntries(granted),
+        exactRules: token?.node && token.rules,
         ownsMachine: granted.length > 0 && machineNeeds(node().name).every((need) => access.allows(need)),
       };
       const isAgent = rights.ownsMachine && access.allows({ right: "agent", name: node().name.toLowerCase() });
@@ -64,7 +67,8 @@ export function briefingRoutes(parts: RouteParts): Routes {
   };
 }
 
-export function hasRight({ prefixes }: Rights, right: Right, name = ""): boolean {
+export function hasRight({ prefixes, exactRules }: Rights, right: Right, name = ""): boolean {
+  if (exactRules?.includes(`${right} ${name}`.trim())) return true;
   const needed = right === "service:read" && name === NODE_CHECKS_SERVICE ? NODES_SCOPE : name;
   return prefixes[right]?.some((prefix) => needed.startsWith(prefix)) ?? false;
 }

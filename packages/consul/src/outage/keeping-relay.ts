@@ -1,6 +1,6 @@
 import { sleep } from "@dister/model";
 import { type AdapterRelay, type AdapterReply, DisterError, LIMITS, type RelayedRequest } from "@dister/types";
-import { errorReply, RETRYABLE_HEADER } from "../base/errors.ts";
+import { CANNOT_JOIN, errorReply, RETRYABLE_HEADER } from "../base/errors.ts";
 import { AgentMemory, keyOf, type MemoryComponents, type Sent } from "./agent-memory.ts";
 import type { Briefing } from "./briefing.ts";
 import { localRequestOf } from "./local-call.ts";
@@ -202,7 +202,8 @@ export class KeepingRelay implements AdapterRelay {
     const { status, headers, body: received } = await this.#components.relay.send(request);
     signal.throwIfAborted();
     const text = received instanceof Uint8Array ? Buffer.from(received).toString() : [...received].join("");
-    if (RETRYABLE_HEADER in headers) throw new DisterError("DISTER_ERR_NO_SERVER", { reason: text });
+    if (RETRYABLE_HEADER in headers || text.startsWith(CANNOT_JOIN))
+      throw new DisterError("DISTER_ERR_NO_SERVER", { reason: text });
     return { status, text };
   }
 

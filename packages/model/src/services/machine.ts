@@ -43,6 +43,12 @@ export function machineKeys({ name, agent, aliases }: Pick<Machine, "name" | "ag
   return agent === undefined ? keys : [`agent ${agent}`, ...keys];
 }
 
+/** The address that the machine of an agent had before the one in its claim; undefined if no instance can be left there. */
+export function previousAddress({ agent, address }: AgentClaim, machine: Machine | undefined): string | undefined {
+  if (machine?.agent !== agent) return undefined;
+  return machine.address === address ? machine.formerAddress : machine.address;
+}
+
 /** The machine of a member. @param resolved - its IP addresses, if its address is a host name. */
 export function memberMachine(member: Member, resolved: readonly string[] = []): Pick<Machine, "address" | "aliases"> {
   const { host } = member.address;
@@ -69,13 +75,13 @@ export function joinConflict(
   if (claim.isMember) return undefined;
   const remedy = `set another Name, or first run dister node rm ${name}`;
   if (agent === undefined) return `the catalog has another node named ${name}, at ${address}: ${remedy}`;
-  if (owner === nodeTokenName(name) && caller !== undefined && caller !== owner) {
+  if (owner === nodeTokenName(name.toLowerCase()) && caller !== undefined && caller !== owner) {
     return `the machine ${name} belongs to the token ${owner}: ${remedy}`;
   }
   if (agent !== claim.agent || !(isHeld || claim.isCopy) || isSameAgent(claim, machine)) return undefined;
   return (
-    `this node has a copy of the data folder of ${name}, which runs at ${address}. Give this machine an empty data folder ` +
-    "and a name of its own. If it is meant to replace the other one, stop that node and restart this one"
+    `this node has a copy of the data folder of ${name}, which runs at ${address}. Delete the copy (dister leave --force), ` +
+    "and join under another name. If it is meant to replace the other one, stop that node and restart this one"
   );
 }
 

@@ -26,6 +26,7 @@ export async function withOwnAgent(
   sent: unknown,
 ): Promise<unknown> {
   const { operation } = call.request;
+  if (operation === "machine.leave") await assertNoCopy(agent);
   if (operation !== "instance.set" && operation !== "service.set") return sent;
   const { limits, parse } = operationNamed(operation).body!;
   await call.turn();
@@ -51,5 +52,14 @@ export async function withOwnAgent(
   } catch (error) {
     if (REFUSALS.some((code) => isDisterError(error, code))) return sent;
     throw error;
+  }
+}
+
+/** A copy of a machine has the token of the original, and would remove the original by leaving. */
+async function assertNoCopy(agent: OwnInstancesParts["agent"]): Promise<void> {
+  try {
+    await agent.join();
+  } catch (error) {
+    if (!isDisterError(error, "DISTER_ERR_FORBIDDEN") && !isDisterError(error, "DISTER_ERR_STATE_VERSION")) throw error;
   }
 }

@@ -1,4 +1,4 @@
-import { CATALOG_META, definitionOf, joinConflict } from "@dister/model";
+import { CATALOG_META, definitionOf, joinConflict, previousAddress } from "@dister/model";
 import {
   LIMITS,
   MACHINE_MODES,
@@ -88,9 +88,11 @@ function join(command: Join, context: Context): number {
 
   const keepsLease = oldLease?.ttlMs === leaseMs && !oldLease.isInherited;
   const lease = { ttlMs: leaseMs, name: `agent ${name}`, ...(caller && { owner: caller }) };
-  const { awaySinceMs: _sinceMs, owner: _owner, ...kept } = old ?? NEW_MACHINE;
+  const { awaySinceMs: _sinceMs, owner: _owner, formerAddress: _former, ...kept } = old ?? NEW_MACHINE;
+  const formerAddress = previousAddress(command, old);
   const machine = {
     ...{ ...kept, name, address, agent, place, ...(caller && { owner: caller }) },
+    ...(command.keepsAddress && formerAddress && { formerAddress }),
     // A member gets its aliases when it is drained.
     aliases: isMember ? kept.aliases : command.aliases,
     lease: keepsLease ? oldLease.id : state.appliedLogId,
@@ -100,7 +102,7 @@ function join(command: Join, context: Context): number {
   demand.assertRoom(context);
 
   // The move comes first, because it can be rejected.
-  if (old?.agent === agent) moveInstances(context, command, old.address);
+  if (old?.agent === agent) moveInstances(context, command, formerAddress ?? address);
   else if (old?.agent !== undefined) deleteInstances(context, state.services.ofAgent(old.agent));
   if (!keepsLease) addLease(context, lease);
   putMachine(context, name, machine);

@@ -31,6 +31,7 @@ export const MACHINE_TABLE: Table<ServicesState, Machine> = defineTable({
     place: optional(PLACE),
     lease: optional(uint()),
     awaySinceMs: optional(uint()),
+    formerAddress: optional(ADDRESS),
   }),
   keyOf: ({ name }) => name.toLowerCase(),
   rows: ({ machines }) => machines.rows,

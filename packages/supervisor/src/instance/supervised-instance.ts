@@ -93,7 +93,7 @@ export class SupervisedInstance {
   #registration: Registration | undefined;
   /** Ends the waits for the registration, when the machine has moved or the instance ends. */
   #outdated = new AbortController();
-  #verdicts: Promise<void> | undefined;
+  #watchesVerdict = false;
   /** Whether the cluster has accepted this instance once. */
   #isAccepted = false;
   /** The last turn of an exclusive process; it ends when the instance is in use again. */
@@ -267,7 +267,9 @@ export class SupervisedInstance {
     const check = [processes, ...(reachability ? [reachability] : [])];
     const options = { id, host, local, installed, tags, weight, ttlMs, check, meta: this.#meta() };
     const registration = await client.register(service, { port }, options);
-    this.#verdicts ??= retry(() => this.#watchVerdict(), { ...this.#parts, signal }).catch(() => undefined);
+    if (!this.#watchesVerdict)
+      void retry(() => this.#watchVerdict(), { ...this.#parts, signal }).catch(() => undefined);
+    this.#watchesVerdict = true;
     return registration;
   }
 

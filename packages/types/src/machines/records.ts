@@ -37,6 +37,8 @@ export interface Machine {
   readonly lease?: LeaseId;
   /** Present while the agent is away: the log time at which its lease ended. */
   readonly awaySinceMs?: number;
+  /** Its previous address, while it still has that one too. The instances there move when it loses the address. */
+  readonly formerAddress?: string;
 }
 
 /** What Consul's clients and DNS can see of a machine. */

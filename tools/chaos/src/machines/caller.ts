@@ -41,7 +41,7 @@ async function keepCalling(way: string, service: string): Promise<never> {
     const startMs = Date.now();
     const answer = await WAYS[way]!(service, { signal: AbortSignal.timeout(TIMEOUT_MS) })
       .then((response) => response.text())
-      .catch(({ message, cause }: Error) => `${message} ${cause ?? ""}`);
+      .catch(({ message, cause }: Error) => `${message} ${(cause as Error | undefined)?.message ?? ""}`);
     const error = answer === service ? undefined : answer;
     console.log(JSON.stringify({ startMs, endMs: Date.now(), way, service, error } satisfies CallerRequest));
   }

@@ -104,7 +104,7 @@ export class Machine {
   /** Ends processes; by default all. */
   async stop(signal: NodeJS.Signals, names = [...this.#processes.keys()]): Promise<void> {
     const children = names.map((name) => this.#processes.get(name)!);
-    await Promise.all(children.map((child) => child.kill(signal) && once(child, "exit")));
+    await Promise.all(children.map(async (child) => child.kill(signal) && once(child, "exit")));
   }
 
   #start(name: string, args: readonly string[], env = this.#env(this.token)): ChildProcess {

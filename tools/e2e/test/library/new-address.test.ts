@@ -14,7 +14,7 @@ async function newMachine() {
   const client = connect(
     {
       urls,
-      fetch: (url, init) => fetch(String(url).replace(urls, node.url), init),
+      fetch: (url, init) => fetch((url as string).replace(urls, node.url), init),
       onError: ({ message }) => machine.errors.push(message),
     },
     { localAddress: async () => machine.address, ownAddresses: () => ["127.0.0.1", machine.address] },

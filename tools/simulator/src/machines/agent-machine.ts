@@ -159,11 +159,17 @@ export class AgentMachine {
 
 /** Delivers the replies of calls only while a process runs. */
 function inProcess(peer: MemoryPeer, host: Host): PeerRpc {
-  const running = () => new Promise<void>((resolve) => host.run(resolve));
+  const delivered = async <T>(reply: Promise<T>): Promise<T> => {
+    try {
+      return await reply;
+    } finally {
+      await new Promise<void>((resolve) => host.run(resolve));
+    }
+  };
   return {
     serve: (method, handler) => peer.serve(method, handler),
     ports: () => peer.ports(),
-    hello: (address) => peer.hello(address).finally(running),
-    call: (...args) => peer.call(...args).finally(running),
+    hello: (address) => delivered(peer.hello(address)),
+    call: (...args) => delivered(peer.call(...args)),
   };
 }

@@ -5,6 +5,7 @@ import {
   joinConflict,
   NODE_CHECKS_SERVICE,
   nodeInstanceId,
+  previousAddress,
   redactNode,
 } from "@dister/model";
 import {
@@ -88,10 +89,10 @@ export class AgentServer {
     if (reason !== undefined) throw new DisterError("DISTER_ERR_CONFLICT", { reason });
     const old = state.machine(name);
     const lease = this.#leaseOf(old);
-    if (isRecordOf(claim, old) && lease?.ttlMs === request.leaseMs && !lease.isInherited) return agent;
+    if (isRecordOf(request, claim, old) && lease?.ttlMs === request.leaseMs && !lease.isInherited) return agent;
     // The name and the address become part of instances, so they must be valid there.
     checksInstance(claim, undefined);
-    const keepsAddress = old !== undefined && (isOwnMachine(old.address) || request.addresses.includes(old.address));
+    const keepsAddress = !hasLost(request, previousAddress(claim, old));
     await writes.write(
       { type: "machineJoin", ...claim, leaseMs: request.leaseMs, keepsAddress },
       { address: from.ip, auth },
@@ -187,7 +188,7 @@ export class AgentServer {
   /** Verifies the identity and the address of an agent. @throws DisterError `DISTER_ERR_LEASE_NOT_FOUND` if it must join again. */
   #ownMachine(request: AgentCredentials, from: From): Machine {
     const [claim, machine] = [this.#claim(request, from), this.#parts.state.machine(request.name)];
-    if (machine?.lease !== undefined && isRecordOf(claim, machine)) return machine;
+    if (machine?.lease !== undefined && isRecordOf(request, claim, machine)) return machine;
     const hasMoved = machine?.lease !== undefined && machine.address !== claim.address;
     const problem = hasMoved ? `is at ${claim.address}, but its lease is for ${machine.address}` : "has lost its lease";
     throw new DisterError("DISTER_ERR_LEASE_NOT_FOUND", {}, { message: `agent ${claim.name} ${problem}` });
@@ -227,7 +228,16 @@ export class AgentServer {
   }
 }
 
-function isRecordOf({ agent, address, place }: AgentClaim, machine: Machine | undefined): boolean {
+function hasLost({ addresses }: AgentCredentials, address: string | undefined): boolean {
+  return address !== undefined && !isOwnMachine(address) && !addresses.includes(address);
+}
+
+function isRecordOf(
+  request: AgentCredentials,
+  { agent, address, place }: AgentClaim,
+  machine: Machine | undefined,
+): boolean {
+  if (hasLost(request, machine?.formerAddress)) return false;
   return machine?.agent === agent && machine.address === address && isDeepStrictEqual(machine.place, place);
 }
 

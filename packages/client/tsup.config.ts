@@ -19,10 +19,10 @@ const inlinedLimits = {
   }),
 };
 
-/** The client sends each operation to its first route, so the table needs no other. */
-const firstRoutes = {
-  name: "first-routes",
-  renderChunk: (code: string) => ({ code: code.replaceAll(/("[A-Z]+ \/[^"]*"), "[A-Z]+ \/[^"]*"\)/g, "$1)") }),
+/** No page runs under `dister run`, so tree shaking can drop the code for that. */
+const unsupervised = {
+  name: "unsupervised",
+  renderChunk: (code: string) => ({ code: code.replaceAll(/[\w.#]*platform\.supervision\?\.\(\)/g, "undefined") }),
 };
 
 export default defineConfig([
@@ -42,6 +42,6 @@ export default defineConfig([
     platform: "browser",
     treeshake: true,
     minifySyntax: true,
-    plugins: [inlinedLimits, firstRoutes],
+    plugins: [inlinedLimits, unsupervised],
   },
 ]);

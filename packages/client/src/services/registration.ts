@@ -110,7 +110,7 @@ export async function register(
   checkedInteger("weight", weight, 0, Number.MAX_SAFE_INTEGER);
   if (typeof drainOnSignal === "object") assertOptions(drainOnSignal, ["waitMs", "minWaitMs"]);
   const supervision = core.platform.supervision?.();
-  if (supervision?.service === name) {
+  if (supervision !== undefined && supervision.service === name) {
     const { waitMs } = checkedLimits(typeof drainOnSignal === "object" ? drainOnSignal : {});
     // `dister run` has drained the process before it sends the signal.
     const stop = async () => isServer(server) && closeServer(core, server, waitMs);

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync } from "node:fs";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "@dister/client";
 import { reportsMeta } from "@dister/model";
@@ -186,6 +186,30 @@ test("a cluster with a client node rolls under load from the pinned commit to th
       }
     }
   }
+});
+
+test("a backup of the pinned commit restores the instances of an agent that was down, and the agent returns", async ({
+  skip,
+}) => {
+  skip(!HAS_PINNED_COMMIT, NO_HISTORY);
+  const folder = join(builds.path, "pinned-agents");
+  mkdirSync(folder);
+  const cluster = await found(1, await buildPinnedRelease(folder));
+  const client = await cluster.add({ Role: "client", Agent: { leaseMs: 3_000 } });
+  const services = async () => (await ask(cluster, 0, "GET /service")).data;
+  await ask(cluster, client, "POST /service", [{ name: "web", node: [{ host: "127.0.0.1", checks: [] }] }]);
+  await cluster.kill(client, "SIGTERM");
+  await expect.poll(services).toMatchObject({ web: { node: [{ state: "critical" }] }, "consul.nodes": {} });
+  const file = join(folder, "backup");
+  writeFileSync(file, await backupOf(cluster, 0));
+  await cluster.kill(0, "SIGTERM");
+  rmSync(cluster.dataFolder(0), { recursive: true });
+
+  cluster.program = PRESENT;
+  expect(await cluster.offline(0, "restore", "--from", file)).toMatchObject({ code: 0 });
+  for (const node of [0, client]) await start(cluster, node);
+  expect(await ask(cluster, 0, "POST /cluster/upgrade")).toMatchObject({ status: 200 });
+  await expect.poll(services).toEqual({ web: { name: "web", node: [expect.objectContaining({ state: "passing" })] } });
 });
 
 test("a new command and a changed rule take effect only when the operator finishes the upgrade", async () => {

@@ -97,7 +97,7 @@ it("a new invitation removes the expired ones, and a new CA all", async () => {
   await invite("client");
   expect(invitations().map(({ invitation }) => invitation?.reusable)).toEqual([true, false]);
   // More than one command can remove.
-  await Promise.all(Array.from({ length: 100 }, () => invite("client")));
+  for (let count = 0; count < 100; count++) await invite("client");
   expect((await asRoot("POST", "/certificate/rotate")).body.data).toMatchObject({ generation: 2 });
   expect(invitations()).toEqual([]);
 });

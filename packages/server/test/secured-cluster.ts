@@ -13,9 +13,10 @@ export const bearer = ({ secret }: Pick<TestToken, "secret">) => ({ authorizatio
 export async function securedCluster(parts: Partial<MemoryClusterParts> = {}) {
   const cluster = new MemoryCluster(parts);
   const nodes = await cluster.found(3);
+  const root = (await request<TestToken>(nodes[0]!, "POST", "/token/bootstrap")).body.data;
+  // Started earlier, its agent would get a lease, which would expire in the middle of a test for lack of a token.
   const client = await cluster.startClient(9, { peers: [1, 2, 3] });
   await ready(client);
-  const root = (await request<TestToken>(nodes[0]!, "POST", "/token/bootstrap")).body.data;
   // The client node serves its metrics until a heartbeat has reported the first token.
   await until(async () => (await request(client, "GET", "/cluster/status")).status === 401);
   const asRoot = <T>(method: string, path: string, body?: unknown): Promise<Reply<T>> =>

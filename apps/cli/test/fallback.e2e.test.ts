@@ -147,6 +147,10 @@ test("the servers and the CA of a fallback follow the cluster", async () => {
   // A client node looks for a new CA every five minutes. Until then, the old CA vouches for the new one.
   await agent.stop();
   await site.expectWorking(agent);
+  // The removed server still runs and presents the new CA. The agent asks it first, and must then try the next one.
+  const known: { host: string }[] = JSON.parse(agent.read("data/certificates/servers.json"));
+  const removed = known.filter(({ host }) => host === two.address);
+  writeFileSync(join(agent.dir, "data/certificates/servers.json"), JSON.stringify(removed));
   await agent.start();
   await expect.poll(() => published(agent).ca?.trim()).toBe(ca.trim());
 });

@@ -174,17 +174,18 @@ export class CertificateRenewal {
     this.#storedKey = wanted.key;
   }
 
-  /** Returns a server that presents another CA, if there is one. The request to it verifies that. */
+  /** Returns the servers that present another CA, which a request then verifies. One is not enough, because it may have been removed. */
   async #withOtherAuthority(node: RenewedNode): Promise<string[]> {
     const { signal } = this.#stopped;
     const own = fingerprintOf(this.#ca);
+    const found: string[] = [];
     // Among the servers can be this node, and others that have missed the change too.
     for (const server of this.servers.issuers) {
       const presented = await fetchAuthority({ servers: [server], signal }).catch(() => undefined);
-      if (presented !== undefined && fingerprintOf(presented) !== own) return [server];
-      if (presented !== undefined && node.isReady()) break;
+      if (presented !== undefined && fingerprintOf(presented) !== own) found.push(server);
+      else if (presented !== undefined && node.isReady()) break;
     }
-    return [];
+    return found;
   }
 
   async #ask(servers: readonly string[]): Promise<void> {

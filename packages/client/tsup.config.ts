@@ -1,5 +1,5 @@
+import { LIMITS } from "@dister/types";
 import { defineConfig, type Options } from "tsup";
-import { LIMITS } from "../types/src/base/limits.ts";
 
 /** Contains what it uses of our other packages, so that applications install neither them nor zod. */
 const bundle: Options = {

@@ -48,6 +48,7 @@ async function opened(): Promise<TlsFiles> {
     cert: path("n.pem"),
     key: path("n-key.pem"),
     ca: path("ca.pem"),
+    fallbackFile: "",
     strictHosts: false,
     issuers: CONFIG_DEFAULTS.Tls.issuers,
   } as const;

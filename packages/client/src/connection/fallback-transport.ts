@@ -137,7 +137,7 @@ export class FallbackTransport implements Transport {
     this.#parts.report(new DisterError("DISTER_ERR_PEER_UNREACHABLE", details, { message }));
   }
 
-  /** Leaves the node in use. If it has not failed, it still finishes the calls that do not wait. */
+  /** Switches to the first of `servers`, or back to the local node. A previous node that still answers finishes its calls, except long polls. */
   #moveTo(servers: Link[], failure?: DisterError): void {
     const left = this.#current;
     this.#servers = servers;

@@ -71,7 +71,7 @@ export class AgentMemory {
       assertNotNewer("the file of the agent", { got: version, supported: FILE_VERSION });
       [this.inventory, this.kept, this.rights, this.#savedText] = [inventory, [...kept], new Map(rights), text];
     } catch (error) {
-      // The message of a syntax error quotes the text, which can be a token.
+      // The message of a syntax error is not logged, because it quotes the file, which can contain tokens.
       const reason = error instanceof SyntaxError ? "it is not JSON" : (error as Error).message;
       this.#components.logger.error("the file of the agent is unusable", { reason });
     }
@@ -132,7 +132,7 @@ export class AgentMemory {
     }
   }
 
-  /** Returns the body to send now. A report that is older than its TTL must not start the TTL again. */
+  /** Returns the body with which a kept request is delivered. A report that is older than the TTL of its check is sent as critical. */
   bodyOf(request: KeptRequest): string {
     return this.#isOutdated(request) ? JSON.stringify(EXPIRED) : request.body;
   }

@@ -105,7 +105,7 @@ export class CatalogNodes {
       this.#add({ ...this.get(member.name), name: member.name, address: member.address.host, member });
     for (const instance of service?.node ?? []) {
       const node = this.get(nodeNameOf(instance));
-      // An agent cannot give checks to another machine.
+      // Node checks from the agent of another machine are ignored, so that one machine cannot make another look unhealthy.
       const isOwn = instance.agent === undefined || instance.agent === node?.machine?.agent;
       if (node !== undefined && isOwn) this.#add({ ...node, checks: { service: service!, instance } });
     }

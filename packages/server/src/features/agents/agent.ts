@@ -26,7 +26,7 @@ const WAIT_MS_MAX = 30_000;
 const BACKOFF: Backoff = { firstMs: 100, maxMs: 400 };
 /** Time for which a registration waits for a server, in milliseconds. */
 const JOIN_HOLD_MS = 4_000;
-/** The lease of a stopped agent ends within twice its time. An agent that is refused for this many has a running rival. */
+/** An agent that is refused for this many lease times is a copy of a running agent: the lease of a stopped agent ends within two. */
 const COPY_LEASES = 3;
 
 export interface AgentOptions {
@@ -82,9 +82,9 @@ export class Agent {
   #addresses: string[] = [];
   /** Whether the machine has had its configured address. If it never has, it is behind NAT. */
   #hasHadIp = false;
-  /** The address of its machine at the last renewal. */
+  /** The address that the cluster had recorded for this machine when the agent last renewed its lease. */
   #knownAddress: string | undefined;
-  /** The time for which it has waited for its name since the last renewal. */
+  /** For how long the servers have refused this agent, since its last renewal, because its name is taken. */
   #refusedMs = 0;
 
   constructor(parts: AgentParts, options: AgentOptions & { readonly checks: CheckerOptions }) {

@@ -1,12 +1,11 @@
 // The operations on machines. The list joins three sources: the members, the table of machines, and the tokens of nodes.
 
 import { isIP } from "node:net";
-import { compareText, isAvailable, isAway, machineKeyOf, machineKeys, memberMachine } from "@dister/model";
+import { compareText, isAvailable, isAway, machineKeyOf, machineKeys, memberMachine, nodeOfToken } from "@dister/model";
 import {
   type Machine,
   type Member,
   type NodeId,
-  nodeTokenName,
   type OperationReply,
   type RoleName,
   roleName,
@@ -85,9 +84,10 @@ export function machineHandlers(parts: MachineParts): Omit<Handlers<"machine">, 
 async function knownMachines(parts: MachineParts): Promise<KnownMachine[]> {
   const { self, state, members, transport } = parts;
   const byName = new Map<string, KnownMachine>();
-  for (const { name: owner, node } of state.access().tokens.values()) {
-    if (!node?.joinedMs) continue;
-    const [name, role] = [owner.slice(nodeTokenName("").length), roleName(node.role) as RoleName];
+  for (const token of state.access().tokens.values()) {
+    const name = nodeOfToken(token);
+    if (name === undefined) continue;
+    const [owner, role] = [token.name, roleName(token.node!.role) as RoleName];
     byName.set(name, { name, address: "", role, state: "away", mode: "active", owner, keys: [] });
   }
   for (const machine of state.machines()) byName.set(machine.name.toLowerCase(), knownMachine(machine));

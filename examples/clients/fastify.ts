@@ -23,12 +23,7 @@ app.addHook("onClose", () => dister.close());
 
 // Fastify's default is localhost, which other machines cannot reach.
 await app.listen({ port: Number(process.env.PORT ?? 0), host: process.env.HOST ?? "0.0.0.0" });
-const registration = await dister.register("orders", app.server, { check: "/up" });
+await dister.register("orders", app.server, { check: "/up", drainOnSignal: true });
 
-// Not `drainOnSignal`, which closes the server without Fastify's hooks. The drain comes first: a closing Fastify answers 503.
-process.once("SIGTERM", () => void stop());
-
-async function stop(): Promise<void> {
-  await registration.drain().catch((error) => console.error(error));
-  await app.close();
-}
+// This listener gets the signal after the drain and the last request.
+process.once("SIGTERM", () => void app.close());

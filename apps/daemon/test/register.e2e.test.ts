@@ -151,7 +151,45 @@ describe("the start of a registration", () => {
   });
 });
 
+test("a client announces each change of its connection once", async () => {
+  await using own = await startTestCluster(1);
+  const { client } = application({ urls: own.urls });
+  const statuses: string[] = [];
+  client.onStateChange(({ status }) => statuses.push(status));
+  await client.balancer("followed");
+  await own.kill(0);
+  await until(() => statuses.includes("disconnected"));
+  await own.restart(0);
+  await until(() => statuses.at(-1) === "connected");
+  await client.close();
+  expect(statuses.join(" ")).toMatch(/^connected( disconnected connected)+ closed$/);
+});
+
 describe("a registration", () => {
+  test("without a lease yet is not ready because another instance has no lease", async () => {
+    await operator.services.register({ name: "unready", instances: [{ ...ADDRESS, port: 2, checks: [] }] });
+    const [isWatching, isReachable] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    const delayingLeases: typeof fetch = async (input, init) => {
+      if (/\/watch.*from=/.test(input as string)) isWatching.resolve();
+      if ((input as string).includes("/lease")) await isReachable.promise;
+      return fetch(input, init);
+    };
+    const registration = await application({ fetch: delayingLeases }).client.register("unready", ADDRESS, {
+      check: "/up",
+    });
+    const ready = registration.ready().then(() => "ready", String);
+    await Promise.race([ready, isWatching.promise]);
+    const states = [registration.state];
+    isReachable.resolve();
+    for (const step of [() => registration.written(), () => registration.drain(AT_ONCE), () => registration.leave()]) {
+      await step();
+      states.push(registration.state);
+    }
+    expect(states).toEqual(["registering", "registered", "draining", "left"]);
+    expect(await ready).toContain("the instance of unready is draining");
+    await expect(registration.written()).rejects.toThrow("has left");
+  });
+
   test("returns as draining after its lease has ended, and never as passing", async () => {
     const registration = await application().client.register("returns", ADDRESS, { ttlMs: 3_000 });
     expect(await registration.drain({ minWaitMs: 0 })).toEqual({ acknowledged: 1, pending: [] });

@@ -14,7 +14,7 @@ const server = createServer((request, response) => {
 const busy = setInterval(() => undefined, 1_000);
 if (flags.includes("own-listener")) {
   process.once("SIGTERM", () => {
-    void once(server, "close")
+    void server[Symbol.asyncDispose]()
       .then(() => client.kv.set(`${name}/stopped`, "by the application"))
       .then(() => clearInterval(busy));
   });

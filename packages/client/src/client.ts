@@ -28,8 +28,11 @@ import {
 } from "./services/balancer.ts";
 import { type BalanceExplanation, type BalancePolicy, fromApi, type Instance } from "./services/instances.ts";
 import { type BoundAddress, type ListeningServer, ownHost } from "./services/own-address.ts";
-import { type RegisterOptions, type Registration, register } from "./services/registration.ts";
+import { register } from "./services/register.ts";
+import type { RegisterOptions, Registration } from "./services/registration.ts";
+import { balanceAgent } from "./services/service-agent.ts";
 import { createFetch, type FetchOptions } from "./services/service-fetch.ts";
+import type { RequestOptions } from "./services/service-request.ts";
 import { ServiceTables } from "./services/service-table.ts";
 import { type ServicesClient, servicesClient } from "./services/services.ts";
 import { type WatchOptions, watch } from "./watches/watch.ts";
@@ -44,7 +47,7 @@ export interface BalanceOptions extends InstanceFilters, MetadataOptions {
   readonly key?: string;
 }
 
-const BALANCE_OPTIONS = [...CHOICE_OPTIONS, "key", ...METADATA_OPTIONS];
+const BALANCE_OPTIONS = [...CHOICE_OPTIONS, "key", ...METADATA_OPTIONS] as const;
 
 /** Readiness of a node. `ready`: it serves reads and writes, otherwise `reason` is set. `leader`: an id, null if unknown. */
 export type HealthReport = OperationReply<"node.ready">;
@@ -69,6 +72,11 @@ export interface Client extends Namespace, AsyncDisposable {
   readonly tokens: TokensClient;
   readonly roles: RolesClient;
   readonly owners: OwnersClient;
+  /**
+   * Calls a listener when the `status` of {@link state} changes, and when the client has connected to another node, until the
+   * returned function is called. The client notices an outage only while it has a call, a watch, or a lease.
+   */
+  onStateChange(listener: (state: ConnectionState) => unknown): () => void;
   /** Creates a lease that renews itself. */
   lease(options?: LeaseOptions): Promise<Lease>;
   /** Returns all leases; needs the right `observe`. */
@@ -108,6 +116,12 @@ export interface Client extends Namespace, AsyncDisposable {
   readonly fetch: typeof globalThis.fetch;
   /** Returns a `fetch` like that of the client, with filters, another policy, or other retries. */
   createFetch(options?: FetchOptions): typeof globalThis.fetch;
+  /**
+   * Changes a new `Agent` of `node:http` or `node:https` so that the host of each URL is the name of a service, and returns that
+   * agent. Pass it to got, axios, or `http.request`. If a connection fails, the request moves to another instance; a request that
+   * was sent is never repeated. A drain waits until the responses have ended. Requests fail with the errors of {@link Balancer.pick}.
+   */
+  httpAgent<Agent extends { destroy(): void }>(agent: Agent, options?: RequestOptions): Agent;
   /**
    * Follows a service, to choose its instances without a request. Resolves when they are known, and otherwise after `timeoutMs`
    * with a balancer that has none until the cluster answers.
@@ -193,6 +207,7 @@ function clientMethods(core: Core): Omit<Client, "state" | "close" | typeof Symb
     rollouts: rolloutsClient(core),
     nodes: nodesClient(caller),
     ...accessClients(caller),
+    onStateChange: (listener) => caller.stateListeners.add(listener),
     watch: (watched, options) => watch(core, watched, options),
     watchState: (watched, options) => watchState(core, watched, options),
     followers: (followed, options) => listFollowers(caller, followed, options),
@@ -203,7 +218,8 @@ function clientMethods(core: Core): Omit<Client, "state" | "close" | typeof Symb
     audit: (options) => caller.call("audit.list", {}, options),
     fetch: createFetch(core, tables),
     createFetch: (options) => createFetch(core, tables, options),
-    balancer: (name, options) => openBalancer(tables, name, options),
+    httpAgent: (agent, options) => balanceAgent(core, tables, agent, options),
+    balancer: (name, options) => openBalancer(core, tables, name, options),
     balance: async (name, options = {}) =>
       fromApi(await caller.call("balance.pick", { query: balanceQuery(name, options) }, options, BALANCE_OPTIONS)),
     async balanceMany(name, count, options = {}) {

@@ -90,8 +90,15 @@ export {
   toApi,
 } from "./services/instances.ts";
 export type { BoundAddress, ListeningServer } from "./services/own-address.ts";
-export type { DrainLimits, OwnInstance, RegisterOptions, Registration } from "./services/registration.ts";
+export type {
+  DrainLimits,
+  OwnInstance,
+  RegisterOptions,
+  Registration,
+  RegistrationState,
+} from "./services/registration.ts";
 export type { FetchOptions } from "./services/service-fetch.ts";
+export type { RequestOptions } from "./services/service-request.ts";
 export type {
   InstanceModeChange,
   InstanceName,

@@ -203,3 +203,52 @@ describe("ejection", () => {
     expect(picked(balancer)).toBe("ab");
   });
 });
+
+describe("the list of a balancer", () => {
+  const ids = (instances: Balancer["instances"]) => instances.map(({ id }) => id).join("");
+
+  test("has an event for each of its changes, and for nothing else", async () => {
+    const { service, balancer } = await opened("ab", { policy: "first", prefer: ["eu"] });
+    const lists: string[] = [];
+    balancer.onChange((instances) => lists.push(ids(instances)));
+    for (let at = 0; at < 5; at++) balancer.report({ id: "a" }, false);
+    await service.set("c", { status: 0 });
+    await service.compacted(() => service.set("a"));
+    expect([ids(balancer.instances), lists]).toEqual(["ab", []]);
+    await service.set("c", { tags: ["eu"] });
+    await service.set("a", { mode: "draining" });
+    await service.set("b", { port: 81 });
+    await service.compacted(() => service.remove("c"));
+    await service.remove("b");
+    balancer.close();
+    await service.set("d");
+    expect([balancer.instances, lists]).toEqual([[], ["cab", "cb", "cb", "b", ""]]);
+  });
+
+  test("holds a drain until the promises of all listeners have settled", async () => {
+    const { service, balancer } = await opened("ab");
+    const closing = Promise.withResolvers<void>();
+    balancer.onChange(() => expect.fail("a bug"));
+    balancer.onChange(() => closing.promise);
+    await service.set("a", { mode: "draining" });
+    expect([service.busy, service.errors]).toMatchObject(["a", [{ message: "a bug" }]]);
+    closing.resolve();
+    await service.wake();
+    expect(service.busy).toBe("");
+  });
+});
+
+test("a drain waits for the work of use(), also after its balancer has closed", async () => {
+  const { service, balancer } = await opened("a");
+  const work = Promise.withResolvers<void>();
+  const result = balancer.use(() => work.promise);
+  await service.wake();
+  balancer.close();
+  await service.pass(700_000);
+  await service.set("a", { mode: "draining" });
+  expect(service.busy).toBe("a");
+  work.reject(new Error("no luck"));
+  await expect(result).rejects.toThrow("no luck");
+  await service.wake();
+  expect(service.busy).toBe("");
+});

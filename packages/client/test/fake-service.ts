@@ -16,6 +16,8 @@ export class FakeService {
   /** Number of requests for the state, and of those for changes that are waiting. */
   stateCount = 0;
   waitingCount = 0;
+  /** The instances that the last acknowledgment has listed as busy. */
+  busy = "";
   /** While it is set, the node answers with this error, or not at all. */
   failure: "silent" | { readonly status: number; readonly code: string } | undefined;
   #logid = 1;
@@ -89,6 +91,7 @@ export class FakeService {
   readonly #fetch: typeof fetch = async (input, init) => {
     const { pathname, searchParams } = new URL(new Request(input).url);
     const from = Number(searchParams.get("from") ?? 0);
+    this.busy = searchParams.get("busy") ?? this.busy;
     const waits = Number(searchParams.get("wait")) > 0 && (pathname !== "/watch" || from === this.#logid);
     if (waits) await this.#wait(init!.signal!, pathname === "/watch");
     while (this.failure === "silent" && pathname === "/watch") await this.#wait(init!.signal!, true);

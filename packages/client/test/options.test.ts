@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, test, vi } from "vitest";
-import { CLIENT_OPTIONS } from "../src/connection/settings.ts";
+import { assertOptions, CLIENT_OPTIONS } from "../src/connection/settings.ts";
 import { connect } from "../src/index.ts";
 
 const ANY = { "~standard": { version: 1, vendor: "test", validate: (value: unknown) => ({ value }) } };
@@ -77,6 +77,8 @@ const ARGUMENTS: Record<string, readonly unknown[] | null> = {
   // Its options are those of the platform.
   fetch: null,
   createFetch: [],
+  httpAgent: [{}],
+  onStateChange: null,
   balancer: ["s"],
   balance: ["s"],
   balanceMany: ["s", 1],
@@ -133,6 +135,20 @@ test.each(methodsOf(client).filter(([name]) => ARGUMENTS[name]))(
     expect(fetch).not.toHaveBeenCalled();
   },
 );
+
+test.each(methodsOf(client).filter(([name]) => name.includes(".")))("%s accepts a signal", async (name, method) => {
+  const result = method(...ARGUMENTS[name]!, { cas: 0 }) as Partial<AsyncGenerator>;
+  await expect(result.next?.() ?? result).rejects.toThrow(/expected one of .*signal/);
+});
+
+test("the compiler refuses a list of options that differs from their type", () => {
+  const options: { a?: 1; b?: 1 } = {};
+  assertOptions(options, ["a", "b"]);
+  // @ts-expect-error: b is missing.
+  assertOptions(options, ["a"]);
+  // @ts-expect-error: c is not an option.
+  assertOptions(options, ["a", "b", "c"]);
+});
 
 test("the options of other methods are refused, and so is a second key in place of the options", async () => {
   const { kv } = client;

@@ -1,4 +1,4 @@
-import type { NodeView, OperationBody, OperationReply, RoleName } from "@dister/types";
+import type { NodeView, OperationReply, RoleName } from "@dister/types";
 import { CALL_OPTIONS, type Caller, type CallOptions, type WriteOptions } from "../connection/caller.ts";
 import { MODE_OPTIONS, type ModeOptions, type ModeResult, modeWait } from "../services/services.ts";
 
@@ -49,14 +49,18 @@ export interface NodesClient {
   rotateAuthority(options?: CallOptions): Promise<OperationReply<"certificate.rotate">>;
 }
 
+const INVITE_OPTIONS = ["role", "name", "services", "reusable", "ttlMs", ...CALL_OPTIONS] as const;
+
 export function nodesClient(caller: Caller): NodesClient {
-  const setMode = async (body: OperationBody<"machine.setMode">, options: ModeOptions = {}, more: string[] = []) =>
-    caller.call("machine.setMode", { body, ...modeWait(options) }, options, [...MODE_OPTIONS, ...more]);
   return {
     machines: (options) =>
       caller.call("machine.list", { query: { name: options?.name } }, options, ["name", ...CALL_OPTIONS]),
-    drain: (name, options) => setMode({ name, mode: "draining", reason: options?.reason }, options, ["reason"]),
-    resume: (name, options) => setMode({ name, mode: "active" }, options),
+    async drain(name, options = {}) {
+      const body = { name, mode: "draining", reason: options.reason } as const;
+      return caller.call("machine.setMode", { body, ...modeWait(options) }, options, ["reason", ...MODE_OPTIONS]);
+    },
+    resume: async (name, options = {}) =>
+      caller.call("machine.setMode", { body: { name, mode: "active" }, ...modeWait(options) }, options, MODE_OPTIONS),
     list: (options) => caller.call("member.list", {}, options),
     async leave(options) {
       await caller.call("machine.leave", { body: { dryRun: options?.dryRun } }, options, ["dryRun", ...CALL_OPTIONS]);
@@ -70,7 +74,7 @@ export function nodesClient(caller: Caller): NodesClient {
     invite(options = {}) {
       const { role, name, services = [], reusable, ttlMs: ttl } = options;
       const body = { role, name, services: services.length > 0 ? [...services] : undefined, reusable, ttl };
-      return caller.call("invitation.create", { body }, options, ["role", "name", "services", "reusable", "ttlMs"]);
+      return caller.call("invitation.create", { body }, options, INVITE_OPTIONS);
     },
     rotateAuthority: (options) => caller.call("certificate.rotate", {}, options),
   };

@@ -2,12 +2,15 @@ import { assertReportable, sleep } from "@dister/model";
 import { isDisterError, type LogId, logIdIndex } from "@dister/types";
 import { CALL_OPTIONS, type CallOptions } from "../connection/caller.ts";
 import type { Core } from "../connection/core.ts";
+import { Listeners } from "../connection/listeners.ts";
 import type { ConfigReporter } from "../connection/platform.ts";
 import { assertFunction, assertOptions, checkedTimeout, invalid } from "../connection/settings.ts";
 import type { Scope } from "../connection/tasks.ts";
 import { decodeJson, encodeJson } from "../connection/values.ts";
 import { Kv } from "../kv/kv.ts";
-import { LeasedRegistration, type Registration, SupervisedRegistration } from "../services/registration.ts";
+import { LeasedRegistration } from "../services/leased-registration.ts";
+import { SupervisedRegistration } from "../services/register.ts";
+import type { Registration } from "../services/registration.ts";
 import { parseVersion, type StandardSchema, type Version } from "./config-schema.ts";
 import { ConfigSource, type ConfigState } from "./config-source.ts";
 import { followTrial, type TrialState } from "./config-trial.ts";
@@ -91,7 +94,7 @@ class FollowedConfig<Output, Input> implements Config<Output, Input> {
   readonly #core: Core;
   readonly #source: ConfigSource<Output>;
   readonly #scope: Scope;
-  readonly #listeners = new Set<(value: Output) => unknown>();
+  readonly #listeners: Listeners<Output>;
   /** Updates that wait for the log id of their write. */
   readonly #updates = new Map<Scope, LogId>();
   #state: ConfigState<Output>;
@@ -102,6 +105,7 @@ class FollowedConfig<Output, Input> implements Config<Output, Input> {
 
   constructor(core: Core, source: ConfigSource<Output>, state: ConfigState<Output>, scope: Scope) {
     this.#core = core;
+    this.#listeners = new Listeners(core.tasks);
     this.#source = source;
     this.#state = state;
     this.#version = state.version;
@@ -118,9 +122,7 @@ class FollowedConfig<Output, Input> implements Config<Output, Input> {
   }
 
   onChange(listener: (value: Output) => unknown): () => void {
-    assertFunction(listener, "listener");
-    this.#listeners.add(listener);
-    return () => void this.#listeners.delete(listener);
+    return this.#listeners.add(listener);
   }
 
   async update(change: (stored: Input) => Input, options: CallOptions = {}): Promise<void> {
@@ -175,9 +177,7 @@ class FollowedConfig<Output, Input> implements Config<Output, Input> {
     // Outputs cannot be compared: a Set or a class has no JSON of its own.
     if (version.text === this.#version.text) return;
     this.#version = version;
-    for (const listener of [...this.#listeners]) {
-      new Promise((resolve) => resolve(listener(this.value))).catch((error) => this.#core.tasks.report(error));
-    }
+    void this.#listeners.emit(this.value);
   }
 
   async #write(change: (stored: Input) => Input, options: CallOptions): Promise<LogId> {

@@ -12,8 +12,9 @@ import {
   ROUTES,
 } from "@dister/types";
 import type { Download } from "./http-transport.ts";
+import { Listeners } from "./listeners.ts";
 import type { Platform } from "./platform.ts";
-import { assertOptions, checkedTimeout, invalid, type Settings } from "./settings.ts";
+import { assertOptions, checkedTimeout, invalid, type OptionNames, type Settings } from "./settings.ts";
 import { closedError, type Tasks } from "./tasks.ts";
 import type { EncodedCall, Outcome, Transport } from "./transport.ts";
 import { invalidValue } from "./values.ts";
@@ -143,6 +144,7 @@ export interface CallParts extends Parts {
 
 /** Executes calls, with retries, failover, backoff, and time limits. */
 export class Caller {
+  readonly stateListeners: Listeners<ConnectionState>;
   readonly #parts: Parts;
   readonly #transport: Transport;
   readonly #requests: RequestNumbers;
@@ -152,8 +154,11 @@ export class Caller {
   #position = 0;
   #status: ConnectionState["status"] = "connecting";
   #error: DisterError | undefined;
+  /** What the listeners were told last: the URL while the client is connected, and otherwise the status. */
+  #announced = "connecting";
 
   constructor(parts: Parts, transport: Transport) {
+    this.stateListeners = new Listeners(parts.tasks);
     this.#parts = parts;
     this.#transport = transport;
     this.#requests = new RequestNumbers(parts.platform.uniqueId());
@@ -174,6 +179,17 @@ export class Caller {
    * freely, a `command` with one request id, and `once` only after errors without an effect.
    * @param optionNames - all options of the method; others are refused. Default: those of every read, or of every write.
    */
+  call<Name extends OperationName, Options extends CallOptions = CallOptions>(
+    name: Name,
+    input: Input<Name>,
+    options?: Options & NoInfer<Record<Exclude<keyof Options, keyof WriteOptions>, never>>,
+  ): Promise<Result<Name>>;
+  call<Name extends OperationName, Options extends CallOptions, const Names extends readonly string[]>(
+    name: Name,
+    input: Input<Name>,
+    options: Options | undefined,
+    optionNames: OptionNames<Options, Names>,
+  ): Promise<Result<Name>>;
   async call<Name extends OperationName>(
     name: Name,
     input: Input<Name>,
@@ -215,6 +231,7 @@ export class Caller {
     this.#error = undefined;
     for (const interrupt of this.#interrupts) interrupt();
     this.#transport.close();
+    this.#announce();
   }
 
   async #run(call: EncodedCall, schedule: Schedule, options: MetadataOptions): Promise<unknown> {
@@ -329,6 +346,16 @@ export class Caller {
     this.#status = hasFailed ? "disconnected" : "connected";
     this.#error = hasFailed ? error : undefined;
     if (hasFailed) this.#position = (position + 1) % this.#parts.settings.urls.length;
+    this.#announce();
+  }
+
+  /** The listeners run later, so that they can call the client. An outage is one event, however many nodes the client tries. */
+  #announce(): void {
+    const { state } = this;
+    const news = state.status === "connected" ? state.url : state.status;
+    if (news === this.#announced) return;
+    this.#announced = news;
+    void Promise.resolve().then(() => this.stateListeners.emit(state));
   }
 }
 

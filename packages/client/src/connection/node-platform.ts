@@ -1,3 +1,4 @@
+import cluster from "node:cluster";
 import { randomUUID } from "node:crypto";
 import { createSocket, type SocketType } from "node:dgram";
 import { readFileSync } from "node:fs";
@@ -5,6 +6,7 @@ import { mkdir, rename, rm, writeFile } from "node:fs/promises";
 import { hostname, networkInterfaces } from "node:os";
 import { basename, dirname } from "node:path";
 import { performance } from "node:perf_hooks";
+import { finished } from "node:stream";
 // Not the global timers, which the tests of an application can replace.
 import { clearInterval, clearTimeout, setImmediate, setInterval, setTimeout } from "node:timers";
 import { isLoopback } from "@dister/model";
@@ -13,19 +15,14 @@ import { assertPrivatePath, readPrivateFile } from "@dister/types/system";
 import WebSocket from "ws";
 import type { CallParts } from "./caller.ts";
 import { FallbackTransport, type Link } from "./fallback-transport.ts";
-import type { Platform, Socket, SocketListener, StopSteps } from "./platform.ts";
+import type { Platform, Socket, SocketListener } from "./platform.ts";
 import { openTransport } from "./socket-transport.ts";
+import { onStopSignal } from "./stop-signals.ts";
 import { findSupervision } from "./supervision.ts";
 import type { Transport } from "./transport.ts";
 import { localTrustFile, readFallback, type Trust, VerifyingAgent, verifiedFetch } from "./verified-node.ts";
 
 const DAY_MS = 86_400_000;
-const STOP_SIGNALS = ["SIGTERM", "SIGINT"] as const;
-/** Milliseconds in which a stopped process can end by itself. */
-const EXIT_MS = 1_000;
-
-/** One for all clients, because signals belong to the process. */
-const stopping = { participants: new Set<StopSteps>(), isRunning: false };
 
 export const platform: Platform = {
   clock: {
@@ -63,13 +60,15 @@ export const platform: Platform = {
       return [];
     }
   },
-  onStopSignal(steps) {
-    stopping.participants.add(steps);
-    updateSignalListeners();
-    return () => {
-      stopping.participants.delete(steps);
-      updateSignalListeners();
-    };
+  onStopSignal,
+  clusterWorker: () => cluster.worker?.id,
+  onBodyEnd(body, listener) {
+    try {
+      finished(body as unknown as NodeJS.ReadableStream, listener);
+    } catch {
+      // This runtime cannot observe a web stream without reading it.
+      listener();
+    }
   },
   warn: (message) => process.emitWarning(message, "DisterWarning"),
   supervision: findSupervision,
@@ -148,29 +147,4 @@ function routeTo(host: string, type: SocketType): Promise<string | undefined> {
     // Not through the primary of `node:cluster`, whose workers would share one socket.
     socket.once("error", end).bind({ exclusive: true }, () => socket.connect(1, host, end));
   });
-}
-
-function updateSignalListeners(): void {
-  const isNeeded = stopping.isRunning || stopping.participants.size > 0;
-  for (const signal of STOP_SIGNALS) {
-    if (!isNeeded) process.off(signal, onStopSignal);
-    // First, so that it can count the listeners that run only once.
-    else if (!process.listeners(signal).includes(onStopSignal)) process.prependListener(signal, onStopSignal);
-  }
-}
-
-/** Ignores further signals, because npm forwards the one that its child has received too. */
-function onStopSignal(signal: NodeJS.Signals): void {
-  if (!stopping.isRunning) void stop([...stopping.participants], process.listenerCount(signal) === 1);
-}
-
-async function stop(participants: readonly StopSteps[], exits: boolean): Promise<void> {
-  stopping.isRunning = true;
-  await Promise.all(participants.map((steps) => steps.drain()));
-  await Promise.all(participants.map((steps) => steps.stop()));
-  if (exits) await Promise.all(participants.map((steps) => steps.beforeExit()));
-  stopping.isRunning = false;
-  updateSignalListeners();
-  // Without this listener the signal would have ended the process, whatever else it has open.
-  if (exits) setTimeout(() => process.exit(), EXIT_MS).unref();
 }

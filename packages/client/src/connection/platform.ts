@@ -38,6 +38,10 @@ export interface Platform {
   ownAddresses(): readonly string[];
   /** Takes part in the end of the process at SIGTERM and SIGINT, until the returned function is called. */
   onStopSignal(steps: StopSteps): () => void;
+  /** Returns the number of this process if it is a worker of `node:cluster`, as in PM2's cluster mode. Workers share their ports. */
+  clusterWorker?(): number | undefined;
+  /** Calls a listener when the body of a response has been read to its end, was canceled, or has failed. Browsers cannot do that. */
+  onBodyEnd?(body: object, listener: () => void): void;
   /** Prints a warning for the user. */
   warn(message: string): void;
   /** Returns the `dister run` that has started this process, if there is one. */

@@ -76,7 +76,7 @@ const DEFAULTS = Object.freeze({
   retries: Number.MAX_SAFE_INTEGER,
 });
 
-export const CLIENT_OPTIONS: readonly (keyof ClientOptions)[] = [
+export const CLIENT_OPTIONS = [
   "urls",
   "token",
   "caFile",
@@ -88,7 +88,7 @@ export const CLIENT_OPTIONS: readonly (keyof ClientOptions)[] = [
   "fetch",
   "cacheDir",
   "onError",
-];
+] as const;
 
 const TIMER_MS_MAX = 2_147_483_647;
 
@@ -162,8 +162,15 @@ export function checkedInteger(field: string, value: number, min: number, max: n
   throw invalid(field, got, `an integer from ${min}${max < Number.MAX_SAFE_INTEGER ? ` to ${max}` : ""}`);
 }
 
+/** A list of exactly the fields of `Options`. If a name is missing or superfluous, the error of the compiler shows that name. */
+export type OptionNames<Options, Names extends readonly string[]> = Names &
+  NoInfer<Record<Exclude<keyof Options, Names[number]> | Exclude<Names[number], keyof Options>, never>>;
+
 /** Without this, a misspelled option in JavaScript would have no effect. @throws DisterError `DISTER_ERR_INVALID`. */
-export function assertOptions<Options extends object>(options: Options, names: readonly (keyof Options)[]): void {
+export function assertOptions<Options extends object, const Names extends readonly string[]>(
+  options: Options,
+  names: OptionNames<Options, Names>,
+): void {
   if (typeof options !== "object" || options === null) throw invalid("options", typeof options, "an object");
   for (const name in options) {
     if (!names.includes(name)) throw invalid("option", name, `one of ${names.join(", ")}`);

@@ -77,7 +77,7 @@ export async function releaseLock(
   name: string,
   options: ReleaseLockOptions = {},
 ): Promise<LockView["holder"]> {
-  const allowed = ["token", ...CALL_OPTIONS];
+  const allowed = ["token", ...CALL_OPTIONS] as const;
   const { holder } = await caller.call("lock.get", { query: { name } }, options, allowed);
   const { token = holder?.token } = options;
   if (token !== holder?.token) {

@@ -130,10 +130,10 @@ export interface KvClient {
 }
 
 export const READ_OPTIONS = ["consistency", ...METADATA_OPTIONS] as const;
-const HISTORY_OPTIONS = ["limit", ...READ_OPTIONS];
-const PAGE_OPTIONS = ["limit", "after", "separator", "contains", ...READ_OPTIONS];
-const DELETE_OPTIONS = ["ifVersion", "ifModifyIndex", "fence", ...WRITE_OPTIONS];
-const SET_OPTIONS = ["ifAbsent", "lease", "ttlMs", "flags", "message", ...DELETE_OPTIONS];
+const HISTORY_OPTIONS = ["limit", ...READ_OPTIONS] as const;
+const PAGE_OPTIONS = ["limit", "after", "separator", "contains", ...READ_OPTIONS] as const;
+const DELETE_OPTIONS = ["ifVersion", "ifModifyIndex", "fence", ...WRITE_OPTIONS] as const;
+const SET_OPTIONS = ["ifAbsent", "lease", "ttlMs", "flags", "message", ...DELETE_OPTIONS] as const;
 
 export class Kv implements KvClient {
   readonly #caller: Caller;

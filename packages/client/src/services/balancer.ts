@@ -1,9 +1,11 @@
 import type { Selection } from "@dister/balance";
-import { assertOptions, checkedName, invalid } from "../connection/settings.ts";
+import type { Core } from "../connection/core.ts";
+import { Listeners } from "../connection/listeners.ts";
+import { assertFunction, assertOptions, checkedName, invalid } from "../connection/settings.ts";
 import { closedError } from "../connection/tasks.ts";
 import type { Instance } from "./instances.ts";
 import { BALANCE_POLICIES, type BalancePolicy } from "./instances.ts";
-import type { ServiceTables } from "./service-table.ts";
+import type { ServiceTable, ServiceTables } from "./service-table.ts";
 
 /** Which instances of a service a caller uses. */
 export interface InstanceFilters {
@@ -30,6 +32,22 @@ export interface BalancerOptions extends ChoiceOptions {
 /** Chooses instances of a service in this process, without a request. It does not keep the process alive. */
 export interface Balancer extends Disposable {
   /**
+   * The instances that match the filters and are eligible, or else the last resorts; with policy `first`, in order of preference.
+   * An ejected instance stays in the list. The list is empty until the instances are known, and each change creates a new array.
+   */
+  readonly instances: readonly Instance[];
+  /**
+   * Calls a listener after each change of {@link instances}, until the returned function is called. If the listener returns a
+   * promise, such as that of `pool.end()`, the drain of each instance that has left the list waits for that promise. The next
+   * call does not wait for it. Errors of the listener go to `onError` of the client.
+   */
+  onChange(listener: (instances: readonly Instance[]) => unknown): () => void;
+  /**
+   * Calls `work` with an instance from {@link pick}, and returns its result. A drain of that instance waits until the work has ended.
+   * @throws DisterError as {@link pick}, and the error of `work`, which is neither retried nor reported.
+   */
+  use<Result>(work: (instance: Instance) => Result | PromiseLike<Result>, key?: string): Promise<Result>;
+  /**
    * Returns an eligible instance. It has `retained` if it is critical but its service is protected,
    * and `lastResort` if it has fallen silent and there is no other.
    * @param key - required for policy `hash`.
@@ -45,6 +63,7 @@ export interface Balancer extends Disposable {
 export const CHOICE_OPTIONS = ["policy", "tags", "meta", "prefer"] as const;
 
 export async function openBalancer(
+  core: Core,
   tables: ServiceTables,
   name: string,
   options: BalancerOptions = {},
@@ -52,8 +71,14 @@ export async function openBalancer(
   assertOptions(options, [...CHOICE_OPTIONS, "signal"]);
   const selection = selectionOf(options);
   const table = tables.acquire(name);
+  const list = new InstanceList(core, table, selection);
   let isOpen = true;
+  const pick = (key?: string): Instance => {
+    if (!isOpen) throw closedError();
+    return table.pick(selection, key).shown;
+  };
   const close = (): void => {
+    list.close();
     if (isOpen) table.release();
     isOpen = false;
   };
@@ -64,13 +89,70 @@ export async function openBalancer(
     throw error;
   }
   return {
-    pick(key) {
-      if (!isOpen) throw closedError();
-      return table.pick(selection, key).shown;
+    get instances() {
+      return list.instances;
     },
+    onChange: (listener) => list.onChange(listener),
+    async use(work, key) {
+      assertFunction(work, "work");
+      await table.started();
+      const instance = pick(key);
+      return await table.track(instance.id, Promise.resolve(work(instance)));
+    },
+    pick,
     report: ({ id }, isSuccess) => table.report(selection, id, isSuccess),
     close,
     [Symbol.dispose]: close,
+  };
+}
+
+/** The list of one balancer. It follows the table from its first use, so a balancer that only picks does not pay for it. */
+class InstanceList {
+  readonly #table: ServiceTable;
+  readonly #selection: Selection;
+  readonly #listeners: Listeners<readonly Instance[]>;
+  #instances: readonly Instance[] | undefined;
+
+  constructor(core: Core, table: ServiceTable, selection: Selection) {
+    this.#table = table;
+    this.#selection = selection;
+    this.#listeners = new Listeners(core.tasks);
+  }
+
+  get instances(): readonly Instance[] {
+    return this.#instances ?? this.#follow();
+  }
+
+  onChange(listener: (instances: readonly Instance[]) => unknown): () => void {
+    if (this.#instances === undefined) this.#follow();
+    return this.#listeners.add(listener);
+  }
+
+  close(): void {
+    this.#table.observers.delete(this.#update);
+    this.#instances = [];
+  }
+
+  #follow(): readonly Instance[] {
+    this.#table.observers.add(this.#update);
+    this.#instances = this.#read();
+    return this.#instances;
+  }
+
+  #read(): readonly Instance[] {
+    return Object.freeze(this.#table.list(this.#selection).map(({ shown }) => shown));
+  }
+
+  readonly #update = (): void => {
+    const [before, now] = [this.#instances!, this.#read()];
+    // After an outage, the table has new objects for unchanged instances.
+    const isSame = (one: Instance, at: number) =>
+      one === before[at] || JSON.stringify(one) === JSON.stringify(before[at]);
+    if (now.length === before.length && now.every(isSame)) return;
+    this.#instances = now;
+    const handled = this.#listeners.emit(now);
+    const remaining = new Set(now.map(({ id }) => id));
+    for (const { id } of before) if (!remaining.has(id)) void this.#table.track(id, handled);
   };
 }
 

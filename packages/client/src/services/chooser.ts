@@ -55,6 +55,12 @@ export class Chooser {
     return chosen;
   }
 
+  /** Returns all instances that {@link pick} can return, in the order of the policy. */
+  list(): FollowedInstance[] {
+    const balancer = this.#current();
+    return balancer.canPick ? balancer.pickMany(balancer.count) : [];
+  }
+
   /** Returns an instance for a retry, an ejected one if there is no other. */
   pickOther(tried: ReadonlySet<string>, key?: string): FollowedInstance | undefined {
     const balancer = this.#current();

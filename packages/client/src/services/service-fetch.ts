@@ -1,8 +1,7 @@
 import type { Selection } from "@dister/balance";
-import { instanceAddress, writtenAddress } from "@dister/types";
+import { writtenAddress } from "@dister/types";
 import type { Core } from "../connection/core.ts";
-import { assertOptions, checkedInteger, invalid } from "../connection/settings.ts";
-import { CHOICE_OPTIONS, type ChoiceOptions, selectionOf } from "./balancer.ts";
+import { assertOptions, invalid } from "../connection/settings.ts";
 import type { FollowedInstance } from "./followed-instance.ts";
 import {
   discard,
@@ -14,14 +13,19 @@ import {
   type OutgoingRequest,
   outgoingRequest,
 } from "./outgoing-request.ts";
+import {
+  acquireTable,
+  addressOf,
+  FAILURE_STATUSES,
+  GIVEN_UP_MS,
+  REQUEST_OPTIONS,
+  type RequestOptions,
+  requestSettings,
+} from "./service-request.ts";
 import type { ServiceTable, ServiceTables } from "./service-table.ts";
 
 /** Options of `createFetch`. */
-export interface FetchOptions extends ChoiceOptions {
-  /** Further instances that one request can try, default 2; 0 turns retries off. */
-  readonly retries?: number | undefined;
-  /** Required for policy `hash`, invalid for others: requests with equal keys get the same instance. */
-  readonly key?: ((url: URL, headers: Headers) => string) | undefined;
+export interface FetchOptions extends RequestOptions {
   /** Sends the requests to the instances; default: the global `fetch`. */
   readonly fetch?: Fetch | undefined;
 }
@@ -31,32 +35,27 @@ interface FetchSettings {
   readonly retries: number;
   readonly key: string | undefined;
   readonly fetch: Fetch;
-  readonly showsRedirects: boolean;
+  readonly core: Core;
 }
 
 /** What became of a request to one instance. */
 type Outcome = { readonly isSent: boolean } & ({ readonly response: Response } | { readonly error: unknown });
 
-/** These statuses come from an instance or its proxy that is in trouble; others are answers of the application. */
-const FAILURE_STATUSES: readonly number[] = [502, 503, 504];
+/** Milliseconds between two checks that the application is reading a body. */
+const BODY_CHECK_MS = 1_000;
 const IDEMPOTENT_METHODS: readonly string[] = ["GET", "HEAD", "OPTIONS", "PUT", "DELETE"];
 
 /** Returns a `fetch` for which the host of a URL is the name of a service. */
 export function createFetch(core: Core, tables: ServiceTables, options: FetchOptions = {}): Fetch {
-  assertOptions(options, [...CHOICE_OPTIONS, "retries", "key", "fetch"]);
-  const { retries = 2, key: keyOf, fetch = core.platform.fetch } = options;
-  const selection = selectionOf(options);
-  checkedInteger("retries", retries, 0, Number.MAX_SAFE_INTEGER);
-  if (typeof keyOf !== (selection.policy === "hash" ? "function" : "undefined")) {
-    throw invalid("key", typeof keyOf, "a function with policy hash, and nothing with others");
-  }
-  const { showsRedirects } = core.platform;
+  assertOptions(options, [...REQUEST_OPTIONS, "fetch"]);
+  const { selection, retries, keyOf } = requestSettings(options);
+  const { fetch = core.platform.fetch } = options;
   return async (input, init) => {
     const request = await outgoingRequest(input, init);
     const key = keyOf?.(new URL(request.url), new Headers(request.init.headers));
-    const table = await acquireTable(tables, request);
+    const table = await acquireTable(tables, serviceName(request), request.init.signal);
     try {
-      const settings = { selection, retries: request.isReplayable ? retries : 0, key, fetch, showsRedirects };
+      const settings = { selection, retries: request.isReplayable ? retries : 0, key, fetch, core };
       const outcome = await sendWithRetries(table, request, settings);
       if ("error" in outcome) throw outcome.error;
       return outcome.response;
@@ -66,34 +65,26 @@ export function createFetch(core: Core, tables: ServiceTables, options: FetchOpt
   };
 }
 
-/** Returns the started table of the service as it is written, or else in lower case. The caller releases it. */
-async function acquireTable(
-  tables: ServiceTables,
-  request: OutgoingRequest,
-  name = serviceName(request),
-): Promise<ServiceTable> {
-  const table = tables.acquire(name);
-  await table.started(request.init.signal).catch((error: unknown) => {
-    table.release();
-    throw error;
-  });
-  if (name === name.toLowerCase() || table.instances.size > 0) return table;
-  table.release();
-  return acquireTable(tables, request, name.toLowerCase());
-}
-
 async function sendWithRetries(table: ServiceTable, request: OutgoingRequest, settings: FetchSettings) {
   const { selection, retries, key } = settings;
+  const { platform } = settings.core;
   const { signal } = request.init;
   const tried = new Set<string>();
   let instance = table.pick(selection, key);
   table.retryBudget.requested();
   for (;;) {
-    const outcome = await table.track(instance.id, send(instance, request, settings));
+    const startMs = platform.clock.nowMs();
+    const sending = send(instance, request, settings);
+    const answered = sending.then((outcome) =>
+      "response" in outcome ? whenRead(outcome.response, settings.core) : undefined,
+    );
+    void table.track(instance.id, answered);
+    const outcome = await sending;
     if ("error" in outcome && (signal?.aborted || !isValid(request))) {
       // Of what the caller causes, only its time limit is a failure of the instance.
       const isTimeout = (signal?.reason as Error | undefined)?.name === "TimeoutError";
-      if (isTimeout) table.report(selection, instance.id, false);
+      const hasGivenUp = signal?.aborted && platform.clock.nowMs() - startMs >= GIVEN_UP_MS;
+      if (isTimeout || hasGivenUp) table.report(selection, instance.id, false);
       return outcome;
     }
     const isSuccess = "response" in outcome && !FAILURE_STATUSES.includes(outcome.response.status);
@@ -112,7 +103,8 @@ async function sendWithRetries(table: ServiceTable, request: OutgoingRequest, se
 
 /** Never rejects. */
 async function send(instance: FollowedInstance, request: OutgoingRequest, settings: FetchSettings): Promise<Outcome> {
-  const { fetch, retries, showsRedirects } = settings;
+  const { fetch, retries } = settings;
+  const { showsRedirects } = settings.core.platform;
   const { init } = request;
   // A refused connection after a redirect looks like one before it, and would repeat a request that had its effect.
   const ownsRedirect =
@@ -127,6 +119,22 @@ async function send(instance: FollowedInstance, request: OutgoingRequest, settin
   } catch (error) {
     return { error, isSent: url !== undefined && (response !== undefined || !isUnconnected(error)) };
   }
+}
+
+/** Resolves at the end of the body. Many callers look only at the status, so it also resolves once nobody is reading the body. */
+function whenRead({ body }: Response, { platform, caller }: Core): Promise<void> | undefined {
+  if (!body || platform.onBodyEnd === undefined) return undefined;
+  // A reader that was abandoned keeps the body locked until both are collected as garbage.
+  const weakBody = new WeakRef(body);
+  return new Promise((resolve) => {
+    const check = (): void => {
+      if (weakBody.deref()?.locked && caller.state.status !== "closed")
+        timer = platform.clock.setTimer(BODY_CHECK_MS, check);
+      else resolve();
+    };
+    let timer = platform.clock.setTimer(BODY_CHECK_MS, check);
+    platform.onBodyEnd!(weakBody.deref()!, () => resolve(timer.cancel()));
+  });
 }
 
 function isIdempotent({ method }: OutgoingRequest): boolean {
@@ -145,8 +153,7 @@ function serviceName({ input, url }: OutgoingRequest): string {
   );
 }
 
-function urlAt({ id, shown }: FollowedInstance, { protocol, hostname, pathname, search }: URL): URL {
-  const { host, port } = instanceAddress({ ...shown, port: shown.port?.toString() });
-  if (host === null) throw invalid(`service ${hostname}, instance ${id}`, "no address", "a host or a url");
+function urlAt(instance: FollowedInstance, { protocol, hostname, pathname, search }: URL): URL {
+  const { host, port } = addressOf(hostname, instance);
   return new URL(`${protocol}//${writtenAddress(host, port)}${pathname}${search}`);
 }

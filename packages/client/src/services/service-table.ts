@@ -41,6 +41,8 @@ export class ServiceTables {
 export class ServiceTable {
   readonly name: string;
   readonly retryBudget = new RetryBudget();
+  /** Called after each change, before a drain learns that this process has applied the change. */
+  readonly observers = new Set<() => void>();
   readonly #core: Core;
   readonly #acknowledgments: Acknowledgments;
   readonly #choosers = new Map<string, Chooser>();
@@ -129,6 +131,12 @@ export class ServiceTable {
     return this.#isClosed ? undefined : this.#chooser(selection).pickOther(tried, key);
   }
 
+  /** Returns the instances that can be chosen, in order of preference. Its chooser gets no reports, so it ejects no instance. */
+  list(selection: Selection): FollowedInstance[] {
+    const ordered = { ...selection, policy: "first" } as const;
+    return this.#chooser(ordered, `list ${selectionKey(ordered)}`).list();
+  }
+
   report(selection: Selection, id: string, isSuccess: boolean): void {
     this.#chooser(selection).report(id, isSuccess);
   }
@@ -151,8 +159,7 @@ export class ServiceTable {
     return this.#logid === undefined || this.#isClosed ? undefined : this.#acknowledgments.confirmed();
   }
 
-  #chooser(selection: Selection): Chooser {
-    const key = selectionKey(selection);
+  #chooser(selection: Selection, key = selectionKey(selection)): Chooser {
     const chooser = this.#choosers.get(key) ?? new Chooser(this.#core, this, selection);
     this.#choosers.delete(key);
     this.#choosers.set(key, chooser);
@@ -173,6 +180,7 @@ export class ServiceTable {
       else this.#apply(changes);
       this.#logid = logid;
       this.#waited.abort();
+      if (changes?.length !== 0) for (const observer of this.observers) observer();
       this.#acknowledgments.changed();
     }
   }
@@ -227,7 +235,8 @@ export class ServiceTable {
       await sleep(this.#core.platform.clock, IDLE_CHECK_MS, signal);
       // Any host name in a URL opens a table.
       const isEmpty = this.#logid !== undefined && this.#instances.size === 0;
-      if (this.#userCount === 0 && this.#idleMs >= (isEmpty ? IDLE_CHECK_MS : IDLE_MS)) return;
+      if (this.#userCount === 0 && this.#requests.size === 0 && this.#idleMs >= (isEmpty ? IDLE_CHECK_MS : IDLE_MS))
+        return;
       this.#idleMs += IDLE_CHECK_MS;
     }
   }

@@ -1,6 +1,12 @@
 import { grantedPrefixes } from "@dister/model";
 import { type InstanceMode, isDisterError, LIMITS, type OperationBody, type OperationReply } from "@dister/types";
-import { type Caller, type MetadataOptions, WRITE_OPTIONS, type WriteOptions } from "../connection/caller.ts";
+import {
+  type Caller,
+  METADATA_OPTIONS,
+  type MetadataOptions,
+  WRITE_OPTIONS,
+  type WriteOptions,
+} from "../connection/caller.ts";
 import { checkedInteger, checkedName } from "../connection/settings.ts";
 import { READ_OPTIONS, type ReadOptions, type WriteResult } from "../kv/kv.ts";
 import { fromApi, type Service, type ServiceChecks, type ServiceDefinition, toApi } from "./instances.ts";
@@ -30,7 +36,7 @@ export interface ModeOptions extends WriteOptions {
   readonly minWaitMs?: number | undefined;
 }
 
-export const MODE_OPTIONS: readonly string[] = ["waitMs", "minWaitMs", ...WRITE_OPTIONS];
+export const MODE_OPTIONS = ["waitMs", "minWaitMs", ...WRITE_OPTIONS] as const;
 
 /** The part of a request that makes a change of modes wait for the callers. */
 export function modeWait({ waitMs = 0, minWaitMs }: ModeOptions) {
@@ -125,7 +131,9 @@ export function servicesClient(caller: Caller): ServicesClient {
       return caller.call("instance.setMode", { body: [changes].flat(), ...modeWait(options) }, options, MODE_OPTIONS);
     },
     async checks(name, options) {
-      return fromApi(await caller.call("check.list", { query: { name: checkedName(name) } }, options));
+      return fromApi(
+        await caller.call("check.list", { query: { name: checkedName(name) } }, options, METADATA_OPTIONS),
+      );
     },
     async report(reports, options) {
       await caller.call("check.report", { body: [reports].flat() }, options);

@@ -32,6 +32,8 @@ export class Requests {
   readonly #open = new Set<ServiceRequest>();
   /** When each application has last had an acknowledgment open at a node, and since when it has never lacked one for long. */
   readonly #presence = new Map<Application, { lastMs: number; sinceMs: number }>();
+  /** Calls and pools that use an instance through a balancer. */
+  readonly #uses = new Set<Pick<ServiceRequest, "application" | "at">>();
   readonly #drained = new Map<string, Drain>();
 
   constructor(world: World) {
@@ -72,6 +74,14 @@ export class Requests {
     fetch(`http://${SERVICE}/`, init).then(end, end);
   }
 
+  /** Uses an instance for some time, as a call of gRPC does, or a pool that is closing. */
+  async occupy(application: Application, id: string): Promise<void> {
+    const use = { application, at: id };
+    this.#uses.add(use);
+    await application.host.sleep(application.random.next() * 3_000);
+    this.#uses.delete(use);
+  }
+
   async drain(application: Application, id: string): Promise<void> {
     const world = this.#world;
     const [startMs, { history }] = [world.nowMs, world.cluster];
@@ -86,7 +96,7 @@ export class Requests {
         ([{ isClosing }, { sinceMs, lastMs }]) => !isClosing && sinceMs < startMs && world.nowMs - lastMs < ABSENCE_MS,
       )
       .map(([one]) => one);
-    const busy = [...this.#open].find(
+    const busy = [...this.#open, ...this.#uses].find(
       (one) => one.at === id && one.application.host.isAlive && connected.includes(one.application),
     );
     world.log(`${id} is drained`);

@@ -59,6 +59,9 @@ export class Services implements Workload {
     const rounds = 10 * eligible.reduce((sum, { weight }) => sum + weight, 0);
     for (const [balancer, { name, host, isClosing }] of this.#balancers) {
       if (!host.isAlive || isClosing) continue;
+      const listed = balancer.instances.filter(({ lastResort }) => !lastResort).map(({ id }) => id);
+      if (listed.join() !== eligible.map(({ id }) => id).join())
+        return ["balancer-shares", `${name} lists the instances ${listed.join()}`];
       const chosen = Array.from({ length: rounds }, () => tryPick(balancer)).map((one) => "id" in one && one.id);
       const wrong = eligible.find(
         ({ id, weight }) => Math.abs(chosen.filter((one) => one === id).length - 10 * weight) > 2,
@@ -126,8 +129,16 @@ export class Services implements Workload {
       return application.isClosing ? undefined : world.fail("last-instances", textOf(result.error));
     const [balancer, signal] = [result.value, application.signal()];
     this.#balancers.set(balancer, application);
+    let pooled = balancer.instances;
+    balancer.onChange((instances) => {
+      const gone = pooled.filter(({ id }) => !instances.some((one) => one.id === id));
+      pooled = instances;
+      return Promise.all(gone.map(({ id }) => this.#requests.occupy(application, id)));
+    });
     for (let last: string | undefined; !signal.aborted && !application.isClosing; ) {
       last = this.#pick(application, balancer, last);
+      const use = () => balancer.use(({ id }) => this.#requests.occupy(application, id));
+      if (random.chance(0.5)) void use().catch(() => undefined);
       await host.sleep(random.next() * 1_000);
     }
     this.#balancers.delete(balancer);

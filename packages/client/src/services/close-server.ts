@@ -1,0 +1,47 @@
+import { sleep } from "@dister/model";
+import type { Core } from "../connection/core.ts";
+import type { ListeningServer } from "./own-address.ts";
+
+/** Milliseconds between two searches for connections whose last request has ended. */
+const IDLE_SWEEP_MS = 50;
+/** Milliseconds for which a worker keeps idle connections open. Most HTTP clients close an idle connection within this time. */
+const WORKER_IDLE_MS = 5_000;
+
+/** What a server of `node:http` offers in addition. */
+interface HttpServer {
+  prependListener?(
+    event: "request",
+    listener: (request: unknown, response: { shouldKeepAlive: boolean }) => void,
+  ): void;
+}
+
+/**
+ * Stops listening, waits for the requests of a server, and ends those that remain after the limit.
+ *
+ * Callers keep using the address of a `node:cluster` worker after its drain, because the other workers share it. Closing an idle
+ * connection could then cut a request that is on its way. So a worker lets each connection end after its next response.
+ */
+export async function closeServer({ platform, tasks }: Core, server: ListeningServer, limitMs: number): Promise<void> {
+  const { clock } = platform;
+  const release = tasks.hold();
+  const startMs = clock.nowMs();
+  const close = server.close.bind(server);
+  const closeIdle = server.closeIdleConnections?.bind(server);
+  const idleMs = platform.clusterWorker?.() === undefined ? 0 : WORKER_IDLE_MS;
+  (server as HttpServer).prependListener?.("request", (_request, response) => {
+    response.shouldKeepAlive = false;
+  });
+  // The `close` of an HTTP server calls this method too.
+  server.closeIdleConnections = () => (clock.nowMs() - startMs >= idleMs ? closeIdle?.() : undefined);
+  // The application can close its server again when it gets the signal, and must not get an error for that.
+  server.close = (callback?: () => void) => close(() => callback?.());
+  const closed = new AbortController();
+  close(() => closed.abort());
+  while (!closed.signal.aborted && clock.nowMs() - startMs < limitMs) {
+    // `close` ends only the connections that are idle at that time.
+    server.closeIdleConnections();
+    await sleep(clock, IDLE_SWEEP_MS, closed.signal);
+  }
+  server.closeAllConnections?.();
+  release();
+}

@@ -1,0 +1,368 @@
+import { backoffMs, type ConfigReport, reportsMeta, sleep } from "@dister/model";
+import {
+  DisterError,
+  isDisterError,
+  isInUse,
+  isOwnMachine,
+  LIMITS,
+  type LogId,
+  type Propagation,
+  writtenAddress,
+} from "@dister/types";
+import type { CallOptions } from "../connection/caller.ts";
+import { type Core, closeCore } from "../connection/core.ts";
+import { checkedTtl, type HeldLease } from "../connection/lease.ts";
+import { assertOptions, checkedInteger, invalid } from "../connection/settings.ts";
+import { isRetryable, type Scope, type Task, whenAborted } from "../connection/tasks.ts";
+import { watch } from "../watches/watch.ts";
+import { closeServer } from "./close-server.ts";
+import type { CheckDefinition } from "./instances.ts";
+import { type BoundAddress, boundAddress, isServer, type ListeningServer, ownHost } from "./own-address.ts";
+import type { DrainLimits, OwnInstance, RegisterOptions, Registration, RegistrationState } from "./registration.ts";
+import { apiDefinitions, servicesClient } from "./services.ts";
+
+/** Milliseconds for which a start waits for the cluster; longer than most elections. */
+const START_MS = 2_000;
+const DRAIN_WAIT_MS = 15_000;
+/** Milliseconds for which a process that is to end tries to reach the cluster. */
+const SIGNAL_TIMEOUT_MS = 3_000;
+export const NO_PROPAGATION: Propagation = Object.freeze({ acknowledged: 0, pending: [] });
+
+/** The last write of the instance that the cluster has confirmed. */
+interface ConfirmedWrite {
+  readonly lease: LogId;
+  readonly meta: RegisterOptions["meta"];
+}
+
+/**
+ * Keeps one instance in the cluster, attached to a lease. A loop in the background writes the instance whenever the cluster
+ * differs from what this process wants.
+ *
+ * `#phase` is what the process wants, and only moves forward: `serving`, `draining`, `left`. `#stored` is what the process knows
+ * about the cluster. It is `confirmed` after a write with the current lease, and `doubtful` before that, and whenever the cluster
+ * may lack the instance or its drain. Every write that starts during `draining` contains the drain, and none starts after `left`.
+ */
+export class LeasedRegistration implements Registration {
+  readonly #core: Core;
+  readonly #name: string;
+  readonly #server: ListeningServer | BoundAddress;
+  readonly #options: RegisterOptions;
+  readonly #checks: readonly CheckDefinition[];
+  readonly #ttlMs: number;
+  readonly #signalLimits: ReturnType<typeof checkedLimits> | undefined;
+  /** Of the configurations that follow rollouts. */
+  readonly #reports = new Map<object, ConfigReport>();
+  /** Callers of `written`, each woken by the end of its scope. */
+  readonly #waiting = new Set<Scope>();
+  /** Callers of `ready`, which fail when the phase `serving` ends. */
+  readonly #awaitingUse = new Set<Scope>();
+  #startId: string | undefined;
+  #ownMeta: RegisterOptions["meta"];
+  /** With the reports; a new object after each change. */
+  #meta: RegisterOptions["meta"];
+  #task: Task | undefined;
+  /** Ends the wait of `start`, with an error if the registration is refused; undefined afterwards. */
+  #endStart: ((refusal?: unknown) => void) | undefined;
+  /** The delay until the next round. */
+  #pause: Scope | undefined;
+  #instance: OwnInstance | undefined;
+  #lease: HeldLease | undefined;
+  #phase: "serving" | "draining" | "left" = "serving";
+  #stored: "doubtful" | "confirmed" = "doubtful";
+  #lastWrite: ConfirmedWrite | undefined;
+  /** A write may have gone straight to a server, which does not give the instance to the agent of this machine. */
+  #lacksAgent = false;
+  /** The address of the instance, once this machine has had it. An address behind NAT never gets here. */
+  #ownAddress: string | undefined;
+
+  constructor(core: Core, name: string, server: ListeningServer | BoundAddress, options: RegisterOptions) {
+    const { check = [], ttlMs, drainOnSignal } = options;
+    this.#core = core;
+    this.#name = name;
+    this.#server = server;
+    this.#options = options;
+    this.#ownMeta = options.meta;
+    this.#meta = options.meta;
+    this.#checks = typeof check === "string" ? [httpCheck(check)] : [check].flat();
+    this.#ttlMs = checkedTtl(ttlMs);
+    this.#signalLimits = drainOnSignal ? checkedLimits(drainOnSignal === true ? {} : drainOnSignal) : undefined;
+  }
+
+  get instance(): OwnInstance | undefined {
+    return this.#instance;
+  }
+
+  get state(): RegistrationState {
+    if (this.#phase !== "serving") return this.#phase;
+    return this.isRegistered ? "registered" : "registering";
+  }
+
+  get isRegistered(): boolean {
+    return this.#stored === "confirmed" && this.#lease?.signal.aborted === false;
+  }
+
+  get startId(): string {
+    this.#startId ??= this.#core.platform.uniqueId();
+    return this.#startId;
+  }
+
+  async start(signal: AbortSignal): Promise<void> {
+    const { platform, tasks } = this.#core;
+    signal.throwIfAborted();
+    const waiting = tasks.scope(signal);
+    let refusal: unknown;
+    this.#endStart = (error) => {
+      refusal = error;
+      waiting.end();
+    };
+    this.#task = tasks.run((running) => this.#run(running));
+    await sleep(platform.clock, START_MS, waiting.signal);
+    waiting.end();
+    this.#endStart = undefined;
+    signal.throwIfAborted();
+    if (isServer(this.#server) && this.#server.address() === null) {
+      tasks.report(invalid(`server of ${this.#name}`, "one that does not listen yet", "a call of its listen()"));
+    }
+    if (refusal === undefined) return;
+    await this.leave();
+    throw refusal;
+  }
+
+  async ready(options: Pick<CallOptions, "signal"> = {}): Promise<void> {
+    assertOptions(options, ["signal"]);
+    if (this.#phase !== "serving") throw this.#endedError();
+    const scope = this.#core.tasks.scope(options.signal);
+    this.#awaitingUse.add(scope);
+    try {
+      for await (const event of watch(this.#core, { service: this.#name }, { signal: scope.signal })) {
+        const instance = event.type === "instance" ? event.instance : null;
+        // Only the lease identifies the instance of this process, because its predecessor has the same id.
+        if (this.#lease !== undefined && instance?.lease === this.#lease.id && isInUse(instance)) return;
+      }
+      throw scope.signal.reason;
+    } finally {
+      this.#awaitingUse.delete(scope);
+      scope.end();
+    }
+  }
+
+  async written(options: Pick<CallOptions, "signal"> = {}): Promise<LogId> {
+    assertOptions(options, ["signal"]);
+    const { tasks } = this.#core;
+    return await tasks.runFor(options.signal, async (signal) => {
+      while (!this.isRegistered || this.#lastWrite?.meta !== this.#meta) {
+        if (this.#phase === "left") throw this.#endedError();
+        const waiting = tasks.scope(signal);
+        this.#waiting.add(waiting);
+        await whenAborted(waiting.signal);
+        this.#waiting.delete(waiting);
+        signal.throwIfAborted();
+      }
+      return this.#lease!.id;
+    });
+  }
+
+  async drain(options: DrainLimits & CallOptions = {}): Promise<Propagation> {
+    assertOptions(options, ["waitMs", "minWaitMs", "signal", "timeoutMs"]);
+    const limits = checkedLimits(options);
+    const call = { signal: options.signal, timeoutMs: options.timeoutMs };
+    if (this.#phase === "serving") this.#enter("draining");
+    const lease = this.#lease;
+    if (lease === undefined || this.#phase === "left") return NO_PROPAGATION;
+    const { caller } = this.#core;
+    try {
+      // A registration, and not only a mode, because the one of the background may not have arrived yet.
+      await this.#write(lease.id, call);
+    } catch (error) {
+      this.#stored = "doubtful";
+      this.#pause?.end();
+      const isLost = isTaken(error) || isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND");
+      if (!isLost && !this.#mayNeedAgent(error)) throw error;
+      // Without the lease, a late registration has no effect. Callers can still have requests at this process.
+      await caller.call("lease.end", { body: [lease.id] }, call);
+      lease.lost();
+    }
+    const change = { name: this.#name, id: this.#instance!.id, mode: "draining", lease: lease.id } as const;
+    const { propagation } = await servicesClient(caller).setMode(change, { ...limits, ...call });
+    return propagation ?? NO_PROPAGATION;
+  }
+
+  setMeta(meta: RegisterOptions["meta"]): void {
+    this.#ownMeta = meta;
+    const next = { ...meta, ...reportsMeta([...this.#reports.values()]) };
+    if (JSON.stringify(next) === JSON.stringify(this.#meta)) return;
+    this.#meta = next;
+    this.#pause?.end();
+  }
+
+  /** Sets or removes the report of a configuration. */
+  report(config: object, report: Omit<ConfigReport, "startId"> | undefined): void {
+    if (report === undefined) this.#reports.delete(config);
+    else this.#reports.set(config, { ...report, startId: this.startId });
+    this.setMeta(this.#ownMeta);
+  }
+
+  async leave(): Promise<void> {
+    await this.#task?.stop();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.leave();
+  }
+
+  async #run(signal: AbortSignal): Promise<void> {
+    const { platform, tasks, leases } = this.#core;
+    const server = isServer(this.#server) ? this.#server : undefined;
+    const leave = (): void => void this.leave();
+    server?.once("close", leave);
+    const endListening = this.#listenForSignals(server);
+    try {
+      for (let failures = 0; !signal.aborted; ) {
+        let pauseMs = this.#ttlMs;
+        try {
+          await this.#reconcile(signal);
+          this.#endStart?.();
+          failures = 0;
+          if (this.#lastWrite?.meta !== this.#meta) continue;
+        } catch (error) {
+          signal.throwIfAborted();
+          const isLost = isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND");
+          if (isLost) this.#lease?.lost();
+          const isPassing = isLost || isRetryable(error);
+          if (this.#mayNeedAgent(error)) this.#endStart?.();
+          else if (!isPassing && this.#endStart) return this.#endStart(error);
+          // A successor that takes the id of a draining process is the usual deployment.
+          if (this.#phase === "serving" || !(isLost || isTaken(error))) tasks.report(error);
+          if (isDisterError(error, "DISTER_ERR_PEER_UNREACHABLE")) this.#endStart?.();
+          pauseMs = isPassing ? backoffMs(failures++, platform.rng) : this.#ttlMs / 3;
+        }
+        this.#pause = tasks.scope(signal);
+        await sleep(platform.clock, pauseMs, this.#pause.signal);
+        this.#pause.end();
+      }
+    } finally {
+      this.#enter("left");
+      server?.off("close", leave);
+      if (this.#lease) await leases.release(this.#lease);
+      endListening?.();
+    }
+  }
+
+  #enter(phase: "draining" | "left"): void {
+    this.#phase = phase;
+    for (const waiting of [...this.#awaitingUse, ...this.#waiting]) waiting.end(this.#endedError());
+  }
+
+  #endedError(): DisterError {
+    const message = `the instance of ${this.#name} ${this.#phase === "left" ? "has left" : "is draining"}, and will not be used again`;
+    return new DisterError("DISTER_ERR_CLOSED", { sent: false }, { message });
+  }
+
+  /** Brings the cluster to the present state of this registration. */
+  async #reconcile(signal: AbortSignal): Promise<void> {
+    const { caller, leases } = this.#core;
+    this.#instance ??= await this.#findAddress(signal);
+    if (this.isRegistered) {
+      // An operator, or another process with the id, can have taken the instance from its lease.
+      const lease = await caller.call("lease.get", { query: { id: this.#lease!.id }, ...this.#oneRound() }, { signal });
+      if (lease.instanceCount === 0) this.#stored = "doubtful";
+    }
+    if (this.#hasLostAddress()) await this.#move(signal);
+    while (!this.isRegistered || this.#lastWrite?.meta !== this.#meta || this.#isAgentBack()) {
+      if (this.#lease?.signal.aborted !== false) {
+        this.#lease = await leases.create(this.#ttlMs, { signal }, this.#oneRound());
+        this.#stored = "doubtful";
+        this.#lease.signal.addEventListener("abort", () => this.#pause?.end());
+        this.#lease.onRenewed = () => (this.#hasLostAddress() || this.#isAgentBack()) && this.#pause?.end();
+        // The address can have changed during the outage that ended the last lease.
+        if (this.#hasLostAddress()) return await this.#reconcile(signal);
+      }
+      await this.#write(this.#lease.id, { signal });
+    }
+  }
+
+  #isAgentBack(): boolean {
+    return this.#lacksAgent && !this.#core.caller.isFallingBack;
+  }
+
+  /** A server refuses a check at loopback, which the local node accepts when it is back. */
+  #mayNeedAgent(error: unknown): boolean {
+    return this.#lacksAgent && isDisterError(error, "DISTER_ERR_INVALID") && isOwnMachine(String(error.details["got"]));
+  }
+
+  #hasLostAddress(): boolean {
+    const address = this.#options.local ?? this.#instance!.host;
+    const present = this.#core.platform.ownAddresses();
+    if (present.includes(address)) this.#ownAddress = address;
+    return this.#ownAddress === address && present.length > 0 && !present.includes(address);
+  }
+
+  /** Follows the machine to its new address. @throws DisterError `DISTER_ERR_CONFIG` if the instance is tied to the lost one. */
+  async #move(signal: AbortSignal): Promise<void> {
+    const { id } = this.#instance!;
+    this.#instance = await this.#findAddress(signal);
+    this.#stored = "doubtful";
+    const isTied = this.#hasLostAddress();
+    // The end of the lease removes the old instance.
+    if (this.#lease && (isTied || id !== this.#instance.id)) await this.#core.leases.release(this.#lease);
+    const message = `${this.#name} is no longer registered at ${this.#ownAddress}, because this machine has lost that address`;
+    if (isTied) throw new DisterError("DISTER_ERR_CONFIG", {}, { message });
+  }
+
+  async #findAddress(signal: AbortSignal): Promise<OwnInstance> {
+    const bound = await boundAddress(this.#server, signal);
+    const host = this.#options.host ?? (await ownHost(this.#core, bound.host, { signal }));
+    const { port } = bound;
+    const worker = this.#core.platform.clusterWorker?.();
+    const id = this.#options.id ?? writtenAddress(host, port) + (worker === undefined ? "" : `-w${worker}`);
+    return { id, host, ...(port !== null && { port }) };
+  }
+
+  /** Only the first write takes the id from another process, so that two processes with one id do not take turns. */
+  async #write(lease: LogId, options: CallOptions): Promise<void> {
+    const [{ tags, weight, local, installed }, meta] = [this.#options, this.#meta];
+    const draining = this.#phase !== "serving" || undefined;
+    const instance = { ...this.#instance, tags, meta, weight, local, installed, checks: this.#checks, lease, draining };
+    const body = apiDefinitions({ name: this.#name, instances: [instance] });
+    const ifLease = this.#lastWrite?.lease ?? (draining && lease);
+    const { caller } = this.#core;
+    const wasFallingBack = caller.isFallingBack;
+    await caller
+      .call("instance.set", { query: { ifLease }, body }, options)
+      .finally(() => (this.#lacksAgent ||= wasFallingBack || caller.isFallingBack));
+    this.#lacksAgent = wasFallingBack || caller.isFallingBack;
+    if (lease !== this.#lease?.id) return;
+    this.#lastWrite = { lease, meta };
+    if (draining || this.#phase === "serving") this.#stored = "confirmed";
+    for (const waiting of this.#waiting) waiting.end();
+  }
+
+  /** Tries each address once, so that a start does not wait for a cluster that is down. */
+  #oneRound() {
+    return { retries: this.#core.settings.urls.length - 1, isBackground: true };
+  }
+
+  #listenForSignals(server: ListeningServer | undefined): (() => void) | undefined {
+    const [core, limits] = [this.#core, this.#signalLimits];
+    if (limits === undefined) return undefined;
+    return core.platform.onStopSignal({
+      drain: () => this.drain({ ...limits, timeoutMs: SIGNAL_TIMEOUT_MS }).catch((error) => core.tasks.report(error)),
+      stop: () => Promise.all([this.leave(), server && closeServer(core, server, limits.waitMs)]),
+      beforeExit: () => closeCore(core),
+    });
+  }
+}
+
+function isTaken(error: unknown): boolean {
+  return isDisterError(error, "DISTER_ERR_CONFLICT");
+}
+
+function httpCheck(url: string): CheckDefinition {
+  if (!/^(\/|https?:\/\/)/.test(url)) throw invalid("check", "other text", "a path that starts with /, or a URL");
+  return { type: "http", url, expect: "2xx" };
+}
+
+export function checkedLimits({ waitMs = DRAIN_WAIT_MS, minWaitMs }: DrainLimits) {
+  if (minWaitMs !== undefined) checkedInteger("minWaitMs", minWaitMs, 0, LIMITS.propagationWaitMsMax);
+  return { waitMs: checkedInteger("waitMs", waitMs, 0, LIMITS.propagationWaitMsMax), minWaitMs };
+}

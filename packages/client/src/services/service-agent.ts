@@ -1,0 +1,169 @@
+// Makes an `http.Agent` send each request to an instance of the service that its host names. The agent keeps its own pool of
+// connections and its TLS options. Node.js passes a request to `agent.addRequest`, and the agent answers with `request.onSocket`.
+
+import type { ClientRequest, RequestOptions as HttpOptions, IncomingMessage } from "node:http";
+import type { Socket } from "node:net";
+import type { Core } from "../connection/core.ts";
+import { assertOptions, invalid } from "../connection/settings.ts";
+import type { FollowedInstance } from "./followed-instance.ts";
+import {
+  acquireTable,
+  addressOf,
+  FAILURE_STATUSES,
+  GIVEN_UP_MS,
+  REQUEST_OPTIONS,
+  type RequestOptions,
+  type RequestSettings,
+  requestSettings,
+} from "./service-request.ts";
+import type { ServiceTable, ServiceTables } from "./service-table.ts";
+
+/** The parts of a request that agents use, but that the types of Node.js leave out. */
+type AgentRequest = Omit<ClientRequest, "onSocket"> & {
+  readonly res: IncomingMessage | null;
+  onSocket(socket: Socket | undefined, error?: unknown): void;
+};
+
+interface Agent {
+  readonly defaultPort: number;
+  addRequest(request: AgentRequest, options: HttpOptions): void;
+}
+
+interface AgentSettings extends RequestSettings, Agent {
+  readonly core: Core;
+  readonly tables: ServiceTables;
+}
+
+/** Milliseconds in which an instance must accept a connection. TCP repeats a lost first packet after one second. */
+const CONNECT_MS = 2_500;
+/** Marks an agent that is balanced already. A second change would treat the address of an instance as the name of a service. */
+const BALANCED = Symbol.for("dister.balanced");
+
+/** Changes the given agent, and returns it. */
+export function balanceAgent<Given extends object>(
+  core: Core,
+  tables: ServiceTables,
+  given: Given,
+  options: RequestOptions = {},
+): Given {
+  assertOptions(options, REQUEST_OPTIONS);
+  const agent = given as Given & Agent;
+  if (typeof agent?.addRequest !== "function")
+    throw invalid("agent", typeof agent, "an Agent of node:http or node:https");
+  if (BALANCED in agent) throw invalid("agent", "an agent that httpAgent() has returned", "a new Agent");
+  const original = { defaultPort: agent.defaultPort, addRequest: agent.addRequest.bind(agent) };
+  const settings = { ...requestSettings(options), ...original, core, tables };
+  agent.addRequest = (request, target) => void new RoutedRequest(settings, request, target).run();
+  return Object.assign(given, { [BALANCED]: true });
+}
+
+/** One request. It gets a socket only when that is connected, so nothing of it has been sent when it moves to another instance. */
+class RoutedRequest {
+  readonly #settings: AgentSettings;
+  readonly #request: AgentRequest;
+  readonly #target: HttpOptions;
+  /** Aborts when the caller destroys the request. Until a request has a socket, Node.js emits no event for that. */
+  readonly #canceled = new AbortController();
+  /** The original `onSocket` of the request. It is called once. */
+  readonly #handOver: AgentRequest["onSocket"];
+  readonly #closed: Promise<unknown>;
+  /** When the current instance was first contacted; undefined while the request waits in the queue of the agent. */
+  #contactedMs: number | undefined;
+
+  constructor(settings: AgentSettings, request: AgentRequest, target: HttpOptions) {
+    this.#settings = settings;
+    this.#request = request;
+    this.#target = target;
+    this.#handOver = request.onSocket.bind(request);
+    this.#closed = new Promise((resolve) => request.once("close", resolve));
+    const destroy = request.destroy.bind(request);
+    request.destroy = (error) => {
+      // HTTP clients also destroy a request after its connection has broken.
+      if (request.socket?.destroyed !== true) this.#canceled.abort(error);
+      return destroy(error);
+    };
+    if (request.destroyed) this.#canceled.abort();
+  }
+
+  /** Never rejects: errors go to the request. */
+  async run(): Promise<void> {
+    const { tables, defaultPort } = this.#settings;
+    const { host, port } = this.#target;
+    let table: ServiceTable | undefined;
+    try {
+      if (Number(port) !== defaultPort)
+        throw invalid("url", `${host}:${port}`, "the name of a service, without a port");
+      table = await acquireTable(tables, host!, this.#canceled.signal);
+      await this.#sendWithRetries(table);
+    } catch (error) {
+      // A destroyed request has its own error.
+      this.#handOver(undefined, this.#request.destroyed ? undefined : error);
+    } finally {
+      table?.release();
+    }
+  }
+
+  async #sendWithRetries(table: ServiceTable): Promise<void> {
+    const { selection, retries, keyOf } = this.#settings;
+    const request = this.#request;
+    const url = `${request.protocol}//${request.host}${request.path}`;
+    const key = keyOf?.(new URL(url), new Headers({ ...request.getHeaders() } as Record<string, string>));
+    const tried = new Set<string>();
+    for (let instance = table.pick(selection, key); ; ) {
+      try {
+        return await table.track(instance.id, this.#send(table, instance));
+      } catch (error) {
+        await table.started(this.#canceled.signal);
+        const other = tried.add(instance.id).size > retries ? undefined : table.pickOther(selection, tried, key);
+        if (other === undefined) throw error;
+        instance = other;
+      }
+    }
+  }
+
+  /** Resolves when the response has ended, or the request has failed. Rejects only if nothing was sent. */
+  async #send(table: ServiceTable, instance: FollowedInstance): Promise<void> {
+    const { core, selection, defaultPort } = this.#settings;
+    const request = this.#request;
+    this.#contactedMs = undefined;
+    try {
+      const { host, port } = addressOf(table.name, instance);
+      await this.#connect({ ...this.#target, host, hostname: host, port: port ?? defaultPort });
+      await this.#closed;
+    } finally {
+      const waitedMs = this.#contactedMs === undefined ? 0 : core.platform.clock.nowMs() - this.#contactedMs;
+      if (request.res) table.report(selection, instance.id, !FAILURE_STATUSES.includes(request.res.statusCode!));
+      else if (!this.#canceled.signal.aborted || waitedMs >= GIVEN_UP_MS) table.report(selection, instance.id, false);
+    }
+  }
+
+  /** Obtains a socket from the agent, and gives it to the request as soon as it is connected. */
+  #connect(target: HttpOptions): Promise<void> {
+    return new Promise((resolve, reject) => {
+      this.#request.onSocket = (socket, error) => {
+        if (socket === undefined) return reject(error);
+        this.#contactedMs = this.#settings.core.platform.clock.nowMs();
+        this.#whenConnected(socket, target, (failure) => (failure ? reject(failure) : resolve(this.#handOver(socket))));
+      };
+      this.#settings.addRequest(this.#request, target);
+    });
+  }
+
+  #whenConnected(socket: Socket, { host, port, timeout }: HttpOptions, done: (failure?: Error) => void): void {
+    const { signal } = this.#canceled;
+    if (!socket.connecting) return done();
+    const end = (failure?: Error): void => {
+      timer.cancel();
+      signal.removeEventListener("abort", expire);
+      socket.off("connect", end).off("error", end).off("close", expire);
+      if (failure) socket.destroy();
+      done(failure);
+    };
+    const expire = (): void =>
+      end(Object.assign(new Error(`connect ETIMEDOUT ${host}:${port}`), { code: "ETIMEDOUT", syscall: "connect" }));
+    const timer = this.#settings.core.platform.clock.setTimer(Math.min(timeout || CONNECT_MS, CONNECT_MS), expire);
+    signal.addEventListener("abort", expire);
+    socket.on("connect", end).on("error", end).on("close", expire);
+    if (signal.aborted) expire();
+  }
+}

@@ -1,0 +1,65 @@
+// What `fetch` and the HTTP agent have in common: their options, how a URL names a service, and what counts as a failure.
+
+import type { Selection } from "@dister/balance";
+import { instanceAddress } from "@dister/types";
+import { checkedInteger, invalid } from "../connection/settings.ts";
+import { CHOICE_OPTIONS, type ChoiceOptions, selectionOf } from "./balancer.ts";
+import type { FollowedInstance } from "./followed-instance.ts";
+import type { ServiceTable, ServiceTables } from "./service-table.ts";
+
+/** How HTTP requests choose their instances. */
+export interface RequestOptions extends ChoiceOptions {
+  /** Further instances that one request can try, default 2; 0 turns retries off. */
+  readonly retries?: number | undefined;
+  /** Required for policy `hash`, invalid for others: requests with equal keys get the same instance. */
+  readonly key?: ((url: URL, headers: Headers) => string) | undefined;
+}
+
+export interface RequestSettings {
+  readonly selection: Selection;
+  readonly retries: number;
+  readonly keyOf: RequestOptions["key"];
+}
+
+export const REQUEST_OPTIONS = [...CHOICE_OPTIONS, "retries", "key"] as const;
+/** These statuses come from an instance or its proxy that is in trouble; others are answers of the application. */
+export const FAILURE_STATUSES: readonly number[] = [502, 503, 504];
+/**
+ * A request that its caller aborts after this many milliseconds without a response is a failure of the instance. The reason of
+ * the abort cannot decide that, because each HTTP client expresses its time limit in another way, and some give no reason.
+ */
+export const GIVEN_UP_MS = 50;
+
+/** @throws DisterError `DISTER_ERR_INVALID` with the name of the option. */
+export function requestSettings(options: RequestOptions): RequestSettings {
+  const { retries = 2, key: keyOf } = options;
+  const selection = selectionOf(options);
+  checkedInteger("retries", retries, 0, Number.MAX_SAFE_INTEGER);
+  if (typeof keyOf !== (selection.policy === "hash" ? "function" : "undefined")) {
+    throw invalid("key", typeof keyOf, "a function with policy hash, and nothing with others");
+  }
+  return { selection, retries, keyOf };
+}
+
+/** Returns the started table of the service as it is written, or else in lower case. The caller releases it. */
+export async function acquireTable(
+  tables: ServiceTables,
+  name: string,
+  signal: AbortSignal | null | undefined,
+): Promise<ServiceTable> {
+  const table = tables.acquire(name);
+  await table.started(signal).catch((error: unknown) => {
+    table.release();
+    throw error;
+  });
+  if (name === name.toLowerCase() || table.instances.size > 0) return table;
+  table.release();
+  return acquireTable(tables, name.toLowerCase(), signal);
+}
+
+/** @throws DisterError `DISTER_ERR_INVALID` for an instance without an address. */
+export function addressOf(service: string, { id, shown }: FollowedInstance) {
+  const { host, port } = instanceAddress({ ...shown, port: shown.port?.toString() });
+  if (host === null) throw invalid(`service ${service}, instance ${id}`, "no address", "a host or a url");
+  return { host, port };
+}

@@ -45,7 +45,7 @@ async function scene(answers: (Answer | "refuse")[], plain = newAgent()) {
     send({ agent, ...options })
       .then(text)
       .catch((error) => error.code as string)
-      .finally(() => service.wake());
+      .then((result) => service.wake().then(() => result));
   return { service, client, agent, instances, post, counts: () => instances.map(({ requests }) => requests.length) };
 }
 

@@ -33,7 +33,7 @@ interface Entry {
 
 type Exports = Record<string, string | { "@dister/source": string; types: string; require?: { types: string } }>;
 
-/** It has our other packages inside its bundle. */
+/** Its bundle contains all its dependencies. */
 const CLIENT = "@dister/client";
 
 /**
@@ -63,7 +63,7 @@ export async function stage(into: string, repository: string): Promise<Staged[]>
       bugs: `${repository}/issues`,
       exports: published(manifest.exports),
       ...{ scripts: undefined, devDependencies: undefined, imports: undefined },
-      ...(name === CLIENT ? { dependencies: withoutOurs(manifest.dependencies) } : {}),
+      ...(name === CLIENT ? { dependencies: undefined } : {}),
     };
     writeFileSync(join(folder, "package.json"), JSON.stringify({ ...manifest, ...common }, undefined, 2));
     const readme = readFileSync(join(folder, "README.md"), "utf8");
@@ -84,10 +84,6 @@ function entriesOf(name: string, exports: Exports): Entry[] {
       isStandalone: target.require !== undefined || specifier === "@dister/types",
     };
   });
-}
-
-function withoutOurs(dependencies: Record<string, string>): Record<string, string> {
-  return Object.fromEntries(Object.entries(dependencies).filter(([name]) => !name.startsWith("@dister/")));
 }
 
 /**

@@ -9,13 +9,11 @@ import { pathWith, run } from "../src/run.ts";
 import { addTypes, pack, stage } from "../src/staged.ts";
 
 const TOOLS = [
-  ...["jest@30.5.2", "jest-environment-jsdom@30.5.2", "vitest@5.1.2"],
+  ...["jest@30.5.2", "jest-environment-jsdom@30.5.2", "vitest@5.1.2", "webpack@5.114.4"],
   ...["typescript@7.1.2", "typescript-oldest@npm:typescript@5.0.4", "@types/node@24"],
 ];
 const INSTALL = ["install", "--no-audit", "--no-fund", "--prefer-offline", "--engine-strict"];
-/** Otherwise Jest loads the stub that `ws` has for browsers. */
-const JSDOM_OPTIONS = '{"customExportConditions":["node"]}';
-const PAGE_GZIP_BYTES_MAX = 50_000;
+const PAGE_GZIP_BYTES_MAX = 54_900;
 
 const work = mkdtempSync(join(tmpdir(), "dister-application-"));
 afterAll(() => rmSync(work, { recursive: true, force: true, maxRetries: 5 }));
@@ -42,9 +40,9 @@ async function install(name: string, installed: readonly string[]): Promise<stri
 }
 
 describe("the client from its tarball", () => {
-  it("installs only ws", () => {
+  it("installs no other package", () => {
     const listed = (path: string) => readdirSync(join(alone, path)).filter((name) => !name.startsWith("."));
-    expect([listed("node_modules"), listed("node_modules/@dister")]).toEqual([["@dister", "ws"], ["client"]]);
+    expect([listed("node_modules"), listed("node_modules/@dister")]).toEqual([["@dister"], ["client"]]);
   });
 
   it.runIf(process.platform === "linux").each(["20.20.2", "22.24.0", "24.21.0"])(
@@ -76,6 +74,32 @@ describe("the client from its tarball", () => {
   });
 });
 
+describe("a server that is bundled with the client", () => {
+  const withEsbuild = (format: "esm" | "cjs") => (outfile: string) =>
+    build({
+      entryPoints: [join(project, "server.mjs")],
+      outfile,
+      format,
+      platform: "node",
+      bundle: true,
+      minify: true,
+    });
+  const withTool = (tool: string) => (outfile: string) => run(process.execPath, ["bundle.mjs", tool, outfile], project);
+
+  it.each([
+    ["esbuild.mjs", withEsbuild("esm")],
+    ["esbuild.cjs", withEsbuild("cjs")],
+    ["webpack.cjs", withTool("webpack")],
+    ["vite.mjs", withTool("vite")],
+  ])("runs as %s in a folder without packages", async (name, bundle) => {
+    const outfile = join(work, "bundles", name);
+    await bundle(outfile);
+    await using node = await startTestNode();
+    await run(process.execPath, [outfile], work, { DEAD_URL, DISTER_URL: node.url });
+    expect(await node.client.kv.get("from")).toBe("server");
+  });
+});
+
 describe("the client and the test nodes from their tarballs", () => {
   // Under their final names, the test runner of this repository would find these files.
   copyFileSync(join(project, "in-jest.js"), join(project, "jest.test.js"));
@@ -84,11 +108,7 @@ describe("the client and the test nodes from their tarballs", () => {
 
   it.each([
     ["Jest with its defaults", "jest", ["jest.test.js"]],
-    [
-      "Jest with jsdom",
-      "jest",
-      ["jest.test.js", "--env=jsdom", `--testEnvironmentOptions=${JSDOM_OPTIONS}`, "--testNamePattern=a node"],
-    ],
+    ["Jest with jsdom", "jest", ["jest.test.js", "--env=jsdom", "--testNamePattern=a node"]],
     ["Vitest with its defaults", "vitest", ["run", "vitest.test.mts"]],
   ])("work in %s", async (_, program, args) => {
     await run(join(project, "node_modules/.bin", program), args, project, { DEAD_URL });

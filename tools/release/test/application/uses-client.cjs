@@ -1,5 +1,6 @@
 // What every runtime must be able to do with the client. `client` is connected to a node, `library` is `@dister/client`.
-const assert = require("node:assert/strict");
+// An ES module that esbuild has bundled has no `require`.
+const assert = process.getBuiltinModule("node:assert/strict");
 
 module.exports = async function usesClient(client, { connect, DisterError, ERRORS, isDisterError }) {
   const key = `key-${Math.random()}`;

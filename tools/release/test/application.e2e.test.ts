@@ -55,6 +55,21 @@ describe("the client from its tarball", () => {
     },
   );
 
+  it.each([
+    ["bun", "1.5.0", ["program.mjs"]],
+    ["deno", "2.9.6", ["run", "--allow-all", "program.mjs"]],
+  ])("runs as ESM and as CommonJS on %s %s", async (runtime, version, args) => {
+    await using node = await startTestNode();
+    const PATH = await pathWith(`${runtime}@${version}`);
+    await run(runtime, args, alone, {
+      PATH,
+      DEAD_URL,
+      DISTER_URL: node.url,
+      DO_NOT_TRACK: "1",
+      DENO_NO_UPDATE_CHECK: "1",
+    });
+  });
+
   it("makes a small bundle for browsers, which works without modules of Node.js", async () => {
     const stdin = { contents: 'export * from "@dister/client"', resolveDir: alone };
     const outfile = join(alone, "page.mjs");

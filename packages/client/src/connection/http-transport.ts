@@ -52,7 +52,10 @@ export class HttpTransport implements Transport {
       ...(body !== undefined && { body }),
       signal,
       redirect: "error",
+      // This also keeps the reply out of the cache that Next.js adds to `fetch`.
       cache: "no-store",
+      // Only Bun reacts to this: it opens a new connection. If a reused one broke, Bun would repeat the write and hide the first attempt.
+      ...((method === "PUT" || method === "DELETE") && { keepalive: false }),
       credentials: "omit",
     });
     if (name === "cluster.snapshot" && isStream(response)) {
@@ -71,14 +74,25 @@ export function networkError(url: string, thrown: unknown): DisterError {
   const isBadPort = root["message"] === "bad port";
   const reason = code ?? (isBadPort ? "fetch blocks this port: use another API port" : "connection failed");
   // Without a connection, nothing was sent. Browsers do not report this, so there the write may have been applied.
-  const sent = !isBadPort && !/CERT|^UNABLE_TO_VERIFY/.test(code ?? "") && !isConnectFailure(root);
+  const sent = !isBadPort && !/CERT|^UNABLE_TO_VERIFY/.test(code ?? "") && !isUnconnected(thrown);
   return new DisterError("DISTER_ERR_PEER_UNREACHABLE", { peer: url, reason, sent }, { cause: thrown });
 }
 
-/** True for a cause of an error of `fetch` which shows that no connection was made. */
-export function isConnectFailure(cause: unknown): boolean {
-  const { syscall, code } = (cause ?? {}) as { syscall?: unknown; code?: unknown };
-  return syscall === "connect" || syscall === "getaddrinfo" || code === "UND_ERR_CONNECT_TIMEOUT";
+/**
+ * True if the error of a socket or of a `fetch` proves that no connection was made, and so that nothing was sent.
+ *
+ * The errors of browsers never prove that. Neither do those of Deno, nor the code `ConnectionRefused` of Bun 1.2: when a reused
+ * connection breaks, their `fetch` sends even a POST again, and reports only that the second connection was refused.
+ */
+export function isUnconnected(error: unknown): boolean {
+  const failure = Object(Object(error).cause ?? error);
+  // A name with several addresses has an error for each.
+  const attempts: unknown[] = Array.isArray(failure.errors) && failure.errors.length > 0 ? failure.errors : [failure];
+  return attempts.every((attempt) => {
+    // node-fetch has its own name for the system call.
+    const { erroredSysCall, syscall = erroredSysCall, code } = Object(attempt);
+    return syscall === "connect" || syscall === "getaddrinfo" || code === "UND_ERR_CONNECT_TIMEOUT";
+  });
 }
 
 function queryText(query: NonNullable<Attempt["call"]["query"]>): string {

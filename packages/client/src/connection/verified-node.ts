@@ -10,13 +10,16 @@ import type { Duplex } from "node:stream";
 import { connect, type TLSSocket } from "node:tls";
 import { isLoopback, localNodeKeyPath } from "@dister/model";
 import { DisterError, memberProblem } from "@dister/types";
-import { isConnectFailure } from "./http-transport.ts";
+import { isUnconnected } from "./http-transport.ts";
+import { invalid } from "./settings.ts";
 import { UNVERIFIED } from "./transport.ts";
 
 /** Calls have their own time limits. This one only ends a handshake for which no call waits any longer. */
 const HANDSHAKE_MS = 30_000;
 /** An unused connection is closed after this time, as `fetch` does it. */
 const IDLE_MS = 4_000;
+/** The oldest versions that are known to verify a node. Bun 1.2 ignores the connection of an agent, and trusts the public CAs. */
+const VERIFYING_RUNTIMES = { bun: "1.5", deno: "2.9" };
 
 /** The servers that a node has published in its `Tls.fallbackFile`. */
 interface Fallback {
@@ -59,6 +62,11 @@ export class VerifyingAgent extends Agent {
 
   constructor(trust: Trust) {
     super({ keepAlive: true, timeout: IDLE_MS });
+    for (const [runtime, oldest] of Object.entries(VERIFYING_RUNTIMES)) {
+      const version = process.versions[runtime];
+      if (version !== undefined && version.localeCompare(oldest, "en", { numeric: true }) < 0)
+        throw invalid(`version of ${runtime}`, version, `${oldest} or newer, which can verify a secured node`);
+    }
     this.#trust = trust;
   }
 
@@ -107,8 +115,8 @@ async function verifiedSocket({ host, port, servername }: RequestOptions, trust:
     return socket.setNoDelay().ref();
   } catch (cause) {
     socket?.destroy();
-    const { code, message, errors } = cause as NodeJS.ErrnoException & Partial<AggregateError>;
-    if (isConnectFailure(errors?.[0] ?? cause)) throw cause;
+    const { code, message } = cause as NodeJS.ErrnoException;
+    if (isUnconnected(cause)) throw cause;
     const reason =
       socket === undefined
         ? `cannot read a certificate or a public key from ${trustFile} (${code})`

@@ -1,5 +1,3 @@
-import { isConnectFailure } from "../connection/http-transport.ts";
-
 export type Fetch = typeof globalThis.fetch;
 
 /** The arguments of `fetch` in a form that can be sent to any URL. */
@@ -36,13 +34,6 @@ export function isValid({ url, init, isReplayable }: OutgoingRequest): boolean {
   } catch {
     return false;
   }
-}
-
-/** True if an error of `fetch` shows that no connection was made. Browsers never show it. */
-export function isUnconnected(error: unknown): boolean {
-  const { cause } = (error ?? {}) as { cause?: { errors?: unknown[] } };
-  // A name with several addresses has an error for each.
-  return (cause?.errors ?? [cause]).every(isConnectFailure);
 }
 
 /** Continues a request that was sent with `redirect: "manual"` as the Fetch standard does (§4.4). */

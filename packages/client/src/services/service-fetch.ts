@@ -1,6 +1,7 @@
 import type { Selection } from "@dister/balance";
 import { writtenAddress } from "@dister/types";
 import type { Core } from "../connection/core.ts";
+import { isUnconnected } from "../connection/http-transport.ts";
 import { assertOptions, invalid } from "../connection/settings.ts";
 import type { FollowedInstance } from "./followed-instance.ts";
 import {
@@ -8,7 +9,6 @@ import {
   type Fetch,
   followRedirect,
   isHttp,
-  isUnconnected,
   isValid,
   type OutgoingRequest,
   outgoingRequest,

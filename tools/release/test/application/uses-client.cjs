@@ -23,6 +23,8 @@ module.exports = async function usesClient(client, { connect, DisterError, ERROR
     const cutOff = connect({ urls: process.env.DEAD_URL, transport, retries: 0, onError: () => {} });
     const error = await cutOff.kv.set(key, "lost").catch((thrown) => thrown);
     await cutOff.close();
-    assert.equal(`${transport} ${error.code}`, `${transport} DISTER_ERR_PEER_UNREACHABLE`);
+    // The fetch of Deno also reports a refused connection after it has sent a request.
+    const code = transport === "http" && process.versions.deno ? "UNKNOWN_OUTCOME" : "PEER_UNREACHABLE";
+    assert.equal(`${transport} ${error.code}`, `${transport} DISTER_ERR_${code}`);
   }
 };

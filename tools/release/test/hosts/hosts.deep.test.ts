@@ -13,7 +13,9 @@ import { runSteps, sigterm } from "./steps.ts";
 
 const project = await installProject(["next@16.5.3", "react@19.3.1", "react-dom@19.3.1"]);
 
-/** `next dev` asks the npm registry for the latest version, and has no option against that. */
+/** By default, `next build` and `next dev` ask the npm registry for security updates. */
+const CONFIG = { "next.config.mjs": "export default { experimental: { agentUpgrade: false } };" };
+/** Keeps any other version check of `next dev` on this machine. */
 const NO_VERSION_CHECK = `
   const original = fetch;
   globalThis.fetch = (url, options) =>
@@ -24,11 +26,11 @@ describe.each(["webpack", "turbopack"])("Next.js with %s", (bundler) => {
     const build = ["next", "build", `--${bundler}`];
     const command = ["next", "start", "--hostname", "127.0.0.1"];
     // The listener of Next.js ends the process with this status.
-    await runSteps(project, { name: "Next.js", build, command, stop: sigterm({ code: 143 }) }, test);
+    await runSteps(project, { name: "Next.js", files: CONFIG, build, command, stop: sigterm({ code: 143 }) }, test);
   });
 
   it("keeps one connection across edits in next dev", async (test) => {
-    const shop = await Shop.create(test, project, { "offline.cjs": NO_VERSION_CHECK });
+    const shop = await Shop.create(test, project, { ...CONFIG, "offline.cjs": NO_VERSION_CHECK });
     await shop.addBackend("orders");
     const proxy = createServer((socket) => {
       pipeline(socket, connect(Number(new URL(shop.node.url).port), "127.0.0.1"), socket, () => {});

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { createServer, type Server } from "node:http";
+import { createServer, request as httpRequest, type Server } from "node:http";
 import { delimiter, join } from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -81,9 +81,11 @@ export class Shop {
 
   /** Sends a request straight to the shop, on a new connection. Returns the answer, or the status of a failure. */
   async call(method: string, body: string | null = null): Promise<string | number> {
-    const reply = await fetch(`http://127.0.0.1:${this.#env.PORT}`, { method, body, headers: { connection: "close" } });
-    const answer = await reply.text();
-    return reply.ok ? answer : reply.status;
+    // `fetch` would reuse a connection of the load, which stays open after the port has closed.
+    const sent = httpRequest(`http://127.0.0.1:${this.#env.PORT}`, { method, agent: false });
+    const [reply] = await once(sent.setHeader("content-type", "text/plain").end(body), "response");
+    const answer = await text(reply);
+    return reply.statusCode < 300 ? answer : reply.statusCode;
   }
 
   async addBackend(name: "orders" | "shop", behavior: Backend["behavior"] = "answers"): Promise<Backend> {

@@ -54,7 +54,7 @@ export function applyEntries(state: State, entries: readonly LogEntry[], digests
     digests?.applied(state, command?.command.type === "digest");
     return outcome;
   });
-  state.history.add(events, state.appliedLogId);
+  state.history.add(events, state.appliedLogId, stateVersionOf(state.membership));
   return { outcomes, events };
 }
 

@@ -239,6 +239,7 @@ export type {
 } from "./state/http-adapter.ts";
 export type {
   ChangeEvent,
+  ChangeGap,
   Changes,
   MachineChange,
   ServiceChange,

@@ -66,7 +66,7 @@ export class WaitingWatches {
   }
 
   changed(event: ChangeEvent): void {
-    if (this.#cancels.size === 0) return;
+    if (this.#cancels.size === 0 || event.type === "gap") return;
     const { logId } = event;
     if (event.type === "lease") return this.#wake("leases", "", logId);
     if (event.type === "members") return this.#wake("members", "", logId);

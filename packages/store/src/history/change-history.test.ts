@@ -76,8 +76,12 @@ describe("the history", () => {
   ])("the history counts the memory of %s", (_what, ofMegabyte) => {
     const history = startingAt(0);
     for (let logId = 1; logId <= 40; logId++) history.add([{ ...ofMegabyte, logId } as ChangeEvent], logId);
-    expect((40 - history.oldest) * MEGA).toBeLessThanOrEqual(LIMITS.changesRetainedBytesMax);
-    expect(history.oldest).toBeLessThan(20);
+    const kept = history
+      .parts()
+      .flat()
+      .filter(({ type }) => type !== "gap").length;
+    expect(kept * MEGA).toBeLessThanOrEqual(LIMITS.changesRetainedBytesMax);
+    expect(kept).toBeGreaterThan(20);
   });
 
   test("the history returns each change as it was published, also after any number of others", () => {

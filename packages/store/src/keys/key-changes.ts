@@ -1,4 +1,4 @@
-import type { KvRecord, LogId } from "@dister/types";
+import { type KvRecord, type LogId, stateVersionOf } from "@dister/types";
 import type { Attachments } from "../core/attachments.ts";
 import type { ApplyContext } from "../core/command.ts";
 import type { Demand, LedgerState } from "../core/ledger.ts";
@@ -13,7 +13,7 @@ export interface KeysState extends LedgerState {
   readonly versions: KeyVersions;
   readonly leasedKeys: Attachments;
   /** The other parts of the state that contain values of keys, as far as a purge needs them. */
-  readonly history: { needsNewDatabase: boolean; purge(key: string, logId: LogId): void };
+  readonly history: { needsNewDatabase: boolean; purge(key: string, logId: LogId, exists: boolean): void };
   readonly requests: { eraseResults(key: string): void };
 }
 
@@ -44,7 +44,8 @@ export function putKey(
   if (message) record.message = message;
   if (autoPurge) record.autoPurge = autoPurge;
   state.ledger.add(owner, "bytes", keyBytes(record));
-  if (previous !== undefined) retire(context, previous);
+  if (previous === undefined) state.versions.setDeleted(key, false);
+  else retire(context, previous);
   if (lease) state.leasedKeys.add(lease, key);
   state.keys.set(record);
   context.events.push({ type: "kv", logId: state.appliedLogId, key, record, previous: previous ?? null });
@@ -72,6 +73,7 @@ export function deleteKeys(context: Context, keys: readonly string[], isExpiry =
     if (previous === undefined) continue;
     retire(context, previous);
     state.keys.delete(key);
+    state.versions.setDeleted(key, true);
     const event = { type: "kv", logId: state.appliedLogId, key, record: null, previous } as const;
     events.push(isExpiry ? { ...event, isExpiry } : event);
     if (previous.autoPurge) purgeKey(context, key);
@@ -85,7 +87,7 @@ export function deleteKeys(context: Context, keys: readonly string[], isExpiry =
  * @returns the number of erased versions.
  */
 export function purgeKey({ state }: Context, key: string): number {
-  state.history.purge(key, state.appliedLogId);
+  state.history.purge(key, state.appliedLogId, state.keys.get(key) !== undefined);
   state.requests.eraseResults(key);
   return state.versions.removeAll(key);
 }
@@ -93,7 +95,7 @@ export function purgeKey({ state }: Context, key: string): number {
 /** Turns a record into an earlier version. */
 function retire({ state, wallMs }: Context, record: KvRecord): void {
   state.ledger.add(record.owner, "bytes", -keyBytes(record));
-  state.versions.add(record, state.applied.index, wallMs);
+  state.versions.add(record, state.applied.index, wallMs, stateVersionOf(state.membership));
   if (record.lease !== undefined) state.leasedKeys.delete(record.lease, record.key);
 }
 

@@ -25,7 +25,7 @@ test("beyond the limits of all keys, the oldest entries are forgotten first, als
   for (let index = 1; index <= LIMITS.versionsMax; index++) add(live, version(`k${index % 5_000}`, index));
   const restored = new KeyVersions(new Ledger());
   for (const row of [...live.rows.frozen()].reverse()) restored.restore(row);
-  restored.restored();
+  restored.restored(() => false);
   for (const versions of [live, restored]) {
     versions.rows.takeChanges();
     add(versions, version("new", LIMITS.versionsMax + 1));

@@ -1,6 +1,7 @@
 import { type KeyVersion, type KvRecord, LIMITS } from "@dister/types";
 import { contentBytes, type Ledger, type Owner, textBytes } from "../core/ledger.ts";
 import { RowMap, type Rows } from "../core/row-map.ts";
+import { STATE_VERSION } from "../state-version.ts";
 
 /** A record that an entry has replaced or deleted. */
 export interface SavedVersion extends Pick<KeyVersion, "untilIndex" | "untilMs"> {
@@ -18,9 +19,14 @@ interface Version extends SavedVersion {
 interface Chain {
   oldest: Version | undefined;
   newest: Version | undefined;
+  /** Those whose keys do not exist, in no defined order, and their size. */
+  readonly deleted: Set<Version>;
+  deletedBytes: number;
 }
 
 const LIMITED = ["versions", "versionBytes"] as const;
+/** While deleted keys have more than this part of the versions of an owner, they displace only each other. */
+const DELETED_PART = 1 / 4;
 
 /**
  * The newest earlier versions of the keys. A key that is written often displaces its own versions first, so that those of
@@ -50,7 +56,7 @@ export class KeyVersions {
   }
 
   /** Adds a record that was just replaced. */
-  add(record: KvRecord, untilIndex: number, untilMs: number): void {
+  add(record: KvRecord, untilIndex: number, untilMs: number, stateVersion = STATE_VERSION): void {
     const version = newVersion({ record, untilIndex, untilMs });
     const versions = this.#byKey.get(record.key)?.concat(version) ?? [version];
     this.#link(version);
@@ -62,8 +68,15 @@ export class KeyVersions {
     this.#byKey.set(record.key, versions);
     for (const resource of LIMITED) {
       let owner = this.#ledger.excessive(record.owner, resource);
-      for (; owner !== null; owner = this.#ledger.excessive(record.owner, resource)) this.removeOldest(owner);
+      for (; owner !== null; owner = this.#ledger.excessive(record.owner, resource)) {
+        if (stateVersion < 2 || !this.#halveDeleted(owner, resource)) this.removeOldest(owner);
+      }
     }
+  }
+
+  /** Records that a key was deleted, or created. */
+  setDeleted(key: string, isDeleted: boolean): void {
+    for (const version of this.#byKey.get(key) ?? []) this.#mark(version, isDeleted);
   }
 
   /**
@@ -92,9 +105,41 @@ export class KeyVersions {
   }
 
   /** Completes a saved state. */
-  restored(): void {
+  restored(isDeleted: (key: string) => boolean): void {
     const all = this.#byKey.frozen().flat();
-    for (const version of all.sort((a, b) => a.untilIndex - b.untilIndex)) this.#link(version);
+    for (const version of all.sort((a, b) => a.untilIndex - b.untilIndex)) {
+      this.#link(version);
+      this.#mark(version, isDeleted(version.record.key));
+    }
+  }
+
+  /**
+   * Removes the versions of the largest deletions of an owner, at least half of them all, so that it is rarely needed.
+   * @returns false, and removes nothing, if deleted keys are within their part.
+   */
+  #halveDeleted(owner: Owner, resource: (typeof LIMITED)[number]): boolean {
+    const chain = this.#byOwner.get(owner)!;
+    const used = (): number => (resource === "versions" ? chain.deleted.size : chain.deletedBytes);
+    const before = used();
+    if (before <= DELETED_PART * this.#ledger.used(owner)[resource]) return false;
+    const byEntry = Map.groupBy(chain.deleted, ({ record }) => this.#byKey.get(record.key)!.at(-1)!.untilIndex);
+    const deletions = [...byEntry].map(([index, versions]) => {
+      const size = resource === "versions" ? versions.length : versions.reduce((sum, { bytes }) => sum + bytes, 0);
+      return { index, versions, size };
+    });
+    for (const { versions } of deletions.sort((a, b) => b.size - a.size || a.index - b.index)) {
+      if (used() <= before / 2) break;
+      for (const version of versions) this.#remove(version);
+    }
+    return true;
+  }
+
+  #mark(version: Version, isDeleted: boolean): void {
+    const chain = this.#byOwner.get(version.record.owner)!;
+    if (chain.deleted.delete(version)) chain.deletedBytes -= version.bytes;
+    if (!isDeleted) return;
+    chain.deleted.add(version);
+    chain.deletedBytes += version.bytes;
   }
 
   #remove(version: Version): void {
@@ -108,7 +153,8 @@ export class KeyVersions {
   #link(version: Version): void {
     const { owner } = version.record;
     const chain = this.#byOwner.get(owner);
-    if (chain === undefined) this.#byOwner.set(owner, { oldest: version, newest: version });
+    if (chain === undefined)
+      this.#byOwner.set(owner, { oldest: version, newest: version, deleted: new Set(), deletedBytes: 0 });
     else {
       version.older = chain.newest;
       chain.newest!.newer = version;
@@ -119,6 +165,7 @@ export class KeyVersions {
   }
 
   #unlink(version: Version): void {
+    this.#mark(version, false);
     const { older, newer } = version;
     const { owner } = version.record;
     const chain = this.#byOwner.get(owner)!;

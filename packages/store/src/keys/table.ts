@@ -56,7 +56,7 @@ export const VERSION_TABLE: Table<KeysState, readonly SavedVersion[]> = defineTa
   keyOf: (versions) => versions[0]!.record.key,
   rows: ({ versions }) => versions.rows,
   restore: ({ versions }, row) => versions.restore(row),
-  restored: ({ versions }) => versions.restored(),
+  restored: ({ versions, keys }) => versions.restored((key) => keys.get(key) === undefined),
   weight: ({ versions }) => versions.count,
   isHistory: true,
 });

@@ -20,14 +20,24 @@ export type ChangeEvent =
       readonly previous: KvRecord | null;
       /** Present if the lease of a deleted key has expired. */
       readonly isExpiry?: true;
-      /** Only in `changesSince`: a purge has replaced `previous` with null, or `record` as well. */
+      /** Only in `changesSince`: a purge or a lack of room has replaced `previous` with null, or a purge `record` as well. */
       readonly erased?: "previous" | "record";
     }
   | { readonly type: "lock"; readonly logId: LogId; readonly name: string; readonly lock: Lock | null }
   | { readonly type: "members"; readonly logId: LogId; readonly membership: Membership }
   | { readonly type: "lease"; readonly logId: LogId; readonly id: LeaseId; readonly lease: Lease | null }
   | MachineChange
-  | ServiceChange;
+  | ServiceChange
+  | ChangeGap;
+
+/** Only in `changesSince`: stands for deletions of one entry for which the history has no room. */
+export interface ChangeGap {
+  readonly type: "gap";
+  readonly logId: LogId;
+  readonly of: "kv" | "lock" | "service";
+  /** Every affected key or name is in one of these ranges, in the order of the operator `<`. */
+  readonly ranges: readonly (readonly [first: string, last: string])[];
+}
 
 /** A machine after and before a change; null where it does not exist. */
 export interface MachineChange {
@@ -83,7 +93,7 @@ export interface StateDigest {
  * 1. Only applied entries are visible.
  * 2. Keys are sorted by their UTF-8 bytes, services by name.
  * 3. Change events follow the visible change, once each, in log order; a listener that throws does not affect others.
- * 4. Changes after a log id are complete or `compacted`. A restored snapshot emits no change events: it calls the reset
+ * 4. Changes after a log id are complete, apart from marked gaps, or `compacted`. A restored snapshot emits no change events: it calls the reset
  *    listeners, and the history before it is compacted.
  */
 export interface StateReader {
@@ -168,7 +178,7 @@ export interface StateReader {
   onReset(listener: (logId: LogId) => void): () => void;
   /**
    * Returns the changes after a log id from memory: the newest `LIMITS.changesRetainedMax` events, fewer if they are
-   * large.
+   * large, and the deletions between them.
    * @param logId - 0 or a log id of this cluster, possibly not applied on this node yet.
    * @param limit - approximate number of events; the events of one entry are never split.
    * @param hasKey - changes of other keys are omitted, but count for the limit.

@@ -6,8 +6,10 @@ import {
   type Command,
   DisterError,
   ENTRY_KIND,
+  encodeMembership,
   LIMITS,
   NO_LOGGER,
+  type TxnOperation,
   type WatchEvent,
   type WatchQuery,
   type WatchState,
@@ -228,3 +230,69 @@ test("a watch keeps changes for a busy consumer only within its room, and releas
 function serviceConfig(name: string, ids: readonly string[], port: number) {
   return ServiceConfigSchema.parse({ name, type: "tcp", node: ids.map((id) => ({ id, host: "h", port })) });
 }
+
+/** A member with state version 2, and a key with an earlier version that sorts between the busy keys. */
+async function openWithBystander() {
+  const opened = await open();
+  const payload = encodeMembership({ members: [], stateVersion: 2 });
+  await opened.state.apply([{ index: 1, term: 1, r: 0, kind: ENTRY_KIND.membership, payload }]);
+  for (let count = 0; count < 2; count++) await opened.write([BYSTANDER]);
+  const received = async (type: "key" | "prefix", name: string, from: number) => {
+    const changes = await opened.watches.changes({ target: { type, name }, previous: false }, from, 0);
+    return changes.compacted ? "compacted" : changes.events.length;
+  };
+  return { ...opened, received };
+}
+
+const BYSTANDER = "busy/5555-config";
+const DOOMED = busyKeys(LIMITS.leaseKeysMax).map((key) => `${key}/job`);
+const TXN = { type: "txn", compare: [], else: [] } as const;
+const inThousands = (operation: (key: string) => TxnOperation): Command[] =>
+  Array.from({ length: 10 }, (_, at) => ({ ...TXN, then: DOOMED.slice(at * 1_000, (at + 1) * 1_000).map(operation) }));
+
+test.each<[string, (lease: number) => Command[]]>([
+  ["the end of a lease", (lease) => [{ type: "leaseEnd", leases: [lease], isExpiry: false }]],
+  ["the expiry of a lease", (lease) => [{ type: "leaseEnd", leases: [lease], isExpiry: true }]],
+  ["one deletion", () => [{ type: "kvDelete", keys: DOOMED }]],
+  ["single deletions", () => DOOMED.map((key) => ({ type: "kvDelete", keys: [key] }))],
+  ["transactions", () => inThousands((key) => ({ type: "delete", key }))],
+  ["deletions of prefixes", () => inThousands((prefix) => ({ type: "deletePrefix", prefix }))],
+  [
+    "a deletion and a purge",
+    () => [
+      { type: "kvDelete", keys: DOOMED },
+      { type: "kvPurge", keys: DOOMED },
+    ],
+  ],
+])("removing 10,000 keys by %s displaces no change and no version of another key", async (_how, commands) => {
+  const { state, apply, write, received } = await openWithBystander();
+  await apply({ type: "leaseAdd", lease: { ttlMs: 0 } });
+  const lease = state.appliedLogId();
+  for (const command of inThousands((key) => ({ type: "put", key, value: "", lease }))) await apply(command);
+  const from = state.appliedLogId();
+  await write([BYSTANDER]);
+  for (const command of commands(lease)) await apply(command);
+  expect(await received("key", BYSTANDER, from)).toBe(1);
+  expect(await received("key", DOOMED[0]!, from)).toBe(1);
+  expect(state.kvVersions(BYSTANDER)).toHaveLength(2);
+});
+
+test("a deletion for which the history has no room restarts only the watches of what it has deleted", async () => {
+  const { state, apply, write, received } = await openWithBystander();
+  const keys = [...DOOMED.slice(1), "z/1"].map((key) => key.padEnd(1_000, "x"));
+  await apply({ type: "leaseAdd", lease: { ttlMs: 0 } });
+  const lease = state.appliedLogId();
+  for (const key of keys) await apply({ ...TXN, then: [{ type: "put", key, value: "", lease }] });
+  const from = state.appliedLogId();
+  await apply({ type: "leaseEnd", leases: [lease], isExpiry: false });
+  await write([keys[0]!]);
+  for (const key of keys.slice(0, 2)) expect(await received("key", key, from)).toBe("compacted");
+  for (const prefix of ["", "busy/77", "z/"]) expect(await received("prefix", prefix, from)).toBe("compacted");
+  expect(await received("key", BYSTANDER, from)).toBe(0);
+  expect(await received("prefix", "config/", from)).toBe(0);
+
+  await apply({ type: "kvPurge", keys: [keys.at(-1)!] });
+  expect(state.changesSince(from - 1, 1), "a purge erases a value whose deletion is in a gap").toMatchObject({
+    events: [{ record: null, erased: "record" }],
+  });
+});

@@ -7,17 +7,18 @@ import {
   type WaitTarget,
   type Watches,
 } from "@dister/model";
-import type {
-  ChangeEvent,
-  Clock,
-  LogId,
-  Scheduler,
-  StateReader,
-  WatchChanges,
-  WatchEvent,
-  WatchQuery,
-  WatchState,
-  WatchTarget,
+import {
+  type ChangeEvent,
+  type Clock,
+  type LogId,
+  logIdIndex,
+  type Scheduler,
+  type StateReader,
+  type WatchChanges,
+  type WatchEvent,
+  type WatchQuery,
+  type WatchState,
+  type WatchTarget,
 } from "@dister/types";
 import type { WaitingRead } from "@dister/types/api";
 import type { Self } from "../../cluster/identity/self.ts";
@@ -26,6 +27,7 @@ import type { Call } from "../../dispatch/call.ts";
 import { WeakValues } from "../../dispatch/shared.ts";
 import type { Reads } from "../../gateway/reads.ts";
 import {
+  isInGap,
   isWatched,
   isWatchedKey,
   putEvent,
@@ -231,7 +233,7 @@ export class MemberWatches {
       const start = logid;
       const searched = state.changesSince(start, SEARCHED_MAX, (key) => isWatchedKey(query.target, key));
       if (searched.compacted) return undefined;
-      const intact = searched.events.filter((event) => !isErased(event, query));
+      const intact = searched.events.filter((event) => !isErased(event, query, state));
       // Skipping an erased change would show a state that never existed. Only a display of recent changes can do without it.
       if (intact.length < searched.events.length && !query.recent) return undefined;
       for (const event of intact) {
@@ -278,8 +280,13 @@ function waitTargets({ target, records }: WatchQuery): WaitTarget[] {
   return target.type === "services" && records ? [target, { type: "machines" }] : [target];
 }
 
-/** Whether a purge has erased a value that the watch would receive with this change. */
-function isErased(event: ChangeEvent, { previous }: WatchQuery): boolean {
+/** Whether the history has lost something that the watch would receive with this change. */
+function isErased(event: ChangeEvent, { target, previous }: WatchQuery, state: StateReader): boolean {
+  if (event.type === "gap") {
+    // A key that is older than the gap was not deleted in it, even if its neighbors were.
+    const record = target.type === "key" ? state.kv(target.name) : undefined;
+    return isInGap(target, event) && (record === undefined || record.createIndex >= logIdIndex(event.logId));
+  }
   return event.type === "kv" && (event.erased === "record" || (event.erased === "previous" && previous));
 }
 

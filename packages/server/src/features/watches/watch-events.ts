@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { isAbsent, listed, redactNode, stateOf, viewInstance, viewSettings } from "@dister/model";
 import type {
   ChangeEvent,
+  ChangeGap,
   KvRecord,
   Lock,
   LockView,
@@ -17,7 +18,7 @@ import type {
   Writers,
 } from "@dister/types";
 
-export type WatchedEvent = Exclude<ChangeEvent, { type: "lease" }>;
+export type WatchedEvent = Exclude<ChangeEvent, { type: "lease" | "gap" }>;
 
 /** Returns whether a watch follows this change. */
 export function isWatched({ target, records }: WatchQuery, event: ChangeEvent): event is WatchedEvent {
@@ -39,6 +40,17 @@ export function isWatched({ target, records }: WatchQuery, event: ChangeEvent): 
 
 export function isWatchedKey(target: WatchTarget, key: string): boolean {
   return target.type === "key" ? key === target.name : target.type === "prefix" && key.startsWith(target.name);
+}
+
+const CHANGE_TYPES = { key: "kv", prefix: "kv", service: "service", services: "service", lock: "lock", locks: "lock" };
+
+/** Returns whether a gap can stand for a change of a target. */
+export function isInGap(target: WatchTarget, { of, ranges }: ChangeGap): boolean {
+  if (target.type === "members" || CHANGE_TYPES[target.type] !== of) return false;
+  if (target.type === "services") return true;
+  const { type, name } = target;
+  const isPrefix = type === "prefix" || type === "locks";
+  return ranges.some(([first, last]) => (first <= name && name <= last) || (isPrefix && first.startsWith(name)));
 }
 
 /** The events that a watch receives for a change. */

@@ -1,0 +1,51 @@
+import type { ChangeEvent, ChangeGap } from "@dister/types";
+
+/** Ranges of names with which a gap describes what was deleted. */
+const RANGES_MAX = 32;
+
+/** Whether an event only removes something. A small command can cause any number of these. */
+export function isDeletion(event: ChangeEvent): boolean {
+  switch (event.type) {
+    case "kv":
+      return event.record === null && event.erased !== "record";
+    case "lock":
+      return event.lock === null;
+    case "lease":
+      return event.lease === null;
+    case "service":
+      return event.instances.length === 0
+        ? event.service === null
+        : event.isExpiry === true || event.instances.every(({ instance }) => instance === null);
+    default:
+      return false;
+  }
+}
+
+export function withoutDeletedValue(event: ChangeEvent): ChangeEvent {
+  return event.type === "kv" ? { ...event, previous: null, erased: "previous" } : event;
+}
+
+/** The gaps that stand for the deletions of one entry. Leases need none, because no watch follows them. */
+export function gapsFor(deletions: readonly ChangeEvent[]): ChangeGap[] {
+  const named = deletions.filter((event) => "key" in event || "name" in event);
+  return [...Map.groupBy(named, ({ type }) => type)].map(([of, events]) => {
+    const names = events.map((event) => (event.type === "kv" ? event.key : event.name));
+    return { type: "gap", logId: events[0]!.logId, of, ranges: rangesOf(names.sort()) };
+  });
+}
+
+/** Divides sorted names where neighbors have least in common, so that a prefix between two deleted ones is in no range. */
+function rangesOf(names: readonly string[]): ChangeGap["ranges"] {
+  const shared = names.map((name, at) => sharedLength(name, names[at - 1] ?? ""));
+  const starts = [...names.keys()]
+    .sort((a, b) => shared[a]! - shared[b]!)
+    .slice(0, RANGES_MAX)
+    .sort((a, b) => a - b);
+  return starts.map((start, at) => [names[start]!, names[(starts[at + 1] ?? names.length) - 1]!]);
+}
+
+function sharedLength(a: string, b: string): number {
+  let length = 0;
+  while (length < a.length && a[length] === b[length]) length++;
+  return length;
+}

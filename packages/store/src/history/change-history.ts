@@ -1,6 +1,5 @@
 import { type ChangeEvent, type Changes, LIMITS, type LogId } from "@dister/types";
 import { contentBytes, textBytes } from "../core/ledger.ts";
-import { STATE_VERSION } from "../state-version.ts";
 import { gapsFor, isDeletion, withoutDeletedValue } from "./deletions.ts";
 
 /** Size of a part of the history. A row for each event would double the cost of a checkpoint. */
@@ -52,7 +51,7 @@ export class ChangeHistory {
   }
 
   /** Adds all events up to `throughLogId`, in log order. */
-  add(events: readonly ChangeEvent[], throughLogId: LogId, stateVersion = STATE_VERSION): void {
+  add(events: readonly ChangeEvent[], throughLogId: LogId, stateVersion = Number.POSITIVE_INFINITY): void {
     for (const event of events) this.#push(event);
     // A release with state version 1 can still open the database, and would overlook a gap.
     const hasTwoRooms = stateVersion >= 2;

@@ -1,7 +1,6 @@
 import { type KeyVersion, type KvRecord, LIMITS } from "@dister/types";
 import { contentBytes, type Ledger, type Owner, textBytes } from "../core/ledger.ts";
 import { RowMap, type Rows } from "../core/row-map.ts";
-import { STATE_VERSION } from "../state-version.ts";
 
 /** A record that an entry has replaced or deleted. */
 export interface SavedVersion extends Pick<KeyVersion, "untilIndex" | "untilMs"> {
@@ -56,7 +55,7 @@ export class KeyVersions {
   }
 
   /** Adds a record that was just replaced. */
-  add(record: KvRecord, untilIndex: number, untilMs: number, stateVersion = STATE_VERSION): void {
+  add(record: KvRecord, untilIndex: number, untilMs: number, stateVersion = Number.POSITIVE_INFINITY): void {
     const version = newVersion({ record, untilIndex, untilMs });
     const versions = this.#byKey.get(record.key)?.concat(version) ?? [version];
     this.#link(version);

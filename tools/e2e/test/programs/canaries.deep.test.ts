@@ -178,7 +178,7 @@ test.skipIf(!isInstalled("nginx") || !isInstalled("chromium"))(
     site.write("source/app/page.css", ".THE_RELEASE { color: green }");
     site.write("source/app/layout.js", "export default ({ children }) => <html><body>{children}</body></html>;");
     const build =
-      'cp -r ../../source/app ../../package.json . && sed -i "s/THE_RELEASE/$RELEASE/" app/page.* && npm run build';
+      'cp -r ../../source/app ../../package.json ../../next.config.mjs . && sed -i "s/THE_RELEASE/$RELEASE/" app/page.* && npm run build';
     const url = await site.serve(
       ["--cwd", "releases/$RELEASE", "--fetch", build, "--check", "/up", "--", "npm", "start"],
       2,

@@ -14,6 +14,8 @@ export type Change = "kv put" | "rollout" | "service restart" | "kv rollback";
 const SOAK = ["--soak", "6s"];
 /** Next.js is large, so its tests install it, and the workspace does not. */
 const NEXT = { next: "16.5.3", react: "19.3.1", "react-dom": "19.3.1" };
+/** By default, `next build` asks the npm registry for security updates. */
+const NEXT_CONFIG = "export default { experimental: { agentUpgrade: false } };";
 
 /** One machine of a test: a folder with a program, its `dister run`, and the nginx before it. It ends with the test. */
 export class Site {
@@ -90,6 +92,7 @@ export class Site {
   async installNext(): Promise<void> {
     const scripts = { build: "next build", start: "next start" };
     this.write("package.json", JSON.stringify({ private: true, scripts, dependencies: NEXT }));
+    this.write("next.config.mjs", NEXT_CONFIG);
     await this.execute(["npm", "install", "--no-audit", "--no-fund", "--prefer-offline"]);
   }
 

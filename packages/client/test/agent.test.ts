@@ -111,6 +111,34 @@ test("the signal of a request ends its wait for the instances", async () => {
   expect([await pending, await post({ signal: controller.signal })]).toEqual(["ABORT_ERR", "ABORT_ERR"]);
 });
 
+test("the option timeout of a request also covers its wait for the instances", async () => {
+  const { service, agent } = await scene([OK]);
+  service.failure = "silent";
+  const waiting = request("http://orders/", { agent, timeout: 300 }).end();
+  waiting.on("timeout", () => waiting.destroy(new Error("too late")));
+  service.clock.advance(300);
+  expect(await once(waiting, "error")).toMatchObject([{ message: "too late" }]);
+});
+
+test("a request that is aborted in the queue of an agent ends at once, and does not hold up later requests", async () => {
+  const { service, instances, post } = await scene(["never"], newAgent({ maxSockets: 1 }));
+  const [running, queued] = [new AbortController(), new AbortController()];
+  const results = [post({ signal: running.signal }), post({ signal: queued.signal }), post()];
+  await instances[0]!.got(1);
+  await service.wake();
+  queued.abort();
+  expect(await results[1]).toBe("ABORT_ERR");
+  running.abort();
+  await instances[0]!.got(2);
+});
+
+test("destroying an agent ends a request that has no connection yet", async () => {
+  const { agent, post, counts } = await scene([OK]);
+  const pending = post();
+  agent.destroy();
+  expect([await pending, counts()]).toEqual(["ECONNRESET", [0]]);
+});
+
 test("an agent chooses by the key of a request", async () => {
   const { client, counts } = await scene([OK, OK, OK]);
   const agent = client.httpAgent(newAgent(), {

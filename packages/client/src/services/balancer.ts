@@ -1,8 +1,8 @@
 import type { Selection } from "@dister/balance";
+import { DisterError } from "@dister/types";
 import type { Core } from "../connection/core.ts";
 import { Listeners } from "../connection/listeners.ts";
 import { assertFunction, assertOptions, checkedName, invalid } from "../connection/settings.ts";
-import { closedError } from "../connection/tasks.ts";
 import type { Instance } from "./instances.ts";
 import { BALANCE_POLICIES, type BalancePolicy } from "./instances.ts";
 import type { ServiceTable, ServiceTables } from "./service-table.ts";
@@ -38,8 +38,9 @@ export interface Balancer extends Disposable {
   readonly instances: readonly Instance[];
   /**
    * Calls a listener after each change of {@link instances}, until the returned function is called. If the listener returns a
-   * promise, such as that of `pool.end()`, the drain of each instance that has left the list waits for that promise. The next
+   * promise, the drain of each instance that has left the list waits for that promise. The next
    * call does not wait for it. Errors of the listener go to `onError` of the client.
+   * @see docs/guides/frameworks.md for a gRPC channel and a database pool.
    */
   onChange(listener: (instances: readonly Instance[]) => unknown): () => void;
   /**
@@ -74,7 +75,7 @@ export async function openBalancer(
   const list = new InstanceList(core, table, selection);
   let isOpen = true;
   const pick = (key?: string): Instance => {
-    if (!isOpen) throw closedError();
+    if (!isOpen) throw new DisterError("DISTER_ERR_CLOSED", { sent: false }, { message: "the balancer is closed" });
     return table.pick(selection, key).shown;
   };
   const close = (): void => {

@@ -55,7 +55,7 @@ export interface Registration extends AsyncDisposable {
   /** Whether the cluster has confirmed the instance, and its lease is valid. That can also be so during a drain. */
   readonly isRegistered: boolean;
   /**
-   * Resolves when callers can choose the instance: it is registered, and its checks have passed. Needs the right to read the service.
+   * Resolves when the instance is registered and its checks have passed, whatever its weight. Needs the right to read the service.
    * @throws the reason of the signal; DisterError `DISTER_ERR_CLOSED` if the registration drains or leaves first.
    */
   ready(options?: Pick<CallOptions, "signal">): Promise<void>;

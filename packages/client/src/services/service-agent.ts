@@ -32,6 +32,8 @@ interface Agent {
 interface AgentSettings extends RequestSettings, Agent {
   readonly core: Core;
   readonly tables: ServiceTables;
+  /** The requests that have not ended. The agent itself knows only those that have a socket or wait for one. */
+  readonly open: Set<AgentRequest>;
 }
 
 /** Milliseconds in which an instance must accept a connection. TCP repeats a lost first packet after one second. */
@@ -40,7 +42,7 @@ const CONNECT_MS = 2_500;
 const BALANCED = Symbol.for("dister.balanced");
 
 /** Changes the given agent, and returns it. */
-export function balanceAgent<Given extends object>(
+export function balanceAgent<Given extends { destroy(): void }>(
   core: Core,
   tables: ServiceTables,
   given: Given,
@@ -52,7 +54,12 @@ export function balanceAgent<Given extends object>(
     throw invalid("agent", typeof agent, "an Agent of node:http or node:https");
   if (BALANCED in agent) throw invalid("agent", "an agent that httpAgent() has returned", "a new Agent");
   const original = { defaultPort: agent.defaultPort, addRequest: agent.addRequest.bind(agent) };
-  const settings = { ...requestSettings(options), ...original, core, tables };
+  const settings = { ...requestSettings(options), ...original, core, tables, open: new Set<AgentRequest>() };
+  const destroy = given.destroy.bind(given);
+  given.destroy = () => {
+    for (const request of settings.open) request.destroy();
+    destroy();
+  };
   agent.addRequest = (request, target) => void new RoutedRequest(settings, request, target).run();
   return Object.assign(given, { [BALANCED]: true });
 }
@@ -87,18 +94,22 @@ class RoutedRequest {
 
   /** Never rejects: errors go to the request. */
   async run(): Promise<void> {
-    const { tables, defaultPort } = this.#settings;
-    const { host, port } = this.#target;
+    const { core, tables, defaultPort, open } = this.#settings;
+    const { host, port, timeout } = this.#target;
+    open.add(this.#request);
     let table: ServiceTable | undefined;
     try {
       if (Number(port) !== defaultPort)
         throw invalid("url", `${host}:${port}`, "the name of a service, without a port");
-      table = await acquireTable(tables, host!, this.#canceled.signal);
+      // Node.js measures `timeout` on the socket, which the request does not have yet.
+      const timer = timeout ? core.platform.clock.setTimer(timeout, () => this.#request.emit("timeout")) : undefined;
+      table = await acquireTable(tables, host!, this.#canceled.signal).finally(() => timer?.cancel());
       await this.#sendWithRetries(table);
     } catch (error) {
       // A destroyed request has its own error.
       this.#handOver(undefined, this.#request.destroyed ? undefined : error);
     } finally {
+      open.delete(this.#request);
       table?.release();
     }
   }
@@ -140,7 +151,12 @@ class RoutedRequest {
   /** Obtains a socket from the agent, and gives it to the request as soon as it is connected. */
   #connect(target: HttpOptions): Promise<void> {
     return new Promise((resolve, reject) => {
+      const { signal } = this.#canceled;
+      signal.throwIfAborted();
+      // A request can be canceled in the queue of the agent, which still gives it a socket later.
+      signal.onabort = () => reject(signal.reason);
       this.#request.onSocket = (socket, error) => {
+        if (signal.aborted) return void socket?.destroy();
         if (socket === undefined) return reject(error);
         this.#contactedMs = this.#settings.core.platform.clock.nowMs();
         this.#whenConnected(socket, target, (failure) => (failure ? reject(failure) : resolve(this.#handOver(socket))));
@@ -164,6 +180,5 @@ class RoutedRequest {
     const timer = this.#settings.core.platform.clock.setTimer(Math.min(timeout || CONNECT_MS, CONNECT_MS), expire);
     signal.addEventListener("abort", expire);
     socket.on("connect", end).on("error", end).on("close", expire);
-    if (signal.aborted) expire();
   }
 }

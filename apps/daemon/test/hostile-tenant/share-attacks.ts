@@ -181,7 +181,8 @@ const BY_RESOURCE = {
       };
       await sendAll(write, { count, atOnce: 2 });
       const bytes = await usedBy(target, "shop", "versionBytes");
-      expect(bytes).toBeGreaterThan(LIMITS.ownerVersionsBytesMax - 2 * largeValue.length);
+      // At the limit, the store removes half of the versions of deleted keys at once.
+      expect(bytes).toBeGreaterThan(LIMITS.ownerVersionsBytesMax / 2 - 2 * largeValue.length);
       expect(bytes).toBeLessThanOrEqual(LIMITS.ownerVersionsBytesMax);
     },
   },

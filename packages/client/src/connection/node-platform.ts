@@ -64,6 +64,7 @@ export const platform: Platform = {
   clusterWorker: () => cluster.worker?.id,
   onBodyEnd(body, listener) {
     try {
+      // `finished` also accepts a web stream, and does not read it.
       finished(body as unknown as NodeJS.ReadableStream, listener);
     } catch {
       // This runtime cannot observe a web stream without reading it.

@@ -30,7 +30,7 @@ export function onStopSignal(steps: StopSteps): () => void {
  */
 class StopSignals {
   readonly #participants = new Set<StopSteps>();
-  /** The listeners of the application, by their placeholders. */
+  /** Maps each placeholder to the application's signal listener that it replaces. */
   readonly #held = new WeakMap<Listener, Listener>();
   readonly #own: Record<StopSignal, Listener> = {
     SIGTERM: (...args) => void this.#stop("SIGTERM", args),

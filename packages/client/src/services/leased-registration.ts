@@ -50,7 +50,7 @@ export class LeasedRegistration implements Registration {
   readonly #checks: readonly CheckDefinition[];
   readonly #ttlMs: number;
   readonly #signalLimits: ReturnType<typeof checkedLimits> | undefined;
-  /** Of the configurations that follow rollouts. */
+  /** What each `config()` that takes part in rollouts reports about its version. */
   readonly #reports = new Map<object, ConfigReport>();
   /** Callers of `written`, each woken by the end of its scope. */
   readonly #waiting = new Set<Scope>();
@@ -58,7 +58,7 @@ export class LeasedRegistration implements Registration {
   readonly #awaitingUse = new Set<Scope>();
   #startId: string | undefined;
   #ownMeta: RegisterOptions["meta"];
-  /** With the reports; a new object after each change. */
+  /** The application's `meta` together with the reports. Each change creates a new object, so `!==` detects changes. */
   #meta: RegisterOptions["meta"];
   #task: Task | undefined;
   /** Ends the wait of `start`, with an error if the registration is refused; undefined afterwards. */
@@ -195,7 +195,7 @@ export class LeasedRegistration implements Registration {
     this.#pause?.end();
   }
 
-  /** Sets or removes the report of a configuration. */
+  /** Publishes in `meta` which version a `config()` uses or refuses. Undefined removes that report. */
   report(config: object, report: Omit<ConfigReport, "startId"> | undefined): void {
     if (report === undefined) this.#reports.delete(config);
     else this.#reports.set(config, { ...report, startId: this.startId });

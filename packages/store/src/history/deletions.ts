@@ -1,6 +1,6 @@
 import type { ChangeEvent, ChangeGap } from "@dister/types";
 
-/** Ranges of names with which a gap describes what was deleted. */
+/** A deletion that is too large for the history is stored as at most this many ranges of names. */
 const RANGES_MAX = 32;
 
 /** Whether an event only removes something. A small command can cause any number of these. */

@@ -129,7 +129,7 @@ export {
 export { lastInstancesWarning, machineServices } from "./services/machine-texts.ts";
 export {
   definitionOf,
-  forgets,
+  hasDeadline,
   instanceKey,
   isAbsent,
   isAdvertised,

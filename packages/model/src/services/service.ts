@@ -157,11 +157,9 @@ export function isForgotten(
   return nowMs - statusChangedAtMs >= Number(forget);
 }
 
-/** Whether {@link isForgotten} or {@link isLastResortOver} can select one of these instances of a service later. */
-export function forgets(service: Service, instances = service.node): boolean {
-  return instances.some(
-    (one) => one.lastResortUntilMs !== undefined || isForgotten(one, service, Number.POSITIVE_INFINITY),
-  );
+/** Whether {@link isForgotten} or {@link isLastResortOver} will become true for an instance if nothing but the time changes. */
+export function hasDeadline(instance: ServiceInstance, service: Pick<Service, "forget">): boolean {
+  return instance.lastResortUntilMs !== undefined || isForgotten(instance, service, Number.POSITIVE_INFINITY);
 }
 
 /** An instance as it was registered. */

@@ -141,6 +141,31 @@ describe("ProtectionWatch", () => {
     expect(bench.written).toHaveLength(2);
   });
 
+  it("an instance that waits for its removal does not make the periodic check read the other instances", async () => {
+    const bench = new Bench();
+    const passing = bench.service(0);
+    const watch = bench.watch();
+    const unreadable: Service = {
+      ...passing,
+      forget: "60000",
+      get node(): never {
+        throw new Error("the list of all instances was read");
+      },
+    };
+    const record = { ...passing, forget: "60000" };
+    const change = { type: "service", logId: 1, name: "web", service: record, previous: record } as const;
+    const instance = { ...passing.node[1]!, statusChangedAtMs: bench.clock.nowMs() + 1_000 };
+    watch.serviceChanged("web", unreadable, { ...change, instances: [{ id: "2", instance, previous: null }] });
+    await bench.pass(60_500);
+    expect(bench.written).toEqual([END]);
+    watch.serviceChanged("web", unreadable, {
+      ...change,
+      instances: [{ id: "2", instance: null, previous: instance }],
+    });
+    await bench.pass(10_000);
+    expect(bench.written).toEqual([END]);
+  });
+
   it("a stopped watch writes nothing", async () => {
     const bench = new Bench();
     bench.services = [bench.service(bench.clock.nowMs() + 1_000)];

@@ -1,5 +1,5 @@
 import {
-  forgets,
+  hasDeadline,
   instanceKey,
   isAway,
   isForgotten,
@@ -8,7 +8,7 @@ import {
   isProtectionOver,
   protectionOf,
 } from "@dister/model";
-import type { Clock, Logger, Service, ServiceChange, StateReader, Timer } from "@dister/types";
+import type { Clock, Logger, Service, ServiceChange, ServiceInstance, StateReader, Timer } from "@dister/types";
 import type { LeaderGateway } from "../../gateway/leader-timers.ts";
 
 const CHECK_MS = 1_000;
@@ -33,26 +33,22 @@ interface WatchParts {
 export class ProtectionWatch {
   readonly #parts: WatchParts;
   readonly #protected = new Map<string, Service>();
-  /** Services that forget critical instances, or did at some time since the last check. */
-  readonly #forgetting = new Map<string, Service>();
+  /** The instances that have a deadline, by the name of their service and their id. A check reads no other instances. */
+  readonly #withDeadline = new Map<string, { service: Service; instances: Map<string, ServiceInstance> }>();
   #timer: Timer;
   #stopped = false;
 
   constructor(parts: WatchParts) {
     this.#parts = parts;
-    for (const service of parts.state.services()) {
-      if (service.protectedMs > 0 || forgets(service)) this.serviceChanged(service.name, service);
-    }
+    for (const service of parts.state.services()) this.serviceChanged(service.name, service);
     this.#timer = parts.clock.setTimer(FIRST_CHECK_MS, () => void this.#check());
   }
 
   /** @param change - without it, all instances are read. */
   serviceChanged(name: string, service: Service | null, change?: ServiceChange): void {
     const { logger } = this.#parts;
-    const isSameTime = change?.service?.forget === change?.previous?.forget;
-    const changed = isSameTime ? change?.instances.flatMap(({ instance }) => instance ?? []) : undefined;
-    if (service === null) this.#forgetting.delete(name);
-    else if (this.#forgetting.has(name) || forgets(service, changed)) this.#forgetting.set(name, service);
+    if (service === null) this.#withDeadline.delete(name);
+    else this.#updateDeadlines(service, change);
     const was = this.#protected.get(name);
     if (service === null || service.protectedMs === 0) {
       this.#protected.delete(name);
@@ -71,18 +67,32 @@ export class ProtectionWatch {
     this.#timer.cancel();
   }
 
+  #updateDeadlines(service: Service, change: ServiceChange | undefined): void {
+    // A new `forget` of the service affects all its instances.
+    const isPartial = change !== undefined && change.service?.forget === change.previous?.forget;
+    const changed = isPartial ? change.instances : service.node.map((instance) => ({ id: instance.id, instance }));
+    const known = isPartial ? this.#withDeadline.get(service.name)?.instances : undefined;
+    const instances = known ?? new Map<string, ServiceInstance>();
+    for (const { id, instance } of changed) {
+      if (instance !== null && hasDeadline(instance, service)) instances.set(id, instance);
+      else instances.delete(id);
+    }
+    if (instances.size === 0) this.#withDeadline.delete(service.name);
+    else this.#withDeadline.set(service.name, { service, instances });
+  }
+
   async #check(): Promise<void> {
     const { state, gateway, logger, recheck } = this.#parts;
     for (const { name, node } of this.#protected.values()) {
       for (const { id, retained } of node) if (retained) recheck(instanceKey({ service: name, id }));
     }
-    for (const [name, service] of this.#forgetting) if (!forgets(service)) this.#forgetting.delete(name);
     const nowMs = gateway.logClock.nowMs();
-    const forgotten = [...this.#forgetting.values()].flatMap((service) =>
-      service.node
-        .filter((one) => isForgotten(one, service, nowMs))
-        .map(({ id }) => instanceKey({ service: service.name, id })),
+    const waiting = [...this.#withDeadline.values()].flatMap(({ service, instances }) =>
+      [...instances.values()].map((instance) => ({ service, instance })),
     );
+    const forgotten = waiting
+      .filter(({ service, instance }) => isForgotten(instance, service, nowMs))
+      .map(({ service, instance }) => instanceKey({ service: service.name, id: instance.id }));
     if (forgotten.length > 0) {
       logger.warn("removing instances that were critical for too long", {
         count: forgotten.length,
@@ -90,11 +100,11 @@ export class ProtectionWatch {
       });
     }
     const away = state.machines().filter(isAway);
-    const isWaiting = this.#protected.size + this.#forgetting.size + away.length > 0 || this.#parts.waitsForLogTime();
+    const isWaiting = this.#protected.size + waiting.length + away.length > 0 || this.#parts.waitsForLogTime();
     const isDue =
       forgotten.length > 0 ||
       away.some((machine) => isMachineForgotten(machine, nowMs)) ||
-      [...this.#forgetting.values()].some(({ node }) => node.some((one) => isLastResortOver(one, nowMs))) ||
+      waiting.some(({ instance }) => isLastResortOver(instance, nowMs)) ||
       [...this.#protected.values()].some((service) => isOver(service, nowMs));
     if (isDue || (isWaiting && gateway.logClock.untilLoggingMs() <= 0)) {
       await gateway.writeAsLeader({ type: "serviceStatus", changes: [] }).catch((error: unknown) => {

@@ -13,7 +13,7 @@ import {
   type Scheduler,
 } from "@dister/types";
 import { parseOrThrow } from "@dister/types/schemas";
-import { z } from "zod";
+import * as z from "zod";
 import type { Accounts } from "../dispatch/accounts.ts";
 import { CallAccount, SMALL_REPLY_BYTES } from "../dispatch/call-account.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";

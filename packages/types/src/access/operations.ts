@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { each, only } from "../base/permission.ts";
 import { jsonBody, operation } from "../schema/operation.ts";
 import { count, listOf, WrittenSchema } from "../schema/reply.ts";

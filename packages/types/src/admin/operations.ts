@@ -1,6 +1,6 @@
 // The names are for the audit trail: `operate` has no prefix.
 
-import { z } from "zod";
+import * as z from "zod";
 import { each, only } from "../base/permission.ts";
 import { SnapshotQuerySchema } from "../cluster/backup-schema.ts";
 import { NamesSchema, TransferSchema } from "../cluster/schemas.ts";

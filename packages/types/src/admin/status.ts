@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { OwnerUsageSchema } from "../access/share-schemas.ts";
 import { NodeInfoSchema } from "../cluster/schemas.ts";
 import { count, listOf } from "../schema/reply.ts";

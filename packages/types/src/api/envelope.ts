@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { ERRORS, type ErrorCode } from "../base/errors.ts";
 import { count, logid } from "../schema/reply.ts";
 

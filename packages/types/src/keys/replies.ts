@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { count } from "../schema/reply.ts";
 
 export const KeyRecordSchema = z

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { DisterError } from "../base/errors.ts";
 import { LIMITS } from "../base/limits.ts";
 import { parseOrThrow } from "../schema/problem.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { LeaseId } from "../base/ids.ts";
 import { each, leaseNeeds, only, type Permission } from "../base/permission.ts";
 import { jsonBody, operation } from "../schema/operation.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 
 export const count = z.int().min(0);
 export const logid = count.describe("Log id of the state or the write.");

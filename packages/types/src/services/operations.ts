@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { LIMITS } from "../base/limits.ts";
 import { each, leaseNeeds, type Permission } from "../base/permission.ts";
 import { jsonBody, operation } from "../schema/operation.ts";

@@ -1,6 +1,6 @@
 // A reply can be registered again, so the schemas of a registration describe it. Their output is the stored form.
 
-import { z } from "zod";
+import * as z from "zod";
 import { count, listOf, WrittenSchema } from "../schema/reply.ts";
 import type { BalanceExplanation } from "./balance.ts";
 import type { ServiceChecks } from "./checks.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { LIMITS } from "../base/limits.ts";
 import { chars } from "../schema/chars.ts";
 import { ConsistencySchema, integerText, maxStale, pageLimit, WAITING_READ } from "../schema/query.ts";

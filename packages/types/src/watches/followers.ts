@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { LIMITS } from "../base/limits.ts";
 import { each } from "../base/permission.ts";
 import { operation } from "../schema/operation.ts";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import type { Permission } from "../base/permission.ts";
 import { MemberSchema } from "../cluster/schemas.ts";
 import { KeyRecordSchema } from "../keys/replies.ts";

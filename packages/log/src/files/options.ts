@@ -24,9 +24,9 @@ export interface LogTuning {
 /** Defaults of {@link LogTuning}. */
 export const LOG_DEFAULTS: LogTuning = Object.freeze({
   entriesPerFile: 1_000_000,
-  fileBytesMax: 256 * MIB,
-  preallocateBytes: 16 * MIB,
-  cacheBytes: 16 * MIB,
+  fileBytesMax: 32 * MIB,
+  preallocateBytes: 4 * MIB,
+  cacheBytes: 8 * MIB,
   openFilesMax: 16,
 });
 

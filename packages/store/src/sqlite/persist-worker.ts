@@ -1,4 +1,5 @@
 import { parentPort, workerData } from "node:worker_threads";
+import type { RowChange } from "../core/table.ts";
 import { type Database, openForFilling, openForWriting, useWriteAheadLog } from "./database.ts";
 import type { PersistOptions, PersistReply, PersistRequest } from "./persister.ts";
 import { verifyDatabase } from "./row-reader.ts";
@@ -35,8 +36,16 @@ function handle(message: PersistRequest): Committed | undefined {
     opened ??= open();
     if (message === "commit") return commit(opened.writer);
     opened.writer.write(message);
+    free(message);
   }
   return undefined;
+}
+
+/** Frees this thread's copies of the rows at once. The garbage collector would let more than 30 MiB of them pile up. */
+function free(changes: readonly RowChange[]): void {
+  for (const cell of changes.flat()) {
+    if (cell instanceof Uint8Array && cell.byteLength > 0) (cell.buffer as ArrayBuffer).transfer(0);
+  }
 }
 
 function commit(writer: RowWriter): Committed {

@@ -1,5 +1,6 @@
 import { type DisterError, isDisterError, ROLE } from "@dister/types";
 import type { Config } from "@dister/types/schemas";
+import { shrinkHeap } from "@dister/types/system";
 import { parseCommandLine } from "./config/command-line.ts";
 import { fileWithSecret, loadConfig, unknownVariables } from "./config/config.ts";
 import { helpText } from "./config/help.ts";
@@ -7,7 +8,6 @@ import { warnSecretFlags } from "./config/secrets.ts";
 import { warnIfReadable } from "./config/tls-files.ts";
 import { EXIT, exitCodeOf, stoppedCodeOf } from "./exit-code.ts";
 import { type OpenLogger, openLogger } from "./logging/logger.ts";
-import { shrinkHeap } from "./machine/heap-size.ts";
 import { startNotifier } from "./machine/systemd.ts";
 import { type Outputs, openNode, type RunningNode } from "./node/node.ts";
 import { openTerminal } from "./offline/terminal.ts";

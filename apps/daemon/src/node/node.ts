@@ -1,6 +1,5 @@
 import { hostname } from "node:os";
 import { join } from "node:path";
-import { getHeapStatistics } from "node:v8";
 import { consoleFolder } from "@dister/console";
 import { NodeFileSystem } from "@dister/log/file-system";
 import { sleep, TurnScheduler } from "@dister/model";
@@ -20,9 +19,9 @@ import { readServiceFiles } from "../config/service-files.ts";
 import { TlsFiles } from "../config/tls-files.ts";
 import { rateLimitedLogger } from "../logging/rate-limited-logger.ts";
 import { agentPlace } from "../machine/agent-place.ts";
-import { lastingHeapBytes } from "../machine/heap-size.ts";
 import { hostStats, openFilesMax } from "../machine/host-stats.ts";
 import { machineNetwork } from "../machine/machine-network.ts";
+import { memoryBudget } from "../machine/memory.ts";
 import { DamagedStart } from "../offline/damaged-start.ts";
 import { assertFinished, dataFolders, LOCK_NAME } from "../offline/data-folders.ts";
 import { VERSION } from "../version.ts";
@@ -31,7 +30,7 @@ import { CertificateRenewal, type RenewedNode } from "./certificate-renewal.ts";
 import { Handshakes } from "./handshakes.ts";
 import type { KnownServer } from "./known-servers.ts";
 
-const HEAP_BYTES = lastingHeapBytes(getHeapStatistics().heap_size_limit);
+const MEMORY = memoryBudget();
 
 /** Longest wait of {@link createNode} for a node that founds a cluster alone; a full disk can prevent that. */
 const FOUNDING_MS = 10_000;
@@ -231,7 +230,7 @@ function memberOptions(config: Config, logger: Logger): Omit<NodeOptions, "api" 
     checks: checkOptions(config),
     agent: agentOptions(config, logger),
     secrets: { Secret: secretList(config.Secret), ClientSecret: secretList(config.ClientSecret) },
-    gateway: { stateBytesMax: config.State.bytesMax || HEAP_BYTES / 2 },
+    gateway: { stateBytesMax: config.State.bytesMax || MEMORY.stateBytes },
   };
 }
 
@@ -268,7 +267,7 @@ function apiOptions({ Api, Ports, Insecure, Tls }: Config): ApiOptions {
     requiresTokens: Tls.issuers.length > 0,
     port: Ports.api,
     consoleFolder: consoleFolder(),
-    heapBytes: HEAP_BYTES,
+    heapBytes: MEMORY.heapBytes,
     openFilesMax: openFilesMax(),
   };
 }

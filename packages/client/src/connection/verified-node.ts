@@ -4,12 +4,12 @@
 import { createPublicKey, verify } from "node:crypto";
 import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
-import type { IncomingMessage } from "node:http";
 import { Agent, type RequestOptions, request } from "node:https";
 import type { Duplex } from "node:stream";
 import { connect, type TLSSocket } from "node:tls";
 import { isLoopback, localNodeKeyPath } from "@dister/model";
 import { DisterError, memberProblem } from "@dister/types";
+import { lightFetch } from "@dister/types/system";
 import { isUnconnected } from "./http-transport.ts";
 import { invalid } from "./settings.ts";
 import { UNVERIFIED } from "./transport.ts";
@@ -75,25 +75,10 @@ export class VerifyingAgent extends Agent {
   }
 }
 
-/** Returns as much of `fetch` as the HTTP transport uses. The `fetch` of Node.js has no option for a CA. */
+/** Returns a function for the HTTP transport that sends requests only to a verified node. */
 export function verifiedFetch(trust: Trust): typeof fetch {
   const agent = new VerifyingAgent(trust);
-  return async (url, { method, headers, body = "", signal } = {}) => {
-    // Without the length, Node.js would send the body of a DELETE in a form that no server reads.
-    const allHeaders = { ...(headers as Record<string, string>), "content-length": Buffer.byteLength(body as string) };
-    const reply = await new Promise<IncomingMessage>((resolve, reject) => {
-      const options = { agent, method, headers: allHeaders, signal: signal ?? undefined };
-      request(url as string, options, resolve)
-        .on("error", reject)
-        .end(body);
-    });
-    const chunks = reply[Symbol.asyncIterator]();
-    const stream = new ReadableStream({
-      pull: (queue) => chunks.next().then(({ done, value }) => (done ? queue.close() : queue.enqueue(value))),
-      cancel: () => void reply.destroy(),
-    });
-    return new Response(stream, { status: reply.statusCode!, headers: reply.headers as Record<string, string> });
-  };
+  return lightFetch((url, options) => request(url, { ...options, agent }));
 }
 
 /** Reads the trust file for each connection, because the CA can be replaced and a machine can join again. */

@@ -1,7 +1,9 @@
-/** Clock, random numbers, Node.js version, and access to files. */
+/** Clock, random numbers, Node.js version, access to files, and HTTP requests. */
 
+export { lightFetch } from "./light-fetch.ts";
 export { assertNodeVersion } from "./node-version.ts";
 export { onDisk } from "./on-disk.ts";
 export { assertPrivatePath, type PathTrust, pathProblem, readPrivateFile } from "./private-path.ts";
+export { shrinkHeap } from "./shrink-heap.ts";
 export { systemClock } from "./system-clock.ts";
 export { systemRng } from "./system-rng.ts";

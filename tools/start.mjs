@@ -1,15 +1,16 @@
 // Runs a cluster of three nodes on this machine: `npm start`. With `--demo`: `npm run demo`.
-import { copyFileSync, existsSync, rmSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { resolve } from "node:path";
 import { install, nodeEnvironment, run } from "./toolchain.mjs";
 
 /** Where pnpm records that all dependencies are installed. Without it, the next `pnpm run` installs them. */
 const INSTALLED = "node_modules/.pnpm-workspace-state-v1.json";
 
+/** The programs come after the console, because their package contains its page. */
 const BUNDLERS = [
+  "apps/console/src/build-page.ts",
   "tools/ci/src/bundle-programs.ts",
   "tools/ci/src/bundle-libraries.ts",
-  "apps/console/src/build-page.ts",
 ];
 
 /** Runs one step after the other, until one fails. */
@@ -26,10 +27,10 @@ async function start() {
   if (code !== 0) return code;
   if (!isComplete) rmSync(INSTALLED, { force: true });
   console.log("bundling the programs, the client, and the console");
-  const codes = await Promise.all(BUNDLERS.map((script) => run("node", [script], env)));
-  if (codes.some(Boolean)) return codes.find(Boolean);
-  // There the commands of the packages look for what `pnpm build` makes.
-  for (const app of ["apps/cli", "apps/daemon"]) copyFileSync(`${app}/dist/bundled.js`, `${app}/dist/main.js`);
+  for (const script of BUNDLERS) {
+    const bundled = await run("node", [script], env);
+    if (bundled !== 0) return bundled;
+  }
   if (process.argv[2] === "--demo") return run("node", ["examples/demo/demo.mjs"], env);
   // Nothing stands between the terminal and the cluster, so that Ctrl-C is its own to answer.
   return run("node", ["apps/cli/bin/dister.js", "up", ...process.argv.slice(2)], env);

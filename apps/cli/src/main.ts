@@ -55,4 +55,4 @@ process.once("beforeExit", () => {
 // Without a listener, Node.js opens its debugger to every user of the machine.
 process.on("SIGUSR1", () => {});
 
-process.exitCode = await run(process.argv.slice(2), io);
+void run(process.argv.slice(2), io).then((code) => (process.exitCode = code));

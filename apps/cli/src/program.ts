@@ -35,7 +35,10 @@ const COMPLETION_MS = 1_000;
 /** Other names of subcommands, in every group. */
 const SYNONYMS: Readonly<Record<string, readonly string[]>> = { ls: ["list"], rm: ["delete", "remove"] };
 
-/** Builds the command line. `prepare` runs before the commands are added, because they inherit its settings. */
+/**
+ * Builds the command line. `prepare` runs before the commands are added, because they inherit its settings.
+ * Every command pays for all that this file imports, so a command loads large modules, above all zod, with `await import`.
+ */
 export function buildProgram(session: Session, prepare: (program: Command) => void): Command {
   const program = new Command("dister");
   prepare(program);

@@ -17,7 +17,7 @@ const WATCH_TIMEOUT_MS = 3_000;
 
 /** Options of {@link run}. */
 export interface RunOptions {
-  /** Path of the `disterd` script for `dister up` and the commands on stopped nodes; default: that of `@dister/daemon`. */
+  /** Path of the `disterd` script for `dister up` and the commands on stopped nodes; default: that of this package. */
   readonly daemon?: string;
 }
 
@@ -76,7 +76,7 @@ export async function run(argv: readonly string[], io: Io, options: RunOptions =
       async daemon(args) {
         exitCode = await runDaemonCommand(this.json ? [...args, "--json"] : args, io, options.daemon);
       },
-      daemonScript: async () => options.daemon ?? daemonScript(io),
+      daemonScript: () => options.daemon ?? daemonScript(),
       show,
     },
     (root) =>

@@ -12,7 +12,7 @@ import { run } from "../src/index.ts";
 import { Capture } from "./capture.ts";
 
 /** `dister`, bundled from its sources. */
-const MAIN = fileURLToPath(new URL("../dist/bundled.js", import.meta.url));
+const MAIN = fileURLToPath(new URL("../dist/dister.cjs", import.meta.url));
 const NODE_OPTIONS = "--conditions=@dister/source";
 
 const folder = mkdtempSync(join(tmpdir(), "dister-locks-"));

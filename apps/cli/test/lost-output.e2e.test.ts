@@ -9,7 +9,7 @@ import { type Client, connect } from "@dister/client";
 import { startTestNode } from "@dister/daemon/testing";
 import { beforeAll, describe, expect, test } from "vitest";
 
-const MAIN = fileURLToPath(new URL("../dist/bundled.js", import.meta.url));
+const MAIN = fileURLToPath(new URL("../dist/dister.cjs", import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), "dister-output-"));
 let url: string;
 let client: Client;

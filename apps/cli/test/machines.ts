@@ -11,7 +11,7 @@ import { run } from "../src/run.ts";
 import { Capture } from "./capture.ts";
 import { freeBase } from "./free-base.ts";
 
-export const DAEMON = fileURLToPath(new URL("../../daemon/dist/bundled.js", import.meta.url));
+export const DAEMON = fileURLToPath(new URL("../../daemon/dist/disterd.cjs", import.meta.url));
 /** Each test file that uses this has addresses of its own, so that a stopped node finds its ports again. */
 const NETWORK = `127.41.${Number(process.env["VITEST_POOL_ID"] ?? 0) % 250}`;
 

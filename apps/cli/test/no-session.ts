@@ -7,7 +7,7 @@ const nothing = (): Promise<void> => Promise.resolve();
 export const noSession: Session = {
   ...{ io: new Capture(), argv: [], json: false },
   ...{ read: nothing, write: nothing, run: nothing, follow: nothing, up: nothing, daemon: nothing },
-  daemonScript: async () => "",
+  daemonScript: () => "",
   beforeWrite: async () => undefined,
   show: () => {},
 };

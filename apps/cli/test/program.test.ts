@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import { startTestNode, type TestNode } from "@dister/daemon/testing";
 import { expect, onTestFinished, test } from "vitest";
 
-const MAIN = fileURLToPath(new URL("../dist/bundled.js", import.meta.url));
+const MAIN = fileURLToPath(new URL("../dist/dister.cjs", import.meta.url));
 
 function dister(...argv: string[]): { status: number | null; stdout: string; stderr: string } {
   const env = { ...process.env, DISTER_URL: "http://127.0.0.1:1" };

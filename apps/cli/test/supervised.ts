@@ -14,7 +14,7 @@ import { afterAll } from "vitest";
 import { run } from "../src/index.ts";
 import { Capture } from "./capture.ts";
 
-export const MAIN = fileURLToPath(new URL("../dist/bundled.js", import.meta.url));
+export const MAIN = fileURLToPath(new URL("../dist/dister.cjs", import.meta.url));
 /** Logs its start and its signals, and describes itself in each reply. */
 const PROGRAM = `
 const { NAME, FAILS, PORT, HOST } = process.env;

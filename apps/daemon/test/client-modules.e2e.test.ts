@@ -3,8 +3,8 @@ import { reservePorts, until } from "@dister/testing/system";
 import { expect, onTestFinished, test } from "vitest";
 import { TestFolder } from "../src/testing/test-folder.ts";
 
-/** The built packages, as they are installed: the bundle of other tests is one file. */
-const DISTERD = join(import.meta.dirname, "../bin/disterd.js");
+/** The build of the library, which imports each package by its name. The bundle runs the same modules, but hides their names. */
+const DISTERD = join(import.meta.dirname, "../dist/main.js");
 const PRINT_MODULES = `data:text/javascript,import { registerHooks } from "node:module";
   registerHooks({ resolve: (name, context, next) => (console.log("imported", name), next(name, context)) });`;
 

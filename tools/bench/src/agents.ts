@@ -9,7 +9,7 @@ import { parseArgs } from "node:util";
 import { connect } from "@dister/client";
 import { reservePorts, until } from "@dister/testing/system";
 import { createNode, type RunningNode } from "../../../apps/daemon/src/index.ts";
-import { cpuUsOf, rssMibOf, System } from "./systems.ts";
+import { cpuUsOf, memoryMibOf, System } from "./systems.ts";
 
 /** Measures an idle agent, and what many agents with checks cost the servers. Those are whole client nodes in this process. */
 const { values } = parseArgs({
@@ -23,8 +23,7 @@ const [agents, checks, seconds] = [Number(values.agents), Number(values.checks),
 /** The usual one of Consul's examples. */
 const INTERVAL_MS = 10_000;
 const STARTS_AT_ONCE = 10;
-/** As it is installed, because the bundle of the servers has another size. */
-const DISTERD = join(import.meta.dirname, "../../../apps/daemon/bin/disterd.js");
+const DISTERD = join(import.meta.dirname, "../../../apps/daemon/dist/disterd.cjs");
 
 const folder = mkdtempSync(join(tmpdir(), "dister-bench-"));
 const system = await System.dister("dister");
@@ -63,7 +62,9 @@ async function measureIdleAgent(): Promise<void> {
       return (await register().catch(() => undefined))?.ok === true;
     }, "the idle agent");
     const [percent] = await percentsOf([() => cpuUsOf(daemon.pid!)]);
-    console.log(`an idle agent: ${percent!.toFixed(2)} % of a core, ${rssMibOf(daemon.pid!).toFixed(0)} MiB`);
+    console.log(
+      `an idle agent: ${percent!.toFixed(2)} % of a core, ${memoryMibOf(daemon.pid!, "VmRSS").toFixed(0)} MiB`,
+    );
   } finally {
     daemon.kill();
     await ended;

@@ -1,20 +1,28 @@
-import { type ChildProcess, execFileSync, spawn } from "node:child_process";
+import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { reservePorts } from "@dister/testing/system";
+import { bundleDaemon, ROOT } from "../../ci/src/bundle-programs.ts";
 import { type BenchClient, HOST, HttpClient } from "./client.ts";
 import { EtcdClient } from "./etcd-client.ts";
 
-const ROOT = resolve(import.meta.dirname, "../../..");
 const NODES = 3;
 export const KEYS = 100_000;
 const READY_MS = 60_000;
 const PROBE = `--import=${new URL("./step-probe.ts", import.meta.url).href}`;
 
-type Command = (node: number, folder: string) => readonly [program: string, ...args: string[]];
+/** With these settings, an agent of Consul uses only loopback, and does not look for updates. */
+export const CONSUL_SETTINGS = [
+  "-disable-host-node-id",
+  "-bind=127.0.0.1",
+  "-client=127.0.0.1",
+  "-retry-interval=1s",
+].concat("-hcl=disable_update_check = true");
+
+type Command = (node: number, folder: string) => readonly string[];
 
 /** The nodes of a system on this machine, by default three. */
 export class System {
@@ -22,7 +30,7 @@ export class System {
   readonly connect: (port: number) => Promise<BenchClient>;
   /** Ports of the clients. */
   readonly ports: readonly number[];
-  /** The `Peers` of further nodes of dister. */
+  /** The addresses at which further nodes can join. */
   readonly peers: readonly string[];
   /** Number of keys over which a load is spread. */
   keys = KEYS;
@@ -48,9 +56,14 @@ export class System {
     for (const node of parts.ports.keys()) this.start(node);
   }
 
+  /** Returns the data folder of a node. */
+  folderOf(node: number): string {
+    return join(this.#folder, String(node));
+  }
+
   start(node: number): void {
-    const [program, ...args] = this.#command(node, join(this.#folder, String(node)));
-    this.#processes[node] = spawn(program, args, {
+    const [program, ...args] = this.#command(node, this.folderOf(node));
+    this.#processes[node] = spawn(program!, args, {
       stdio: args.includes(PROBE) ? ["ignore", "ignore", "ignore", "ipc"] : "ignore",
     });
   }
@@ -69,17 +82,19 @@ export class System {
       child.kill(signal);
       await exit;
     }
-    if (isEmptied) rmSync(join(this.#folder, String(node)), { recursive: true, force: true });
+    if (isEmptied) rmSync(this.folderOf(node), { recursive: true, force: true });
   }
 
   /**
    * @param options.root - a checkout with installed packages.
+   * @param options.program - the command that runs `disterd`; by default a new bundle of `root`.
    * @param options.firstFlags - for the first node.
    */
   static async dister(
     name: string,
     options: {
       root?: string;
+      program?: readonly string[];
       nodes?: number;
       connect?: System["connect"];
       firstFlags?: readonly string[];
@@ -87,7 +102,11 @@ export class System {
     } = {},
   ): Promise<System> {
     const { root = ROOT, nodes = NODES, connect = (port: number) => HttpClient.connect(port) } = options;
-    execFileSync(process.execPath, [join(root, "tools/ci/src/bundle-programs.ts")], { stdio: "inherit" });
+    const program = options.program ?? [
+      process.execPath,
+      ...(options.isProbed ? [PROBE] : []),
+      await bundleDaemon(join(root, "apps/daemon/dist"), { absWorkingDir: root }),
+    ];
     const ports = await reservePorts(3 * nodes);
     const peers = ports.slice(0, nodes).map((port) => `127.0.0.1:${port}`);
     return System.#ready(
@@ -97,9 +116,7 @@ export class System {
         ports: ports.slice(nodes, 2 * nodes),
         peers,
         command: (node, folder) => [
-          process.execPath,
-          ...(options.isProbed ? [PROBE] : []),
-          join(root, "apps/daemon/dist/bundled.js"),
+          ...program,
           ...[`--Name=node${node}`, `--MinNode=${nodes}`, `--Peers=${peers.join(",")}`, "--Ip=127.0.0.1"],
           ...[`--SavePath=${folder}`, `--LogPath=${folder}-log`, "--Listen=127.0.0.1", `--ApiHosts=${HOST}`],
           ...[`--RaftPort=${ports[node]}`, `--ApiPort=${ports[nodes + node]}`, `--ReplPort=${ports[2 * nodes + node]}`],
@@ -135,12 +152,12 @@ export class System {
     );
   }
 
-  /** With the timeouts that its guide recommends for production. It does not look for updates. */
+  /** With the timeouts that its guide recommends for production. */
   static async consul(connect: System["connect"]): Promise<System> {
     const ports = await reservePorts(3 * NODES);
     const settings = (node: number): string[] => [
       `ports { http = ${ports[node]}, serf_lan = ${ports[NODES + node]}, server = ${ports[2 * NODES + node]} }`,
-      ...["ports { serf_wan = -1, dns = -1 }", "disable_update_check = true", "performance { raft_multiplier = 1 }"],
+      ...["ports { serf_wan = -1, dns = -1 }", "performance { raft_multiplier = 1 }"],
       "limits { http_max_conns_per_client = 5000 }",
     ];
     return System.#ready(
@@ -148,10 +165,10 @@ export class System {
         name: "consul",
         connect,
         ports: ports.slice(0, NODES),
+        peers: [`127.0.0.1:${ports[NODES]}`],
         command: (node, folder) => [
           ...(["consul", "agent", "-server", `-bootstrap-expect=${NODES}`, `-node=node${node}`] as const),
-          ...[`-data-dir=${folder}`, "-disable-host-node-id", "-bind=127.0.0.1", "-client=127.0.0.1"],
-          ...[`-retry-join=127.0.0.1:${ports[NODES]}`, "-retry-interval=1s"],
+          ...[`-data-dir=${folder}`, `-retry-join=127.0.0.1:${ports[NODES]}`, ...CONSUL_SETTINGS],
           ...settings(node).map((setting) => `-hcl=${setting}`),
         ],
       }),
@@ -208,7 +225,12 @@ export class System {
   /** Resident memory of a node in MiB, by default of the one with most. */
   rssMib(node?: number): number {
     const processes = node === undefined ? this.#processes : [this.#processes[node]!];
-    return Math.max(...processes.map(({ pid }) => rssMibOf(pid!)));
+    return Math.max(...processes.map(({ pid }) => memoryMibOf(pid!, "VmRSS")));
+  }
+
+  /** The most resident memory that any node has had since its start, in MiB. */
+  peakMib(): number {
+    return Math.max(...this.#processes.map(({ pid }) => memoryMibOf(pid!, "VmHWM")));
   }
 
   async stop(): Promise<void> {
@@ -224,7 +246,7 @@ export function cpuUsOf(pid: number): number {
   return (Number(fields[11]) + Number(fields[12])) * 10_000;
 }
 
-/** Resident memory of a process in MiB. */
-export function rssMibOf(pid: number): number {
-  return Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, "utf8"))![1]) / 1024;
+/** Memory of a process in MiB: all that is resident, its peak, or the part that the process shares with no file. */
+export function memoryMibOf(pid: number, kind: "VmRSS" | "VmHWM" | "RssAnon"): number {
+  return Number(new RegExp(`${kind}:\\s+(\\d+)`).exec(readFileSync(`/proc/${pid}/status`, "utf8"))![1]) / 1024;
 }

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
-const MAIN = fileURLToPath(new URL("../../../apps/daemon/dist/bundled.js", import.meta.url));
+const MAIN = fileURLToPath(new URL("../../../apps/daemon/dist/disterd.cjs", import.meta.url));
 const WRONG_CLOCK = new URL("wrong-clock.ts", import.meta.url).href;
 const HANGING_SYNCS = new URL("hanging-syncs.ts", import.meta.url).href;
 

@@ -1,9 +1,11 @@
 // Bundles the client and the test nodes for the examples, after `npm start` has installed too little for `pnpm build`.
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "esbuild";
+import { ROOT } from "./bundle-programs.ts";
 
 await build({
-  absWorkingDir: join(import.meta.dirname, "../../.."),
+  absWorkingDir: ROOT,
   entryPoints: {
     "packages/client/dist/index": "packages/client/src/index.ts",
     "apps/daemon/dist/testing": "apps/daemon/src/testing/index.ts",
@@ -15,3 +17,5 @@ await build({
   external: ["ws", "@dister/client"],
   logLevel: "warning",
 });
+// Test nodes start this script.
+writeFileSync(join(ROOT, "apps/daemon/dist/main.js"), 'import "../../cli/bin/disterd.js";\n');

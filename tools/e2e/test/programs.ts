@@ -6,7 +6,7 @@ import { Child, type ChildOptions } from "@dister/testing/system";
 export const ROOT = join(import.meta.dirname, "../../..");
 export const EXAMPLES = join(ROOT, "examples");
 /** The command line that runs `dister`, from the bundle that is built before the tests. */
-export const DISTER = [process.execPath, join(ROOT, "apps/cli/dist/bundled.js")];
+export const DISTER = [process.execPath, join(ROOT, "apps/cli/dist/dister.cjs")];
 
 /** Servers are often installed in folders that only root has in its path. */
 const PATH = [process.env["PATH"] ?? "", "/usr/sbin", "/usr/local/sbin"].join(delimiter);

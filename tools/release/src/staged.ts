@@ -33,8 +33,8 @@ interface Entry {
 
 type Exports = Record<string, string | { "@dister/source": string; types: string; require?: { types: string } }>;
 
-/** Its bundle contains all its dependencies. */
-const CLIENT = "@dister/client";
+/** These packages contain all their dependencies in their bundles. */
+const BUNDLED = ["dister", "@dister/client"];
 
 /**
  * Puts all public packages, as they are built, side by side into an empty folder, as a workspace to publish. They have no types yet.
@@ -63,7 +63,7 @@ export async function stage(into: string, repository: string): Promise<Staged[]>
       bugs: `${repository}/issues`,
       exports: published(manifest.exports),
       ...{ scripts: undefined, devDependencies: undefined, imports: undefined },
-      ...(name === CLIENT ? { dependencies: undefined } : {}),
+      ...(BUNDLED.includes(name) ? { dependencies: undefined } : {}),
     };
     writeFileSync(join(folder, "package.json"), JSON.stringify({ ...manifest, ...common }, undefined, 2));
     const readme = readFileSync(join(folder, "README.md"), "utf8");
@@ -96,8 +96,9 @@ export async function addTypes(packages: readonly Staged[]): Promise<void> {
   mkdirSync(dist, { recursive: true });
   const declarations = mkdtempSync(join(dist, "types-"));
   try {
-    for (const one of packages) await writeDeclarations(one, declarations);
-    await Promise.all(packages.map((one) => copyTypes(one, declarations)));
+    const libraries = packages.filter(({ entries }) => entries.length > 0);
+    for (const one of libraries) await writeDeclarations(one, declarations);
+    await Promise.all(libraries.map((one) => copyTypes(one, declarations)));
   } finally {
     rmSync(declarations, { recursive: true });
   }

@@ -32,19 +32,6 @@ function start(file: string, env: Readonly<Record<string, string>>): Child {
   return child;
 }
 
-it("the line of the guide for installing, which the image also runs, installs both programs", async () => {
-  const text = (path: string): string => readFileSync(join(ROOT, path), "utf8");
-  const [line] = /^npm install --global .*$/m.exec(text("docs/guides/install.md"))!;
-  expect(text("examples/deploy/Containerfile")).toContain(line);
-  const prefix = join(work, "global");
-  await run("sh", ["-c", `${line} --prefix="${prefix}" --no-audit --no-fund --prefer-offline`], work);
-
-  const { version } = JSON.parse(text("apps/cli/package.json")) as { version: string };
-  const printed = ["dister", "disterd"].map((program) => run(join(prefix, "bin", program), ["--version"], work));
-  expect(await Promise.all(printed)).toEqual([`${version}\n`, `disterd ${version}\n`]);
-  expect(text("CHANGELOG.md")).toContain(`\n## ${version}\n`);
-});
-
 it("the guide for applications has only blocks that are run here", () => {
   expect(files).toEqual(["orders.mjs", "shop.mjs", "report.mjs", "shop.test.js", "failover.test.mts"]);
 });

@@ -86,13 +86,16 @@ describe.each(packages)("$name from a registry", (staged) => {
     expect(deadLinks(readme, REPOSITORY)).toEqual([]);
   });
 
-  it("runs its README's example in an empty project, also on Node.js 20 if it allows that", async () => {
-    const project = await projectOf(staged);
-    writeFileSync(join(project, "example.js"), readmeExample(folder));
-    for (const env of new Set([oldestNode(staged), registry.env])) {
-      expect((await run("node", ["example.js"], project, env)).trim()).not.toBe("");
-    }
-  });
+  it.runIf(staged.entries.length > 0)(
+    "runs its README's example in an empty project, also on Node.js 20 if it allows that",
+    async () => {
+      const project = await projectOf(staged);
+      writeFileSync(join(project, "example.js"), readmeExample(folder));
+      for (const env of new Set([oldestNode(staged), registry.env])) {
+        expect((await run("node", ["example.js"], project, env)).trim()).not.toBe("");
+      }
+    },
+  );
 });
 
 it.each(WITHOUT_ZOD)("%s installs no zod", async (name) => {
@@ -105,7 +108,10 @@ it.each(WITHOUT_ZOD)("%s installs no zod", async (name) => {
 // In one run, the compiler reads each version of a package only once, so projects with and without zod get separate runs.
 describe.each([
   ["without zod", packages.filter(({ name }) => WITHOUT_ZOD.includes(name))],
-  ["with zod or with dependencies of their own", packages.filter(({ name }) => !WITHOUT_ZOD.includes(name))],
+  [
+    "with zod or with dependencies of their own",
+    packages.filter(({ name, entries }) => entries.length > 0 && !WITHOUT_ZOD.includes(name)),
+  ],
 ])("the types of all entries of the packages %s", (_, group) => {
   it.each(["nodenext", "preserve"])("compile with --module %s, and without skipLibCheck", async (module) => {
     const files = [];
@@ -149,17 +155,7 @@ it.runIf(hasNode20)(
   },
 );
 
-it("dister is installed without a database, and names the daemon when it cannot fetch it", async () => {
-  const project = await projectOf(packages.find(({ name }) => name === "dister")!);
-  expect(readdirSync(join(project, "node_modules/.pnpm")).join()).not.toContain("better-sqlite3");
-  const offline = { ...registry.env, npm_config_offline: "true", npm_config_cache: join(project, "empty") };
-  const up = run("node", ["node_modules/dister/bin/dister.js", "up"], project, offline);
-  await expect(up).rejects.toThrow(
-    /^ERROR: cannot download @dister\/daemon@\S+: .*; to install it yourself, run npm install @dister\/daemon@\S+$/m,
-  );
-});
-
-it("npx dister up fetches the daemon and runs a cluster", async () => {
+it("npx dister up runs a cluster", async () => {
   const folder = mkdtempSync(join(work, "up-"));
   const args = ["--yes", "dister", "--json", "up", "--nodes", "1", "--base-port", String(await freeBase())];
   // A group of its own gets the signal as a whole, as from a terminal.
@@ -175,7 +171,6 @@ it("npx dister up fetches the daemon and runs a cluster", async () => {
     const reply = await Promise.race([ready, ended.then(() => Promise.reject(new Error(printed)))]);
     ({ api } = JSON.parse(reply).data.nodes[0]);
     expect((await fetch(`${api}/health/ready`)).status).toBe(200);
-    expect(printed).toMatch(/^downloading @dister\/daemon@\S+/m);
   } finally {
     if (child.exitCode === null) process.kill(-child.pid!, "SIGINT");
   }

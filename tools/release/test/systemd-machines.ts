@@ -16,7 +16,7 @@ import { dirname, join } from "node:path";
 import { Child, type Ended, eventually, until } from "@dister/testing/system";
 import { run } from "../src/run.ts";
 
-/** A Debian system with systemd, sudo, and nginx. `.ci/run deep` builds it. */
+/** A Debian system with systemd, sudo, git, and nginx. `.ci/run deep` builds it. */
 const DEBIAN_ROOT = process.env["DEBIAN_ROOT"] ?? "";
 /** The exit code of systemd-nspawn for a machine that wants to reboot. */
 const REBOOT = 133;

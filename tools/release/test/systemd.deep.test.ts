@@ -381,8 +381,8 @@ async function installPackages(work: string): Promise<string> {
   const [tarballs, local] = [join(work, "tarballs"), join(work, "local")];
   mkdirSync(tarballs);
   const files = await pack(await stage(work, "https://example.invalid/dister"), tarballs);
-  const options = ["--global", `--prefix=${local}`, "--no-audit", "--no-fund", "--prefer-offline"];
-  await run("npm", ["install", ...options, ...files, "zod@4"], work);
+  const needed = files.filter((file) => /dister-(client-)?\d[^/]*$/.test(file));
+  await run("npm", ["install", "--global", `--prefix=${local}`, "--offline", ...needed], work);
   cpSync(process.execPath, join(local, "bin/node"), { dereference: true });
   return local;
 }

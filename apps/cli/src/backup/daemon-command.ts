@@ -11,8 +11,8 @@ const DAEMON_CONFIG = 78;
  * Runs a command of `disterd` on a stopped node or a file, in this terminal. Only `disterd` can read logs and databases.
  * @returns the exit code; the output is complete.
  */
-export async function runDaemonCommand(args: readonly string[], io: Io, daemon?: string): Promise<ExitCode> {
-  const script = daemon ?? (await daemonScript(io));
+export function runDaemonCommand(args: readonly string[], io: Io, daemon?: string): Promise<ExitCode> {
+  const script = daemon ?? daemonScript();
   return new Promise((resolve, reject) => {
     const child = spawn(process.execPath, [script, ...args], {
       env: { ...io.env },

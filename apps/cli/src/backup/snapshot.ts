@@ -3,7 +3,6 @@ import { bytesText, countText, staleBackupText } from "@dister/model";
 import type { BackupHead } from "@dister/types/schemas";
 import { NewFile } from "../files/new-file.ts";
 import type { Reply } from "../terminal/output.ts";
-import { BackupCheck } from "./backup-check.ts";
 
 export interface SaveOptions {
   readonly file: string;
@@ -21,6 +20,7 @@ const OMITTED =
  *   backup, `DISTER_ERR_DISK_FULL`, `DISTER_ERR_DISK`; those of the client.
  */
 export async function saveSnapshot(client: Client, { file, force = false, consistency }: SaveOptions): Promise<Reply> {
+  const { BackupCheck } = await import("./backup-check.ts");
   const target = await NewFile.create(file, { force });
   try {
     const check = new BackupCheck();

@@ -11,7 +11,7 @@ import { exportToFile, exportToFolder, printExport } from "./export.ts";
 import { listFollowers } from "./followers.ts";
 import { SHOW_VALUES, type ShowFlag } from "./hidden.ts";
 import { rollBack, showDifference, showHistory } from "./history.ts";
-import { type ImportOptions, importKeys } from "./import.ts";
+import type { ImportOptions } from "./import.ts";
 import {
   deleteKeys,
   getRecord,
@@ -23,7 +23,6 @@ import {
   writeRawValue,
 } from "./kv.ts";
 import { PURGE, purgeAfter, purgeKeys } from "./purge.ts";
-import { runTransaction } from "./txn.ts";
 import { readValue } from "./value.ts";
 
 const YES = ["--yes", "Write at once; otherwise a terminal offers a rollout if a service follows the key"] as const;
@@ -263,8 +262,9 @@ function addTransfer(kv: Command, session: Session): void {
       examples("dister kv import config/shop --prefix shop/ --prune --dry-run", "gunzip < app.gz | dister kv import"),
     )
     .action((path: string, options: Omit<ImportOptions, "path">) =>
-      session.write(({ client, write }) => {
+      session.write(async ({ client, write }) => {
         assertNoRequestId(write);
+        const { importKeys } = await import("./import.ts");
         return importKeys(client, { path, ...options }, session);
       }),
     );
@@ -301,7 +301,10 @@ function addTxn(program: Command, session: Session): void {
       ),
     )
     .action((path: string, flag: ShowFlag) =>
-      session.write((connection) => runTransaction(connection, { path, ...flag }, session)),
+      session.write(async (connection) => {
+        const { runTransaction } = await import("./txn.ts");
+        return runTransaction(connection, { path, ...flag }, session);
+      }),
     );
 }
 

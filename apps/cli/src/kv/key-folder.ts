@@ -4,7 +4,6 @@ import { mkdir, readdir, readFile, realpath, stat, writeFile } from "node:fs/pro
 import { dirname, isAbsolute, join, relative, sep } from "node:path";
 import type { Value } from "@dister/client";
 import { DisterError, LIMITS } from "@dister/types";
-import { KeySchema, parseOrThrow } from "@dister/types/schemas";
 import { type ImportedKey, invalidInput, textOrBytes } from "./value.ts";
 
 /** Without the slash, `shop` would include the keys of `shopping/`. */
@@ -17,6 +16,7 @@ export function assertFolderPrefix(prefix: string): void {
  * @throws DisterError `DISTER_ERR_INVALID` for anything that cannot be read: skipping it would prune its key.
  */
 export async function* readFolder(folder: string, prefix: string): AsyncGenerator<ImportedKey> {
+  const { KeySchema, parseOrThrow } = await import("@dister/types/schemas");
   const root = await realpath(folder);
   async function* keysIn(path: string, start: string): AsyncGenerator<ImportedKey> {
     for (const entry of await readdir(path, { withFileTypes: true }).catch(fileError(path))) {

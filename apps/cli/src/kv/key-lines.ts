@@ -1,9 +1,10 @@
 import { isUtf8 } from "node:buffer";
-import { type DisterError, LIMITS } from "@dister/types";
-import { FlagsSchema, KeySchema, parseOrThrow } from "@dister/types/schemas";
+import type { Value } from "@dister/client";
+import { DisterError, LIMITS } from "@dister/types";
+import { Base64ValueSchema, FlagsSchema, KeySchema, parseOrThrow, ValueSchema } from "@dister/types/schemas";
 import type { Io } from "../terminal/io.ts";
 import { readJson } from "../terminal/json-text.ts";
-import { decodedValue, type ImportedKey, inputAt, invalidInput } from "./value.ts";
+import { type ImportedKey, inputAt, invalidInput } from "./value.ts";
 
 const LINE_BYTES_MAX = LIMITS.httpBodyBytesMax;
 const NEWLINE = 10;
@@ -37,6 +38,18 @@ function parseLine(line: Buffer, where: string): ImportedKey {
     value: decodedValue(fields, where),
     flags: parseOrThrow(FlagsSchema, flags, `flags (${where})`),
   };
+}
+
+/**
+ * Returns the value that an export or a transaction contains as text or in base64.
+ * @param where - place of the value in the input, for errors.
+ * @throws DisterError `DISTER_ERR_INVALID`.
+ */
+export function decodedValue({ value, encoding }: Readonly<Record<string, unknown>>, where: string): Value {
+  if (encoding === undefined) return parseOrThrow(ValueSchema, value, `value (${where})`);
+  if (encoding === "base64") return Buffer.from(parseOrThrow(Base64ValueSchema, value, `value (${where})`), encoding);
+  const got = JSON.stringify(encoding).slice(0, 80);
+  throw new DisterError("DISTER_ERR_INVALID", { field: `encoding (${where})`, got, allowed: "base64" });
 }
 
 function invalid(field: string, got: string): DisterError {

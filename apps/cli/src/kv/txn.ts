@@ -6,7 +6,8 @@ import { EXIT } from "../terminal/exit-code.ts";
 import { readJson } from "../terminal/json-text.ts";
 import { indented, type Reply } from "../terminal/output.ts";
 import { type ShowFlag, shownRecord } from "./hidden.ts";
-import { decodedValue, readInput } from "./value.ts";
+import { decodedValue } from "./key-lines.ts";
+import { readInput } from "./value.ts";
 
 /**
  * Sends a transaction. The exit code is `EXIT.conflict` if a comparison is false.

@@ -2,7 +2,6 @@ import { isUtf8 } from "node:buffer";
 import { createReadStream } from "node:fs";
 import type { Value } from "@dister/client";
 import { DisterError, LIMITS } from "@dister/types";
-import { Base64ValueSchema, parseOrThrow, ValueSchema } from "@dister/types/schemas";
 import type { Io } from "../terminal/io.ts";
 import { printable } from "../terminal/table.ts";
 
@@ -27,18 +26,6 @@ export function encoded<Fields extends { readonly value: Value }>(
   const { value } = fields;
   if (typeof value === "string") return { ...fields, value };
   return { ...fields, value: Buffer.from(value).toString("base64"), encoding: "base64" };
-}
-
-/**
- * The opposite of {@link encoded}, for input.
- * @param where - place of the value in the input, for errors.
- * @throws DisterError `DISTER_ERR_INVALID`.
- */
-export function decodedValue({ value, encoding }: Readonly<Record<string, unknown>>, where: string): Value {
-  if (encoding === undefined) return parseOrThrow(ValueSchema, value, `value (${where})`);
-  if (encoding === "base64") return Buffer.from(parseOrThrow(Base64ValueSchema, value, `value (${where})`), encoding);
-  const got = JSON.stringify(encoding).slice(0, 80);
-  throw new DisterError("DISTER_ERR_INVALID", { field: `encoding (${where})`, got, allowed: "base64" });
 }
 
 /**

@@ -1,7 +1,6 @@
 import { readFile } from "node:fs/promises";
 import type { Client } from "@dister/client";
 import { type Command, InvalidArgumentError } from "commander";
-import { writeBatches } from "../kv/import.ts";
 import { readApi } from "../session/connection.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
@@ -9,7 +8,6 @@ import { EXIT } from "../terminal/exit-code.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
 import { ConsulSource } from "./consul-source.ts";
-import { planKeys } from "./key-copies.ts";
 import { type Report, reportText } from "./report.ts";
 
 interface MigrateOptions {
@@ -32,6 +30,7 @@ export function addMigrate(program: Command, session: Session): void {
 /** Prints the report before the first write, and then writes the difference. */
 async function migrate(client: Client, options: MigrateOptions, session: Session): Promise<Reply> {
   const { io, json } = session;
+  const [{ planKeys }, { writeBatches }] = await Promise.all([import("./key-copies.ts"), import("../kv/import.ts")]);
   const source = new ConsulSource(options.fromConsul, await consulToken(options, io));
   const { keys, ...others } = await source.read();
   const { difference, refused, locked, batches } = await planKeys(client, keys);

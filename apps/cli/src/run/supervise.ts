@@ -17,7 +17,7 @@ import {
 } from "@dister/supervisor";
 import { codeOfSignal, StartError } from "@dister/supervisor/processes";
 import { DisterError } from "@dister/types";
-import { systemClock, systemRng } from "@dister/types/system";
+import { shrinkHeap, systemClock, systemRng } from "@dister/types/system";
 import { DAY_MS } from "../session/arguments.ts";
 import { type Connection, inheritedVariables } from "../session/connection.ts";
 import { currentFolder } from "../setup/linux-process.ts";
@@ -33,6 +33,8 @@ const PASSED_SIGNALS: readonly NodeJS.Signals[] = ["SIGHUP", "SIGQUIT", "SIGUSR1
 const ECHO_MS = 1_000;
 /** At the end, the reader of the output gets this long to take the rest. */
 const FLUSH_MS = 5_000;
+/** By this time, the first start has usually loaded and compiled all the code that it needs. */
+const SHRINK_AFTER_MS = 5_000;
 /** Variables of the unit, which point to the files of `dister run` itself. */
 const UNIT_VARIABLES = ["STATE_DIRECTORY", "CREDENTIALS_DIRECTORY"];
 
@@ -52,6 +54,7 @@ export async function supervise(request: RunRequest, { client, urls }: Connectio
   const ended = once(signal, "abort");
   // Neither the client nor a signal handler keeps Node.js running while there is no process and no port.
   using _alive = setInterval(() => {}, DAY_MS);
+  using _shrinking = setTimeout(shrinkHeap, SHRINK_AFTER_MS);
   using _signals = handleSignals(io, ending, launcher);
   using _claim = await claimInstance(request, urls);
 

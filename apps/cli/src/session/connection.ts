@@ -1,6 +1,11 @@
+import { accessSync, constants, existsSync } from "node:fs";
+import http from "node:http";
+import https from "node:https";
 import { hostname } from "node:os";
 import { type Client, type ClientOptions, connect as connectClient, type WriteOptions } from "@dister/client";
+import { localNodeKeyPath } from "@dister/model";
 import { DEFAULT_PORTS, isDisterError, LIMITS } from "@dister/types";
+import { lightFetch } from "@dister/types/system";
 import { InvalidArgumentError } from "commander";
 import type { Io } from "../terminal/io.ts";
 import { splitList } from "./arguments.ts";
@@ -20,6 +25,8 @@ export interface Connection {
   readonly write: WriteOptions;
 }
 
+const LOCAL_URL = `http://127.0.0.1:${DEFAULT_PORTS.api}`;
+const ROOT_TOKEN_PATH = "/etc/dister/root.token";
 const TOKEN_VARIABLE = /^DISTER_TOKEN(?:_FILE)?$/;
 /** Also matches the secrets of a node, such as `DISTER_SECRET`, which a shell that has started the node may still export. */
 const CREDENTIAL_VARIABLE = /^DISTER_(?!LOCK_)\w*(?:TOKEN|SECRET)/i;
@@ -34,7 +41,7 @@ const ROUNDS = 4;
 export function apiUrls(options: GlobalOptions, io: Io): readonly string[] {
   if (options.api !== undefined) return options.api;
   const text = io.env["DISTER_URL"] ?? "";
-  if (text === "") return [`http://127.0.0.1:${DEFAULT_PORTS.api}`];
+  if (text === "") return [LOCAL_URL];
   try {
     return readApi(text);
   } catch (error) {
@@ -51,8 +58,25 @@ export function connect(
   const onError = (error: Error) => isDisterError(error) && "fallback" in error.details && warn?.(error.message);
   // Most commands have one call, for which a WebSocket takes longer. They report outages themselves, but not a fallback.
   const defaults = { transport: "http", retries: ROUNDS * urls.length - 1, onError } as const;
-  const client = connectClient({ urls, timeoutMs, ...defaults, ...overrides }, { env, ...(warn && { warn }) });
+  const fetch = lightFetch((url, request) => (url.startsWith("https:") ? https : http).request(url, request));
+  const platform = { env: withRootToken(env, urls), fetch, ...(warn && { warn }) };
+  const client = connectClient({ urls, timeoutMs, ...defaults, ...overrides }, platform);
   return { client, urls, write: requestId === undefined ? {} : { requestId } };
+}
+
+/**
+ * Adds the root token that `dister init` has saved on this machine, unless the user has set a token variable, even an empty one.
+ * The token is used only if this user can read it, and only for the installed node, which the client verifies by its key.
+ */
+function withRootToken(env: Io["env"], urls: readonly string[]): Io["env"] {
+  const isSet = Object.entries(env).some(([name, value]) => TOKEN_VARIABLE.test(name) && value !== undefined);
+  if (isSet || urls.join() !== LOCAL_URL || !existsSync(localNodeKeyPath(DEFAULT_PORTS.api))) return env;
+  try {
+    accessSync(ROOT_TOKEN_PATH, constants.R_OK);
+    return { ...env, DISTER_TOKEN_FILE: ROOT_TOKEN_PATH };
+  } catch {
+    return env;
+  }
 }
 
 /** Returns the variables that a user's program inherits. It gets no credentials of dister, except the token with `--pass-token`. */

@@ -61,7 +61,7 @@ export interface Session {
   up(options: UpOptions): Promise<void>;
   /** Runs a command of `disterd` on a stopped node or a file. */
   daemon(args: readonly string[]): Promise<void>;
-  /** Path of the script of `disterd`, which is downloaded if necessary. */
-  daemonScript(): Promise<string>;
+  /** Returns the path of the script of `disterd`. */
+  daemonScript(): string;
   show(reply: Reply): void;
 }

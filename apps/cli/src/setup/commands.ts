@@ -32,7 +32,7 @@ export function addSetup(program: Command, session: Session): void {
     .addHelpText("after", examples("dister init", "dister init --dir ./node1 --address 127.0.0.1"))
     .action(async (options: InitOptions) => {
       const { init } = await import("./init.ts");
-      session.show(await init(options, io, await session.daemonScript()));
+      session.show(await init(options, io, session.daemonScript()));
     });
   program
     .command("invite")
@@ -79,7 +79,7 @@ export function addSetup(program: Command, session: Session): void {
         io.stderr.write("warning: other users can see this token; next time, pass it on standard input\n");
       const line = isArgument ? given : await readSecretInput("the join token", io);
       const token = line.trim().replace(/^dister join (<<< )?/, "");
-      session.show(await join({ ...options, token }, io, await session.daemonScript()));
+      session.show(await join({ ...options, token }, io, session.daemonScript()));
     });
   withWait(program.command("leave"))
     .description("Drain this machine, take it out of its cluster, and delete its node")

@@ -8,7 +8,7 @@ import type { Io } from "../terminal/io.ts";
 import { processesWith } from "./linux-process.ts";
 import { type Machine, setupError } from "./machine.ts";
 import { type Account, hasSystemd, System } from "./system.ts";
-import { USER, unitText } from "./unit.ts";
+import { DAEMON_SETTINGS, USER, unitText } from "./unit.ts";
 
 const UNIT_PATH = "/etc/systemd/system/disterd.service";
 /** Time limit for a node to start and catch up with its cluster. */
@@ -53,7 +53,7 @@ export class Service {
   /** Starts the node unless it runs, and resolves when it is ready. @throws DisterError `DISTER_ERR_CONFIG` with what it waits for. */
   async start(): Promise<void> {
     const machine = this.#machine;
-    const command = [process.execPath, this.#script, "--cfg", machine.paths.config];
+    const command = [process.execPath, ...DAEMON_SETTINGS.nodeFlags, this.#script, "--cfg", machine.paths.config];
     await machine.publishNodeKey();
     if (machine.isSystem && exists("/etc/systemd/system") && !exists(UNIT_PATH)) {
       const version = this.#hasSystemd ? await this.#system.systemdVersion() : undefined;
@@ -121,7 +121,8 @@ export class Service {
   #startInBackground(command: readonly string[]): void {
     const { log, data } = this.#machine.paths;
     const output = onDisk("write", log, () => openSync(log, "a", 0o600));
-    const options = { ...this.#account, env: this.#system.env, cwd: data, detached: true };
+    const env = { ...DAEMON_SETTINGS.environment, ...this.#system.env };
+    const options = { ...this.#account, env, cwd: data, detached: true };
     const child = spawn(command[0]!, command.slice(1), { ...options, stdio: ["ignore", output, output] });
     closeSync(output);
     child.on("error", ({ message }) => (this.#end = message));

@@ -1,6 +1,14 @@
 /** The user of the service. */
 export const USER = "dister";
 
+/** How `disterd` is started, so that it uses less memory. Neither setting has an effect once the process is running. */
+export const DAEMON_SETTINGS = {
+  /** V8 would let the young generation of its heap grow as if the process had the machine to itself. */
+  nodeFlags: ["--max-semi-space-size=4"],
+  /** The C library would keep a pool of freed memory for each thread. */
+  environment: { MALLOC_ARENA_MAX: "1" },
+} as const;
+
 /** An older systemd can miss the message of `systemd-notify`, and would then stop a healthy node. */
 const NOTIFY_VERSION_MIN = 246;
 
@@ -22,7 +30,9 @@ Type=${systemdVersion < NOTIFY_VERSION_MIN ? "exec" : "notify"}
 NotifyAccess=all
 # A large state can take minutes to load.
 TimeoutStartSec=30min
+# The flag of Node.js and this variable keep the node from holding on to memory that it does not need.
 ExecStart=${commandLine(command)}
+Environment=MALLOC_ARENA_MAX=${DAEMON_SETTINGS.environment.MALLOC_ARENA_MAX}
 # Reads certificates and service files again; a node that has neither would end.
 ExecReload=/bin/kill -HUP $MAINPID
 User=${USER}

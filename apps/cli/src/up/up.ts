@@ -50,7 +50,7 @@ export async function up(options: UpOptions, io: Io, daemon?: string): Promise<E
   for (const path of nodes.map(({ ports }) => localNodeKeyPath(ports.api)).filter(existsSync)) {
     warn(io, `because of ${path}, clients accept only the installed node at that port. Choose another --base-port`);
   }
-  const script = daemon ?? (await daemonScript(io));
+  const script = daemon ?? daemonScript();
   const endListening = onEnding(io, () => ending.abort());
   let isReady = false;
   const runs = nodes.map(async (node) => {

@@ -6,8 +6,8 @@ import { Child } from "@dister/testing/system";
 
 /** From the sources, this is the bundle that the tests of this repository build. */
 const DISTERD = import.meta.filename.endsWith(".ts")
-  ? join(import.meta.filename, "../../../dist/bundled.js")
-  : join(import.meta.filename, "../../bin/disterd.js");
+  ? join(import.meta.filename, "../../../dist/disterd.cjs")
+  : join(import.meta.filename, "../main.js");
 
 /** Reads lists of process ids. At the end of its input, it kills those of the last list and removes the folder. */
 const CLEANER = `

@@ -9,8 +9,8 @@ import type { CallerRequest } from "./caller.ts";
 import { CONSUL_PORT, consulDefinition, DNS_PORT, type SERVICES } from "./services.ts";
 
 const ROOT = join(import.meta.dirname, "../../../..");
-export const DAEMON = join(ROOT, "apps/daemon/dist/bundled.js");
-const CLI = join(ROOT, "apps/cli/dist/bundled.js");
+export const DAEMON = join(ROOT, "apps/daemon/dist/disterd.cjs");
+const CLI = join(ROOT, "apps/cli/dist/dister.cjs");
 
 /** A network namespace with a node from `dister init --dir` or `dister join --dir`, and with programs that know only that node. */
 export class Machine {

@@ -4,7 +4,7 @@ import { appendFileSync, closeSync, openSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
-export const CLI = fileURLToPath(new URL("../../../../apps/cli/dist/bundled.js", import.meta.url));
+export const CLI = fileURLToPath(new URL("../../../../apps/cli/dist/dister.cjs", import.meta.url));
 export const PROGRAM = fileURLToPath(new URL("program.ts", import.meta.url));
 
 /** A process of `dister`, or a program. */

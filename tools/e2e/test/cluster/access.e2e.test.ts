@@ -11,7 +11,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { writeCertificate } from "../../../../apps/daemon/test/certificates.ts";
 import { api, DaemonCluster } from "../../../../apps/daemon/test/daemons.ts";
 
-const DISTER = fileURLToPath(new URL("../../../../apps/cli/dist/bundled.js", import.meta.url));
+const DISTER = fileURLToPath(new URL("../../../../apps/cli/dist/dister.cjs", import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), "dister-access-"));
 const [cert, key, ca] = ["node.pem", "node-key.pem", "ca.pem"].map((name) => join(folder, name)) as [
   string,

@@ -8,7 +8,7 @@ import { writeCertificate } from "../../../../apps/daemon/test/certificates.ts";
 import { api, DaemonCluster, startDaemon } from "../../../../apps/daemon/test/daemons.ts";
 import { WriteLoad } from "../../../../apps/daemon/test/write-load.ts";
 
-const DISTER = fileURLToPath(new URL("../../../../apps/cli/dist/bundled.js", import.meta.url));
+const DISTER = fileURLToPath(new URL("../../../../apps/cli/dist/dister.cjs", import.meta.url));
 const CLIENT = "node4";
 
 interface Step {

@@ -30,7 +30,7 @@ describe.skipIf(!isInstalled("systemd-analyze"))("disterd.service", () => {
   const unit = (): string => {
     // Whether the program is there is not what is checked.
     const path = join(temporary, "disterd.service");
-    writeFileSync(path, text("disterd.service").replace("/usr/local/bin/disterd", process.execPath));
+    writeFileSync(path, text("disterd.service").replace("/usr/local/bin/node", process.execPath));
     return path;
   };
 

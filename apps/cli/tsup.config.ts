@@ -1,3 +1,0 @@
-import { defineConfig, library } from "../../tsup.base.ts";
-
-export default defineConfig(library("src/index.ts", "src/main.ts"));

@@ -1,0 +1,30 @@
+// Runs first in each bundle. A "part" is code that a program needs rarely or only in another thread, and that therefore has a file
+// of its own. The program opens all its parts now and reads them later. An open file stays readable, with the same content, after
+// npm has replaced or removed the package.
+
+import { fstatSync, openSync, readSync } from "node:fs";
+import { createRequire } from "node:module";
+import { fileURLToPath } from "node:url";
+import { compileFunction } from "node:vm";
+
+/** The bundler defines this as the file names of the parts, separated by spaces. They lie beside the bundle. */
+declare const PART_FILES: string;
+
+const pathOf = (file: string): string => fileURLToPath(new URL(file, import.meta.url));
+const descriptors = new Map(PART_FILES.split(" ").map((file) => [file, openSync(pathOf(file), "r")]));
+
+/** Returns the code of a part, as it was when this program started. */
+export function readPart(file: string): string {
+  const descriptor = descriptors.get(file)!;
+  const bytes = Buffer.alloc(fstatSync(descriptor).size);
+  readSync(descriptor, bytes, { position: 0 });
+  return bytes.toString();
+}
+
+/** Runs a part as a CommonJS module, and returns its exports. */
+export function loadPart(file: string): unknown {
+  const [filename, loaded] = [pathOf(file), { exports: {} }];
+  const run = compileFunction(readPart(file), ["module", "exports", "require", "__filename"], { filename });
+  run(loaded, loaded.exports, createRequire(filename), filename);
+  return loaded.exports;
+}

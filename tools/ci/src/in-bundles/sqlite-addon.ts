@@ -1,0 +1,31 @@
+// Takes the place of the module with which better-sqlite3 finds its native addon, in the bundle of `disterd`.
+
+import { readFileSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
+
+/** The bundler defines this URL, which may be relative to the bundle. The folder contains an addon for each platform. */
+declare const SQLITE_FOLDER: string;
+const PATH_KEY = "dister.sqliteAddon";
+
+let addon: object | undefined;
+
+/**
+ * The main thread loads the addon at the start of the node, and passes its path on to later threads. For a path that is already
+ * loaded, `dlopen` returns the same library without reading the disk, where npm may have replaced or removed the file.
+ */
+export function getBinding(): object {
+  if (addon !== undefined) return addon;
+  const path = (getEnvironmentData(PATH_KEY) as string | undefined) ?? addonPath();
+  setEnvironmentData(PATH_KEY, path);
+  const loaded = { exports: {} };
+  process.dlopen(loaded, path);
+  addon = loaded.exports;
+  return addon;
+}
+
+function addonPath(): string {
+  const isMusl = process.platform === "linux" && readFileSync("/proc/self/maps", "latin1").includes("/ld-musl-");
+  const file = `${isMusl ? "linuxmusl" : process.platform}-${process.arch}.node`;
+  return fileURLToPath(new URL(`${SQLITE_FOLDER}/${file}`, import.meta.url));
+}

@@ -1,0 +1,116 @@
+// The package `dister` as a machine gets it: one tarball, installed by the line of the guide, without a registry.
+
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { Child, eventually, until } from "@dister/testing/system";
+import { afterAll, expect, it, onTestFinished } from "vitest";
+import { freeBase } from "../../../apps/cli/test/free-base.ts";
+import { run } from "../src/run.ts";
+import { pack, ROOT, stage } from "../src/staged.ts";
+
+const textOf = (path: string): string => readFileSync(join(ROOT, path), "utf8");
+const [installLine] = /^npm install --global .*$/m.exec(textOf("docs/guides/install.md"))!;
+const { version } = JSON.parse(textOf("apps/cli/package.json")) as { version: string };
+
+const work = mkdtempSync(join(tmpdir(), "dister-programs-"));
+afterAll(() => rmSync(work, { recursive: true, force: true, maxRetries: 5 }));
+mkdirSync(join(work, "tarballs"));
+await pack(await stage(work, "https://example.invalid/dister"), join(work, "tarballs"));
+
+/** Installs the package below a new prefix, and returns that folder. */
+async function install(): Promise<string> {
+  const prefix = mkdtempSync(join(work, "prefix-"));
+  await run("sh", ["-c", `${installLine} --prefix="${prefix}" --offline --cache="${prefix}/cache"`], work);
+  return prefix;
+}
+
+const prefix = await install();
+const DISTER = join(prefix, "bin/dister");
+
+it("the line of the guide, which the image also runs, installs one package with both programs", async () => {
+  expect(textOf("examples/deploy/Containerfile")).toContain(installLine);
+  const manifests = readdirSync(join(prefix, "lib/node_modules"), { recursive: true, encoding: "utf8" });
+  expect(manifests.filter((file) => file.endsWith("package.json"))).toEqual(["dister/package.json"]);
+  const printed = ["dister", "disterd"].map((program) => run(join(prefix, "bin", program), ["--version"], work));
+  expect(await Promise.all(printed)).toEqual([`${version}\n`, `disterd ${version}\n`]);
+  expect(textOf("CHANGELOG.md")).toContain(`\n## ${version}\n`);
+});
+
+it("the package names the libraries that it contains, and all of them have a permissive license", () => {
+  const sections = readFileSync(join(prefix, "lib/node_modules/dister/dist/LICENSES.txt"), "utf8").split(/^-{80}\n/m);
+  const titles = sections.slice(1).map((section) => section.split("\n", 1)[0]!);
+  expect(titles.map((title) => title.split(" ")[0])).toEqual(expect.arrayContaining(["better-sqlite3", "pg", "zod"]));
+  expect(titles.filter((title) => !/\((MIT|ISC|0BSD|BSD-[23]-Clause|Apache-2\.0)\)$/.test(title))).toEqual([]);
+});
+
+/** Creates a secured cluster of one stopped node, and returns what is needed to start it and to call it. */
+async function stoppedNode() {
+  const folder = mkdtempSync(join(work, "node-"));
+  const base = await freeBase();
+  const init = [DISTER, "init", "--dir", folder, "--name=one", "--address=127.0.0.1", `--base-port=${base}`];
+  const { stdout, stderr } = await new Child(init, { env: { PATH: process.env["PATH"]! } }).ended;
+  const pid = Number(/started process (\d+)/.exec(stdout + stderr)![1]);
+  process.kill(pid, "SIGTERM");
+  await eventually(() => expect(readFileSync(join(folder, "disterd.log"), "utf8")).toContain('"msg":"stopped"'));
+  const variables = [...stdout.matchAll(/(DISTER_\w+)=(\S+)/g)].map(([, name, value]) => [name!, value!]);
+  const env = { PATH: process.env["PATH"]!, HOME: folder, ...Object.fromEntries(variables) };
+  return { folder, env: env as Record<string, string>, config: join(folder, "dister.json") };
+}
+
+function start(command: readonly string[], env: Readonly<Record<string, string>>): Child {
+  const child = new Child(command, { cwd: work, env });
+  onTestFinished(async () => void (await child.signal("SIGTERM")));
+  return child;
+}
+
+it("reading a key from a secured node loads neither zod nor the fetch of Node.js", async () => {
+  const { env, config } = await stoppedNode();
+  start([join(prefix, "bin/disterd"), "--cfg", config], env);
+  await eventually(() => run(DISTER, ["kv", "put", "color", "blue"], work, env));
+  const report = `process.on("exit", () => console.log([...Object.keys(globalThis), ...process.moduleLoadList].join()));`;
+  writeFileSync(join(work, "report.cjs"), report);
+  const loadedBy = (...args: string[]) => run(process.execPath, ["--require=./report.cjs", DISTER, ...args], work, env);
+  const printed = await loadedBy("kv", "get", "color");
+  expect(printed).toMatch(/^blue\n/);
+  expect(printed.match(/zod|undici/g)).toBeNull();
+  // The report does show zod where a command needs it.
+  expect(await loadedBy("snapshot", "save", "backup.dister")).toContain("zod");
+});
+
+it("a running node and a running dister run can use all their parts after npm has removed their package", async () => {
+  const { env, config } = await stoppedNode();
+  const dister = (...args: string[]) => run(DISTER, args, work, env);
+  const removed = await install();
+  const parts = readdirSync(join(removed, "lib/node_modules/dister/dist")).filter((file) => file.startsWith("part-"));
+  const node = start([join(removed, "bin/disterd"), "--cfg", config], env);
+  await eventually(() => dister("keypair", "create", "shop"));
+  await dister("env", "set", "shop", "COLOR=blue");
+  const program = ["--protocol=none", "--", "sh", "-c", 'echo "password: $PASSWORD" > seen; exec sleep 600'];
+  start([join(removed, "bin/dister"), "run", "shop", ...program], env);
+  await until(async () => (await dister("ps").catch(() => "")).includes("passing"));
+  await run("npm", ["uninstall", "--global", `--prefix=${removed}`, "--offline", "dister"], work);
+
+  // A driver that is loaded gets as far as the closed port.
+  const checkDatabase = async (type: string): Promise<void> => {
+    const instance = { host: "127.0.0.1", port: 1, user: "probe", interval: 100 };
+    writeFileSync(join(work, `${type}.json`), JSON.stringify([{ name: type, type, node: [instance] }]));
+    await dister("service", "add", `${type}.json`);
+    await expect.poll(() => dister("service", "checks", type).catch(String)).toMatch(/refused/i);
+  };
+  const uses: Record<string, () => Promise<unknown>> = {
+    "part-age-encryption.cjs": async () => {
+      await run("sh", ["-c", `echo tiger | ${DISTER} env set shop --secret PASSWORD --soak 6s`], work, env);
+      expect(readFileSync(join(work, "seen"), "utf8")).toBe("password: tiger\n");
+    },
+    "part-mysql2.cjs": () => checkDatabase("mysql"),
+    "part-pg.cjs": () => checkDatabase("pgsql"),
+    "part-signing.cjs": () => dister("cert", "rotate"),
+    // A purge writes a new database, with a new thread.
+    "part-store-worker.cjs": () => dister("kv", "purge", "shop/env", "--yes"),
+  };
+  expect(Object.keys(uses)).toEqual(parts);
+  for (const use of Object.values(uses)) await use();
+  expect(node.output).not.toMatch(/"level":"error"/);
+  expect((await node.signal("SIGTERM")).code).toBe(0);
+});

@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { api, DaemonCluster } from "./daemons.ts";
 
 const HAS_OPENSSL = spawnSync("openssl", ["version"]).status === 0;
-const GUIDE = readFileSync(new URL("../../../docs/guides/certificates.md", import.meta.url), "utf8");
+const GUIDE = readFileSync(new URL("../../../docs/guides/securing.md", import.meta.url), "utf8");
 
 test.runIf(HAS_OPENSSL)("nodes form a cluster and serve https with the OpenSSL commands of the guide", async () => {
   const folder = mkdtempSync(join(tmpdir(), "dister-own-ca-"));

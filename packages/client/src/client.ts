@@ -41,7 +41,7 @@ import { type WatchedState, watchState } from "./watches/watch-state.ts";
 
 /** Options of a choice by a node. */
 export interface BalanceOptions extends InstanceFilters, MetadataOptions {
-  /** Default: `weighted`. The policies are described in docs/guides/balancing.md. */
+  /** Default: `weighted`. The policies are described in docs/guides/services.md. */
   readonly policy?: BalancePolicy;
   /** Required for policy `hash`, invalid for others. 1 to 1,024 characters. */
   readonly key?: string;

@@ -51,7 +51,7 @@ export type InstanceChecks = ServiceChecks["instances"][number];
 /** A choice among the instances of a service, with its reasons. */
 export interface BalanceExplanation extends FromApi<api.BalanceExplanation> {}
 
-/** How an instance is chosen; see docs/guides/balancing.md. */
+/** How an instance is chosen; see docs/guides/services.md. */
 export type BalancePolicy = Renamed<api.BalancePolicy, typeof VALUES>;
 
 /** The names of all policies, with the default first. */

@@ -22,7 +22,7 @@ export interface KeepingComponents extends MemoryComponents {
 }
 
 /**
- * A relay that lets the agent of a client node work through an outage (docs/guides/agents.md). It is in one of three states:
+ * A relay that lets the agent of a client node work through an outage (docs/reference/agents.md). It is in one of three states:
  *
  * - Connected, and nothing is kept: servers answer all requests, and briefings keep the memory current.
  * - Cut off: the memory answers the requests about this machine, and keeps the writes among them.

@@ -1,4 +1,4 @@
-// The rules of machines: which instances are on a machine, and which agent may have it (docs/guides/agents.md).
+// The rules of machines: which instances are on a machine, and which agent may have it (docs/reference/agents.md).
 
 import {
   type AgentClaim,

@@ -1,6 +1,6 @@
 // What happens to an instance when the cluster stops hearing of it: the lease of its agent ends, its own lease expires, or a `ttl`
 // check gets no report. Each of these can be the fault of the agent or the network alone, and they come and go in any order.
-// One rule covers them all (docs/guides/agents.md): an instance that was in use when it fell silent is the last resort of its
+// One rule covers them all (docs/reference/agents.md): an instance that was in use when it fell silent is the last resort of its
 // service, until it passes again, until it is seen to fail, or until its time is over.
 
 import { isAbsent, isHealthy } from "@dister/model";

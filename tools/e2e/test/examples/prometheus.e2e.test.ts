@@ -125,7 +125,7 @@ const TROUBLES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 
 /** Blocks of the guide that relabel services, each under the line before it. */
 function relabelling(): { readonly about: string; readonly block: string }[] {
-  const text = readFileSync(here("../docs/guides/prometheus.md"), "utf8");
+  const text = readFileSync(here("../docs/guides/operating.md"), "utf8");
   const section = text.slice(text.indexOf("## Discovering services"), text.indexOf("## Alerts"));
   return [...section.matchAll(/^(.+)\n\n```yaml\n([\s\S]*?)```/gm)].map(([, about, block]) => ({
     about: about!,
@@ -188,7 +188,7 @@ describe.skipIf(!hasPromtool)("the relabelling of the guide, as promtool does it
     const blocks = relabelling();
     const outcomes = await Promise.all(blocks.map(({ block }, number) => scraped(block, number)));
     expect(Object.fromEntries(blocks.map(({ about }, i) => [about, outcomes[i]]))).toEqual({
-      "Every node serves the list of services, also a [client node](roles.md#a-client) on the machine of Prometheus:": [
+      "Every node serves the list of services, so Prometheus can ask the node on its own machine:": [
         "https://127.0.0.1:8443/metrics is 127.0.0.1:8443 of shop",
       ],
       "Select services by name:": [

@@ -13,7 +13,7 @@ const EXPRESS: Program = { name: "Express", command: [process.execPath, "shop.mj
 const PROGRAMS: Program[] = [EXPRESS, { name: "Python", command: ["python3", "shop.py"] }];
 const CHANGES = 20;
 const MACHINES = 3;
-const MIN_WAIT = /`--min-wait (\w+)`/.exec(guide("haproxy.md"))![1]!;
+const MIN_WAIT = /`--min-wait (\w+)`/.exec(guide("consul-tools.md"))![1]!;
 /** A soak must be at least as long as the interval and the time limit of a check together. */
 const RUN = ["--check-interval", "500ms", "--check-timeout", "2500ms", "--min-wait", MIN_WAIT];
 const SHORT_SOAK = ["--soak", "3s"];

@@ -101,7 +101,7 @@ export class Stage {
     const [port] = await reservePorts(1);
     const { dnsPorts } = this.#cluster;
     const config = /<<EOF\n(resolvers .*?)EOF/s
-      .exec(guide("haproxy.md"))![1]!
+      .exec(guide("consul-tools.md"))![1]!
       .replace(/:860(\d)/g, (_, node: string) => `:${dnsPorts[Number(node) % dnsPorts.length]}`)
       .replace(":8080", `:${port}`)
       .replace("_web.", `_${this.service}.`);

@@ -39,7 +39,7 @@ import { type WatchOptions, watch } from "./watches/watch.ts";
 import type { WatchChange, WatchEvent, Watched } from "./watches/watch-events.ts";
 import { type WatchedState, watchState } from "./watches/watch-state.ts";
 
-/** Options of a choice by a node. */
+/** Options of `balance`, `balanceMany`, and `explainBalance`, which ask a node to choose instances. */
 export interface BalanceOptions extends InstanceFilters, MetadataOptions {
   /** Default: `weighted`. The policies are described in docs/guides/balancing.md. */
   readonly policy?: BalancePolicy;
@@ -52,17 +52,22 @@ const BALANCE_OPTIONS = [...CHOICE_OPTIONS, "key", ...METADATA_OPTIONS] as const
 /** Readiness of a node. `ready`: it serves reads and writes, otherwise `reason` is set. `leader`: an id, null if unknown. */
 export type HealthReport = OperationReply<"node.ready">;
 
-/** State of a node and its view of the cluster. Only that of a client node has the field `client`. */
+/** The state of a node and its view of the cluster. The field `client` is present only for a client node. */
 export type NodeStatus = OperationReply<"cluster.status">;
 
 /**
  * The API of a cluster.
  *
- * Every method retries retryable errors within `timeoutMs`, at the next URL or after a growing delay. Every error is a
- * DisterError: with the code of the reply; without a reply, `DISTER_ERR_PEER_UNREACHABLE` or `DISTER_ERR_TIMEOUT`;
- * `DISTER_ERR_MESSAGE` for a reply that is not from dister; `DISTER_ERR_UNKNOWN_OUTCOME` for a write that may have been
- * applied; `DISTER_ERR_INVALID` for what is refused before sending; `DISTER_ERR_CLOSED`. Only an abort rejects with the reason of
- * the signal. docs/reference/errors.md has all codes.
+ * Every method retries retryable errors within `timeoutMs`, at the next URL or after a growing delay. An aborted call rejects
+ * with the reason of its signal. Every other error is a DisterError, with one of these codes:
+ * - the code in the node's reply;
+ * - `DISTER_ERR_PEER_UNREACHABLE` or `DISTER_ERR_TIMEOUT` if no reply arrived;
+ * - `DISTER_ERR_MESSAGE` if the reply did not come from dister;
+ * - `DISTER_ERR_UNKNOWN_OUTCOME` if a write may have been applied;
+ * - `DISTER_ERR_INVALID` if the arguments were refused before sending;
+ * - `DISTER_ERR_CLOSED` if the client is closed.
+ *
+ * docs/reference/errors.md lists all codes.
  */
 export interface Client extends Namespace, AsyncDisposable {
   readonly state: ConnectionState;
@@ -84,11 +89,14 @@ export interface Client extends Namespace, AsyncDisposable {
   /** Returns the newest audit records of one server, newest first; needs the right `admin`. */
   audit(options?: CallOptions): Promise<AuditView[]>;
   /**
-   * Registers a server of this process as an instance, and again whenever the cluster has lost it. Resolves when it is registered,
-   * or after at most two seconds without a cluster; it then goes on in the background. Needs `service:write` for the name, and `checks`
-   * for a check at loopback or at another address than that of the instance. Under `dister run` of the same service, it
-   * registers nothing, and the result stands for the instance of `dister run`.
-   * @throws DisterError `DISTER_ERR_INVALID`, `DISTER_ERR_DENIED`. After the start, these go to `onError`.
+   * Registers a server of this process as an instance, and registers it again whenever the cluster has lost it. Resolves when the
+   * instance is registered. If the cluster is unreachable, it resolves after at most two seconds and keeps trying in the
+   * background.
+   *
+   * Needs `service:write` for the name, and the right `checks` if a check targets loopback or an address other than the
+   * instance's. Under `dister run` of the same service, it registers nothing, and the result represents the instance that
+   * `dister run` registered.
+   * @throws DisterError `DISTER_ERR_INVALID`, `DISTER_ERR_DENIED`. Once the call has resolved, these errors go to `onError`.
    */
   register(name: string, server: ListeningServer | BoundAddress, options?: RegisterOptions): Promise<Registration>;
   /**
@@ -106,15 +114,16 @@ export interface Client extends Namespace, AsyncDisposable {
     watched: Target,
     options?: Pick<WatchOptions, "signal">,
   ): AsyncGenerator<WatchedState<WatchChange<Target>>, void>;
-  /** Returns who follows a key or a service, at all members. */
+  /** Returns the subscribers of a key or a service, collected from all members. */
   followers(followed: Followed, options?: CallOptions): Promise<FollowerList>;
   /**
-   * The `fetch` of the platform, except that the host of a URL is the name of a service: `fetch("http://orders/items/7")`. It
-   * chooses an instance in this process, and tries another one where that is safe. It can be passed on without its client.
+   * Works like the global `fetch`, except that the host of a URL is the name of a service: `fetch("http://orders/items/7")`. It
+   * chooses an instance in this process, and retries at another instance when that is safe. The function is bound, so you can
+   * pass it around.
    * @throws DisterError as {@link Balancer.pick}, and the errors of `fetch`.
    */
   readonly fetch: typeof globalThis.fetch;
-  /** Returns a `fetch` like that of the client, with filters, another policy, or other retries. */
+  /** Returns a function like `client.fetch`, with its own filters, policy, or number of retries. */
   createFetch(options?: FetchOptions): typeof globalThis.fetch;
   /**
    * Changes a new `Agent` of `node:http` or `node:https` so that the host of each URL is the name of a service, and returns that
@@ -123,8 +132,8 @@ export interface Client extends Namespace, AsyncDisposable {
    */
   httpAgent<Agent extends { destroy(): void }>(agent: Agent, options?: RequestOptions): Agent;
   /**
-   * Follows a service, to choose its instances without a request. Resolves when they are known, and otherwise after `timeoutMs`
-   * with a balancer that has none until the cluster answers.
+   * Returns a balancer, which watches a service and chooses instances without asking a node each time. Resolves when the
+   * instances are known, or else after `timeoutMs`; the balancer is then empty until the cluster answers.
    */
   balancer(name: string, options?: BalancerOptions): Promise<Balancer>;
   /**
@@ -156,27 +165,24 @@ export interface Client extends Namespace, AsyncDisposable {
    * An interrupted transfer rejects. To verify the file, compare its last 32 bytes with the SHA-256 of the rest.
    */
   snapshot(options?: SnapshotOptions): Promise<SnapshotDownload>;
-  /**
-   * Requests a transfer of leadership to the member with the id `to`, or to one that the leader chooses; returns its
-   * id.
-   */
+  /** Asks the leader to hand over to the member with the id `to`, or to a member of its choice. Returns the id of that member. */
   transferLeadership(to?: string, options?: WriteOptions): Promise<string>;
   /**
-   * Raises the state version of the cluster to that of its members, and returns it. No member can go back to an older release
-   * afterwards.
+   * Raises the state version of the cluster to the version that all members support, and returns it. No member can go back to an
+   * older release afterwards.
    * @throws DisterError `DISTER_ERR_STATE_VERSION` while a member is not upgraded or not connected.
    */
   finishUpgrade(options?: WriteOptions): Promise<number>;
   /**
-   * Ends all that this client has begun: watches, campaigns, registrations, leases, locks, and calls. Work under a lock gets its
-   * abort first, and up to `timeoutMs` to end. Never rejects.
+   * Ends everything that this client has started: watches, campaigns, registrations, leases, locks, and calls. Functions that run
+   * under a lock are aborted first, and get up to `timeoutMs` to return. Never rejects.
    */
   close(): Promise<void>;
 }
 
 /**
- * Creates a client. It connects when it is first used, and keeps the process alive only while a call or a watch waits, or it has
- * a lease. One WebSocket has all calls, watches, and renewals; only snapshots and large calls use HTTP.
+ * Creates a client. It connects when it is first used, and keeps the process alive only while a call or a watch is waiting, or
+ * while it holds a lease. All calls, watches, and renewals share one WebSocket; only snapshots and large calls use HTTP.
  * @param components - replaces parts of the platform, for tests and simulations.
  * @throws DisterError `DISTER_ERR_INVALID` with the name of the option.
  */
@@ -241,7 +247,7 @@ function clientMethods(core: Core): Omit<Client, "state" | "close" | typeof Symb
   };
 }
 
-/** A node that is not ready sends its report with an error. */
+/** Extracts the readiness report from the error reply of a node that is not ready. Rethrows any other error. */
 function unreadyReport(error: unknown): HealthReport {
   const report = error instanceof ReplyError ? (error.data as HealthReport | null | undefined) : undefined;
   if (typeof report?.ready !== "boolean") throw error;

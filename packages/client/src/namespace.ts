@@ -21,8 +21,8 @@ import { type WatchOptions, watch } from "./watches/watch.ts";
 import type { WatchEvent, WatchedName } from "./watches/watch-events.ts";
 
 /**
- * The keys and locks with a prefix. Names in arguments and results are relative to it; errors have the full names. A `fence` and the
- * id of a lease are valid in every namespace.
+ * A view of the keys and locks under a prefix. Names in arguments and results are relative to the prefix; errors show the full
+ * names. A `fence` and the id of a lease are valid in every namespace.
  */
 export interface Namespace {
   readonly kv: KvClient;
@@ -39,22 +39,22 @@ export interface Namespace {
    */
   withLock<T>(name: string, work: LockedWork<T>, options?: LockOptions): Promise<T>;
   /**
-   * Takes part in an election, which is a lock, and calls `lead` each time that this process wins it. The process leads until
-   * the signal aborts, also after `lead` has returned. It then campaigns again, as it does after an error of `lead`.
+   * Takes part in an election, which is a lock, and calls `lead` each time this process wins. The process leads until the signal
+   * passed to `lead` aborts, even if `lead` has returned. It then campaigns again, and also does so after `lead` throws.
    */
   campaign(name: string, lead: LockedWork<unknown>, options?: CampaignOptions): Campaign;
   /**
-   * Runs a job unless a call with the same name has done it, in any process. The others wait, and one of them takes over if the job
-   * throws or its process dies. The key `<name>.done` marks a job that has returned, unless it has taken its `signal`
-   * and that has aborted.
+   * Runs a job unless a call with the same name has already done it, in any process. Concurrent callers wait, and one of them
+   * takes over if the job throws or its process dies. When the job returns, the key `<name>.done` marks it as done, unless the
+   * job has read its `signal` and the signal has aborted.
    * @throws the error of the job, and as {@link lock}.
    */
   once<T>(name: string, job: LockedWork<T>, options?: OnceOptions): Promise<OnceResult<T>>;
   /** Returns the holder of a lock, which is the leader of an election; null for none. */
   holder(name: string, options?: CallOptions): Promise<LockView["holder"]>;
   /**
-   * Takes a stuck lock from its holder, whose signal aborts. The next one gets it after the `delayMs` of the holder. Besides the
-   * rights to read and write the name, it needs `admin`, or a token with the same name as that of the holder.
+   * Takes a stuck lock away from its holder, whose signal aborts. The next waiter gets the lock after the holder's `delayMs`.
+   * Needs the rights to read and write the name, and either `admin` or a token with the same name as the holder's token.
    * @returns the former holder; null for a free lock.
    * @throws DisterError `DISTER_ERR_CONFLICT` if the lock is not held with `token`, or has changed its holder during the call.
    */
@@ -74,11 +74,11 @@ export interface Namespace {
   ): Promise<Config<Output, Input>>;
   /** Follows keys or a lock. */
   watch<Target extends WatchedName>(watched: Target, options?: WatchOptions): AsyncGenerator<WatchEvent<Target>, void>;
-  /** Returns the view of a prefix within this one, such as `shop/`. It uses the same connection, and ends with the client. */
+  /** Returns a nested namespace with a prefix such as `shop/`. It uses the same connection, and ends with the client. */
   namespace(prefix: string): Namespace;
 }
 
-/** The client itself has the namespace with an empty prefix. */
+/** Creates the methods of a namespace. The client itself is the namespace with an empty prefix. */
 export function namespaceMethods(core: Core, namespace: string): Namespace {
   const { caller } = core;
   const absolute = (name: string, field?: string): string => namespace + checkedName(name, field);

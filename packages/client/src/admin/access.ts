@@ -3,15 +3,15 @@ import type { Caller, CallOptions, WriteOptions } from "../connection/caller.ts"
 import { assertOptions } from "../connection/settings.ts";
 import type { WriteResult } from "../kv/kv.ts";
 
-/** A token to create. docs/reference/access.md has the rules. */
+/** Describes a token to create. docs/reference/access.md explains the rules. */
 export interface TokenRequest {
-  /** Its user. Tokens with the same name are one owner, so that one can replace the other. */
+  /** Who uses the token. Tokens with the same name count as one owner, so a new token can take over from an old one. */
   readonly name: string;
   readonly rules?: readonly Rule[];
   readonly roles?: readonly string[];
-  /** Milliseconds until it expires; default: never. */
+  /** Milliseconds until the token expires; default: never. */
   readonly ttlMs?: number;
-  /** Replaces parts of the default share of its name. */
+  /** Overrides parts of the default share: the limits on what the owner with this name may store. */
   readonly share?: Partial<Amounts>;
 }
 
@@ -22,11 +22,11 @@ export type NewToken = OperationReply<"token.create">;
 export interface TokensClient {
   /** Creates the first token, which has all rights, and turns access control on. Needs the loopback address of a server. */
   bootstrap(options?: CallOptions): Promise<NewToken>;
-  /** Creates a token. After `DISTER_ERR_UNKNOWN_OUTCOME`, a token whose secret is lost can exist. */
+  /** Creates a token. After `DISTER_ERR_UNKNOWN_OUTCOME`, the token may exist even though you never received its secret. */
   create(token: TokenRequest, options?: CallOptions): Promise<NewToken>;
   /** Returns all tokens, without their secrets. */
   list(options?: CallOptions): Promise<TokenView[]>;
-  /** Returns the token of this client with all its rules, and what it uses of its share; the id is null without a token. */
+  /** Returns this client's token with all its rules, and how much of its share it uses. The id is null without a token. */
   self(options?: CallOptions): Promise<OperationReply<"token.self">>;
   /**
    * Revokes tokens by their ids.
@@ -35,7 +35,7 @@ export interface TokensClient {
   revoke(ids: readonly string[], options?: WriteOptions): Promise<WriteResult>;
 }
 
-/** Names for lists of rules. All methods need the right `admin`. */
+/** Manages roles, which are named lists of rules. All methods need the right `admin`. */
 export interface RolesClient {
   /** Returns all roles. */
   list(options?: CallOptions): Promise<AccessRole[]>;
@@ -48,14 +48,17 @@ export interface RolesClient {
   remove(names: readonly string[], options?: WriteOptions): Promise<WriteResult>;
 }
 
-/** What an owner holds: numbers, and the first names. */
+/** The records that belong to an owner: their counts, and the first few names. */
 export type OwnerHoldings = OperationReply<"owner.end">;
 
-/** The names of tokens, as owners of records. */
+/** Manages owners. An owner is the name of a token; the keys, instances, and leases created with the token belong to it. */
 export interface OwnersClient {
   /** Returns what each owner uses of its share, the fullest first. Needs the right `observe`. */
   list(options?: CallOptions): Promise<readonly OwnerUsage[]>;
-  /** Removes all that an owner holds, and returns it. It is not atomic: repeat it after an error. Needs the right `admin`. */
+  /**
+   * Removes everything that belongs to an owner, and returns a summary. It is not atomic, so repeat it after an error. Needs the
+   * right `admin`.
+   */
   end(owner: { readonly name: string; readonly dryRun?: boolean }, options?: CallOptions): Promise<OwnerHoldings>;
 }
 

@@ -2,7 +2,7 @@ import type { FollowerList } from "@dister/types";
 import type { Caller, CallOptions } from "../connection/caller.ts";
 import { checkedName } from "../connection/settings.ts";
 
-/** What has followers: exactly one field. */
+/** The key or the service whose subscribers are listed. Set exactly one field. */
 export type Followed = { readonly key: string } | { readonly service: string };
 
 export async function listFollowers(caller: Caller, followed: Followed, options?: CallOptions): Promise<FollowerList> {

@@ -11,9 +11,9 @@ export type Invitation = OperationReply<"invitation.create">;
 export interface InviteOptions extends CallOptions {
   /** Default: `server`. */
   readonly role?: RoleName;
-  /** The name of the node; with `reusable`, the start of each name. Default: the machine chooses a free name. */
+  /** The name of the new node; with `reusable`, the prefix of each node's name. Default: the machine chooses a free name. */
   readonly name?: string | undefined;
-  /** The services of which the node's own token can register instances, as it does for service files. */
+  /** The services for which the new node may register instances with its own token, for example from service files. */
   readonly services?: readonly string[];
   /** Lets any number of client nodes join, until the token is revoked. */
   readonly reusable?: boolean;
@@ -34,7 +34,9 @@ export interface NodesClient {
   drain(name: string, options?: ModeOptions & { readonly reason?: string | undefined }): Promise<ModeResult>;
   /** Ends the drain of a machine. Instances that were drained one by one stay drained. */
   resume(name: string, options?: ModeOptions): Promise<ModeResult>;
-  /** Removes the node whose own token this client has, as `remove` does. With `dryRun`, it only checks that the node can leave. */
+  /**
+   * Removes the node to which this client's token belongs, as `remove` does. With `dryRun`, only checks that the node can leave.
+   */
   leave(options?: CallOptions & { readonly dryRun?: boolean }): Promise<void>;
   /** Adds addresses of nodes: `host`, `host:raftPort`, or `[IPv6]:raftPort`. Nodes join when they have replied. */
   add(addresses: string | readonly string[], options?: WriteOptions): Promise<void>;
@@ -42,10 +44,10 @@ export interface NodesClient {
   remove(names: string | readonly string[], options?: WriteOptions): Promise<void>;
   /**
    * Creates a token with which a node can run `dister join`. Needs the right `admin`.
-   * @throws DisterError `DISTER_ERR_CONFLICT` in a cluster that `dister init` has not made, and for a name in use.
+   * @throws DisterError `DISTER_ERR_CONFLICT` if the cluster was not created by `dister init`, or if the name is already in use.
    */
   invite(options?: InviteOptions): Promise<Invitation>;
-  /** Replaces the CA, and returns the certificate of the new one. The nodes follow by themselves. Needs the right `admin`. */
+  /** Replaces the CA, and returns the new CA's certificate. The nodes switch to it automatically. Needs the right `admin`. */
   rotateAuthority(options?: CallOptions): Promise<OperationReply<"certificate.rotate">>;
 }
 

@@ -12,9 +12,9 @@ export interface SnapshotOptions extends CallOptions {
   readonly consistency?: "linearizable" | "local";
 }
 
-/** A backup in transfer. */
+/** A backup that is being downloaded. */
 export interface SnapshotDownload {
-  /** Log id of the state. */
+  /** The log id of the state that the backup contains. */
   readonly logId: number;
   /**
    * The file in chunks, readable once. `timeoutMs` limits the wait for each chunk. Leaving the loop ends the transfer.

@@ -1,7 +1,7 @@
 import type { Core } from "../connection/core.ts";
 import { parseJson } from "../connection/transport.ts";
 
-/** File systems allow 255 bytes, and a temporary file has a suffix. */
+/** Longest file name, without the extension. File systems allow 255 bytes, and the temporary file needs room for a suffix. */
 const NAME_CHARS_MAX = 200;
 
 /** The last good value of a key, in a file of `cacheDir`: `{"key","value"}`, with null for a missing key. */
@@ -9,7 +9,7 @@ export class ConfigFile {
   readonly #core: Core;
   readonly #key: string;
   readonly #path: string;
-  /** The content that the file should have, and that it has. */
+  /** The content that the file should have. `#saved` is the content that it has now. */
   #wanted: string | undefined;
   #saved: string | undefined;
   #isSaving = false;
@@ -20,7 +20,7 @@ export class ConfigFile {
     this.#path = `${folder}/${encodeURIComponent(key).slice(-NAME_CHARS_MAX)}.json`;
   }
 
-  /** Returns undefined without a value. Reports errors. */
+  /** Returns the saved value, or undefined if there is none. A read error is reported, not thrown. */
   read(): string | undefined {
     try {
       this.#saved = this.#core.platform.readFile(this.#path, { isPrivate: true });
@@ -28,12 +28,12 @@ export class ConfigFile {
       if ((error as { code?: unknown }).code !== "ENOENT") this.#core.tasks.report(error);
       return undefined;
     }
-    // Keys can share a file if they are long, or differ only in case.
+    // Check the stored key, because two keys can map to the same file if they are long, or differ only in case.
     const { key, value } = (parseJson(this.#saved) ?? {}) as { key?: unknown; value?: unknown };
     return key === this.#key && typeof value === "string" ? value : undefined;
   }
 
-  /** Works in the background, so that a slow disk does not delay changes. */
+  /** Saves a value in the background, so that a slow disk does not delay changes. Null means that the key is missing. */
   save(value: string | null): void {
     this.#wanted = JSON.stringify({ key: this.#key, value });
     if (!this.#isSaving && this.#wanted !== this.#saved) this.#core.tasks.run(() => this.#write());

@@ -49,12 +49,15 @@ export async function parseVersion<Output>(
     String(typeof step === "object" && step !== null && "key" in step ? step.key : step),
   );
   const field = [`value of ${key}`, ...names].join(".");
-  // The message of a schema is a sentence, which does not fit behind "expected".
+  // Override the default message: the schema's message is a whole sentence, which does not fit after "expected".
   const details = { field, got: "an invalid value", allowed: message };
   throw new DisterError("DISTER_ERR_INVALID", details, { message: `invalid ${field}: ${message}` });
 }
 
-/** For all who can read the service, and so without the message of a schema, which can quote the value. */
+/**
+ * Describes why a value was refused, in words that anyone who can read the service may see. It leaves out the schema's message,
+ * which may quote the value.
+ */
 export function refusalReason({ details, message }: DisterError): string {
   return "field" in details ? `invalid ${String(details["field"])}; the log of the instance has details` : message;
 }

@@ -23,13 +23,13 @@ export interface ConfigDefinition<Output> {
   readonly initial: Version<Output> | undefined;
 }
 
-/** The value of a configuration, with all changes up to a log id. A fallback has none. */
+/** The value of a configuration, including all changes up to `logid`. A fallback value has no `logid`. */
 export interface ConfigState<Output> {
   readonly version: Version<Output>;
   readonly logid?: LogId;
   /** The `version` of the key, if its value is in use. */
   readonly number?: number | undefined;
-  /** The stored value, if it is bad. */
+  /** Set if the stored value is invalid: its version, and why it was refused. */
   readonly refused?: Refusal | undefined;
 }
 
@@ -46,11 +46,11 @@ export class ConfigSource<Output> {
   readonly #core: Core;
   readonly definition: ConfigDefinition<Output>;
   readonly #file: ConfigFile | undefined;
-  /** For a start without a value from the cluster: that of the file, or else the initial one. */
+  /** The value to start with if the cluster provides none: the value in the cache file, or else the initial value. */
   readonly #ownVersion: Promise<Version<Output> | undefined>;
   /** The value in use; undefined during the start. */
   #version: Version<Output> | undefined;
-  /** Why the last value that was resolved is not in use. */
+  /** Why the most recent value from the cluster was refused; undefined if it is in use. */
   #refusal: DisterError | undefined;
   #isFailing = false;
 
@@ -64,14 +64,15 @@ export class ConfigSource<Output> {
     );
   }
 
-  /** True from an error of the watch, such as a refused token, until its next state. */
+  /** True after the watch has failed, for example because the token was refused, until the watch delivers its next state. */
   get isFailing(): boolean {
     return this.#isFailing;
   }
 
   /**
-   * Yields the current state, and each later one.
-   * @throws the reason of the signal. During the start also if there is no valid value, or the token cannot read the key.
+   * Yields the current state, and each later state.
+   * @throws the reason of the signal. Before the first state, it also throws if there is no valid value, or the token cannot read
+   * the key.
    */
   async *follow(signal: AbortSignal): AsyncGenerator<ConfigState<Output>, never> {
     const { key } = this.definition;
@@ -89,7 +90,7 @@ export class ConfigSource<Output> {
     )) {
       const current = entries.get(key);
       if (changes === undefined) {
-        // Later versions are still to come from the watch.
+        // Search only the versions up to this state, because the watch will deliver the later ones.
         const findEarlier = async () => this.#newestValid(await readHistory(), logIdIndex(logid));
         this.#version = await this.#resolve(current?.value, findEarlier);
       }
@@ -106,8 +107,8 @@ export class ConfigSource<Output> {
   }
 
   /**
-   * For a start to which {@link follow} has yielded nothing yet: returns the local state of a node, or else the value of the
-   * file, or else the initial one. Leaves time to the watch first, unless no node is reachable.
+   * Returns a value to start with while {@link follow} has not yielded anything: the value in a node's local state, or else the
+   * value in the cache file, or else the initial value. It first gives the watch time to deliver, unless no node is reachable.
    * @param signal - must abort when the start has ended.
    */
   async fallBack(signal: AbortSignal, timeoutMs: number): Promise<ConfigState<Output>> {
@@ -137,7 +138,8 @@ export class ConfigSource<Output> {
   }
 
   /**
-   * @param findEarlier - for a state whose earlier changes this process has not received.
+   * Returns the value to use: the stored value if it is valid, and otherwise the last valid value.
+   * @param findEarlier - searches the key's history. Pass it if this process has not received the earlier changes.
    * @throws DisterError if there is no valid value.
    */
   async #resolve(
@@ -153,7 +155,10 @@ export class ConfigSource<Output> {
     return valid;
   }
 
-  /** Returns the value of a process that has followed the key up to a log index, if the history reaches back to it. */
+  /**
+   * Returns the newest valid version at or before a log index, which is the value that a process watching all along would use.
+   * Undefined if the history does not reach back that far.
+   */
   async #newestValid({ current, versions }: History, index: number): Promise<Version<Output> | undefined> {
     const { initial } = this.definition;
     for (const record of [current, ...versions]) {
@@ -166,14 +171,20 @@ export class ConfigSource<Output> {
     return undefined;
   }
 
-  /** @param stored - undefined for a missing key. */
+  /**
+   * Validates a stored value. Returns the error instead of throwing it.
+   * @param stored - undefined for a missing key.
+   */
   async #parse(stored: Value | undefined): Promise<Version<Output> | DisterError> {
     const { key, schema, initial } = this.definition;
     if (stored !== undefined) return await parseVersion(schema, key, stored).catch((error: DisterError) => error);
     return initial ?? new DisterError("DISTER_ERR_KEY_NOT_FOUND", { key }, { message: `key '${key}' does not exist` });
   }
 
-  /** @param isBrief - ends after two attempts at each node. */
+  /**
+   * Reads the key from the local state of a node.
+   * @param isBrief - give up after two attempts at each node.
+   */
   async #read(options: CallOptions, isBrief: boolean): Promise<Value | undefined> {
     const { caller, settings } = this.#core;
     const query = { k: this.definition.key, meta: "1", consistency: "local" } as const;

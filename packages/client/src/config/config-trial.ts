@@ -6,15 +6,15 @@ import { followState } from "../watches/watch-state.ts";
 import { parseVersion, refusalReason, type Version } from "./config-schema.ts";
 import type { ConfigDefinition } from "./config-source.ts";
 
-/** The trial of a configuration: accepted, refused, or neither. */
+/** Whether this instance has accepted or refused the value that a rollout is trying. Both fields are absent without a trial. */
 export interface TrialState<Output> {
   readonly accepted?: { readonly id: LogId; readonly version: Version<Output> } | undefined;
   readonly refused?: Refusal | undefined;
-  /** The trial has ended, and applies only until the key has been followed up to this log index. */
+  /** Set once the trial has ended: its value stays in use until the watch of the key has reached this log index. */
   readonly untilIndex?: number | undefined;
 }
 
-/** Yields each change of the trial that has chosen this instance, until the signal aborts. */
+/** Yields a new state whenever a rollout's trial starts or ends for this instance, until the signal aborts. */
 export async function* followTrial<Output>(
   core: Core,
   { key, schema }: ConfigDefinition<Output>,
@@ -29,7 +29,8 @@ export async function* followTrial<Output>(
     if (trial?.id === id) continue;
     id = trial?.id;
     if (trial === undefined) {
-      // The rollout can have stored the value, and the watch of the key can be behind.
+      // The trial has ended. The rollout may have stored its value, so keep using that value until the watch of the key catches
+      // up.
       const read = () => new Kv(core.caller, "").record(key, { signal });
       const record = await core.tasks.retry(read, signal, () => true);
       state = { accepted: state.accepted, untilIndex: record?.modifyIndex ?? 0 };

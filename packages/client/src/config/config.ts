@@ -15,29 +15,30 @@ import { parseVersion, type StandardSchema, type Version } from "./config-schema
 import { ConfigSource, type ConfigState } from "./config-source.ts";
 import { followTrial, type TrialState } from "./config-trial.ts";
 
-/** `signal` and `timeoutMs` apply only to the start. */
+/** Options of `config`. `signal` and `timeoutMs` apply only until the first value is available. */
 export interface ConfigOptions<Input> extends CallOptions {
-  /** The JSON of the key while it does not exist, as input of the schema. */
+  /** The value to use while the key does not exist. It passes through the schema like stored JSON. */
   readonly initial?: Input | undefined;
   /**
-   * Makes this instance take part in rollouts of the key: it uses a value on trial, and reports which version it has. Under
-   * `dister run`, the default is the instance of `dister run`.
+   * Makes this instance take part in rollouts of the key: it uses the value that a rollout is trying, and reports which version
+   * it uses. Under `dister run`, the default is the instance that `dister run` has registered.
    */
   readonly registration?: Registration | undefined;
 }
 
-/** The typed value of a key with JSON. It follows the key until `close`, and does not keep the process alive. */
+/** The typed value of a key that contains JSON. It stays current until `close`, and does not keep the process alive. */
 export interface Config<Output, Input = Output> extends Disposable {
   /** The output of the schema for the newest valid value. */
   readonly value: Output;
-  /** True if changes can be missing: the value is from a fallback, the client has lost the cluster, or its token is refused. */
+  /** True if the value may be outdated: it came from a fallback, the client has lost the cluster, or the token is refused. */
   readonly stale: boolean;
   /** Calls a listener with each new value, until the returned function is called. Its errors go to `onError` of the client. */
   onChange(listener: (value: Output) => unknown): () => void;
   /**
-   * Writes JSON that is computed from the stored JSON, which includes fields that the schema does not have. Repeats that if another
-   * client has written in between. The key keeps its lease and flags. Waits up to `timeoutMs` until `value` has the change.
-   * @throws DisterError `DISTER_ERR_INVALID` if the result fails the schema: nothing was written.
+   * Reads the stored JSON, passes it to `change`, and writes the result. The JSON includes fields that the schema does not know.
+   * If another client has written in between, it starts over. The key keeps its lease and flags. Waits up to `timeoutMs` until
+   * `value` shows the change.
+   * @throws DisterError `DISTER_ERR_INVALID` if the result fails the schema; nothing is written then.
    */
   update(change: (stored: Input) => Input, options?: CallOptions): Promise<void>;
   /** Stops following the key. `value` keeps its last value. */
@@ -90,17 +91,22 @@ function checkedRegistration(registration: unknown, key: string): LeasedRegistra
   return registration;
 }
 
+/**
+ * Combines two inputs into one value: the stored key (`#state`), and the trial of a rollout (`#trial`). An accepted trial wins
+ * over the stored value. After the trial has ended, it stays in use until `#state` has caught up, so the value never jumps back
+ * briefly.
+ */
 class FollowedConfig<Output, Input> implements Config<Output, Input> {
   readonly #core: Core;
   readonly #source: ConfigSource<Output>;
   readonly #scope: Scope;
   readonly #listeners: Listeners<Output>;
-  /** Updates that wait for the log id of their write. */
+  /** The `update` calls that are waiting to see their own write, each with the log id of that write. */
   readonly #updates = new Map<Scope, LogId>();
   #state: ConfigState<Output>;
   #trial: TrialState<Output> = {};
   #reporter: ConfigReporter | undefined;
-  /** That of the trial, or else that of the state. */
+  /** The value in use: that of the accepted trial, or else the stored value. */
   #version: Version<Output>;
 
   constructor(core: Core, source: ConfigSource<Output>, state: ConfigState<Output>, scope: Scope) {
@@ -174,7 +180,7 @@ class FollowedConfig<Output, Input> implements Config<Output, Input> {
     const used = accepted ? { trial: accepted.id } : { version: state.number };
     this.#reporter?.report(this, { key: this.#source.definition.key, ...used, refused });
     const { version } = accepted ?? state;
-    // Outputs cannot be compared: a Set or a class has no JSON of its own.
+    // Compare the JSON text and not the schema's output, which may be a Set or a class instance without a JSON form.
     if (version.text === this.#version.text) return;
     this.#version = version;
     void this.#listeners.emit(this.value);

@@ -18,7 +18,7 @@ export const platform: Platform = {
   // Browsers support randomUUID only in secure contexts.
   uniqueId: () =>
     Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) => byte.toString(16).padStart(2, "0")).join(""),
-  // No timer, because browsers delay those of hidden pages.
+  // Use a microtask and not a timer, because browsers delay the timers of hidden pages.
   afterTurn: (run) => queueMicrotask(run),
   keepAlive: () => () => undefined,
   openSocket,
@@ -46,5 +46,5 @@ function openSocket(url: string, protocol: string, listener: SocketListener): So
   return socket;
 }
 
-/** A browser has no local node. */
+/** Returns the transport unchanged, because a browser has no local node to fall back from. */
 export const withFallback = (transport: Transport, _parts: unknown): Transport => transport;

@@ -21,17 +21,18 @@ import { invalidValue } from "./values.ts";
 
 /** Options of every call. */
 export interface CallOptions {
-  /** Cancels the call: the promise rejects with the reason of the signal. A write can still be applied. */
+  /** Cancels the call: the promise rejects with the reason of the signal. A canceled write may still be applied. */
   readonly signal?: AbortSignal | undefined;
-  /** Overrides the limit of the client. */
+  /** Overrides the client's `timeoutMs` for this call. */
   readonly timeoutMs?: number | undefined;
 }
 
 /** Options of reads of keys and services. */
 export interface MetadataOptions extends CallOptions {
   /**
-   * Called before the call resolves, with the metadata of the reply: `cached` or `stale` with `ageMs` and `logid` if
-   * the value is not from the state of a connected member, and `protected` if protection retains instances.
+   * Receives the metadata of the reply, before the call resolves. If the value does not come from a connected member, the
+   * metadata contains `cached` or `stale`, with `ageMs` and `logid`. It contains `protected` if mass-failure protection keeps
+   * instances in use.
    */
   readonly onMetadata?: (metadata: ReplyMetadata) => void;
 }
@@ -57,9 +58,12 @@ type WithQuery<Name extends OperationName> = { readonly query: OperationQuery<Na
 type WithBody<Name extends OperationName> = { readonly body: OperationBody<Name> };
 
 export interface Schedule {
-  /** Milliseconds for which the node may delay its reply, in addition to the time limit. Each attempt sends the rest as `wait`. */
+  /**
+   * Milliseconds for which the node may delay its reply, on top of the time limit. Each attempt sends the remaining time as
+   * `wait`.
+   */
   readonly waitMs?: number | undefined;
-  /** Overrides the number of the client. */
+  /** Overrides the client's `retries` for this call. */
   readonly retries?: number;
   /** The call does not keep the process alive. */
   readonly isBackground?: boolean;
@@ -69,9 +73,9 @@ export interface Schedule {
 export interface ConnectionState {
   /** `connecting`: no attempt has ended yet. `disconnected`: the node was unreachable, or had no leader. */
   readonly status: "connecting" | "connected" | "disconnected" | "closed";
-  /** The node of the next call. */
+  /** The URL of the node that will get the next call. */
   readonly url: string;
-  /** While it is disconnected. */
+  /** The error that caused the status `disconnected`; otherwise undefined. */
   readonly error: DisterError | undefined;
 }
 
@@ -91,14 +95,14 @@ interface AttemptLimits {
   readonly onPush?: Stream["onPush"];
 }
 
-/** The failed attempts of a call. */
+/** Counts the failed attempts of a call. */
 interface Failures {
   count: number;
-  /** Number of delays so far. */
+  /** The number of backoff delays so far. */
   rounds: number;
 }
 
-/** `data` of the reply to an operation. A list belongs to the caller, and a stream of bytes is still unread. */
+/** The type of `data` in the reply to an operation. Arrays are mutable, and a reply of bytes is a stream that is still unread. */
 export type Result<Name extends OperationName> =
   OperationReply<Name> extends Uint8Array
     ? Download
@@ -106,7 +110,10 @@ export type Result<Name extends OperationName> =
       ? Item[]
       : OperationReply<Name>;
 
-/** Type of `data` if it is not an object. Only this is checked: the fields come from a node of the cluster. */
+/**
+ * The `typeof` of `data` for the operations that do not return an object. The client checks only this type, and trusts the node
+ * for the fields.
+ */
 const SCALAR_REPLIES: Partial<Record<OperationName, string>> = {
   "kv.get": "string",
   "kv.raw": "string",
@@ -117,18 +124,26 @@ const SCALAR_REPLIES: Partial<Record<OperationName, string>> = {
   "invitation.use": "null",
 } satisfies { [Name in OperationName as OperationReply<Name> extends object ? never : Name]: string };
 
-/** Retryable errors that last until someone acts, so that a caller gets them at once. */
+/** Errors that are marked retryable but last until an operator acts. The client throws them at once instead of retrying. */
 const LASTING: ReadonlySet<ErrorCode> = new Set(["DISTER_ERR_STATE_FULL"]);
-/** Retryable errors of a node that works. All others move the client to the next node. */
+/**
+ * Retryable errors from a healthy node, which are retried at the same node. Other retryable errors move the client to the next
+ * node.
+ */
 const TEMPORARY: ReadonlySet<ErrorCode> = new Set([
   "DISTER_ERR_BUSY",
   "DISTER_ERR_ACCOUNT",
   "DISTER_ERR_RULES_CHANGED",
   "DISTER_ERR_MEMBERSHIP_PENDING",
 ]);
-/** No attempt starts in this last part of the time limit: it would only replace a definite error with an unknown outcome. */
+/**
+ * The last fraction of the time limit, in which no attempt starts. Such a late attempt would only turn a definite error into an
+ * unknown outcome.
+ */
 const LAST_SHARE = 0.02;
-/** Delays of a stream after which its errors are reported: about two seconds, more than an election. */
+/**
+ * The number of backoff delays before a stream reports its errors. They take about two seconds, which is longer than an election.
+ */
 const UNREPORTED_ROUNDS = 6;
 
 interface Parts {
@@ -142,15 +157,20 @@ export interface CallParts extends Parts {
   readonly caller: Caller;
 }
 
-/** Executes calls, with retries, failover, backoff, and time limits. */
+/**
+ * Executes calls, with retries, failover, backoff, and time limits.
+ *
+ * All calls go to the same node, and move to the next URL together when that node fails. The status starts as `connecting`, then
+ * switches between `connected` and `disconnected` with the result of each attempt, and ends as `closed`.
+ */
 export class Caller {
   readonly stateListeners: Listeners<ConnectionState>;
   readonly #parts: Parts;
   readonly #transport: Transport;
   readonly #requests: RequestNumbers;
-  /** Ends the open attempts and delays. */
+  /** One function for each open attempt or delay, which ends it early. */
   readonly #interrupts = new Set<() => void>();
-  /** Position of the URL that all calls use. */
+  /** The index in `settings.urls` of the node that all calls use. */
   #position = 0;
   #status: ConnectionState["status"] = "connecting";
   #error: DisterError | undefined;
@@ -175,9 +195,11 @@ export class Caller {
   }
 
   /**
-   * Calls an operation and returns the data of its reply. Retries follow from its effect: a `read` or `renewal` is repeated
-   * freely, a `command` with one request id, and `once` only after errors without an effect.
-   * @param optionNames - all options of the method; others are refused. Default: those of every read, or of every write.
+   * Calls an operation and returns the data of its reply. The operation's `effect` decides how it is retried: a `read` or
+   * `renewal` is repeated freely, a `command` always with the same request id, and `once` only if the failed attempt certainly
+   * had no effect.
+   * @param optionNames - the options that the method accepts; others are refused. Default: the common options of reads, or of
+   * writes.
    */
   call<Name extends OperationName, Options extends CallOptions = CallOptions>(
     name: Name,
@@ -206,7 +228,8 @@ export class Caller {
   }
 
   /**
-   * Receives a stream through any outage, until its signal aborts. Resolves when its node offers none.
+   * Receives a stream and reconnects after outages, until the signal aborts. Resolves if the node cannot push, as over plain
+   * HTTP.
    * @throws DisterError that is not retryable.
    */
   async stream(name: OperationName, { query, onPush, silenceMs, signal }: Stream): Promise<void> {
@@ -240,7 +263,7 @@ export class Caller {
     const { signal } = options;
     const isOnce = ROUTES[call.name].effect === "once";
     const timeoutMs = checkedTimeout(options.timeoutMs ?? settings.timeoutMs);
-    // A call that is not repeated after a timeout needs no time for other nodes.
+    // Split the time limit among the nodes. A call that is never repeated after a timeout gets all of it.
     const shareMs = timeoutMs / (isOnce ? 1 : Math.min(settings.urls.length, retries + 1));
     const startMs = platform.clock.nowMs();
     const lastStartMs = (waitMs ?? 0) + timeoutMs * (1 - LAST_SHARE);
@@ -257,7 +280,7 @@ export class Caller {
           options.onMetadata?.(replyMetadata(outcome));
           return checkedData(call, outcome);
         }
-        // With the same request id, this is also the outcome of all earlier attempts.
+        // The cluster has decided this request id, so the error is also the outcome of all earlier attempts.
         if (outcome.effect === "decided") throw outcome;
         const isFinal = !outcome.retryable || LASTING.has(outcome.code);
         maybeApplied ||= outcome.effect === "unknown" && (outcome.retryable || this.#status === "closed");
@@ -266,7 +289,7 @@ export class Caller {
         const isLast = isFinal || isLate || (isOnce && maybeApplied) || failures.count > retries;
         if (!isLast) await this.#pause(pauseMs, signal);
         elapsedMs = platform.clock.nowMs() - startMs;
-        // The process can have been paused.
+        // Check the time again, because the process may have been paused during the delay.
         if (isLast || elapsedMs >= lastStartMs) throw maybeApplied ? unknownOutcome(call, outcome) : outcome;
       }
     } finally {
@@ -274,13 +297,13 @@ export class Caller {
     }
   }
 
-  /** Counts a failure. Retries at the next URL are immediate; a delay follows when all URLs have been tried. */
+  /** Counts a failure, and returns the delay before the next attempt. There is no delay until all URLs have been tried. */
   #pauseAfter({ code }: DisterError, failures: Failures): number {
     const isRoundOver = ++failures.count % this.#parts.settings.urls.length === 0 || TEMPORARY.has(code);
     return isRoundOver ? backoffMs(failures.rounds++, this.#parts.platform.rng) : 0;
   }
 
-  /** Ends early with the signal or the client; the next attempt then fails. */
+  /** Waits before a retry. The wait ends early if the signal aborts or the client closes, and the next attempt then fails. */
   #pause(pauseMs: number, signal: AbortSignal | undefined): Promise<void> {
     return new Promise((resolve) => {
       if (pauseMs <= 0 || signal?.aborted || this.#status === "closed") return resolve();
@@ -296,7 +319,9 @@ export class Caller {
     });
   }
 
-  /** Rejects only with the reason of the signal, or if the token cannot be sent. */
+  /**
+   * Makes one attempt, and resolves with its reply or its error. Rejects only if the signal aborts, or the token cannot be sent.
+   */
   #attempt(call: EncodedCall, { limitMs, isWaiting, signal, onPush }: AttemptLimits): Promise<Outcome> {
     const { settings, platform } = this.#parts;
     return new Promise((resolve, reject) => {
@@ -339,7 +364,10 @@ export class Caller {
     });
   }
 
-  /** Moves to the next node after a failure of the current one: once, however many calls it has failed. */
+  /**
+   * Updates the status after an attempt. If the current node has failed, moves to the next node: only once, however many calls
+   * failed.
+   */
   #observe(position: number, error: DisterError | undefined): void {
     if (position !== this.#position) return;
     const hasFailed = error !== undefined && isNodeFailure(error);
@@ -349,7 +377,10 @@ export class Caller {
     this.#announce();
   }
 
-  /** The listeners run later, so that they can call the client. An outage is one event, however many nodes the client tries. */
+  /**
+   * Tells the listeners about a changed state. They run in a microtask, so that they can call the client. An outage is one event,
+   * however many nodes the client tries.
+   */
   #announce(): void {
     const { state } = this;
     const news = state.status === "connected" ? state.url : state.status;
@@ -384,12 +415,13 @@ function replyMetadata(reply: ApiReply & Partial<Record<"id" | "status" | "clust
     logid,
     ...metadata
   } = reply;
-  // Over a WebSocket, every reply has the log id that HTTP has in a header.
+  // Pass on the log id only for cached and stale replies. Over a WebSocket every reply contains it, whereas HTTP puts it in a
+  // header.
   return (reply.cached || reply.stale) && logid !== undefined ? { ...metadata, logid } : metadata;
 }
 
 function checkedData({ name, query }: EncodedCall, { data, encoding }: ApiReply): unknown {
-  // Only the reply with a bare value has an encoding: records have their own.
+  // Only a reply with a bare value sets `encoding` at the top level. In other replies, each record carries its own.
   if (encoding !== undefined) throw invalidValue(String(query?.["k"]), "bytes", "text; use getBytes or record");
   const got = data === null ? "null" : typeof data;
   const expected = SCALAR_REPLIES[name] ?? "object";

@@ -18,13 +18,16 @@ export function createCore(options: ClientOptions, platform: Platform): Core {
   const settings = resolveSettings(options, platform);
   const tasks = new Tasks(settings, platform);
   const direct = openTransport(platform, settings);
-  // With these options, the program itself decides which nodes it trusts.
+  // With `caFile` or `fetch`, the program decides which nodes it trusts, so do not fall back to other servers.
   const transport = options.caFile || options.fetch ? direct : withFallback(direct, { settings, platform, tasks });
   const parts = { settings, platform, tasks, caller: new Caller({ settings, platform, tasks }, transport) };
   return { ...parts, subscriptions: new Subscriptions(parts), leases: new Leases(parts) };
 }
 
-/** In this order, because work under a lock must end before its lease, and both need calls. Never rejects. */
+/**
+ * Closes the tasks, then the leases, then the caller. Work under a lock must end before its lease does, and both need to make
+ * calls. Never rejects.
+ */
 export async function closeCore({ tasks, leases, caller }: Core): Promise<void> {
   const release = tasks.hold();
   await tasks.close();

@@ -20,31 +20,34 @@ interface OpenAttempt {
   readonly attempt: Attempt;
   link: Link;
   cancel: Cancel;
-  /** Why the first node has failed it. */
+  /** The error from the first node that this attempt failed at. */
   error?: DisterError;
 }
 
 /** Silence is counted in ticks, so that a pause of this process does not count as a pause of the node. */
 const TICK_MS = 500;
-/** Silent ticks before a node is probed: while a reply is due, and while all calls wait on purpose. */
+/** Ticks of silence before a node is probed: the first number while a reply is due, the second while only long polls are open. */
 const [PROBE_TICKS, IDLE_PROBE_TICKS] = [2, 6];
 /** Ticks in which a node must answer a probe. */
 const ANSWER_TICKS = 3;
 
 /**
- * Sends the calls for the local node to the servers while that node is down or hangs. A local node that answers is never left, even
- * if it has lost its servers, because it has a cache.
+ * Sends the calls for the local node to the servers while that node is down or hangs. The client never leaves a local node that
+ * answers, even if the node has lost its servers, because the node can answer from its cache.
  *
- * A *fallback* tries each server once, and stays at the first that works. It ends when no server is left, when the local node is
- * ready, or when the local node answers before a server has.
+ * The transport is in one of two states: it uses the local node (`#servers` is empty), or it is in a *fallback*. A fallback tries
+ * each server once, and stays at the first that works. It ends when no server is left, when the local node is ready, or when the
+ * local node answers before any server has answered.
  */
 export class FallbackTransport implements Transport {
   readonly #local: Link;
   readonly #parts: FallbackParts;
   readonly #open = new Set<OpenAttempt>();
+  /** The open probe of each node, with the function that cancels it. */
   readonly #probes = new Map<Link, Cancel>();
   /** The server in use, followed by those not tried yet. Empty without a fallback. */
   #servers: Link[] = [];
+  /** The failure of the local node that started the latest fallback. */
   #localError: DisterError | undefined;
   /** The token of the last call. Probes use it too, because a WebSocket has one token at a time. */
   #token = "";
@@ -107,7 +110,10 @@ export class FallbackTransport implements Transport {
     this.#tick ??= this.#parts.clock.setTimer(TICK_MS, () => this.#check());
   }
 
-  /** An attempt that can have had no effect goes to the next node, so that it needs no retry of the caller. */
+  /**
+   * Delivers the outcome of an attempt. If the node was unreachable and repeating is safe, sends the attempt to the next node
+   * instead, which does not use up one of the caller's retries.
+   */
   #finish(open: OpenAttempt, outcome: Outcome, isLocalBack = false): void {
     const { attempt, link } = open;
     this.#closeIfUnused(link);
@@ -147,7 +153,7 @@ export class FallbackTransport implements Transport {
     this.#probes.delete(left);
     for (const open of [...this.#open].filter(({ link }) => link === left)) {
       const { call, isWaiting } = open.attempt;
-      // A call that cannot be repeated keeps its chance of a reply.
+      // Leave a call that cannot be repeated at the old node, where it may still get its reply.
       if (ROUTES[call.name].effect === "once" || !(failure || isWaiting || !this.#hasAnswered)) continue;
       const reason = failure?.details["reason"] ?? "moved to another node";
       const details = { peer: left.url, reason, sent: open.cancel() };
@@ -165,7 +171,7 @@ export class FallbackTransport implements Transport {
     this.#tick = isIdle ? undefined : this.#parts.clock.setTimer(TICK_MS, () => this.#check());
     if (link !== this.#local) this.#probe(this.#local, "node.ready", (outcome) => this.#considerReturn(outcome));
     const isDue = attempts.some(({ isWaiting }) => !isWaiting);
-    // While nothing is due, the pings of a WebSocket are enough.
+    // While no reply is due, the WebSocket's own pings detect a dead node, so no probe is needed.
     if (attempts.length === 0 || (!isDue && this.#hasAnswered && this.canPush())) return;
     if (++this.#silentTicks < (isDue ? PROBE_TICKS : IDLE_PROBE_TICKS)) return;
     this.#probe(link, "node.live", (outcome) => this.#observe(link, outcome));
@@ -178,7 +184,7 @@ export class FallbackTransport implements Transport {
     if (!(outcome instanceof DisterError) || (outcome instanceof ReplyError && !this.#hasAnswered)) this.#moveTo([]);
   }
 
-  /** Does nothing while an earlier probe of this node is open. */
+  /** Asks a node whether it is alive or ready. Does nothing while an earlier probe of this node is open. */
   #probe(link: Link, name: "node.live" | "node.ready", receive: (outcome: Outcome) => void): void {
     if (this.#probes.has(link)) return;
     const call = { name, query: undefined, body: undefined, requestId: undefined };
@@ -193,13 +199,16 @@ export class FallbackTransport implements Transport {
   }
 }
 
-/** Whether the answer describes the node that gives it. */
+/** Whether a call asks about the node itself, so that no other node can answer in its place. */
 function isAboutNode({ name, query }: EncodedCall): boolean {
   if (name === "cluster.snapshot") return query?.["consistency"] === "local";
   return name.startsWith("node.") || name === "cluster.status" || name === "audit.list";
 }
 
-/** A node can also reply that it cannot reach another node, which shows that it is running. */
+/**
+ * Whether this client could not reach the node. A reply with the same error code does not count, because it proves that the node
+ * runs.
+ */
 function isUnreachable(outcome: Outcome): outcome is DisterError {
   return isDisterError(outcome, "DISTER_ERR_PEER_UNREACHABLE") && !(outcome instanceof ReplyError);
 }

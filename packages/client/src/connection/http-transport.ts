@@ -4,7 +4,7 @@ import { type Attempt, type Cancel, decodeReply, type Outcome, parseJson, type T
 /** `data` of a reply that is a stream of bytes. */
 export interface Download {
   readonly url: string;
-  /** Its body is unread. */
+  /** The HTTP response, whose body has not been read yet. */
   readonly response: Response;
 }
 
@@ -33,13 +33,13 @@ export class HttpTransport implements Transport {
   }
 
   close(): void {
-    // The connections belong to the platform.
+    // There is nothing to close, because the platform's `fetch` owns the connections.
   }
 
   async #request({ call, url, token }: Attempt, signal: AbortSignal): Promise<Outcome> {
     const { name, query = {}, body, requestId } = call;
     const [method, path] = ROUTES[name].routes[0].split(" ") as [string, string];
-    // Browsers require a call without a receiver.
+    // Call `fetch` as a plain function: browsers throw if it is called as a method of another object.
     const fetch = this.#fetches.get(url)!;
     const response = await fetch(url + path + queryText(query), {
       method,
@@ -54,7 +54,8 @@ export class HttpTransport implements Transport {
       redirect: "error",
       // This also keeps the reply out of the cache that Next.js adds to `fetch`.
       cache: "no-store",
-      // Only Bun reacts to this: it opens a new connection. If a reused one broke, Bun would repeat the write and hide the first attempt.
+      // Makes Bun open a new connection; other runtimes ignore it. If a reused connection broke, Bun would silently repeat the
+      // write.
       ...((method === "PUT" || method === "DELETE") && { keepalive: false }),
       credentials: "omit",
     });
@@ -65,7 +66,7 @@ export class HttpTransport implements Transport {
   }
 }
 
-/** Converts an error of fetch. */
+/** Converts an error thrown by `fetch` into a DisterError, which says whether the request may have been sent. */
 export function networkError(url: string, thrown: unknown): DisterError {
   if (thrown instanceof DisterError) return thrown;
   const root = rootCause(thrown);
@@ -107,16 +108,16 @@ function isStream({ ok, headers, body }: Response): boolean {
 
 function foreignReplyError(url: string, status: number): DisterError {
   const reason = `status ${status}, not a reply of dister`;
-  // The reply of a proxy, or of a node that is shutting down.
+  // A 5xx status that is not from dister comes from a proxy, or from a node that is shutting down.
   if (status >= 500) return new DisterError("DISTER_ERR_PEER_UNREACHABLE", { peer: url, reason });
   return new DisterError("DISTER_ERR_MESSAGE", { reason });
 }
 
-/** fetch wraps the cause, and several addresses of one name wrap it again. */
+/** Returns the innermost error. `fetch` wraps the cause, and a host name with several addresses adds another wrapper. */
 function rootCause(thrown: unknown): Readonly<Record<string, unknown>> {
   let error: Readonly<Record<string, unknown>> = Object(thrown);
   for (let depth = 0; depth < 5; depth++) {
-    // No `instanceof`: in Jest, the errors of Node.js have other classes than those of this module.
+    // Avoid `instanceof`: under Jest, the errors of Node.js come from another realm, and have different classes.
     const { errors, cause } = error;
     const inner: unknown = (Array.isArray(errors) ? errors[0] : undefined) ?? cause;
     if (inner === undefined) break;

@@ -31,7 +31,10 @@ export type LeaseView = OperationReply<"lease.get">;
 export interface Grant {
   readonly id: LogId;
   readonly ttlMs: number;
-  /** Time at which its request was first sent. The TTL counts from here, so that this process stops before the cluster. */
+  /**
+   * When the request for the lease was first sent. The TTL counts from here, so the lease expires in this process before it does
+   * in the cluster.
+   */
   readonly sentMs: number;
 }
 
@@ -40,7 +43,7 @@ const DEFAULT_TTL_MS = 15_000;
 const RENEWALS = 3;
 /** Longest delay after a failed renewal, in milliseconds. */
 const RETRY_MS = 1_000;
-/** A shared lease is used for this part of its TTL, and at most this often. */
+/** A shared lease accepts new keys during this fraction of its TTL, and at most this many keys. */
 const [SHARED_PART, SHARED_USES_MAX] = [0.01, LIMITS.leaseKeysMax];
 const RELEASED = new DisterError("DISTER_ERR_STOPPED", { what: "the lease" });
 
@@ -55,12 +58,14 @@ export function checkedTtl(ttlMs = DEFAULT_TTL_MS, field = "ttlMs"): number {
   return checkedInteger(field, ttlMs, LIMITS.leaseTtlMsMin, LIMITS.leaseTtlMsMax);
 }
 
-/** The leases of a client, which are renewed together. */
+/** The leases of a client. One timer renews all of them together, three times within the shortest TTL. */
 export class Leases {
   readonly #parts: CallParts;
+  /** The leases that have not ended yet, by id. */
   readonly #held = new Map<LogId, HeldLease>();
+  /** The next renewal; undefined while no lease is held. */
   #renewal: { readonly dueMs: number; readonly timer: Timer } | undefined;
-  /** The newest shared lease of each TTL. */
+  /** The newest shared lease for each TTL. */
   readonly #shared = new Map<number, { readonly id: LogId; readonly untilMs: number; useCount: number }>();
   #isClosed = false;
 
@@ -76,7 +81,10 @@ export class Leases {
     return await this.add({ id, ttlMs, sentMs }, options);
   }
 
-  /** Renews a lease from now on. If its request has taken most of the TTL, as during an election, first before it is used. */
+  /**
+   * Takes over a granted lease, and renews it from now on. If the grant took more than half of the TTL, as during an election,
+   * the lease is renewed before it is returned.
+   */
   async add({ id, ttlMs, sentMs }: Grant, options: CallOptions): Promise<HeldLease> {
     const { platform, caller } = this.#parts;
     let renewedMs = sentMs;
@@ -92,7 +100,10 @@ export class Leases {
     return lease;
   }
 
-  /** Returns a lease for a key that is to expire. It is not renewed, and recent keys share it, because an owner has few leases. */
+  /**
+   * Returns a lease for a key that should expire. The lease is never renewed. Keys written at about the same time share it,
+   * because the number of leases per owner is limited.
+   */
   async shared(ttlMs: number, options: CallOptions): Promise<LogId> {
     const { platform, caller } = this.#parts;
     const nowMs = platform.clock.nowMs();
@@ -104,7 +115,7 @@ export class Leases {
     return id;
   }
 
-  /** Releases a lease whose owner has no use for an error. Never rejects. */
+  /** Releases a lease. Never rejects, so it suits cleanup code that cannot handle an error. */
   release({ id }: Lease): Promise<void> {
     const lease = this.#held.get(id);
     return this.#releaseAll(lease === undefined ? [] : [lease], RELEASED);
@@ -116,7 +127,10 @@ export class Leases {
     return this.#releaseAll([...this.#held.values()], closedError());
   }
 
-  /** Does not wait for a cluster that is down, but continues in the background, until the leases have expired anyway. */
+  /**
+   * Ends leases. If the cluster is down, it returns anyway and keeps trying in the background, until the leases would have
+   * expired.
+   */
   async #releaseAll(leases: readonly HeldLease[], reason: DisterError): Promise<void> {
     const { caller, platform, settings, tasks } = this.#parts;
     for (const lease of leases) lease.end(reason);
@@ -148,14 +162,17 @@ export class Leases {
     this.#renewal = { dueMs, timer: clock.setTimer(Math.max(0, dueMs - clock.nowMs()), () => this.#renewAll()) };
   }
 
-  /** Does not wait for an earlier renewal, which counts only from its own start, and lacks newer leases. */
+  /**
+   * Renews all leases, even if an earlier renewal is still open. That renewal extends the leases only from the time when it was
+   * sent, and does not include newer leases.
+   */
   #renewAll(): void {
     const { platform, settings, tasks } = this.#parts;
     const leases = [...this.#held.values()];
     const shortestMs = leases.reduce((least, { ttlMs }) => Math.min(least, ttlMs), LIMITS.leaseTtlMsMax as number);
     this.#renewal = undefined;
     this.#renewAt(platform.clock.nowMs() + shortestMs / RENEWALS);
-    // Half of the TTL for each node: a slow one can reply, and after a stuck one there is time for the next.
+    // Give each node half of the TTL: enough for a slow node to reply, and for trying the next node if one hangs.
     const timeoutMs = Math.min(settings.timeoutMs, Math.max(1, settings.urls.length / 2) * shortestMs);
     for (const batch of batches(leases)) {
       this.#renew(batch, timeoutMs).catch((error: unknown) => {
@@ -175,7 +192,7 @@ export class Leases {
         for (const lease of held) lease.renewed(sentMs);
         return;
       } catch (error) {
-        // One lease that has ended fails the renewal of all.
+        // The whole renewal fails if one lease has ended, so drop that lease and renew the others again.
         const endedId = isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND") && error.details["id"];
         const ended = held.find(({ id }) => id === endedId);
         if (ended === undefined) throw error;
@@ -185,6 +202,10 @@ export class Leases {
   }
 }
 
+/**
+ * A lease that this process holds. It is valid until `#expiresMs`, which each renewal moves forward. It ends once and for good,
+ * when it is released, expires, or turns out to be lost; its signal then aborts.
+ */
 export class HeldLease implements Lease {
   readonly id: LogId;
   readonly ttlMs: number;
@@ -229,7 +250,11 @@ export class HeldLease implements Lease {
     this.onRenewed?.();
   }
 
-  /** Also right after a pause of the process, before its timers have run. @throws the reason of the signal. */
+  /**
+   * Checks that the lease is still held. It reads the clock, so it is also right just after a pause of the process, before timers
+   * have run.
+   * @throws the reason of the signal.
+   */
   assertHeld(): void {
     if (this.#parts.platform.clock.nowMs() >= this.#expiresMs) this.lost();
     this.signal.throwIfAborted();

@@ -7,7 +7,7 @@ import { hostname, networkInterfaces } from "node:os";
 import { basename, dirname } from "node:path";
 import { performance } from "node:perf_hooks";
 import { finished } from "node:stream";
-// Not the global timers, which the tests of an application can replace.
+// The timers are imported, because the tests of an application may replace the global ones.
 import { clearInterval, clearTimeout, setImmediate, setInterval, setTimeout } from "node:timers";
 import { isLoopback } from "@dister/model";
 import { isDisterError } from "@dister/types";
@@ -35,7 +35,7 @@ export const platform: Platform = {
   },
   rng: { next: () => Math.random() },
   env: process.env,
-  // Resolved at each call, because a program can replace it.
+  // Look up the global `fetch` at each call, because a program may replace it.
   fetch: (input, init) => globalThis.fetch(input, init),
   showsRedirects: true,
   programName: () => `${basename(process.argv[1] ?? "node")}@${hostname()}`,
@@ -75,7 +75,7 @@ export const platform: Platform = {
   supervision: findSupervision,
 };
 
-/** Adds the servers behind a transport whose only URL is the verified node of this machine. */
+/** Wraps a transport so that it falls back to the servers, if its only URL is the verified node of this machine. */
 export function withFallback(
   transport: Transport,
   { settings, platform, tasks }: Omit<CallParts, "caller">,
@@ -91,7 +91,7 @@ export function withFallback(
   const servers = (): Link[] => {
     const fallback = readFallback(keyFile);
     const links = fallback?.urls.map((url) => linkTo(url, fallback)) ?? [];
-    // Programs start at different servers.
+    // Rotate the list randomly, so that programs spread over the servers.
     return [...links.splice(Math.floor(platform.rng.next() * links.length)), ...links];
   };
   const report = (error: Error): void => tasks.report(error);
@@ -101,7 +101,7 @@ export function withFallback(
 async function replaceFile(path: string, text: string): Promise<void> {
   await mkdir(dirname(path), { recursive: true, mode: 0o700 });
   assertPrivatePath(dirname(path));
-  // Several processes can share the folder.
+  // The temporary name is unique, because several processes may share the folder.
   const temporary = `${path}.${randomUUID()}`;
   try {
     await writeFile(temporary, text, { flag: "wx", mode: 0o600, flush: true });
@@ -119,14 +119,14 @@ function openSocket(url: string, protocol: string, listener: SocketListener, tru
     finishRequest: (request) => void request.on("socket", (connection) => connection.unref()).end(),
   });
   socket.on("upgrade", (response) => {
-    // Not before `ws` reads the connection, because a listener starts the flow of data.
+    // Add the `data` listener only after `ws` has started reading, because adding a listener starts the flow of data.
     socket.once("open", () => {
       response.socket.on("data", () => listener.progressed());
       listener.opened();
     });
   });
   socket.on("unexpected-response", (_request, { statusCode = 0 }) => {
-    // With these, a proxy reports that its node is down.
+    // 502 to 504 come from a proxy whose node is down. Any other status means that WebSockets are refused.
     listener.closed(`status ${statusCode}`, statusCode < 502 || statusCode > 504);
   });
   socket.on("message", (data: Buffer) => listener.received(data.toString()));
@@ -137,7 +137,7 @@ function openSocket(url: string, protocol: string, listener: SocketListener, tru
   return { send: (frame) => socket.send(frame), close: () => socket.terminate() };
 }
 
-/** Connecting a UDP socket selects a route, and sends nothing. */
+/** Returns the local address on the route to a host. Connecting a UDP socket selects the route without sending anything. */
 function routeTo(host: string, type: SocketType): Promise<string | undefined> {
   return new Promise((resolve) => {
     const socket = createSocket(type);
@@ -145,7 +145,7 @@ function routeTo(host: string, type: SocketType): Promise<string | undefined> {
       resolve(error ? undefined : socket.address().address);
       socket.close();
     };
-    // Not through the primary of `node:cluster`, whose workers would share one socket.
+    // Bind exclusively, because the workers of `node:cluster` would otherwise share one socket through the primary.
     socket.once("error", end).bind({ exclusive: true }, () => socket.connect(1, host, end));
   });
 }

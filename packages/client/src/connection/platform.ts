@@ -23,10 +23,11 @@ export interface Platform {
   openSocket(url: string, protocol: string, listener: SocketListener, trustFile?: string): Socket;
   /** Returns the file with the public key of the node at a URL, if that is the node of this machine. */
   localTrustFile?(url: string): string | undefined;
-  /** Returns a `fetch` that trusts only the CA or the public key in a file. Browsers have none. */
+  /** Returns a `fetch` that trusts only the CA or the public key in a file. Not available in browsers. */
   verifiedFetch?(trustFile: string): typeof globalThis.fetch;
   /**
-   * @param options.isPrivate - throws `DISTER_ERR_CONFIG` if another user can have written the file.
+   * Reads a text file.
+   * @param options.isPrivate - throws `DISTER_ERR_CONFIG` if another user could have written the file.
    * @throws an error with the `code` of the system.
    */
   readFile(path: string, options?: { readonly isPrivate: boolean }): string;
@@ -36,7 +37,7 @@ export interface Platform {
   localAddress(host: string, isIpv4Only: boolean): Promise<string | undefined>;
   /** Returns the present IP addresses of this machine, including loopback; none if the platform hides them. */
   ownAddresses(): readonly string[];
-  /** Takes part in the end of the process at SIGTERM and SIGINT, until the returned function is called. */
+  /** Runs the given steps when the process gets SIGTERM or SIGINT, until the returned function is called. */
   onStopSignal(steps: StopSteps): () => void;
   /** Returns the number of this process if it is a worker of `node:cluster`, as in PM2's cluster mode. Workers share their ports. */
   clusterWorker?(): number | undefined;
@@ -50,7 +51,10 @@ export interface Platform {
 
 /** The instance of the `dister run` that has started this process. */
 export interface Supervision extends RunInstance {
-  /** Opens a connection for one configuration, which does not keep the process alive. Undefined if `dister run` has no socket. */
+  /**
+   * Opens a connection over which one `config()` reports to `dister run`. It does not keep the process alive. Returns undefined
+   * if `dister run` offers no socket.
+   */
   openReporter(onError: (error: Error) => void): ConfigReporter | undefined;
 }
 
@@ -61,17 +65,20 @@ export interface ConfigReporter {
   report(config: object, use: ConfigUse | undefined): void;
 }
 
-/** All participants of a process finish one step before any starts the next. None rejects. */
+/**
+ * The steps of a shutdown, in order. All participants in a process finish one step before any starts the next. No step may
+ * reject.
+ */
 export interface StopSteps {
   drain(): Promise<unknown>;
   stop(): Promise<unknown>;
-  /** Only if the application has no listener of its own for the signal. */
+  /** Runs only if the application has no listener of its own for the signal. */
   beforeExit(): Promise<unknown>;
 }
 
 /** A WebSocket of a platform. */
 export interface Socket {
-  /** Only after `opened`. */
+  /** Sends a frame. Call it only after `opened`. */
   send(frame: string): void;
   /** Ends the connection without waiting for its peer. */
   close(): void;
@@ -83,11 +90,11 @@ export interface SocketListener {
   opened(): void;
   /** A whole frame has arrived. */
   received(frame: string): void;
-  /** A part of a frame has arrived; optional for a platform. */
+  /** A part of a frame has arrived. A platform need not call this. */
   progressed(): void;
   /**
-   * Can be called more than once.
-   * @param isRefused - the address can have an HTTP server that takes no WebSockets.
+   * The socket has closed or failed. May be called more than once.
+   * @param isRefused - true if there may be an HTTP server at the address that does not accept WebSockets.
    */
   closed(reason: string, isRefused: boolean): void;
 }

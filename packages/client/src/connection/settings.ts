@@ -6,13 +6,14 @@ import { type TokenSource, tokenFromEnvironment } from "./token-source.ts";
 /** Options for the connection to a cluster. */
 export interface ClientOptions {
   /**
-   * API addresses of nodes, also as one text with commas. Default: `DISTER_URL`, otherwise `http://127.0.0.1:4168`. Any node can
-   * serve every call; the client moves to the next one when its node is unreachable or unavailable.
+   * The API addresses of nodes, as an array or a comma-separated string. Default: `DISTER_URL`, otherwise
+   * `http://127.0.0.1:4168`. Any node can serve every call; the client moves to the next node when the current one is unreachable
+   * or unavailable.
    */
   readonly urls?: string | readonly string[] | undefined;
   /**
-   * The token, or a function that returns the current one; empty: none. Default: the content of the file `DISTER_TOKEN_FILE`,
-   * which can change, otherwise `DISTER_TOKEN`.
+   * The token, or a function that returns the current token. An empty string means no token. Default: the content of the file
+   * `DISTER_TOKEN_FILE`, which is read again when it changes, otherwise `DISTER_TOKEN`.
    */
   readonly token?: string | TokenSource | undefined;
   /**
@@ -55,10 +56,13 @@ export interface ClientOptions {
 /** Validated settings with defaults. Addresses have no trailing slash. */
 export interface Settings {
   readonly urls: readonly string[];
-  /** @throws DisterError `DISTER_ERR_INVALID` if the token cannot be sent safely. */
+  /**
+   * Returns the current token.
+   * @throws DisterError `DISTER_ERR_INVALID` if the token cannot be sent safely.
+   */
   readonly token: TokenSource;
   readonly name: string;
-  /** Distinguishes this client from other followers with its name. */
+  /** A random id, which distinguishes this client from other subscribers with the same name. */
   readonly id: string;
   readonly timeoutMs: number;
   readonly retries: number;
@@ -114,7 +118,7 @@ export function resolveSettings(options: ClientOptions, platform: Platform): Set
   };
 }
 
-/** A node that can be verified gets https in place of http, and the client never falls back. */
+/** Decides how to reach one node. If a file exists to verify the node, the URL changes to https, and plain http is never tried. */
 function accessTo(given: string, { caFile, fetch }: ClientOptions, platform: Platform) {
   const trustFile = caFile ?? platform.localTrustFile?.(given) ?? platform.env["DISTER_CA_FILE"];
   if (!trustFile) return { url: given, fetch: fetch ?? platform.fetch };
@@ -166,7 +170,10 @@ export function checkedInteger(field: string, value: number, min: number, max: n
 export type OptionNames<Options, Names extends readonly string[]> = Names &
   NoInfer<Record<Exclude<keyof Options, Names[number]> | Exclude<Names[number], keyof Options>, never>>;
 
-/** Without this, a misspelled option in JavaScript would have no effect. @throws DisterError `DISTER_ERR_INVALID`. */
+/**
+ * Refuses unknown options. Otherwise a misspelled option in JavaScript would be silently ignored.
+ * @throws DisterError `DISTER_ERR_INVALID`.
+ */
 export function assertOptions<Options extends object, const Names extends readonly string[]>(
   options: Options,
   names: OptionNames<Options, Names>,

@@ -7,11 +7,11 @@ import { type Attempt, type Cancel, decodeReply, type EncodedCall, parseJson, ty
 /** A UTF-16 code unit has at most three bytes in UTF-8. */
 const FRAME_CHARS_MAX = Math.floor(LIMITS.socketMessageBytesMax / 3);
 
-/** Silence is counted in ticks, not by the clock, so that a pause of this process does not count as one of the node. */
+/** Silence is counted in ticks and not by the clock, so that a pause of this process does not count as a pause of the node. */
 const TICK_MS = 500;
-/** Silent ticks before a ping: while a reply is due, and with only waits and watches. */
+/** Ticks of silence before a ping: the first number while a reply is due, the second while only long polls and watches are open. */
 const [PING_TICKS, IDLE_PING_TICKS] = [2, 6];
-/** Silent ticks after a ping at which the connection has failed. */
+/** Ticks of silence after a ping until the connection counts as failed. */
 const PONG_TICKS = 4;
 /** Time after which a refused WebSocket is tried again, in milliseconds. */
 const REFUSED_MS = 30_000;
@@ -28,15 +28,17 @@ class SocketTransport implements Transport {
   readonly #http: Transport;
   readonly #openingTicks: number;
   readonly #trustFiles: Settings["trustFiles"];
-  /** That of the last call, and those with calls from before a move to another node. */
+  /** The connections by URL: the current connection, and earlier ones that still have open calls. */
   readonly #connections = new Map<string, Connection>();
+  /** For each URL that has refused a WebSocket, the time until which HTTP is used instead. */
   readonly #refusedUntilMs = new Map<string, number>();
   #current: Connection | undefined;
   #lastId = 0;
 
   /** @param http - for calls that exceed a frame or return a file, and where WebSockets are refused. */
   constructor(platform: Platform, http: Transport, { urls, timeoutMs, trustFiles }: Settings) {
-    // A new connection to the only node would wait in the same queue again, and never open while that node is busy.
+    // With only one node, allow the whole time limit for opening. A new connection would queue behind the same backlog, and would
+    // never open while the node is busy.
     this.#openingTicks = Math.max(PING_TICKS + PONG_TICKS, urls.length === 1 ? Math.ceil(timeoutMs / TICK_MS) : 0);
     this.#platform = platform;
     this.#http = http;
@@ -81,7 +83,7 @@ class SocketTransport implements Transport {
     return this.#http.send({
       ...attempt,
       onOutcome: (outcome) => {
-        // It is not only the WebSocket that fails.
+        // HTTP fails too, so the node is down and did not refuse WebSockets. Try a WebSocket again next time.
         if (isDisterError(outcome, "DISTER_ERR_PEER_UNREACHABLE")) this.#refusedUntilMs.delete(attempt.url);
         attempt.onOutcome(outcome);
       },
@@ -97,7 +99,12 @@ interface SocketCall {
   cancelOverHttp?: Cancel;
 }
 
-/** One WebSocket, which fails when it is silent. The messages of a turn of the event loop share a frame, one per line. */
+/**
+ * One WebSocket. The messages of one turn of the event loop share a frame, one per line.
+ *
+ * The state only moves forward: `opening`, `open`, `closed`. A call is in `#unsent` until it is written, and then in `#sent`
+ * until its reply arrives. If the node stays silent after a ping, the connection closes and fails all its calls.
+ */
 class Connection {
   readonly #platform: Platform;
   readonly #url: string;
@@ -108,16 +115,17 @@ class Connection {
   #state: "opening" | "open" | "closed" = "opening";
   /** Lines of the next frame. */
   #frame = "";
-  /** The token that the node has for this connection. */
+  /** The token that was last sent to the node on this connection. */
   #token = "";
   #isFlushDue = false;
+  /** The client has moved to another node, so this connection closes as soon as only streams are left. */
   #isRetired = false;
   #tick: Timer | undefined;
   #silentTicks = 0;
-  /** The silent tick at which the connection has failed, once a reply to a ping or to the handshake is due. */
+  /** The value of `#silentTicks` at which the connection fails. Set only while a ping or the handshake awaits its reply. */
   #failsAtTick: number | undefined;
 
-  /** @param onRefused - takes over the calls if the address has no WebSockets. */
+  /** @param onRefused - takes over the unsent calls if the address does not accept WebSockets. */
   constructor(
     platform: Platform,
     { url, trustFile }: { url: string; trustFile: string | undefined },
@@ -185,7 +193,7 @@ class Connection {
     this.#tick = undefined;
     const attempts = [...this.#sent.values(), ...Array.from(this.#unsent, ({ attempt }) => attempt)];
     if (this.#isRetired && attempts.every(({ onPush }) => onPush)) return this.close("moved to another node");
-    // Without calls, silence does no harm until the next one.
+    // Stop ticking while no call is open. The next call starts the timer again.
     if (attempts.length === 0 && this.#failsAtTick === undefined) return;
     this.#silentTicks++;
     if (this.#silentTicks === this.#failsAtTick) return this.close(`no reply for ${this.#silentTicks * TICK_MS} ms`);
@@ -223,7 +231,7 @@ class Connection {
     this.#isFlushDue = false;
     if (this.#state !== "open") return;
     for (const { id, line, attempt } of this.#unsent) {
-      // The calls report an invalid token, so the reply to this message is ignored.
+      // The reply to AUTH is ignored (id 0), because the calls themselves fail if the token is invalid.
       if (attempt.token !== this.#token) this.#append(JSON.stringify({ id: 0, method: "AUTH", token: attempt.token }));
       this.#token = attempt.token;
       this.#append(line);
@@ -260,7 +268,7 @@ class Connection {
   }
 }
 
-/** The id comes first, so that a node can reply to a message that it does not parse. */
+/** Encodes a call as one line of JSON. The id comes first, so that a node can reply to a message without parsing all of it. */
 function encodeCall(id: number, { name, query, body, requestId }: EncodedCall): string {
   const head = JSON.stringify({ id, op: name, query, requestId });
   return body === undefined ? head : `${head.slice(0, -1)},"body":${body}}`;

@@ -5,7 +5,7 @@ import { setImmediate, setTimeout } from "node:timers";
 import type { StopSteps } from "./platform.ts";
 
 const STOP_SIGNALS = ["SIGTERM", "SIGINT"] as const;
-/** Milliseconds in which a stopped process can end by itself. */
+/** Milliseconds that a stopped process gets to end by itself, before `process.exit()` is called. */
 const EXIT_MS = 1_000;
 /** Bundlers put several copies of the library into one process. All copies use the object that the first one stores here. */
 const SHARED = Symbol.for("dister.stopSignals");
@@ -22,11 +22,12 @@ export function onStopSignal(steps: StopSteps): () => void {
 }
 
 /**
+ * Holds SIGTERM and SIGINT back from the application until all participants have run their steps. It has three states:
  * - `absent`: there are no participants, and the process has exactly the listeners that the application has added.
  * - `waiting`: each listener of the application is replaced by a placeholder that does nothing. Node.js calls all listeners of a
- *   signal at once, so this cannot wait until the signal arrives.
- * - `stopping`: the participants run their steps. Further signals are ignored, because npm forwards the signal that its child has
- *   received too. Afterwards the application gets its listeners back, and then the signal.
+ *   signal at once, so the replacement must happen before the signal arrives.
+ * - `stopping`: the participants run their steps. Further signals are ignored, because npm forwards a signal that its child has
+ *   already received. Afterwards the application gets its listeners back, and then the signal.
  */
 class StopSignals {
   readonly #participants = new Set<StopSteps>();
@@ -47,19 +48,22 @@ class StopSignals {
     };
   }
 
-  /** The event `newListener` comes before the listener is added. No signal can arrive before the microtask runs. */
+  /**
+   * Replaces a signal listener that the application adds later. This needs a microtask, because `newListener` fires before the
+   * listener is added. No signal can arrive in between.
+   */
   readonly #onNewListener = (event: unknown): void => {
     if (STOP_SIGNALS.includes(event as StopSignal)) queueMicrotask(() => this.#update());
   };
 
-  /** Makes the listeners of the process fit the state, and keeps their order. */
+  /** Replaces or restores the application's signal listeners according to the state, and keeps their order. */
   #update(): void {
     if (this.#state !== "stopping") this.#state = this.#participants.size > 0 ? "waiting" : "absent";
     const isHolding = this.#state !== "absent";
     process.off("newListener", this.#onNewListener);
     for (const signal of STOP_SIGNALS) {
       const own = this.#own[signal];
-      // While a signal has no listener at all, it would kill the process.
+      // Add our listener first, because a signal without any listener would kill the process.
       if (!process.listeners(signal).includes(own)) process.on(signal, own);
       const others = this.#otherListeners(signal);
       for (const listener of others) process.off(signal, listener);
@@ -90,16 +94,20 @@ class StopSignals {
     await Promise.all(participants.map((steps) => steps.stop()));
     for (const steps of participants) this.#participants.delete(steps);
     if (this.#otherListeners(signal).length > 0) {
-      // Outside of this promise, an error of a listener is an uncaught exception, as it is without the library.
+      // Deliver the signal outside of this promise, so that a listener's error is an uncaught exception, as it is without the
+      // library.
       setImmediate(() => this.#deliver(signal, args));
       return;
     }
     await Promise.all(participants.map((steps) => steps.beforeExit()));
-    // Without the library, the signal would have ended the process, whatever else it has open.
+    // Exit even if other handles are still open, as the signal would have done without the library.
     setTimeout(() => process.exit(), EXIT_MS).unref();
   }
 
-  /** An instance that was registered during the stop makes this start again, so that it is drained too. */
+  /**
+   * Restores the application's listeners and emits the signal again. If an instance was registered during the stop, this starts
+   * another stop, which drains that instance too.
+   */
   #deliver(signal: StopSignal, args: readonly unknown[]): void {
     this.#state = "absent";
     this.#update();

@@ -14,11 +14,11 @@ import type { Task } from "./tasks.ts";
 /** Receives the next changes of a subscription; undefined if it has ended. */
 type Waiter = (changes: WatchChanges | undefined) => void;
 
-/** The place of one watch in a subscription. */
+/** The handle through which one watch receives the changes of a shared subscription. */
 export interface Subscriber {
   /**
-   * Resolves with the next changes that arrive, which can begin before the log id. Undefined if the subscription does not have
-   * all changes after it, or has ended: only a request of the watch itself shows why.
+   * Resolves with the next changes that arrive, which may begin before `from`. Resolves with undefined if the subscription has
+   * ended, or has already passed on changes after `from`. The watch must then make its own request.
    */
   next(from: LogId): Promise<WatchChanges | undefined>;
   leave(): void;
@@ -27,7 +27,7 @@ export interface Subscriber {
 /** A stream without any message for this long is stuck, even if its node replies to pings. */
 const SILENCE_MS = PROGRESS_MS + 5_000;
 
-/** The subscriptions of a client: one for all watches of a target. */
+/** The subscriptions of a client. All watches of the same target share one subscription. */
 export class Subscriptions {
   readonly #parts: CallParts;
   readonly #open = new Map<string, Subscription>();
@@ -36,7 +36,7 @@ export class Subscriptions {
     this.#parts = parts;
   }
 
-  /** Joins the subscription of a target. A new one starts after the log id. */
+  /** Joins the subscription of a target. If there is none yet, starts one with the changes after `from`. */
   join(query: WatchQuery & { readonly cluster: ClusterId }, from: LogId): Subscriber {
     const name = JSON.stringify(watchParameters(query));
     const subscription =
@@ -59,7 +59,7 @@ class Subscription {
   #subscriberCount = 0;
   /** All changes up to here have been received. */
   #cursor: LogId;
-  /** No change after this log id has been passed on. */
+  /** The log id of the last change that was passed on to the watches. */
   #passedOn: LogId;
   /** The events of this turn, which the watches get together. */
   #received: readonly WatchEvent[] | undefined;
@@ -100,7 +100,7 @@ class Subscription {
     const onPush = (batch: object): void => this.#push(batch as WatchBatch);
     while (!signal.aborted) {
       await caller.stream("watch.follow", { query, silenceMs: SILENCE_MS, onPush, signal });
-      // Without a WebSocket.
+      // The stream has ended or is not available, as without a WebSocket, so use a long poll.
       const changes = await tasks.retry(poll, signal);
       if (changes.compacted) return;
       this.#push(changes);

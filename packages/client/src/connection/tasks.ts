@@ -13,7 +13,7 @@ export interface Task {
 /** The lifetime of something that the client has begun. */
 export interface Scope {
   readonly signal: AbortSignal;
-  /** Aborts the signal. Its owner must call it. */
+  /** Aborts the signal. Whoever created the scope must call this, or the scope leaks. */
   readonly end: (reason?: unknown) => void;
 }
 
@@ -21,7 +21,10 @@ export interface Scope {
 const WARNING_QUIET_MS = 60_000;
 const WARNINGS_MAX = 100;
 
-/** Owns everything that outlasts a call: it ends with the client, and no error of it can end the process. */
+/**
+ * Owns all background work of a client. The work ends when the client closes, and its errors are reported instead of crashing the
+ * process.
+ */
 export class Tasks {
   readonly #settings: Settings;
   readonly #platform: Platform;
@@ -29,6 +32,7 @@ export class Tasks {
   readonly #running = new Set<Promise<unknown>>();
   /** When each kind of error occurred last. */
   readonly #warnedMs = new Map<string, number>();
+  /** The number of open `hold` calls. The process is kept alive while it is above 0. */
   #holdCount = 0;
   #endKeepAlive: (() => void) | undefined;
   #isClosed = false;
@@ -38,7 +42,7 @@ export class Tasks {
     this.#platform = platform;
   }
 
-  /** Returns a scope that also ends with the client, and with a signal. */
+  /** Returns a new scope, which also ends when the client closes or the given signal aborts. */
   scope(signal?: AbortSignal): Scope {
     const controller = new AbortController();
     const abort = (): void => end(signal!.reason);
@@ -72,7 +76,7 @@ export class Tasks {
     };
   }
 
-  /** Runs work for a caller, who gets its result. It keeps the process alive, and `close` aborts it and waits for it. */
+  /** Runs work and returns its result. The work keeps the process alive; `close` aborts it and waits for it. */
   runFor<T>(signal: AbortSignal | undefined, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
     return this.#track(this.scope(signal), work).finally(this.hold());
   }
@@ -146,7 +150,10 @@ export class Tasks {
 
 const ENDED = new DisterError("DISTER_ERR_CANCELED");
 
-/** @param sent - whether a call can have reached a node. */
+/**
+ * Returns the error for a call on a closed client.
+ * @param sent - whether the call may have reached a node.
+ */
 export function closedError(sent = false): DisterError {
   return new DisterError("DISTER_ERR_CLOSED", { sent });
 }
@@ -159,7 +166,7 @@ export function whenAborted(signal: AbortSignal): Promise<unknown> {
   return new Promise((resolve) => (signal.aborted ? resolve(undefined) : signal.addEventListener("abort", resolve)));
 }
 
-/** An application can throw anything, even an object without `toString`. */
+/** Returns the message of a thrown value. An application can throw anything, even an object without `toString`. */
 export function textOf(thrown: unknown): string {
   const text = (thrown as { message?: unknown } | null | undefined)?.message ?? thrown;
   return typeof text === "string" ? text : `a value of type ${typeof thrown} was thrown`;

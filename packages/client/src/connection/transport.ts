@@ -1,6 +1,6 @@
 import { type ApiReply, DisterError, ERRORS, type OperationName } from "@dister/types";
 
-/** Starts the reason of a failed connection whose other side may be a stranger. */
+/** The start of the error's reason when the program at the other end of a connection could not prove that it is the node. */
 export const UNVERIFIED = "the program on this port could not be verified";
 
 /** A call as it is sent, the same for all attempts. */
@@ -17,11 +17,11 @@ export interface Attempt {
   readonly call: EncodedCall;
   /** API address of the node. */
   readonly url: string;
-  /** Empty for none. */
+  /** The secret of the token; empty if there is no token. */
   readonly token: string;
   /** True if the node can delay its reply on purpose. */
   readonly isWaiting: boolean;
-  /** For a stream: receives its messages until the outcome. */
+  /** Set for a stream: receives each pushed message until the stream ends. */
   readonly onPush: ((message: object) => void) | undefined;
   /** Called at most once, and not before `send` has returned. */
   readonly onOutcome: (outcome: Outcome) => void;
@@ -40,7 +40,7 @@ export interface Transport {
   send(attempt: Attempt): Cancel;
   /** False if streams from this node are not available now. */
   canPush(url: string): boolean;
-  /** Closes all connections. The attempts have been canceled. */
+  /** Closes all connections. The caller must have canceled all attempts before. */
   close(): void;
 }
 

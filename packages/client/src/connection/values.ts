@@ -1,4 +1,7 @@
-/** Values as applications have them, and as the API has them: bytes in base64, marked by `encoding`. */
+/**
+ * Converts values between the form that applications use and the form of the API, where bytes are base64 and marked by
+ * `encoding`.
+ */
 import { fromBase64, toBase64 } from "@dister/model";
 import type { KvRecord as EncodedRecord } from "@dister/types";
 import { invalid } from "./settings.ts";
@@ -16,7 +19,7 @@ type EncodedValue = Pick<EncodedRecord, "value" | "encoding">;
 /** @throws DisterError `DISTER_ERR_INVALID` for anything but text and bytes. */
 export function encodeValue(value: Value, key: string): EncodedValue {
   if (typeof value === "string") return { value };
-  // `instanceof` fails for a Buffer in a test runner that has globals of its own.
+  // Avoid `instanceof`, which fails for a Buffer in a test runner that has its own globals.
   if (!ArrayBuffer.isView(value)) throw invalidValue(key, typeof value, "a string or a Uint8Array");
   const bytes = new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
   return { value: toBase64(bytes), encoding: "base64" };
@@ -35,7 +38,7 @@ export function decodeJson(value: Value, key: string): unknown {
   try {
     return JSON.parse(value);
   } catch {
-    // The value can be secret, and the error of the parser quotes it.
+    // Drop the parser's error, because it quotes the value, which may be secret.
     throw invalidValue(key, "malformed text", "JSON");
   }
 }

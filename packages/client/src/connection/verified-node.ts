@@ -14,7 +14,10 @@ import { isUnconnected } from "./http-transport.ts";
 import { invalid } from "./settings.ts";
 import { UNVERIFIED } from "./transport.ts";
 
-/** Calls have their own time limits. This one only ends a handshake for which no call waits any longer. */
+/**
+ * Time limit of a TLS handshake. Calls have their own limits, so this only cleans up a handshake that no call waits for any
+ * longer.
+ */
 const HANDSHAKE_MS = 30_000;
 /** An unused connection is closed after this time, as `fetch` does it. */
 const IDLE_MS = 4_000;
@@ -28,7 +31,10 @@ interface Fallback {
   readonly ca: string;
 }
 
-/** The path of a trust file, or the CA of a fallback, which is trusted only for the certificates of members. */
+/**
+ * What a node is verified with: the path of a trust file, or a fallback file, whose CA is trusted only for certificates of
+ * members.
+ */
 export type Trust = string | Fallback;
 
 /** Reads the fallback file that the key file of a node names. Returns undefined unless it exists and that node has signed it. */
@@ -96,7 +102,10 @@ export function verifiedFetch(trust: Trust): typeof fetch {
   };
 }
 
-/** Reads the trust file for each connection, because the CA can be replaced and a machine can join again. */
+/**
+ * Opens a TLS connection and verifies the node. The trust file is read each time, because it changes when the CA is replaced or
+ * the machine joins again.
+ */
 async function verifiedSocket({ host, port, servername }: RequestOptions, trust: Trust): Promise<TLSSocket> {
   const isFile = typeof trust === "string";
   const trustFile = isFile ? trust : trust.path;
@@ -105,7 +114,8 @@ async function verifiedSocket({ host, port, servername }: RequestOptions, trust:
     const pem = isFile ? readFileSync(trust, "utf8") : trust.ca;
     // This also refuses an empty file, with which Node.js would trust the public CAs.
     const key = createPublicKey(pem);
-    // The handshake proves that the other side has the private key. With a known key, its names and dates add nothing.
+    // With a known public key, skip the checks of names and dates: the handshake proves that the other side holds the private
+    // key.
     const isKey = pem.includes("BEGIN PUBLIC KEY");
     const chain = isKey ? { rejectUnauthorized: false } : { rejectUnauthorized: true, ca: pem };
     const identity = isFile ? {} : { checkServerIdentity: memberProblem };

@@ -19,23 +19,29 @@ export type LockedWork<T> = (holding: LockHolding) => T | Promise<T>;
 /** Options of `campaign`. */
 export type CampaignOptions = Pick<LockOptions, "value" | "ttlMs" | "delayMs">;
 
-/** The part of this process in an election. It keeps the process running. */
+/** This process as a candidate in an election. A campaign keeps the process running. */
 export interface Campaign extends AsyncDisposable {
   readonly isLeader: boolean;
-  /** Aborts the signal of the leader's function, waits until that has returned, and leaves the election. That function must not await it. */
+  /**
+   * Aborts the signal of the `lead` function, waits until that function has returned, and leaves the election. Do not await it
+   * inside `lead`, which would then wait for itself.
+   */
   stop(): Promise<void>;
 }
 
 /** Options of `once`. */
 export interface OnceOptions extends Omit<LockOptions, "value"> {
-  /** Milliseconds for which the cluster retains that the job is done, less up to 1 %: 1,000 to 86,400,000, default: a day. */
+  /**
+   * Milliseconds for which the cluster remembers that the job is done: 1,000 to 86,400,000, default: a day. The actual time may
+   * be up to 1 % shorter.
+   */
   readonly retainMs?: number | undefined;
 }
 
-/** `ran` is false if another call has done the job, or is still at it after `waitMs`. */
+/** The result of `once`. `ran` is false if another call has done the job, or is still running it after `waitMs`. */
 export type OnceResult<T> = { readonly ran: true; readonly value: T } | { readonly ran: false; readonly value?: never };
 
-/** Follows the name of a job in the key that marks it as done. */
+/** Appended to the name of a job to form the key that marks the job as done. */
 const DONE_SUFFIX = ".done";
 
 export async function withLock<T>(
@@ -104,7 +110,7 @@ export async function once<T>(
     const read = () => caller.call("txn.run", { body: { compare: [{ key, exists: true }] } }, { signal, timeoutMs });
     return (await tasks.retry(read, signal, isRepeated)).succeeded;
   };
-  // Also after an abort or the loss of the lock, because the job has been done.
+  // The mark is written even after an abort or the loss of the lock, because the job has been done.
   const markDone = async (reserved: LogId): Promise<unknown> => {
     const write = (query: { lease: LogId } | { ttl: number }) =>
       caller.call("kv.set", { query, body: { [key]: settings.name } }, { timeoutMs });
@@ -119,7 +125,8 @@ export async function once<T>(
   return await tasks.runFor(options.signal, async (signal): Promise<OnceResult<T>> => {
     const run = async (holding: LockHolding, lock: HeldLock): Promise<OnceResult<T>> => {
       if (await isDone(holding.signal)) return { ran: false };
-      // Before the job, which would run again and again if the owner had no room for its mark.
+      // Reserve the lease for the mark before running the job. If the owner could not create a lease afterwards, the job would
+      // run again and again.
       const reserve = () => leases.shared(ttl, { signal: holding.signal, timeoutMs });
       const reserved = await tasks.retry(reserve, holding.signal, isRepeated);
       lock.assertHeld();
@@ -141,8 +148,8 @@ export async function once<T>(
 }
 
 /**
- * A job that has taken its signal can return early after an abort, so it then counts as interrupted. One that has not taken it
- * has run to its end, and must not be repeated.
+ * Runs a job, and throws if it may have been cut short. A job that has read its `signal` may have returned early after an abort,
+ * so it counts as interrupted. A job that never read the signal has run to its end, and must not be repeated.
  */
 async function completed<T>(job: LockedWork<T>, { signal, token, fence }: LockHolding): Promise<T> {
   let hasSignal = false;
@@ -158,7 +165,7 @@ async function completed<T>(job: LockedWork<T>, { signal, token, fence }: LockHo
   return value;
 }
 
-/** Releases the lock only when the work has ended, also after an abort. */
+/** Acquires a lock and runs work under it. The lock is released only when the work has ended, even after an abort. */
 async function whileHeld<T>(
   core: Core,
   request: LockRequest,

@@ -26,24 +26,24 @@ export interface LockOptions extends LeaseOptions {
 
 /** Options of `releaseLock`. */
 export interface ReleaseLockOptions extends CallOptions {
-  /** Only if the lock is still held with this fencing token. */
+  /** Release the lock only if it is still held with this fencing token. */
   readonly token?: LogId | undefined;
 }
 
-/** What work under a lock needs. */
+/** What a function that runs under a lock receives. */
 export interface LockHolding {
   /** Aborts when the work must stop: before another owner can get the lock, unless this process was paused. */
   readonly signal: AbortSignal;
   /** Fencing token: higher than that of every earlier holder. Pass it on with each write that the lock protects. */
   readonly token: LogId;
-  /** The same as `fence` for `client.kv` writes. */
+  /** The lock's name and token in one string. Pass it as the option `fence` to writes of `client.kv`. */
   readonly fence: string;
 }
 
 /** A held lock. Its signal also aborts as soon as another program releases it. */
 export interface Lock extends Lease, LockHolding {
   readonly name: string;
-  /** Milliseconds for which it is held without another renewal; 0 after its end. */
+  /** Milliseconds for which the lock stays held without another renewal; 0 once it has ended. */
   readonly leftMs: number;
 }
 
@@ -59,11 +59,17 @@ export interface LockRequest {
 
 export const LOCK_OPTIONS = ["value", "ttlMs", "waitMs", "delayMs", "signal", "timeoutMs"] as const;
 
-/** Longest wait of one call: over HTTP, a node can lose its power without closing the connection. */
+/**
+ * Longest time that one call waits for the lock. Over HTTP, a node can lose power without closing the connection, and only a
+ * timeout shows it.
+ */
 const WAIT_MS = 20_000;
-/** Time for the reply to a claim after an abort. Without that reply, the claim could block the lock for its TTL. */
+/**
+ * How long an aborted claim still waits for its reply. The reply names the lease to release; without it, the claim could block
+ * the lock for its TTL.
+ */
 const LATE_CLAIM_MS = 1_000;
-/** Most locks are released within this time, and need no watch. */
+/** Delay before the holder starts to watch its lock. Most locks are released sooner, and need no watch. */
 const UNWATCHED_MS = 100;
 
 export async function lock(core: Core, name: string, options: LockOptions = {}): Promise<Lock> {
@@ -104,7 +110,10 @@ export function lockRequest(
   };
 }
 
-/** An outage can outlast the lease of a claim. It then starts again, behind all others. */
+/**
+ * Acquires a lock, and retries through outages. If the claim's lease expires meanwhile, a new claim starts at the end of the
+ * queue.
+ */
 export function acquireLock(core: Core, request: LockRequest, signal: AbortSignal): Promise<HeldLock> {
   const claim = new Claim(core, request, signal);
   const isRepeated = (error: unknown): boolean =>
@@ -118,7 +127,10 @@ class Claim {
   readonly #request: LockRequest;
   readonly #signal: AbortSignal;
   readonly #deadlineMs: number;
-  /** A claim with an unknown outcome. A new one would be next in the queue, and wait until this one has expired. */
+  /**
+   * An earlier claim whose outcome is unknown. The next attempt repeats its request id, because a new claim would queue behind it
+   * until it expires.
+   */
   #unknown: { readonly requestId: string; readonly sentMs: number } | undefined;
 
   constructor(core: Core, request: LockRequest, signal: AbortSignal) {
@@ -150,7 +162,10 @@ class Claim {
     }
   }
 
-  /** Does not wait for the lock, so that this client has the lease while it waits. */
+  /**
+   * Takes the lock, or a place in its queue. It returns at once, so that this client knows the lease and can renew it while it
+   * waits.
+   */
   async #claim(sentMs: number): Promise<{ readonly lease: LogId; readonly token?: LogId }> {
     const { caller, platform } = this.#core;
     const { name, value, ttlMs: ttl, delayMs: delay, waitMs, timeoutMs } = this.#request;
@@ -182,7 +197,7 @@ class Claim {
     }
   }
 
-  /** Returns the fencing token. The claim keeps its place as long as its lease lasts. */
+  /** Waits for the lock, and returns the fencing token. The claim keeps its place in the queue as long as its lease lasts. */
   async #wait(lease: HeldLease): Promise<LogId> {
     const { caller, tasks } = this.#core;
     const { name, value, delayMs: delay, timeoutMs } = this.#request;
@@ -219,7 +234,7 @@ export class HeldLock implements Lock {
     this.signal = lease.signal;
     this.release = (options) => lease.release(options);
     this.assertHeld = () => lease.assertHeld();
-    // Without the right to read the lock, the next renewal still detects the end of the lease.
+    // Ignore errors of the watch, such as a missing right to read the lock: the next renewal still detects the end of the lease.
     const watch = (): void => void this.#endWhenLost(core, lease, name).catch(() => undefined);
     const timer = core.platform.clock.setTimer(UNWATCHED_MS, watch);
     lease.signal.addEventListener("abort", () => timer.cancel());

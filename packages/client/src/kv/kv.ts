@@ -9,7 +9,7 @@ import {
 import { assertOptions, checkedName, invalid } from "../connection/settings.ts";
 import { decodeJson, decodeRecord, encodeJson, encodeValue, type KvRecord, type Value } from "../connection/values.ts";
 
-/** Options of reads that have a consistency. */
+/** Options of reads whose consistency can be chosen. */
 export interface ReadOptions extends MetadataOptions {
   /**
    * `linearizable` (default): includes every write acknowledged before the call. `local`: the state that the node has
@@ -24,16 +24,19 @@ export interface PageOptions extends ReadOptions {
   readonly limit?: number;
   /** Only keys after this one: `next` of the previous page. */
   readonly after?: string;
-  /** Groups the keys that have this text after the prefix into `folders`. */
+  /** Groups keys into `folders` if they contain this text after the prefix. */
   readonly separator?: string;
-  /** Only keys whose whole name has this text, in any case. A page can be empty and still have a `next`. Not with `separator`. */
+  /**
+   * Only keys whose full name contains this text, ignoring case. A page may be empty and still have a `next`. Cannot be combined
+   * with `separator`.
+   */
   readonly contains?: string;
 }
 
 /** A page of keys, sorted by their UTF-8 bytes. */
 export interface Page {
   readonly items: readonly KvRecord[];
-  /** With `separator`: prefixes that end with it. Each counts as one key for `limit`. */
+  /** With `separator`: the distinct prefixes that end with the separator. Each counts as one key for `limit`. */
   readonly folders?: readonly string[];
   /** Value of `after` for the next page; null at the end. */
   readonly next: string | null;
@@ -55,21 +58,24 @@ export type WriteResult = OperationReply<"kv.set">;
 
 /** Conditions for all keys of a write. If one is false, nothing is written: `DISTER_ERR_CONFLICT`. */
 export interface Conditions extends WriteOptions {
-  /** The keys have this `version`, the number of writes since they were created. */
+  /** Write only if the keys have this `version`, the number of writes since they were created. */
   readonly ifVersion?: number;
-  /** The keys were last written by this log entry: the `modifyIndex` that was read. */
+  /** Write only if the keys still have this `modifyIndex`, so that nobody has written them since they were read. */
   readonly ifModifyIndex?: number | undefined;
-  /** A lock is held with this token: `fence` of the lock. */
+  /** Write only while a lock is still held. Pass the `fence` of that lock. */
   readonly fence?: string;
 }
 
 /** Options of `kv.set` and `kv.setJson`. */
 export interface SetOptions extends Conditions {
-  /** The keys do not exist. */
+  /** Write only if the keys do not exist. */
   readonly ifAbsent?: boolean;
   /** Id of a lease that deletes the keys when it ends. Without one, the keys are permanent. */
   readonly lease?: number | undefined;
-  /** Creates a lease of this many milliseconds, which must be renewed: `lease` of the result. */
+  /**
+   * Attaches the keys to a new lease of this many milliseconds. The result contains its id as `lease`, and the caller must renew
+   * it.
+   */
   readonly ttlMs?: number;
   /** A number from 0 to 2^64 - 1 in decimal, which is stored with the values. */
   readonly flags?: string | undefined;
@@ -77,7 +83,7 @@ export interface SetOptions extends Conditions {
   readonly message?: string | undefined;
 }
 
-/** Pairs in any form; for an object, its own enumerable fields. */
+/** Keys with their values: an iterable of pairs, or an object, whose own enumerable fields are used. */
 export type Pairs<Kind extends Value> = Readonly<Record<string, Kind>> | Iterable<readonly [key: string, value: Kind]>;
 
 /** Keys and values. All keys are ordinary data, including `__proto__`. */
@@ -103,7 +109,7 @@ export interface KvClient {
    * keys can include later writes; `timeoutMs` applies to each page.
    */
   list(prefix?: string, options?: ReadOptions): AsyncGenerator<KvRecord, void>;
-  /** Returns one page of the keys with a prefix, from one moment. */
+  /** Returns one page of the keys with a prefix. All keys of a page are read at the same moment. */
   page(prefix?: string, options?: PageOptions): Promise<Page>;
   /**
    * Sets pairs atomically. They are durable on a majority when the promise resolves.
@@ -111,13 +117,14 @@ export interface KvClient {
    *   `details.requestId`.
    */
   set(key: string, value: Value, options?: SetOptions): Promise<WriteResult>;
-  /** The values are all text or all bytes; a transaction can mix them. */
+  /** Sets several keys atomically. The values must be all text or all bytes; use a transaction to mix them. */
   set(pairs: Pairs<string> | Pairs<Uint8Array>, options?: SetOptions): Promise<WriteResult>;
   /** Sets a key to the text of `JSON.stringify`. Otherwise like {@link set}. */
   setJson(key: string, value: unknown, options?: SetOptions): Promise<WriteResult>;
   /**
-   * Adds an integer (default: 1, also negative) to a key atomically, and exactly once. A missing key counts as 0.
-   * @throws DisterError `DISTER_ERR_CONFLICT` if the key has no integer, or the sum is not a safe one; and as {@link set}.
+   * Adds an integer (default: 1, may be negative) to a key atomically, and exactly once. A missing key counts as 0.
+   * @throws DisterError `DISTER_ERR_CONFLICT` if the key does not contain an integer, or the sum is not a safe integer; and as
+   * {@link set}.
    */
   increment(key: string, by?: number, options?: WriteOptions): Promise<OperationReply<"counter.add">>;
   /** Deletes keys atomically; missing keys are ignored. Otherwise like {@link set}. */
@@ -257,7 +264,7 @@ export class Kv implements KvClient {
   }
 }
 
-/** Unlike a key, a prefix can be empty. */
+/** Prepends the namespace to a prefix. Unlike a key, a prefix may be empty. */
 export function absolutePrefix(prefix: string, namespace: string): string {
   return prefix === "" ? namespace : namespace + checkedName(prefix, "prefix");
 }

@@ -8,7 +8,7 @@ import { absolutePrefix } from "./kv.ts";
 export type Condition =
   | {
       readonly key: string;
-      /** Relation between the field of the key and the given one; default: equal. */
+      /** How the key's field must compare to the given value; default: equal. */
       readonly is?: Comparison["is"];
       /** Values are compared by their bytes, text in UTF-8. */
       readonly value?: Value;
@@ -35,17 +35,17 @@ export type Operation =
       readonly autoPurge?: true;
     }
   | { readonly op: "delete"; readonly key: string }
-  /** At most `LIMITS.keysPerWriteMax` keys. */
+  /** Deletes all keys with the prefix, at most `LIMITS.keysPerWriteMax`. */
   | { readonly op: "deletePrefix"; readonly prefix: string }
   | { readonly op: "get"; readonly key: string };
 
-/** Each list has at most `LIMITS.txnOperationsMax` items. */
+/** Conditions, and the operations to run depending on them. Each list contains at most `LIMITS.txnOperationsMax` items. */
 export interface Transaction {
   readonly compare?: readonly Condition[];
   /** Operations if all conditions are true. */
   readonly then?: readonly Operation[];
   readonly else?: readonly Operation[];
-  /** Creates a lease for all keys that `then` writes without one, with this time to live in milliseconds. */
+  /** Creates a lease with this TTL in milliseconds, and attaches every key that `then` writes without a lease of its own. */
   readonly ttlMs?: number;
 }
 
@@ -70,7 +70,7 @@ export async function runTransaction(
 
 type Step = Condition | Operation;
 
-/** The node validates the other fields. */
+/** Adds the namespace to a condition or an operation, and encodes its value. The node validates the other fields. */
 function encodeStep(step: Step, namespace: string): object {
   if ("encoding" in step) throw invalid("field", "encoding", "a Uint8Array as value");
   if ("lock" in step) return { ...step, lock: namespace + checkedName(step.lock, "lock") };

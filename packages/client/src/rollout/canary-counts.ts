@@ -35,7 +35,8 @@ export class CanaryCounts {
   }
 
   /**
-   * Returns whether the soak can end. `minRequests` applies only to the service of the rollout, unless that has no canaries.
+   * Returns whether the soak can end. `minRequests` applies only to the rollout's own service, or to all services if that service
+   * has no canaries.
    * @throws Ended if the requests of any service show that the change is harmful.
    */
   isHarmless(overtimeMs: number, { maxSlowdown, minRequests }: CanaryLimits): boolean {

@@ -14,10 +14,14 @@ export class Participants {
   readonly #key: string;
   /** The service of the rollout, and then the others that follow its key. */
   readonly #names: readonly string[];
-  /** All services that the token can read. */
+  /** All services that the token can read, as they were at the start of the rollout. */
   readonly #atStart: readonly Service[];
 
-  /** @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`; `DISTER_ERR_DENIED` if the token cannot read a service that follows the key. */
+  /**
+   * Finds the services that take part in a rollout.
+   * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`; `DISTER_ERR_DENIED` if the token cannot read a service that follows the
+   * key.
+   */
   static async find(
     caller: Caller,
     { service, key }: Pick<PlannedChange, "service" | "key">,
@@ -26,7 +30,8 @@ export class Participants {
     const services = servicesClient(caller);
     await services.checks(service, call);
     const all = await services.listReadable({ ...call, consistency: "linearizable" });
-    // A service that the token cannot read still shows in the name of the client of its `dister run`.
+    // Detect services that follow the key but are hidden from this token: `dister run` subscribes with the name
+    // `run:SERVICE@HOST`.
     const { followers } = await caller.call("follower.list", { query: { k: trialKey(key) } }, call);
     const named = new Map(followers.map((follower) => [/^run:(.+)@[^@]*$/.exec(follower.name)?.[1], follower]));
     for (const [name, { address, token }] of named) {
@@ -55,7 +60,10 @@ export class Participants {
     return [...own!, ...following.map((instance) => ({ ...instance, id: `${instance.service}/${instance.id}` }))];
   }
 
-  /** Returns the instances of all other services that have become critical since the start, as `SERVICE/ID`. They may be callers. */
+  /**
+   * Returns the instances of uninvolved services that have become critical since the start, as `SERVICE/ID`. They may call the
+   * changed service, and so be harmed by the change.
+   */
   async harmedBystanders(call: CallOptions): Promise<string[]> {
     const idsIn = (services: readonly Service[], wanted: string): string[] =>
       services
@@ -67,7 +75,10 @@ export class Participants {
     return idsIn(await servicesClient(this.#caller).listReadable(call), "critical").filter((id) => passed.has(id));
   }
 
-  /** `dister run` writes its report before its `meta` and its check, so the report is read last. */
+  /**
+   * Reads the instances of one service. The reports are read last, because `dister run` writes them before it updates `meta` and
+   * its check.
+   */
   async #readService(name: string, call: CallOptions): Promise<RolloutInstance[]> {
     const services = servicesClient(this.#caller);
     const found = await services.get(name, { ...call, consistency: "linearizable" });
@@ -86,7 +97,8 @@ export class Participants {
         seen.set(key, parseReport(value)?.trial);
       }
     } catch (error) {
-      // A denied read is ignored if no instance can run a canary, because then only the last lines of a process are lost.
+      // Ignore a denied read if no instance can run a canary. The reports would then only add the last output of a failed
+      // process.
       if (!isDisterError(error, "DISTER_ERR_DENIED") || instances.some(({ report }) => report?.canCompare)) throw error;
     }
     return instances.map((instance) => ({ ...instance, seen: seen.get(reportKey(name, instance.id)) }));

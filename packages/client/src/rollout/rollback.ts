@@ -23,7 +23,10 @@ import { undoState } from "./rollout-stages.ts";
 
 /** Options of `rollouts.planRollback`. */
 export interface RollbackPlanOptions extends HistoryOptions {
-  /** Default: the previous version. A text, such as `v7` or `7`, is refused if it could also mean a release. */
+  /**
+   * The version to return to; default: the previous version. A string such as `v7` or `7` is refused if it could also name a
+   * release.
+   */
   readonly version?: number | string | undefined;
 }
 
@@ -31,7 +34,7 @@ export interface RollbackPlanOptions extends HistoryOptions {
 export interface RollbackPlan {
   readonly service: string;
   readonly key: string;
-  /** Of the key when the plan was made; 0 for a deleted key. */
+  /** The `modifyIndex` of the key when the plan was made; 0 for a deleted key. */
   readonly modifyIndex: number;
   /** The rollout that is aborted first. */
   readonly running?: Rollout | undefined;
@@ -57,7 +60,7 @@ export async function planRollback(core: Core, service: string, options: Rollbac
   const [{ current }, records] = [history, recordsOf(history)];
   const plan = { service, key, modifyIndex: current?.modifyIndex ?? 0, running };
   if (wanted === undefined) {
-    // Aborting that rollback would bring the bad version back.
+    // Refuse if a rollback is already running, because aborting it would bring the bad version back.
     if (running && ROLLBACK_MESSAGE.test(running.message ?? "")) {
       throw refused(
         `${running.startedBy} is already rolling ${service} back; "dister rollout status ${service}" shows how far`,
@@ -104,7 +107,7 @@ export async function rollBack(
       throw new DisterError("DISTER_ERR_CONFLICT", { reason });
     }
     if (target === undefined) return await awaitReturn(core, ended, { signal, stageTimeoutMs });
-    // A rollout whose process is paused keeps its lock until its lease ends.
+    // Wait until the lock is free. If the aborted rollout's process is paused, it keeps the lock until its lease ends.
     await core.leases.release(await lock(core, rolloutKey(service), { signal, waitMs: stageTimeoutMs }));
   }
   const { version, value } = target!;
@@ -120,7 +123,10 @@ export async function rollBack(
   await new Kv(core.caller, "").set(key, value, { ...condition, message, signal });
 }
 
-/** Returns the last different value before the first record. A rollback stands for the version that it has restored. */
+/**
+ * Returns the newest record whose value differs from the current value. If the current value came from a rollback, the search
+ * continues from the version that was restored, so repeated rollbacks go further back.
+ */
 function previousOf(records: readonly KvRecord[]): KvRecord | undefined {
   let restored: RegExpExecArray | null = null;
   for (const record of records) {
@@ -133,7 +139,10 @@ function previousOf(records: readonly KvRecord[]): KvRecord | undefined {
   }
 }
 
-/** Looks only at the versions since the key was last created, because the numbers start again then. */
+/**
+ * Finds the version that the user has named. It searches only since the key was last created, because version numbers restart
+ * then.
+ */
 function namedVersion(records: readonly KvRecord[], wanted: number | string): KvRecord | undefined {
   const numbered = records.filter(({ createIndex }) => createIndex === records[0]!.createIndex);
   const found = numbered.find(({ version }) => [`${version}`, `v${version}`].includes(String(wanted)));

@@ -22,7 +22,10 @@ export class RolloutGuard {
     this.#signal = signal;
   }
 
-  /** @param modifyIndex - 0 for a missing key. */
+  /**
+   * Makes every later transaction require this `modifyIndex` of a key.
+   * @param modifyIndex - 0 for a missing key.
+   */
   expect(key: string, modifyIndex: number): void {
     this.#expected.set(key, modifyIndex);
   }

@@ -23,23 +23,30 @@ export interface HistoryOptions extends CallOptions {
   readonly key?: string | undefined;
 }
 
-/** One change of a service, or one attempt. It contains no values except the release. */
+/** One change of a service, or one attempted change. It contains no values of variables, except the name of the release. */
 export interface HistoryEntry {
   /** Its position in the log of the cluster, which is unique within a history. */
   readonly index: number;
   /** `written` and `deleted`: the key was changed without a rollout, or the record of the rollout is no longer kept. */
   readonly status: Rollout["status"] | "written" | "deleted";
-  /** The version of the environment that it has stored. Absent if the key was created anew since, which restarts the numbers. */
+  /**
+   * The version of the environment that this change stored. Absent if the key has been recreated since, which restarts the
+   * numbers.
+   */
   readonly version?: number | undefined;
-  /** ISO 8601. The cluster does not record when a plain write has created a key. */
+  /**
+   * The time of the change, in ISO 8601. Absent if a plain write created the key, because the cluster does not record that time.
+   */
   readonly at?: string | undefined;
-  /** For a plain write, the name of the token. For a rollout, that of the client, followed by the token that has stored the value. */
+  /**
+   * For a plain write, the name of the token. For a rollout, the name of the client, followed by the token that stored the value.
+   */
   readonly author?: string | undefined;
   readonly message?: string | undefined;
   readonly release?: string | undefined;
-  /** Absent if the value before it is no longer kept. */
+  /** The variables that changed. Absent if the cluster no longer keeps the previous value. */
   readonly changes?: EnvironmentChanges | undefined;
-  /** The rollout may also be a restart, or concern another key. */
+  /** The rollout that made or tried the change. It may also be a restart, or concern another key. */
   readonly rollout?: Rollout | undefined;
 }
 
@@ -80,7 +87,7 @@ export function releaseOf(value: Value = ""): string | undefined {
   return releaseProblem(release) ? undefined : release;
 }
 
-/** A missing value, or a value that is no environment, counts as empty. */
+/** Returns the variables that differ between two values. A value that is missing, or is not an environment, counts as empty. */
 export function changesBetween(before: Value = "", after: Value = ""): EnvironmentChanges {
   return environmentChanges(parseEnvironment(before).variables ?? {}, parseEnvironment(after).variables ?? {});
 }
@@ -88,7 +95,7 @@ export function changesBetween(before: Value = "", after: Value = ""): Environme
 function keyEntries(history: KeyHistory): HistoryEntry[] {
   const records = recordsOf(history);
   const writes = records.map(({ modifyIndex: index, createIndex, version, value, author, message }): HistoryEntry => {
-    // A version has the time of its end, which is the start of the next version.
+    // The cluster records only when a version ended, so take the time of this write from the previous version.
     const before = history.versions.find(({ untilIndex }) => untilIndex === index);
     return {
       index,

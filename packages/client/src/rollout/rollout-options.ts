@@ -6,11 +6,14 @@ import type { PlannedChange, RolloutInstance } from "./rollout-stages.ts";
 
 /** Options of `rollouts.run` and `rollouts.plan`. */
 export interface RolloutOptions extends Pick<CallOptions, "signal">, CanaryLimits {
-  /** How many instances have the change after each stage: numbers and percentages. Default: `[1, "50%", "100%"]`. The last is always all. */
+  /**
+   * How many instances run the change after each stage, as numbers or percentages. Default: `[1, "50%", "100%"]`. A final stage
+   * of 100% is added if it is missing.
+   */
   readonly stages?: readonly (number | string)[] | undefined;
   /**
-   * Milliseconds for which all changed instances must pass after each stage, default 30,000. It must be at least what their checks need
-   * to fail, or 0, which also leaves out the canaries.
+   * Milliseconds for which all changed instances must stay healthy after each stage, default 30,000. It must be at least as long
+   * as their checks need to detect a failure. 0 skips the wait, and the canaries too.
    */
   readonly soakMs?: number | undefined;
   /**
@@ -22,15 +25,18 @@ export interface RolloutOptions extends Pick<CallOptions, "signal">, CanaryLimit
   readonly canary?: boolean | undefined;
   /** Statuses below 500 that also count as failures of a request, such as `[429]` or `["4xx"]`. */
   readonly failOn?: readonly (number | string)[] | undefined;
-  /** Milliseconds without a reply after which a request counts as failed, default 10,000. More is allowed if the old version needs more. */
+  /**
+   * Milliseconds without a reply after which a request counts as failed, default 10,000. The limit grows if the old version is
+   * slower.
+   */
   readonly replyTimeoutMs?: number | undefined;
   /** Milliseconds without progress after which a stage fails, default 120,000. Also the limit of `verify`. */
   readonly stageTimeoutMs?: number | undefined;
   /** Milliseconds after the death of this process until all instances return to the stored value, default 10,000. */
   readonly ttlMs?: number | undefined;
-  /** The key must have this `modifyIndex`; 0: it must be missing. */
+  /** Start only if the key has this `modifyIndex`; 0 means that the key must not exist. */
   readonly ifModifyIndex?: number | undefined;
-  /** For the history of the key. */
+  /** Why the change is made. It is stored in the history of the key. */
   readonly message?: string | undefined;
   /** Called several times a second. */
   readonly onProgress?: ((progress: RolloutProgress) => void) | undefined;
@@ -38,7 +44,7 @@ export interface RolloutOptions extends Pick<CallOptions, "signal">, CanaryLimit
 
 /** The stage that `verify` is called for. */
 export interface VerifiedStage {
-  /** From 1. */
+  /** The number of the stage, starting at 1. */
   readonly stage: number;
   /** The instances that run the change. Their addresses reach only the new version. */
   readonly instances: readonly RolloutInstance[];
@@ -48,12 +54,15 @@ export interface VerifiedStage {
 
 /** A running rollout, with the state of its instances. */
 export interface RolloutProgress {
-  /** With the live counts in `comparison`. */
+  /** The record of the rollout, with the live request counts in `comparison`. */
   readonly rollout: Rollout;
   readonly instances: readonly RolloutInstance[];
   /** Milliseconds of the present soak that have passed. More than `soakMs` while a doubtful comparison extends the soak. */
   readonly soakedMs: number;
-  /** After a failure: the ids of the instances that were not yet seen to return. If the last call lists any, they may still run the change. */
+  /**
+   * After a failure: the ids of the instances that have not yet been seen back on the old version. Instances listed in the last
+   * call of `onProgress` may still run the change.
+   */
   readonly returning?: readonly string[] | undefined;
 }
 

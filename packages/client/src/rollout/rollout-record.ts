@@ -20,7 +20,7 @@ export const INTERRUPTED: Ending = {
   failure: { reason: "the process of the rollout has died, or lost the cluster" },
 };
 
-/** Ends the stages of a rollout. */
+/** Thrown to stop a rollout early. It carries the final status and the failure. */
 export class Ended extends Error {
   readonly ending: Ending;
 
@@ -35,7 +35,10 @@ export function archived(rollout: Rollout): Operation {
   return { op: "put", key: rolloutHistoryKey(rollout.service), value: JSON.stringify(rollout) };
 }
 
-/** Returns the latest rollout of a service. One that is stored as running, but has lost its lock, is interrupted. */
+/**
+ * Returns the latest rollout of a service. A rollout that is stored as running but has lost its lock is returned as
+ * `interrupted`.
+ */
 export async function readRollout(
   { caller }: Core,
   service: string,
@@ -54,8 +57,8 @@ export async function readRollout(
 }
 
 /**
- * Writes the end of a rollout and deletes its trial, which makes every later write of it fail.
- * @returns how it has ended, also if that was earlier; undefined if a later rollout has replaced it.
+ * Records the end of a rollout and deletes its trial, so that any later write by that rollout fails.
+ * @returns the ended rollout, even if it had ended before; undefined if a later rollout has replaced it.
  */
 export async function endRollout(
   { caller, platform }: Core,
@@ -69,7 +72,8 @@ export async function endRollout(
     const stored = parseRollout(record?.value, service);
     if (stored?.id !== id) return undefined;
     if (stored.status !== "running") return stored;
-    // The stored counts are from the start of the last phase. Only the rollout itself knows the final counts.
+    // Drop the stored request counts, which date from the start of the last phase. Only the rollout's own process knows the final
+    // counts.
     const ended = {
       ...stored,
       comparison: undefined,
@@ -81,7 +85,7 @@ export async function endRollout(
       { key: trialKey(key), modifyIndex: trial?.modifyIndex ?? 0 },
     ];
     const then: Operation[] = [{ op: "put", key: recordKey, value: JSON.stringify(ended) }, archived(ended)];
-    // The trial can be that of another service with the same key.
+    // Check the id first, because the trial may belong to the rollout of another service that uses the same key.
     if (parseTrial(trial?.value)?.id === id) then.push({ op: "delete", key: trialKey(key) });
     if ((await runTransaction({ caller, namespace: "" }, { compare, then }, options)).succeeded) return ended;
   }

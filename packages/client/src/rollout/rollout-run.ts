@@ -40,7 +40,7 @@ import {
 } from "./rollout-stages.ts";
 import { forVerification, Verification } from "./verification.ts";
 
-/** Least milliseconds between two reads of the instances. */
+/** Minimum milliseconds between two reads of the instances. */
 const POLL_MS = 200;
 /** Milliseconds of a soak between two verifications. */
 const VERIFY_PAUSE_MS = 5_000;
@@ -50,27 +50,31 @@ const ABORT_WAIT_MS = 2_000;
 const OLD_VERSION_GRACE_MS = 10_000;
 
 /**
- * A rollout that has the lock of its service. It runs its stages in order, and then commits; any failure on the way leads to the undo.
- * An instance that was chosen only ever moves to a later step, and is watched until the end.
+ * Executes one rollout, while it holds the lock of its service. It runs the stages in order, and then commits by storing the
+ * value. Any failure on the way undoes the change. A chosen instance only ever moves to a later step, and is watched until the
+ * end.
  */
 export class RolloutRun {
   readonly #core: Core;
   readonly #request: RolloutRequest;
   readonly #lock: Lock;
   readonly #guard: RolloutGuard;
-  /** For a restart, the id of this rollout. */
+  /** The value that is rolled out. For a restart, it is the id of this rollout. */
   readonly #value: string;
   readonly #callerSignal: AbortSignal;
-  /** Ends with the signal of the caller, and with the lock. */
+  /** Ends when the caller's signal aborts or the lock is lost. */
   readonly #scope: Scope;
   /** The instances of the stages that have begun, by their start ids. */
   readonly #chosen = new Map<string, Choice>();
   readonly #counts: CanaryCounts;
   #participants!: Participants;
   #rollout: Rollout;
+  /** The instances as of the last read. */
   #instances: readonly RolloutInstance[] = [];
   #soakedMs = 0;
+  /** During the undo: the ids of the instances that may still run the change. */
   #returning: readonly string[] | undefined;
+  /** True once the commit may have been sent. From then on, a failure can mean an unknown outcome. */
   #isCommitting = false;
   /** False in a cluster that is too old to erase the versions of a trial. */
   #canPurge = true;
@@ -101,7 +105,7 @@ export class RolloutRun {
     };
   }
 
-  /** Returns how it has ended. Rejects if it could not begin, or its outcome is unknown. */
+  /** Runs the rollout, and returns its final record. Rejects if it could not begin, or its outcome is unknown. */
   async run(): Promise<Rollout> {
     try {
       const stored = await this.#begin();
@@ -122,7 +126,7 @@ export class RolloutRun {
     return this.#rollout.stages.some(({ step }) => step === "compare");
   }
 
-  /** Returns the stored value. */
+  /** Plans the stages, and writes the record and an empty trial. Returns the current record of the key. */
   async #begin(): Promise<KvRecord | undefined> {
     const { service, key, value, ifModifyIndex } = this.#request;
     const call = { signal: this.#scope.signal };
@@ -131,7 +135,7 @@ export class RolloutRun {
     const stored = await kv.record(key, call);
     this.#guard.expect(key, ifModifyIndex ?? stored?.modifyIndex ?? 0);
     const trial = await kv.record(trialKey(key), call);
-    // One without a lease is from no rollout, and is replaced.
+    // A trial key without a lease was not written by a rollout, and is simply replaced.
     if (trial?.lease !== undefined) throw conflict(`another rollout is running, which has written ${trialKey(key)}`);
     this.#guard.expect(trialKey(key), trial?.modifyIndex ?? 0);
     this.#participants = await Participants.find(this.#core.caller, this.#request, call);
@@ -143,7 +147,7 @@ export class RolloutRun {
       stages,
       ...(isEnvironment && { changes: changesBetween(stored?.value, value), release: releaseOf(value) }),
     };
-    // A rollout that was killed could not add itself to the history.
+    // Add the previous rollout to the history if it was killed, because it could not do so itself.
     const last = parseRollout((await kv.record(rolloutKey(service), call))?.value, service);
     const killed = last?.status === "running" ? [archived({ ...last, ...INTERRUPTED })] : [];
     // Deleting a missing key with the same prefix tests now whether the token can write the history at the end.
@@ -154,7 +158,10 @@ export class RolloutRun {
     return stored;
   }
 
-  /** Also fails if the value or the message is too large, or the token lacks a right. */
+  /**
+   * Writes a trial that selects no instance yet. This fails early if the value or the message is too large, or the token lacks a
+   * right.
+   */
   async #writeEmptyTrial(operations: readonly Operation[]): Promise<void> {
     try {
       await this.#write({}, [this.#putTrial(), ...operations]);
@@ -176,7 +183,8 @@ export class RolloutRun {
     const awaited = soakMs === 0 ? ["draining"] : ["draining", "passing", "warning", "unknown"];
     for (const deadlineMs = clock.nowMs() + stageTimeoutMs; clock.nowMs() < deadlineMs; ) {
       const pauseMs = await this.#readInstances();
-      // An instance that has just registered has no state yet, and would be taken for a broken one.
+      // Also wait for an instance that has just registered. It has no check result yet, and would be mistaken for a broken
+      // instance.
       const unsettled = this.#instances.filter(
         ({ isChanging, state, report }) => isChanging || (report && state === "unknown"),
       );
@@ -224,7 +232,7 @@ export class RolloutRun {
   async #soak(at: number): Promise<void> {
     const { soakMs, verify, maxSlowdown, minRequests } = this.#request;
     const [isComparing, isNextComparing] = this.#rollout.stages.slice(at).map(({ step }) => step === "compare");
-    // The least number of requests is demanded only in the last comparison that adds a canary.
+    // Enforce `minRequests` only in the last comparison that adds a canary.
     const isMoreToCome = isNextComparing && [...this.#chosen.values()].some(({ step }) => step === "start");
     const limits = { maxSlowdown, minRequests: isMoreToCome ? 0 : minRequests };
     await this.#write({ phase: "soaking" });
@@ -250,7 +258,7 @@ export class RolloutRun {
     const { signal } = this.#scope;
     const lacksPreview = ({ report, seen }: RolloutInstance) => report!.canCompare && seen?.previewPort === undefined;
     return new Verification(this.#core, stageTimeoutMs, async () => {
-      // The port of a preview arrives with the next report.
+      // Wait for the preview ports, which each instance sends with its next report.
       while (this.#hasCanaries && this.#instancesAt("start").some(lacksPreview)) {
         await sleep(this.#core.platform.clock, POLL_MS, signal);
         signal.throwIfAborted();
@@ -260,7 +268,10 @@ export class RolloutRun {
     });
   }
 
-  /** @param isDone - called whenever all chosen instances have completed their steps, with the times of {@link passedAfter}. */
+  /**
+   * Polls the instances until all chosen instances have completed their steps and `isDone` returns true.
+   * @param isDone - called after each read in which they all have, with the times of {@link passedAfter}.
+   */
   async #passUntil(isDone: (passedMs: number, silentMs: number) => boolean): Promise<void> {
     const { clock } = this.#core.platform;
     const { stageTimeoutMs } = this.#request;
@@ -273,7 +284,7 @@ export class RolloutRun {
       const now = { atMs: clock.nowMs(), isPassing: waiting.length === 0, silentMs };
       passedMs = passedAfter(passedMs, last, now);
       if (now.isPassing && isDone(passedMs, silentMs)) return;
-      // A fetch has its own time limit.
+      // An instance that is still fetching its release does not count as stalled, because the fetch has its own time limit.
       const stalled = waiting.find(
         ({ report }) => report!.prepared?.trial !== this.#rollout.id || report!.prepared.step,
       );
@@ -294,13 +305,16 @@ export class RolloutRun {
     updateChoices(this.#instances, this.#rollout.id, this.#chosen);
     const evaluation = evaluate(this.#instances, this.#rollout.id, this.#chosen);
     if ("failure" in evaluation) throw this.#instanceFailure(evaluation.failure);
-    // Proof of harm counts at any moment, not only during a soak.
+    // Called only for its exception: proof of harm ends the rollout at any moment, not only during a soak.
     this.#counts.isHarmless(Number.NEGATIVE_INFINITY, {});
     const waiting = new Set(evaluation.waiting);
     return this.#instances.filter(({ id }) => waiting.has(id));
   }
 
-  /** A canary can harm the old processes, for example by a migration at its start, or by taking their memory. */
+  /**
+   * Fails the rollout if the old processes beside a canary are unhealthy. A canary can harm them, for example by running a
+   * migration at its start, or by taking their memory.
+   */
   #assertOldVersionHealthy(waiting: readonly RolloutInstance[]): void {
     const hasCanary = ({ report }: RolloutInstance) =>
       ["start", "compare"].includes(this.#chosen.get(report!.startId)!.step);
@@ -310,7 +324,10 @@ export class RolloutRun {
     throw new Ended("failed", { instance: harmed.id, reason });
   }
 
-  /** A machine that is broken for its own reasons fails every rollout, so the user is told how to leave it out. */
+  /**
+   * Returns the error for a failed instance. If the instance was already broken while others were not, the reason explains how to
+   * leave it out, because it would fail every rollout.
+   */
   #instanceFailure(failure: RolloutFailure): Ended {
     const choices = [...this.#chosen.values()];
     const wasBroken = choices.some(({ id, isBroken }) => id === failure.instance && isBroken);
@@ -352,10 +369,11 @@ export class RolloutRun {
   async #undo(error: unknown): Promise<void> {
     const ending = { ...this.#endingOf(error), comparison: this.#rollout.comparison };
     const ended = await endRollout(this.#core, this.#rollout, ending, {}).catch((failed: unknown) => {
-      // The trial also ends with the lease.
+      // Only report this error: the trial is deleted anyway when its lease ends.
       this.#core.tasks.report(failed);
     });
-    // The commit may have succeeded even if its conditions have failed: a repeated commit fails them after its own first attempt.
+    // The commit may have succeeded even though its conditions failed: a repeated commit sees the changes of its own first
+    // attempt.
     if (ended === undefined && this.#isCommitting) {
       const message = `the last step of the rollout for ${this.#rollout.service} has an unknown outcome`;
       throw new DisterError("DISTER_ERR_UNKNOWN_OUTCOME", {}, { message, cause: error });
@@ -363,7 +381,7 @@ export class RolloutRun {
     this.#rollout = { ...this.#rollout, ...(ended ?? ending) };
     if (this.#rollout.status === "done") return;
     this.#returning = [...this.#chosen.values()].filter(({ step }) => step !== "fetch").map(({ id }) => id);
-    // A repair must not have to wait for this rollout.
+    // Release the lock now, so that a rollout with a fix need not wait for the instances to return.
     await this.#core.leases.release(this.#lock);
     // The outcome is final, whatever happens while the instances return.
     await this.#awaitReturn().catch(() => undefined);
@@ -376,7 +394,7 @@ export class RolloutRun {
     return { status: "failed", failure: { reason: textOf(error) } };
   }
 
-  /** Waits until no instance has the trial, at most for the time limit of a stage. Rejects if the cluster is lost. */
+  /** Waits until no instance runs the trial, at most for the time limit of a stage. Rejects if the cluster is lost. */
   async #awaitReturn(): Promise<void> {
     const { clock } = this.#core.platform;
     const call: CallOptions = this.#callerSignal.aborted
@@ -413,7 +431,7 @@ export class RolloutRun {
     this.#counts.update(this.#instancesAt("compare"));
     this.#rollout = { ...this.#rollout, comparison: this.#counts.total };
     this.#showProgress();
-    // A large service takes long to read, and must not keep a node busy.
+    // Pause longer if the read was slow, so that polling a large service does not keep a node busy.
     return Math.min(Math.max(POLL_MS, platform.clock.nowMs() - startMs), SOAK_STEP_MS / 2);
   }
 

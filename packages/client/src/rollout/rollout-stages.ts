@@ -26,17 +26,20 @@ export interface RolloutInstance {
   /** If `address` is on loopback: the address of the only machine that can reach it. */
   readonly local?: string | undefined;
   readonly state: InstanceState;
-  /** The latest results of its checks, which `state` can lag behind. `unknown` while one is missing, as after an election. */
+  /**
+   * The latest result of the instance's checks, which `state` can lag behind. `unknown` while a result is missing, as after an
+   * election.
+   */
   readonly health: "passing" | "unknown" | "critical";
-  /** Milliseconds for which a failure can be missing in `health`, because its observers have not reported since. */
+  /** Milliseconds since the observers last confirmed `health`. A failure within this time would not be visible yet. */
   readonly silentMs: number;
-  /** Of a critical check. */
+  /** The output of the critical check, if there is one. */
   readonly output?: string | undefined;
   /** Milliseconds that its checks need to detect a failure. */
   readonly detectionMs: number;
-  /** Absent if it does not follow the key of the rollout. */
+  /** What the instance reports about the rollout's key. Absent if it does not follow that key. */
   readonly report?: ConfigReport | undefined;
-  /** What `dister run` has seen of its latest trial. */
+  /** What `dister run` has observed during the instance's latest trial. */
   readonly seen?: TrialReport | undefined;
   /** Whether it uses a trial of any key, or `dister run` is replacing its processes. */
   readonly isChanging: boolean;
@@ -45,7 +48,7 @@ export interface RolloutInstance {
 export interface PlannedChange {
   readonly service: string;
   readonly key: string;
-  /** Undefined for a restart. */
+  /** The new value of the key; undefined for a restart. */
   readonly value: string | undefined;
   readonly stages: readonly string[];
   readonly soakMs: number;
@@ -58,16 +61,22 @@ export interface PlannedChange {
 export interface Choice {
   readonly id: string;
   readonly step: TrialStep;
-  /** It was broken when it was chosen, and has not passed with the trial yet. Until it does, a critical check is not held against the trial. */
+  /**
+   * The instance was already unhealthy when it was chosen, and has not passed with the trial yet. Until it does, a critical check
+   * does not fail the rollout.
+   */
   readonly isBroken?: boolean;
-  /** It has not reacted to the trial yet, and may have died before the rollout. If it disappears, the rollout goes on without it. */
+  /**
+   * The instance has not reacted to the trial yet, and may have died before the rollout. If it disappears, the rollout continues
+   * without it.
+   */
   readonly mayBeDead?: boolean;
 }
 
 /** The instances of all stages that have begun, by their start ids. */
 export type Chosen = ReadonlyMap<string, Choice>;
 
-/** What a rollout would do with the instances of this moment. */
+/** What a rollout would do with the current instances. */
 export interface RolloutPlan {
   /** The instances that each stage adds. */
   readonly stages: readonly (Omit<RolloutStage, "instances"> & { readonly instances: readonly RolloutInstance[] })[];
@@ -79,7 +88,7 @@ export interface RolloutPlan {
 export interface Sample {
   readonly atMs: number;
   readonly isPassing: boolean;
-  /** The longest of the changed instances. */
+  /** The highest `silentMs` among the instances whose canaries are being compared. */
   readonly silentMs: number;
 }
 
@@ -91,7 +100,7 @@ const STAGES_MAX = 20;
 const NAMES_MAX = 10;
 /** Milliseconds after which the results of an observer are outdated: it has missed a report. */
 const SILENT_MS_MAX = 3_000;
-/** Most milliseconds of a soak that count between two reads, because a longer gap can hide a failure. */
+/** The most soak time, in milliseconds, that is counted between two reads, because a longer gap could hide a failure. */
 export const SOAK_STEP_MS = 1_000;
 
 /** Returns the sizes of stages, of which the last is `100%`. @throws DisterError `DISTER_ERR_INVALID`. */
@@ -133,7 +142,10 @@ export function rolloutInstances(
   });
 }
 
-/** @throws DisterError `DISTER_ERR_INVALID` if the instances would not show a failure. */
+/**
+ * Returns the stages of a rollout, with the instances that each stage would add.
+ * @throws DisterError `DISTER_ERR_INVALID` if the rollout could not detect a failure with these instances.
+ */
 export function planRollout(change: PlannedChange, instances: readonly RolloutInstance[]): RolloutPlan {
   const { service, key, value, soakMs } = change;
   const refused = (message: string) => new DisterError("DISTER_ERR_INVALID", { service }, { message });
@@ -178,7 +190,7 @@ function isServing({ state, health }: RolloutInstance): boolean {
   return (state === "passing" || state === "warning") && health !== "critical";
 }
 
-/** Whether it takes part. A broken instance does, so that a rollout can repair it. */
+/** Whether an instance takes part in the rollout. A broken instance does, so that a rollout can repair it. */
 function isActive({ state, report }: RolloutInstance): boolean {
   return report !== undefined && state !== "draining" && state !== "maintenance";
 }
@@ -188,8 +200,8 @@ function canRunCanary(instance: RolloutInstance): boolean {
 }
 
 /**
- * Moves further instances to a step, until `size` of each service have reached it. Returns those that it has added to `chosen`.
- * All broken instances switch at once, because replacing them costs nothing.
+ * Moves further instances to a step, until `size` instances of each service have reached it. Updates `chosen`, and returns the
+ * moved instances. All broken instances switch at once, because replacing them costs nothing.
  */
 export function addToStep(
   instances: readonly RolloutInstance[],
@@ -235,15 +247,17 @@ export function updateChoices(instances: readonly RolloutInstance[], trial: LogI
 }
 
 /**
- * Looks at the instances after an undo.
- * @returns `returning`: the ids of those that may still run the change. `isOver`: waiting would show nothing more.
+ * Finds out how far the instances have come with an undo.
+ * @returns `returning`: the ids of the instances that may still run the change. `isOver`: further waiting would not change the
+ * result.
  */
 export function undoState(instances: readonly RolloutInstance[], { id, stages }: Rollout) {
   const switched = stages.flatMap((stage) => (stage.step === undefined && stage.instances) || []);
   const onTrial = instances.filter((one) => hasTrial(one, id)).map((one) => one.id);
   // An instance that has switched and then lost the cluster keeps the trial.
   const lost = switched.filter((name) => !instances.some((one) => one.id === name && one.report));
-  // An exclusive instance no longer reports the trial while its old version starts. A later rollout brings changes of its own.
+  // Keep waiting while an exclusive instance restarts its old version, although it no longer reports the trial. An instance that
+  // is preparing a later rollout does not count.
   const isRestarting = ({ id: name, report, state }: RolloutInstance): boolean =>
     switched.includes(name) && report?.isChanging === true && state !== "critical" && report.prepared === undefined;
   return { returning: [...onTrial, ...lost], isOver: onTrial.length === 0 && !instances.some(isRestarting) };
@@ -254,7 +268,7 @@ function hasTrial({ report }: RolloutInstance, trial: LogId): boolean {
   return report?.trial === trial || report?.prepared?.trial === trial;
 }
 
-/** Machines take turns, so that an early stage does not take all instances of one machine. */
+/** Orders instances round-robin by machine, so that an early stage does not take all instances of one machine. */
 function byTurnOfMachines(instances: readonly RolloutInstance[]): RolloutInstance[] {
   const countsByHost = new Map<string, number>();
   const turns = instances.map((instance) => {
@@ -270,7 +284,10 @@ export function hasReached(present: TrialStep | undefined, step: TrialStep): boo
   return TRIAL_STEPS.indexOf(present!) >= TRIAL_STEPS.indexOf(step);
 }
 
-/** Decides from the reports and checks of the chosen instances. Their requests are judged separately. */
+/**
+ * Returns the first failure among the chosen instances, or else those still awaited. It uses their reports and checks; their
+ * requests are judged separately.
+ */
 export function evaluate(instances: readonly RolloutInstance[], trial: LogId, chosen: Chosen): Evaluation {
   const byStartId = new Map(instances.map((instance) => [instance.report?.startId, instance]));
   // An instance that copies the start id of another could otherwise report success in its place.
@@ -288,7 +305,8 @@ export function evaluate(instances: readonly RolloutInstance[], trial: LogId, ch
     const instance = byStartId.get(startId);
     const seen = instance?.seen?.id === trial ? instance.seen : undefined;
     const failure = (reason: string): Evaluation => ({ failure: { instance: id, reason, output: seen?.output } });
-    // Also if it was stopped on purpose: a harmful value can look the same, and must not reach one instance after another.
+    // A missing instance fails the rollout even if it was stopped on purpose. A harmful value can look the same, and must not
+    // take down one instance after another.
     if (instance === undefined) return failure("it has ended, restarted, or lost the cluster");
     const { refused, prepared, trial: used } = instance.report!;
     if (refused?.trial === trial) return failure(refused.reason);
@@ -335,7 +353,10 @@ export function listText(names: readonly string[]): string {
   return names.slice(0, NAMES_MAX).join(", ") + (names.length > NAMES_MAX ? ", …" : "");
 }
 
-/** Returns for how long the chosen instances have been seen to pass after one more read; its `silentMs` of that are unconfirmed. */
+/**
+ * Adds one more read to the time for which the chosen instances have been seen to pass, and returns the new total. The last
+ * `silentMs` of that time are unconfirmed, and are subtracted if the instances stop passing.
+ */
 export function passedAfter(passedMs: number, last: Sample, now: Sample): number {
   if (!last.isPassing) return passedMs;
   if (!now.isPassing) return Math.max(0, passedMs - last.silentMs);
@@ -356,12 +377,12 @@ function health(
     const output = critical?.observers.find((one) => one.state === "critical")?.output;
     return { health: "critical", output, silentMs };
   }
-  // The reports of a `ttl` check have no observers, and are in the state at once.
+  // A `ttl` check never counts as unknown: it has no observers, and its reports go straight into the state.
   const isKnown = results !== undefined && checks.every((check) => check.state !== "unknown" || check.type === "ttl");
   return { health: isKnown && silentMs <= SILENT_MS_MAX ? "passing" : "unknown", silentMs };
 }
 
-/** Milliseconds in which a majority of the observers has reported that a check passes. */
+/** Milliseconds since a majority of the observers last reported that a check passes. */
 function majoritySilentMs({ observers }: Pick<CheckResults, "observers">): number {
   const passing = observers.filter(({ state }) => state === "passing" || state === "warning");
   return passing.map(({ silentMs = 0 }) => silentMs).sort((a, b) => a - b)[Math.floor(observers.length / 2)] ?? 0;

@@ -13,7 +13,7 @@ import { endRollout, INTERRUPTED, readRollout } from "./rollout-record.ts";
 import { RolloutRun } from "./rollout-run.ts";
 import { checkedStages, planRollout, type RolloutPlan } from "./rollout-stages.ts";
 
-/** A new value for a key that the instances of a service follow. Without both, the instances restart. */
+/** A new value for a key that the instances of a service follow. Without `key` and `value`, the rollout restarts the instances. */
 export type RolloutChange =
   | { readonly service: string; readonly key: string; readonly value: string }
   | { readonly service: string; readonly key?: undefined; readonly value?: undefined };
@@ -43,8 +43,10 @@ export interface RolloutsClient {
   /** Returns the versions of the environment of a service and its rollouts in one list, newest first. */
   history(service: string, options?: HistoryOptions): Promise<HistoryEntry[]>;
   /**
-   * Finds the version that a rollback would return to, and changes nothing. After a rollback, it goes further back.
-   * @throws DisterError `DISTER_ERR_INVALID` if there is no such version, or if none is named and the latest change was a restart.
+   * Finds the version that a rollback would return to, and changes nothing. If the latest change was a rollback, it goes further
+   * back.
+   * @throws DisterError `DISTER_ERR_INVALID` if there is no such version, or if no version is named and the latest change was a
+   * restart.
    */
   planRollback(service: string, options?: RollbackPlanOptions): Promise<RollbackPlan>;
   /**
@@ -127,7 +129,7 @@ function rolloutRequest(change: RolloutChange, options: RolloutOptions): Rollout
   const { key, value } = change;
   const isRestart = key === undefined && value === undefined;
   if (!isRestart && typeof value !== "string") throw invalid("value", typeof value, "a string");
-  // Otherwise only the last step would fail.
+  // Check the length now, because otherwise the rollout would fail only at its last step.
   const messageBytes = new TextEncoder().encode(options.message).length;
   if (messageBytes > LIMITS.keyMessageBytesMax) {
     throw invalid("message", `${messageBytes} bytes`, `at most ${LIMITS.keyMessageBytesMax}`);
@@ -165,7 +167,7 @@ async function run(core: Core, request: RolloutRequest, signal: AbortSignal): Pr
   const { service, ttlMs } = request;
   const options = { signal, ttlMs, waitMs: 0, value: core.settings.name };
   const held = await lock(core, rolloutKey(service), options).catch((error: unknown) => {
-    // The key is certainly unchanged, and the latest rollout is an earlier one.
+    // Only the lock's outcome is unknown. The key is certainly unchanged, and no record of this rollout was written.
     if (isDisterError(error, "DISTER_ERR_UNKNOWN_OUTCOME")) {
       const details = { service, status: INTERRUPTED.status, reason: "it has lost the cluster at its start" };
       throw new DisterError("DISTER_ERR_ROLLOUT", details, { cause: error });

@@ -34,8 +34,9 @@ export class Verification {
 }
 
 /**
- * Returns an instance with the address of its preview, if it has one.
- * @throws Error for a host that a command could take for an option or for code. Older versions of dister have accepted such hosts.
+ * Returns the instance as `verify` sees it: with the address of its preview, which reaches only the new version, if it has a
+ * preview.
+ * @throws Error if a command could mistake the host for an option or for code. Older versions of dister accepted such hosts.
  */
 export function forVerification(instance: RolloutInstance): RolloutInstance {
   const host = instance.address.replace(/:\d+$/, "");

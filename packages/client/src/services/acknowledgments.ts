@@ -3,11 +3,11 @@ import { LIMITS, type LogId } from "@dister/types";
 import type { Core } from "../connection/core.ts";
 import type { Scope } from "../connection/tasks.ts";
 
-/** How far a process has followed a service. */
+/** How up to date this process's view of a service is. */
 export interface CallerPosition {
-  /** It chooses by the state at this log id; 0 before the first one. */
+  /** The log id of the state from which the process chooses instances; 0 before the first state has arrived. */
   readonly logid: LogId;
-  /** Ids of the instances that are out of use in that state, and still have requests of this process. */
+  /** The ids of the instances that are out of use in that state, but still have open requests from this process. */
   readonly busy: readonly string[];
 }
 
@@ -20,27 +20,33 @@ type Parts = Pick<Core, "settings" | "platform" | "tasks"> & {
   readonly caller: Pick<Core["caller"], "call" | "state">;
 };
 
-/** Wait of an acknowledgment, in milliseconds: proxies close connections after a minute. */
+/** Milliseconds for which an acknowledgment stays open. It is below a minute, after which proxies close idle connections. */
 const WAIT_MS = 50_000;
 /** Longest wait for the table to catch up, and for the reply to the last acknowledgment, in milliseconds. */
 const CATCH_UP_MS = 2_000;
 const TICK_MS = 1_000;
-/** A process whose timer has not run for this long may soon be forgotten by drains. */
+/** If the timer has not run for this long, the process was stalled, and drains may have stopped waiting for it. */
 const STALL_MS = LIMITS.followerAbsenceMsMax / 2;
 
 /**
- * Makes the drains of a service wait for this process. It keeps one call with its position open, at any node. The reply comes
- * only when a drain needs a later position, so other changes cost nothing.
+ * Makes the drains of a service wait for this process. It keeps one call open, at any node, that states the position of this
+ * process. The node replies only when a drain needs a later position, so other changes cost nothing.
+ *
+ * The process is *unconfirmed* at the start and after a stall, because a drain may have ended without it. It is *confirmed* once
+ * a node has answered an acknowledgment and the table has caught up.
  */
 export class Acknowledgments {
   readonly #parts: Parts;
   readonly #service: string;
   readonly #table: Table;
-  /** The open call, or the wait for the table; it ends when its condition is true. */
+  /**
+   * The current step, which is either the open call or the wait for the table. `changed` ends the step once `isOver` returns
+   * true.
+   */
   #step: { readonly scope: Scope; readonly isOver: () => boolean } | undefined;
-  /** Present from the start, and after a stall, until a node lists this process and the table has caught up. Choices wait until it aborts. */
+  /** Present while this process is unconfirmed. Choices of an instance wait until it aborts. */
   #confirmation: AbortController | undefined = new AbortController();
-  /** The wait of choices for it. */
+  /** The promise on which all choices wait for `#confirmation`, at most for `CATCH_UP_MS`. */
   #confirming: Promise<void> | undefined;
   #tickedMs: number;
 
@@ -75,8 +81,8 @@ export class Acknowledgments {
   }
 
   /**
-   * Await it before a choice: a drain can have ended without this process, if that has just started or was stalled. Without a
-   * node, it resolves after a short time, once. Returns no promise in the usual case.
+   * Await this before choosing an instance: if this process has just started or was stalled, a drain may have ended without it.
+   * If no node answers, it gives up after a short time, and later calls do not wait. In the usual case it returns undefined.
    */
   confirmed(): Promise<void> | undefined {
     this.#detectStall();
@@ -93,7 +99,8 @@ export class Acknowledgments {
     const confirmation = this.#confirmation;
     const query = this.#position();
     const input = { query, waitMs: confirmation === undefined ? WAIT_MS : 0, isBackground: true };
-    // The log id of a restored cluster can be lower.
+    // Acknowledge again if the busy instances change, or if the log id goes down, as it can after the cluster is restored from a
+    // backup.
     const isOutdated = (): boolean =>
       table.position.logid < query.logid || (query.busy !== "" && this.#busy() !== query.busy);
     const reply = await this.#until(isOutdated, signal, (ended) =>
@@ -109,7 +116,7 @@ export class Acknowledgments {
     this.#confirmation = undefined;
   }
 
-  /** Runs a step. Returns undefined if it was ended. */
+  /** Runs a step until it completes or `isOver` becomes true. Returns undefined if the step was ended early. */
   async #until<T>(
     isOver: () => boolean,
     signal: AbortSignal,

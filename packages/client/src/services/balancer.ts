@@ -32,8 +32,9 @@ export interface BalancerOptions extends ChoiceOptions {
 /** Chooses instances of a service in this process, without a request. It does not keep the process alive. */
 export interface Balancer extends Disposable {
   /**
-   * The instances that match the filters and are eligible, or else the last resorts; with policy `first`, in order of preference.
-   * An ejected instance stays in the list. The list is empty until the instances are known, and each change creates a new array.
+   * The eligible instances that match the filters; with policy `first`, in order of preference. If none is eligible, it lists the
+   * silent instances that serve as a last resort. An instance that is ejected after failed requests stays in the list. The list
+   * is empty until the instances are known, and each change creates a new array.
    */
   readonly instances: readonly Instance[];
   /**
@@ -49,8 +50,8 @@ export interface Balancer extends Disposable {
    */
   use<Result>(work: (instance: Instance) => Result | PromiseLike<Result>, key?: string): Promise<Result>;
   /**
-   * Returns an eligible instance. It has `retained` if it is critical but its service is protected,
-   * and `lastResort` if it has fallen silent and there is no other.
+   * Returns an eligible instance. `retained` is set if the instance is critical but kept in use by mass-failure protection, and
+   * `lastResort` if it has fallen silent and there is no other instance.
    * @param key - required for policy `hash`.
    * @throws DisterError `DISTER_ERR_NO_HEALTHY_NODE` with the cause; `DISTER_ERR_SERVICE_NOT_FOUND` without any instance.
    */
@@ -107,7 +108,10 @@ export async function openBalancer(
   };
 }
 
-/** The list of one balancer. It follows the table from its first use, so a balancer that only picks does not pay for it. */
+/**
+ * Maintains `Balancer.instances`. It starts to observe the table only when it is first used, so a balancer that only picks pays
+ * nothing for it.
+ */
 class InstanceList {
   readonly #table: ServiceTable;
   readonly #selection: Selection;
@@ -146,7 +150,7 @@ class InstanceList {
 
   readonly #update = (): void => {
     const [before, now] = [this.#instances!, this.#read()];
-    // After an outage, the table has new objects for unchanged instances.
+    // Also compare the content, because after an outage the table contains new objects for unchanged instances.
     const isSame = (one: Instance, at: number) =>
       one === before[at] || JSON.stringify(one) === JSON.stringify(before[at]);
     if (now.length === before.length && now.every(isSame)) return;
@@ -166,7 +170,10 @@ export function selectionOf({ policy = "weighted", ...filters }: ChoiceOptions):
   return { policy: policy === "weighted" ? "priority" : policy, ...checkedFilters(filters) };
 }
 
-/** Returns copies, and undefined for what is empty. @throws DisterError `DISTER_ERR_INVALID` with the name of the option. */
+/**
+ * Validates and copies the filters. An empty filter becomes undefined.
+ * @throws DisterError `DISTER_ERR_INVALID` with the name of the option.
+ */
 export function checkedFilters({ tags = [], meta = {}, prefer = [] }: InstanceFilters): InstanceFilters {
   const isRecord = typeof meta === "object" && meta !== null && !Array.isArray(meta);
   if (!isRecord || Object.values(meta).some((value) => typeof value !== "string")) {

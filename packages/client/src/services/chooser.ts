@@ -15,11 +15,17 @@ interface Table {
 
 /** Consecutive failures after which an instance is ejected. */
 const FAILURES_MAX = 5;
-/** The first ejection of an instance; each further one without a success between takes as much longer, up to the maximum. */
+/**
+ * Duration of an instance's first ejection. Each further ejection without a success in between adds the same time, up to the
+ * maximum.
+ */
 const EJECTION_MS = 10_000;
 const EJECTION_MS_MAX = 60_000;
 
-/** Chooses from a table by one policy and its filters. It adds one rule to those of a node: it ejects instances whose requests fail. */
+/**
+ * Chooses instances from a table, with one policy and one set of filters. It follows the same rules as a node, and also ejects
+ * instances whose requests fail: they are left out for a while.
+ */
 export class Chooser {
   readonly #core: Core;
   readonly #table: Table;
@@ -28,8 +34,10 @@ export class Chooser {
   readonly #failures = new Map<string, number>();
   /** When each ejected instance returns, in the order of the ejections. */
   readonly #ejected = new Map<string, number>();
+  /** The earliest time at which an ejection ends. */
   #returnsMs = Number.POSITIVE_INFINITY;
   #balancer: Balancer;
+  /** True if the balancer must be rebuilt from the table before its next use. */
   #isStale = true;
   /** The addresses of this machine. They are read when a local instance needs them, and again after each change. */
   #ownAddresses: readonly string[] | undefined;
@@ -61,7 +69,7 @@ export class Chooser {
     return balancer.canPick ? balancer.pickMany(balancer.count) : [];
   }
 
-  /** Returns an instance for a retry, an ejected one if there is no other. */
+  /** Returns an instance that has not been tried yet, for a retry. It returns an ejected instance if no other is left. */
   pickOther(tried: ReadonlySet<string>, key?: string): FollowedInstance | undefined {
     const balancer = this.#current();
     const chosen = balancer.canPick ? balancer.pickMany(tried.size + 1, key) : [];
@@ -69,7 +77,10 @@ export class Chooser {
     return chosen.find((one) => !tried.has(one.id)) ?? (id === undefined ? undefined : this.#table.instances.get(id));
   }
 
-  /** At most half of the eligible instances are ejected, because more failures have another cause. */
+  /**
+   * Records the result of a request, and ejects an instance that keeps failing. At most half of the eligible instances stay
+   * ejected, because if more fail, the cause lies elsewhere.
+   */
   report(id: string, isSuccess: boolean): void {
     if (isSuccess) {
       this.#failures.delete(id);
@@ -86,7 +97,10 @@ export class Chooser {
     this.#refresh(id);
   }
 
-  /** @param change - undefined if the order or the settings have changed. */
+  /**
+   * Applies a change of the table.
+   * @param change - undefined if the order or the settings have changed.
+   */
   changed(change: InstanceChange<FollowedInstance> | undefined): void {
     this.#ownAddresses = undefined;
     if (change === undefined) {
@@ -95,7 +109,7 @@ export class Chooser {
       this.#ejected.clear();
       return;
     }
-    // The failures can be those of an earlier process.
+    // Forget the failures, because they may belong to an earlier process of this instance.
     this.#failures.delete(change.id);
     this.#ejected.delete(change.id);
     this.#apply(change);
@@ -113,7 +127,7 @@ export class Chooser {
     return this.#balancer;
   }
 
-  /** Ends those that are due, and the oldest ones while they are more than half. */
+  /** Ends the ejections that have expired, and then the oldest ones while more than half of the instances are ejected. */
   #endEjections(): void {
     const nowMs = this.#core.platform.clock.nowMs();
     const isTooMany = (): boolean => this.#ejected.size > this.#balancer.size;

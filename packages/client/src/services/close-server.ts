@@ -7,7 +7,7 @@ const IDLE_SWEEP_MS = 50;
 /** Milliseconds for which a worker keeps idle connections open. Most HTTP clients close an idle connection within this time. */
 const WORKER_IDLE_MS = 5_000;
 
-/** What a server of `node:http` offers in addition. */
+/** The additional method of a `node:http` server that is used here. */
 interface HttpServer {
   prependListener?(
     event: "request",
@@ -31,7 +31,8 @@ export async function closeServer({ platform, tasks }: Core, server: ListeningSe
   (server as HttpServer).prependListener?.("request", (_request, response) => {
     response.shouldKeepAlive = false;
   });
-  // The `close` of an HTTP server calls this method too.
+  // Override the method, because the `close` of an HTTP server calls it too, and would close a worker's idle connections too
+  // early.
   server.closeIdleConnections = () => (clock.nowMs() - startMs >= idleMs ? closeIdle?.() : undefined);
   // The application can close its server again when it gets the signal, and must not get an error for that.
   server.close = (callback?: () => void) => close(() => callback?.());

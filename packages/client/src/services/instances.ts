@@ -1,8 +1,8 @@
-// The HTTP API keeps the names of the original. This file converts between them and those of the library.
+// The HTTP API keeps the field names of the original Go project. This file converts between those and the names of the library.
 
 import * as api from "@dister/types";
 
-/** The library's name for each field of the HTTP API that has another one. */
+/** The library's name for each field that is named differently in the HTTP API. */
 const FIELDS = {
   node: "instances",
   priority: "weight",
@@ -15,7 +15,7 @@ const FIELDS = {
   limit: "limitMs",
 } as const;
 
-/** The same for the values of `type` and `policy`. */
+/** The library's name for each value of `type` and `policy` that is named differently in the HTTP API. */
 const VALUES = { web: "http", priority: "weighted" } as const;
 
 /** Fields that contain services, instances, checks, or settings. Others, such as `meta`, are never converted. */
@@ -79,7 +79,7 @@ export interface CheckDefinition extends Optional<Omit<Check, "type" | "tls">>, 
 /** Definition of an instance. The fields of its state are ignored, so that an {@link Instance} can be registered again. */
 export interface InstanceDefinition extends Optional<Omit<Instance, "checks" | "tags" | "tls">>, Widened {
   readonly tags?: readonly string[] | undefined;
-  /** Checks in place of the one of the `type` of the service; without any, the instance is passing. */
+  /** Checks that replace the default check given by the service's `type`. With an empty list, the instance is always passing. */
   readonly checks?: readonly CheckDefinition[] | undefined;
 }
 

@@ -24,7 +24,7 @@ import { apiDefinitions, servicesClient } from "./services.ts";
 /** Milliseconds for which a start waits for the cluster; longer than most elections. */
 const START_MS = 2_000;
 const DRAIN_WAIT_MS = 15_000;
-/** Milliseconds for which a process that is to end tries to reach the cluster. */
+/** Milliseconds for which a process tries to reach the cluster after SIGTERM or SIGINT. */
 const SIGNAL_TIMEOUT_MS = 3_000;
 export const NO_PROPAGATION: Propagation = Object.freeze({ acknowledged: 0, pending: [] });
 
@@ -54,7 +54,7 @@ export class LeasedRegistration implements Registration {
   readonly #reports = new Map<object, ConfigReport>();
   /** Callers of `written`, each woken by the end of its scope. */
   readonly #waiting = new Set<Scope>();
-  /** Callers of `ready`, which fail when the phase `serving` ends. */
+  /** The waiting `ready` calls. They fail when the phase `serving` ends. */
   readonly #awaitingUse = new Set<Scope>();
   #startId: string | undefined;
   #ownMeta: RegisterOptions["meta"];
@@ -70,9 +70,12 @@ export class LeasedRegistration implements Registration {
   #phase: "serving" | "draining" | "left" = "serving";
   #stored: "doubtful" | "confirmed" = "doubtful";
   #lastWrite: ConfirmedWrite | undefined;
-  /** A write may have gone straight to a server, which does not give the instance to the agent of this machine. */
+  /**
+   * True if a write may have bypassed the local node. A server does not assign the instance to this machine's agent, so the write
+   * is repeated when the local node is back.
+   */
   #lacksAgent = false;
-  /** The address of the instance, once this machine has had it. An address behind NAT never gets here. */
+  /** The instance's address, once it has been seen on an interface of this machine. It stays undefined behind NAT. */
   #ownAddress: string | undefined;
 
   constructor(core: Core, name: string, server: ListeningServer | BoundAddress, options: RegisterOptions) {
@@ -171,14 +174,15 @@ export class LeasedRegistration implements Registration {
     if (lease === undefined || this.#phase === "left") return NO_PROPAGATION;
     const { caller } = this.#core;
     try {
-      // A registration, and not only a mode, because the one of the background may not have arrived yet.
+      // Write the whole instance and not only its mode, because the background loop's write may not have arrived yet.
       await this.#write(lease.id, call);
     } catch (error) {
       this.#stored = "doubtful";
       this.#pause?.end();
       const isLost = isTaken(error) || isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND");
       if (!isLost && !this.#mayNeedAgent(error)) throw error;
-      // Without the lease, a late registration has no effect. Callers can still have requests at this process.
+      // End the lease, so that a late registration has no effect. Then still wait below, because callers may have requests open
+      // here.
       await caller.call("lease.end", { body: [lease.id] }, call);
       lease.lost();
     }
@@ -231,7 +235,7 @@ export class LeasedRegistration implements Registration {
           const isPassing = isLost || isRetryable(error);
           if (this.#mayNeedAgent(error)) this.#endStart?.();
           else if (!isPassing && this.#endStart) return this.#endStart(error);
-          // A successor that takes the id of a draining process is the usual deployment.
+          // Do not report that a successor has taken the id of a draining process, because that is a normal deployment.
           if (this.#phase === "serving" || !(isLost || isTaken(error))) tasks.report(error);
           if (isDisterError(error, "DISTER_ERR_PEER_UNREACHABLE")) this.#endStart?.();
           pauseMs = isPassing ? backoffMs(failures++, platform.rng) : this.#ttlMs / 3;
@@ -258,12 +262,12 @@ export class LeasedRegistration implements Registration {
     return new DisterError("DISTER_ERR_CLOSED", { sent: false }, { message });
   }
 
-  /** Brings the cluster to the present state of this registration. */
+  /** Writes the instance until the cluster matches this registration, and creates a new lease if necessary. */
   async #reconcile(signal: AbortSignal): Promise<void> {
     const { caller, leases } = this.#core;
     this.#instance ??= await this.#findAddress(signal);
     if (this.isRegistered) {
-      // An operator, or another process with the id, can have taken the instance from its lease.
+      // Check that the lease still holds the instance. An operator may have removed it, or another process may have taken its id.
       const lease = await caller.call("lease.get", { query: { id: this.#lease!.id }, ...this.#oneRound() }, { signal });
       if (lease.instanceCount === 0) this.#stored = "doubtful";
     }
@@ -285,7 +289,10 @@ export class LeasedRegistration implements Registration {
     return this.#lacksAgent && !this.#core.caller.isFallingBack;
   }
 
-  /** A server refuses a check at loopback, which the local node accepts when it is back. */
+  /**
+   * Whether a server has refused a check at loopback. That error is temporary, because the local node will accept the check when
+   * it is back.
+   */
   #mayNeedAgent(error: unknown): boolean {
     return this.#lacksAgent && isDisterError(error, "DISTER_ERR_INVALID") && isOwnMachine(String(error.details["got"]));
   }
@@ -297,7 +304,10 @@ export class LeasedRegistration implements Registration {
     return this.#ownAddress === address && present.length > 0 && !present.includes(address);
   }
 
-  /** Follows the machine to its new address. @throws DisterError `DISTER_ERR_CONFIG` if the instance is tied to the lost one. */
+  /**
+   * Moves the instance to the new address of this machine.
+   * @throws DisterError `DISTER_ERR_CONFIG` if the instance is tied to the lost address.
+   */
   async #move(signal: AbortSignal): Promise<void> {
     const { id } = this.#instance!;
     this.#instance = await this.#findAddress(signal);
@@ -318,7 +328,10 @@ export class LeasedRegistration implements Registration {
     return { id, host, ...(port !== null && { port }) };
   }
 
-  /** Only the first write takes the id from another process, so that two processes with one id do not take turns. */
+  /**
+   * Writes the instance. Only the first write may take the id from another process, so that two processes with the same id do not
+   * keep replacing each other.
+   */
   async #write(lease: LogId, options: CallOptions): Promise<void> {
     const [{ tags, weight, local, installed }, meta] = [this.#options, this.#meta];
     const draining = this.#phase !== "serving" || undefined;
@@ -337,7 +350,7 @@ export class LeasedRegistration implements Registration {
     for (const waiting of this.#waiting) waiting.end();
   }
 
-  /** Tries each address once, so that a start does not wait for a cluster that is down. */
+  /** Call settings that try each URL only once, so that a start does not wait for a cluster that is down. */
   #oneRound() {
     return { retries: this.#core.settings.urls.length - 1, isBackground: true };
   }

@@ -2,13 +2,16 @@ export type Fetch = typeof globalThis.fetch;
 
 /** The arguments of `fetch` in a form that can be sent to any URL. */
 export interface OutgoingRequest {
-  /** Retained, because the signal of a `Request` stops following that of its caller once it is collected as garbage. */
+  /**
+   * The original first argument. It is kept alive because a garbage-collected `Request` no longer passes on the abort of its
+   * signal.
+   */
   readonly input: unknown;
   readonly url: URL;
-  /** In upper case. */
+  /** The HTTP method, in upper case. */
   readonly method: string;
   readonly init: RequestInit;
-  /** False if its body is a stream. */
+  /** Whether the request can be sent again. False if its body is a stream. */
   readonly isReplayable: boolean;
 }
 
@@ -29,7 +32,7 @@ export async function outgoingRequest(input: Parameters<Fetch>[0], given?: Reque
 /** False if `fetch` refuses the request itself, whatever its address. */
 export function isValid({ url, init, isReplayable }: OutgoingRequest): boolean {
   try {
-    // The attempt has used a stream.
+    // The failed attempt has consumed a streamed body, so validate with an empty body instead.
     return Boolean(new Request(url, isReplayable ? init : { ...init, body: "" }));
   } catch {
     return false;
@@ -82,7 +85,10 @@ async function initOf(input: Request, given: RequestInit | undefined): Promise<R
   return init;
 }
 
-/** A `Request` shows every body as a stream. The standard refuses only real streams in the mode `no-cors`, before it reads them. */
+/**
+ * Returns the body as bytes if it can be sent again, and otherwise as a stream. A `Request` exposes every body as a stream. To
+ * tell them apart, this relies on the mode `no-cors`, which refuses only real streams, and does so before reading them.
+ */
 function bodyOf(request: Request): Promise<ArrayBuffer> | Request["body"] {
   try {
     return new Request(request, { method: "POST", mode: "no-cors" }).arrayBuffer();

@@ -9,7 +9,7 @@ export interface ListeningServer {
   address(): { readonly address: string; readonly port: number } | string | null;
   /** Adds a listener for one event. */
   once(event: "listening" | "close", listener: () => void): unknown;
-  /** Removes it. */
+  /** Removes a listener. */
   off(event: "listening" | "close", listener: () => void): unknown;
   /** Stops listening, and calls back when the last connection has ended. */
   close(callback: () => void): unknown;
@@ -22,7 +22,7 @@ export interface ListeningServer {
 /** Where a server listens. Without `host`: at all addresses of this machine. */
 export interface BoundAddress {
   readonly host?: string | undefined;
-  /** Null for a worker, which listens nowhere. */
+  /** Null for a background worker, which does not listen on any port. */
   readonly port: number | null;
 }
 
@@ -36,7 +36,10 @@ export function isWildcard(host: string): boolean {
   return /^[0.:]*$/.test(host);
 }
 
-/** Waits until a server listens. Its errors remain those of the application. */
+/**
+ * Waits until a server listens, and returns its address. It does not handle the server's errors, which are left to the
+ * application.
+ */
 export async function boundAddress(target: ListeningServer | BoundAddress, signal: AbortSignal): Promise<BoundAddress> {
   if (typeof target === "function") throw invalid("server", "a function", "the server that its listen() returns");
   if (!isServer(target)) {
@@ -61,8 +64,8 @@ export async function boundAddress(target: ListeningServer | BoundAddress, signa
 }
 
 /**
- * Returns the host at which others reach a server: the one that it is bound to, or else the address of this machine on the route
- * to the cluster. A node at loopback reveals no such route, so the address of a member takes its place.
+ * Returns the host at which others can reach a server: the address that the server is bound to, or else this machine's address on
+ * the route to the cluster. If the node is at loopback, the route to a member of the cluster is used instead.
  */
 export async function ownHost(core: Core, host: string | undefined, options: CallOptions): Promise<string> {
   if (host !== undefined && !isWildcard(host)) return host;

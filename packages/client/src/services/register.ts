@@ -26,7 +26,7 @@ export async function register(
   const supervision = core.platform.supervision?.();
   if (supervision !== undefined && supervision.service === name) {
     const { waitMs } = checkedLimits(typeof drainOnSignal === "object" ? drainOnSignal : {});
-    // `dister run` has drained the process before it sends the signal.
+    // There is nothing to drain here, because `dister run` drains the process before it sends the signal.
     const stop = async () => isServer(server) && closeServer(core, server, waitMs);
     if (drainOnSignal) core.platform.onStopSignal({ drain: async () => {}, stop, beforeExit: () => closeCore(core) });
     return new SupervisedRegistration(core, supervision);

@@ -7,19 +7,21 @@ import type { CheckDefinition, InstanceDefinition } from "./instances.ts";
 /** Options of `register`. */
 export interface RegisterOptions extends Pick<InstanceDefinition, "tags" | "meta" | "weight" | "local" | "installed"> {
   /**
-   * A path or URL that must answer with a status of 2xx, or any checks. The instance is used when they pass. Default: only the
-   * lease, and it is used at once.
+   * A path or URL that must answer with a 2xx status, or full check definitions. Callers use the instance once its checks pass.
+   * Default: no check, so the instance is used at once, and for as long as its lease lasts.
    */
   readonly check?: string | CheckDefinition | readonly CheckDefinition[] | undefined;
   /**
-   * Default: `host:port`, and `host:port-w2` in worker 2 of `node:cluster` or PM2. Each process needs its own id: a process takes
-   * the id from an earlier one, which returns only when the id is free again.
+   * The id of the instance. Default: `host:port`, or `host:port-w2` in worker 2 of `node:cluster` or PM2. Each process needs its
+   * own id: a new process takes the id away from an earlier process, which registers again only when the id is free.
    */
   readonly id?: string | undefined;
   /**
-   * Required behind NAT and published ports of containers. Default: the address that the server is bound to, unless that is `0.0.0.0`
-   * or `::`; then that of this machine on the route to the `urls`, or with a node at loopback, on the route to a member.
-   * If the machine loses the address, the instance moves to the new one; with a given or bound address, it leaves until that is back.
+   * The address at which callers reach this process. Required behind NAT, and behind the published ports of containers.
+   *
+   * Default: the address that the server is bound to. If that is `0.0.0.0` or `::`, the default is this machine's address on the
+   * route to the `urls`, or to a member if the node is at loopback. If the machine loses the address, the instance moves to the
+   * new address. With an explicit or bound address, the instance is removed until the address is back.
    */
   readonly host?: string | undefined;
   /** Milliseconds after a crash until the instance is removed: 1,000 to 86,400,000, default 15,000. */
@@ -35,13 +37,14 @@ export interface RegisterOptions extends Pick<InstanceDefinition, "tags" | "meta
 export interface DrainLimits {
   /** Milliseconds to wait for the nodes and callers, 0 to `LIMITS.propagationWaitMsMax`, default 15,000. */
   readonly waitMs?: number | undefined;
-  /** Milliseconds of `waitMs` that always pass, for callers that use DNS; default 1,000. */
+  /** The minimum wait in milliseconds, which gives callers that use DNS time to notice. It is part of `waitMs`; default 1,000. */
   readonly minWaitMs?: number | undefined;
 }
 
 /**
+ * The state of a registration:
  * - `registering`: the cluster has not confirmed the instance yet, or has lost it. The client keeps trying.
- * - `registered`: the cluster has the instance. Callers use it while its checks pass.
+ * - `registered`: the cluster lists the instance. Callers use it while its checks pass.
  * - `draining`: a drain has begun. Only `left` can follow.
  * - `left`: the registration has ended for good.
  */
@@ -52,7 +55,7 @@ export interface Registration extends AsyncDisposable {
   /** Undefined until the address has been found. It changes when the machine gets a new address. */
   readonly instance: OwnInstance | undefined;
   readonly state: RegistrationState;
-  /** Whether the cluster has confirmed the instance, and its lease is valid. That can also be so during a drain. */
+  /** Whether the cluster has confirmed the instance, and its lease is valid. It can also be true during a drain. */
   readonly isRegistered: boolean;
   /**
    * Resolves when the instance is registered and its checks have passed, whatever its weight. Needs the right to read the service.
@@ -68,7 +71,8 @@ export interface Registration extends AsyncDisposable {
   /** Replaces the `meta` of the instance, in the background. */
   setMeta(meta: Readonly<Record<string, string>>): void;
   /**
-   * Waits until the cluster has the instance with its latest `meta`. Returns the id of its lease, for keys that are to end with it.
+   * Waits until the cluster has stored the instance with its latest `meta`. Returns the id of the instance's lease, so that keys
+   * can be attached to it.
    * @throws the reason of the signal; DisterError `DISTER_ERR_CLOSED` if the registration leaves first.
    */
   written(options?: Pick<CallOptions, "signal">): Promise<LogId>;
@@ -80,6 +84,6 @@ export interface Registration extends AsyncDisposable {
 export interface OwnInstance {
   readonly id: string;
   readonly host: string;
-  /** Absent for a worker. */
+  /** Absent for a background worker, which does not listen on any port. */
   readonly port?: number;
 }

@@ -1,4 +1,4 @@
-/** Retries that can happen at once, and that each request earns. */
+/** The budget holds at most this many retries. Each request adds `RETRIES_PER_REQUEST` to it. */
 const RETRIES_MAX = 100;
 const RETRIES_PER_REQUEST = 0.2;
 

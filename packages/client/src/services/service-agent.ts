@@ -64,7 +64,10 @@ export function balanceAgent<Given extends { destroy(): void }>(
   return Object.assign(given, { [BALANCED]: true });
 }
 
-/** One request. It gets a socket only when that is connected, so nothing of it has been sent when it moves to another instance. */
+/**
+ * Routes one request to an instance. The request gets its socket only once the socket is connected, so after a failed connection
+ * it can move to another instance with nothing sent.
+ */
 class RoutedRequest {
   readonly #settings: AgentSettings;
   readonly #request: AgentRequest;
@@ -85,7 +88,7 @@ class RoutedRequest {
     this.#closed = new Promise((resolve) => request.once("close", resolve));
     const destroy = request.destroy.bind(request);
     request.destroy = (error) => {
-      // HTTP clients also destroy a request after its connection has broken.
+      // HTTP clients also destroy a request after its connection has broken. That does not count as a cancellation.
       if (request.socket?.destroyed !== true) this.#canceled.abort(error);
       return destroy(error);
     };
@@ -101,12 +104,12 @@ class RoutedRequest {
     try {
       if (Number(port) !== defaultPort)
         throw invalid("url", `${host}:${port}`, "the name of a service, without a port");
-      // Node.js measures `timeout` on the socket, which the request does not have yet.
+      // Node.js measures `timeout` on the socket, which the request does not have yet, so measure it here.
       const timer = timeout ? core.platform.clock.setTimer(timeout, () => this.#request.emit("timeout")) : undefined;
       table = await acquireTable(tables, host!, this.#canceled.signal).finally(() => timer?.cancel());
       await this.#sendWithRetries(table);
     } catch (error) {
-      // A destroyed request has its own error.
+      // Pass no error to a destroyed request, which emits its own.
       this.#handOver(undefined, this.#request.destroyed ? undefined : error);
     } finally {
       open.delete(this.#request);

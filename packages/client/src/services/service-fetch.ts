@@ -81,7 +81,7 @@ async function sendWithRetries(table: ServiceTable, request: OutgoingRequest, se
     void table.track(instance.id, answered);
     const outcome = await sending;
     if ("error" in outcome && (signal?.aborted || !isValid(request))) {
-      // Of what the caller causes, only its time limit is a failure of the instance.
+      // An error that the caller caused counts against the instance only if the caller gave up waiting.
       const isTimeout = (signal?.reason as Error | undefined)?.name === "TimeoutError";
       const hasGivenUp = signal?.aborted && platform.clock.nowMs() - startMs >= GIVEN_UP_MS;
       if (isTimeout || hasGivenUp) table.report(selection, instance.id, false);
@@ -91,22 +91,23 @@ async function sendWithRetries(table: ServiceTable, request: OutgoingRequest, se
     table.report(selection, instance.id, isSuccess);
     tried.add(instance.id);
     if (isSuccess || tried.size > retries || (outcome.isSent && !isIdempotent(request))) return outcome;
-    // The process can have stalled meanwhile. An abort shows in the next attempt.
+    // Catch up first, because the process may have stalled meanwhile. An abort is ignored here, and fails the next attempt.
     await table.started(signal).catch(() => undefined);
     const other = table.pickOther(selection, tried, key);
-    // A request that was not sent has caused no load.
+    // A request that was never sent has caused no load, so its retry does not use the budget.
     if (other === undefined || (outcome.isSent && !table.retryBudget.take())) return outcome;
     if ("response" in outcome) discard(outcome.response);
     instance = other;
   }
 }
 
-/** Never rejects. */
+/** Sends the request to one instance. Never rejects: an error is part of the outcome. */
 async function send(instance: FollowedInstance, request: OutgoingRequest, settings: FetchSettings): Promise<Outcome> {
   const { fetch, retries } = settings;
   const { showsRedirects } = settings.core.platform;
   const { init } = request;
-  // A refused connection after a redirect looks like one before it, and would repeat a request that had its effect.
+  // Follow redirects here for a request that is not idempotent. With `fetch`, a connection refused after a redirect looks like an
+  // unsent request, and the retry would repeat its effect.
   const ownsRedirect =
     showsRedirects && retries > 0 && !isIdempotent(request) && (init.redirect ?? "follow") === "follow";
   let url: URL | undefined;
@@ -124,7 +125,7 @@ async function send(instance: FollowedInstance, request: OutgoingRequest, settin
 /** Resolves at the end of the body. Many callers look only at the status, so it also resolves once nobody is reading the body. */
 function whenRead({ body }: Response, { platform, caller }: Core): Promise<void> | undefined {
   if (!body || platform.onBodyEnd === undefined) return undefined;
-  // A reader that was abandoned keeps the body locked until both are collected as garbage.
+  // Hold the body weakly, because an abandoned reader keeps it locked until both are garbage collected.
   const weakBody = new WeakRef(body);
   return new Promise((resolve) => {
     const check = (): void => {
@@ -142,7 +143,7 @@ function isIdempotent({ method }: OutgoingRequest): boolean {
 }
 
 function serviceName({ input, url }: OutgoingRequest): string {
-  // A parsed URL has its host in lower case and in ASCII.
+  // Take the name as it was written, because parsing a URL converts its host to lower case and to ASCII.
   const written =
     typeof input === "string" ? /^https?:\/\/([\p{L}\p{M}\p{N}_.-]+)(?:[/?#]|$)/iu.exec(input)?.[1] : undefined;
   if (isHttp(url) && url.port === "" && url.username + url.password === "") return written ?? url.hostname;

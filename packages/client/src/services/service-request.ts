@@ -41,7 +41,10 @@ export function requestSettings(options: RequestOptions): RequestSettings {
   return { selection, retries, keyOf };
 }
 
-/** Returns the started table of the service as it is written, or else in lower case. The caller releases it. */
+/**
+ * Returns the table of a service, once it has started. If the name as written has no instances, it tries the name in lower case.
+ * The caller must release the table.
+ */
 export async function acquireTable(
   tables: ServiceTables,
   name: string,

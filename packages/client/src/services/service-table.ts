@@ -10,10 +10,13 @@ import { Chooser } from "./chooser.ts";
 import { type FollowedInstance, followed, type InstanceEvent } from "./followed-instance.ts";
 import { RetryBudget } from "./retry-budget.ts";
 
-/** A table is dropped after this long without use, and one without instances at the first check. */
+/** A table is dropped after this long without use. An unused table without instances is dropped after `IDLE_CHECK_MS`. */
 const IDLE_MS = 600_000;
 const IDLE_CHECK_MS = 10_000;
-/** Combinations of policy and filters in one table; the least recently used one is built again. */
+/**
+ * The most combinations of policy and filters that a table keeps a chooser for. Beyond that, the least recently used chooser is
+ * dropped.
+ */
 const CHOOSERS_MAX = 64;
 
 /** The services that a client follows for its balancers and for `fetch`. */
@@ -25,7 +28,7 @@ export class ServiceTables {
     this.#core = core;
   }
 
-  /** Returns the table of a service, which remains until its `release`. */
+  /** Returns the table of a service. The table stays open at least until the caller calls its `release`. */
   acquire(name: string): ServiceTable {
     if (checkedName(name, "service") === "*" || name.length > LIMITS.nameCharsMax) {
       throw invalid("service", name.slice(0, 80), "the name of one service");
@@ -37,7 +40,12 @@ export class ServiceTables {
   }
 }
 
-/** The last known instances of a service, and the requests of this process to them. */
+/**
+ * The last known instances of a service, and the open requests from this process to them.
+ *
+ * The table is *loading* until its watch delivers the first state (`#logid` is undefined). From then on it keeps its instances,
+ * also during an outage. It is *closed* for good after it has been unused for a while, or when the client closes.
+ */
 export class ServiceTable {
   readonly name: string;
   readonly retryBudget = new RetryBudget();
@@ -52,11 +60,13 @@ export class ServiceTable {
   readonly #waited = new AbortController();
   readonly #whenWaited = whenAborted(this.#waited.signal);
   #instances = new Map<string, FollowedInstance>();
+  /** One more than the highest position so far. A new instance at or after this position keeps the order of the table. */
   #nextPosition = 0;
   #slowStartMs = 0;
   #recoveries: RecoveryTimes | undefined;
   /** Undefined until the first state is complete. */
   #logid: LogId | undefined;
+  /** The latest error of the watch, which explains why the instances are unknown. */
   #lastError: unknown;
   #userCount = 0;
   #idleMs = 0;
@@ -91,7 +101,7 @@ export class ServiceTable {
     return this.#instances;
   }
 
-  /** With an empty `busy`, a drain up to its log id is complete for this process. */
+  /** What this process acknowledges to drains. If `busy` is empty, drains up to `logid` need not wait for this process. */
   get position(): CallerPosition {
     return { logid: this.#logid ?? 0, busy: [...this.#requests.keys()].filter((id) => !this.#isInUse(id)) };
   }
@@ -106,8 +116,9 @@ export class ServiceTable {
   }
 
   /**
-   * Waits for the first state, until `timeoutMs` after the first use of the service, or until a node refuses the watch. Then,
-   * and after a stall of this process, it waits a short time for the drains that have ended without it.
+   * Waits until the table can be used. It waits for the first state, at most until `timeoutMs` after the first use of the
+   * service, or until a node refuses the watch. After the first state, and after a stall of this process, it also waits briefly
+   * to catch up with drains that ended without this process.
    * @throws the reason of the signal.
    */
   async started(signal?: AbortSignal | null): Promise<void> {
@@ -131,7 +142,10 @@ export class ServiceTable {
     return this.#isClosed ? undefined : this.#chooser(selection).pickOther(tried, key);
   }
 
-  /** Returns the instances that can be chosen, in order of preference. Its chooser gets no reports, so it ejects no instance. */
+  /**
+   * Returns the instances that can be chosen, in order of preference. It uses a separate chooser, so ejected instances are
+   * included.
+   */
   list(selection: Selection): FollowedInstance[] {
     const ordered = { ...selection, policy: "first" } as const;
     return this.#chooser(ordered, `list ${selectionKey(ordered)}`).list();
@@ -141,7 +155,10 @@ export class ServiceTable {
     this.#chooser(selection).report(id, isSuccess);
   }
 
-  /** Counts a request to an instance while it runs. Call it in the turn of the choice, so that no drain comes between. */
+  /**
+   * Counts a request to an instance while it runs. Call it synchronously after choosing the instance, so that no drain can end in
+   * between.
+   */
   async track<T>(id: string, request: Promise<T>): Promise<T> {
     this.#requests.set(id, (this.#requests.get(id) ?? 0) + 1);
     try {
@@ -223,7 +240,7 @@ export class ServiceTable {
     for (const chooser of this.#choosers.values()) chooser.changed(undefined);
   }
 
-  /** As at a node, they begin with the instances after the change that enables slow start. */
+  /** Starts tracking recovery times when slow start is turned on. As at a node, it begins with the instances after that change. */
   #startRecoveries(): void {
     if (this.#slowStartMs === 0 || this.#recoveries !== undefined) return;
     this.#recoveries = new RecoveryTimes(this.#core.platform.clock);
@@ -233,7 +250,7 @@ export class ServiceTable {
   async #untilUnused(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       await sleep(this.#core.platform.clock, IDLE_CHECK_MS, signal);
-      // Any host name in a URL opens a table.
+      // Drop empty tables early, because any host name in a URL opens a table.
       const isEmpty = this.#logid !== undefined && this.#instances.size === 0;
       if (this.#userCount === 0 && this.#requests.size === 0 && this.#idleMs >= (isEmpty ? IDLE_CHECK_MS : IDLE_MS))
         return;

@@ -21,7 +21,9 @@ export interface InstanceName {
 /** Mode of an instance: `draining` and `maintenance` are never chosen, `active` depends on the checks. */
 export interface InstanceModeChange extends InstanceName {
   readonly mode: InstanceMode;
-  /** Makes it the drain of the holder of this lease, which ends with it. Nothing changes unless the instance has the lease. */
+  /**
+   * Ties the drain to this lease, so that it ends with the lease. Nothing changes unless the instance is attached to this lease.
+   */
   readonly lease?: number;
 }
 
@@ -32,7 +34,10 @@ export interface ModeOptions extends WriteOptions {
    * `LIMITS.propagationWaitMsMax`, default 0. Added to `timeoutMs`.
    */
   readonly waitMs?: number;
-  /** Milliseconds of `waitMs` that always pass if an instance is taken out of use, for callers that use DNS; default 1,000. */
+  /**
+   * The minimum wait in milliseconds when an instance is taken out of use, which gives callers that use DNS time to notice. It is
+   * part of `waitMs`; default 1,000.
+   */
   readonly minWaitMs?: number | undefined;
 }
 

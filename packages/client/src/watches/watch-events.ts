@@ -3,7 +3,7 @@ import { DisterError } from "@dister/types";
 import { type Decoded, decodeRecord, type KvRecord } from "../connection/values.ts";
 import { fromApi, type ServiceEvent } from "../services/instances.ts";
 
-/** The targets that a namespace has. */
+/** The things that can be watched within a namespace. */
 export type WatchedName =
   | { readonly key: string }
   /** All keys with this prefix; empty: all keys. */
@@ -19,7 +19,10 @@ export type Watched =
   | { readonly services: true }
   | { readonly members: true };
 
-/** An event of a watch of a target; default: of any. `logid` is that of the change. `GET /watch` in docs/reference/http-api.md has the fields. */
+/**
+ * An event from a watch of `Target`, by default of any target. `logid` is the log id of the change. `GET /watch` in
+ * docs/reference/http-api.md lists the fields.
+ */
 export type WatchEvent<Target extends Watched = Watched> = ApiEvent<"progress" | "compacted"> | WatchChange<Target>;
 
 /** An event that describes a key, a lock, a service, or the members. */
@@ -35,7 +38,10 @@ type KeyEvent = WithPrevious<Decoded<ApiEvent<"put">>> | WithPrevious<ApiEvent<"
 type WithPrevious<Event> = Omit<Event, "previous"> & { readonly previous?: KvRecord | null };
 type ApiEvent<Type> = Extract<api.WatchEvent, { readonly type: Type }>;
 
-/** Returns an event as applications have it. The original is shared by all watches of its target, and remains unchanged. */
+/**
+ * Converts an event of the API to the form that applications get. The original stays unchanged, because all watches of its target
+ * share it.
+ */
 export function decodeEvent(event: api.WatchEvent, namespace: string): WatchEvent {
   switch (event.type) {
     case "put":

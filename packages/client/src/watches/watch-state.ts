@@ -23,9 +23,9 @@ export interface WatchedState<Event> {
 }
 
 /**
- * Keeps a copy of a watched target, and yields it whenever it is complete: at the start, after changes, and about every ten seconds
- * without changes. A change costs time for its own size only. Ends with the signal, the loop, or the client, and does not keep the
- * process alive.
+ * Keeps a copy of a watched target, and yields it whenever it is complete: at the start, after changes, and about every ten
+ * seconds without changes. The cost of a change does not depend on the size of the state. It ends when the signal aborts, the
+ * loop ends, or the client closes, and does not keep the process alive.
  * @param convert - returns an event in the form that the consumer needs.
  */
 export async function* followState<Event>(
@@ -53,7 +53,7 @@ export async function* followState<Event>(
           changes?.push(converted);
         }
       }
-      // The parts of a state have no log id.
+      // A batch without a log id is only a part of the state, so wait for the rest.
       if (logid === undefined) continue;
       yield { entries, changes, logid };
       changes = [];

@@ -24,15 +24,19 @@ export interface WatchOptions {
   /** Whether events of keys, services, and instances have the value before the change as `previous`. */
   readonly previous?: boolean;
   /**
-   * With `from`, which can be 0: skips changes that the node no longer has, and all but the newest few thousand. For a display
-   * of what has happened, not for a copy of the state. Events of instances have a `time`, and the `output` of a failing check.
+   * Use it with `from`, which may be 0, to show recent activity. It skips changes that the node no longer keeps, and all but the
+   * newest few thousand, so it cannot maintain a copy of the state. Events of instances include a `time`, and the `output` of a
+   * failing check.
    */
   readonly recent?: boolean;
 }
 
 /** Options of a watch that a feature of the client owns. */
 export interface BackgroundWatchOptions extends WatchOptions {
-  /** Whether the watch reports an error and continues; otherwise it throws it. Default: always, because a token can be replaced. */
+  /**
+   * Returns true if the watch should report an error and continue, and false if it should throw. Default: always continue,
+   * because even a refused token may be replaced.
+   */
   readonly isRepeated?: (error: unknown) => boolean;
 }
 
@@ -78,7 +82,10 @@ export function openWatch(
   return follow((ended) => new WatchSource(core, ended, isRepeated), query, { from, signal, room });
 }
 
-/** A watch that is current gets its changes from the subscription of its target. It requests its state, and what it has missed. */
+/**
+ * Supplies one watch with data. While the watch is up to date, changes come from the shared subscription of its target. The
+ * initial state and missed changes are requested separately.
+ */
 class WatchSource implements Watches {
   readonly #core: Core;
   readonly #signal: AbortSignal;
@@ -95,7 +102,8 @@ class WatchSource implements Watches {
   async changes(watched: WatchQuery, from: LogId, waitMs: number): Promise<WatchChanges> {
     this.#signal.throwIfAborted();
     const { cluster } = watched;
-    // Shorter waits belong to the reading of the state. Without its cluster, a node must verify the log id first.
+    // Use the subscription only for the regular long wait; shorter waits occur while the state is read. Until the cluster id is
+    // known, a node must first verify the log id.
     if (waitMs === PROGRESS_MS && cluster !== undefined) {
       this.#subscriber ??= this.#core.subscriptions.join({ ...watched, cluster }, from);
       const pushed = await this.#subscriber.next(from);
@@ -119,7 +127,7 @@ class WatchSource implements Watches {
         try {
           return await call();
         } catch (error) {
-          // The token can be replaced and revoked while a request waits.
+          // Retry at once if the token has changed, because the old token may have been revoked while the request waited.
           if (settings.token() === sent) throw error;
         }
       }

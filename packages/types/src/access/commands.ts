@@ -1,25 +1,31 @@
 import type { AccessRole, Authority, Token } from "./records.ts";
 
-/** Commands for tokens and roles. Each is rejected unless a token that never expires keeps the right `admin`. */
+/** Commands for tokens and roles. A command is rejected if afterwards no permanent token would have the right `admin`. */
 export type AccessCommand =
-  /** @param isFirst - rejects the command if the cluster already has another token. */
+  /**
+   * Adds a token.
+   * @param isFirst - rejects the command if the cluster already has another token.
+   */
   | { readonly type: "tokenAdd"; readonly token: Token; readonly isFirst: boolean }
   | { readonly type: "tokenDelete"; readonly ids: readonly string[] }
   | { readonly type: "roleSet"; readonly role: AccessRole }
-  /** Rejected while a token has one of the roles. */
+  /** Deletes roles. Rejected while a token has one of them. */
   | { readonly type: "roleDelete"; readonly names: readonly string[] }
-  /** Adds the token of a node, and removes its invitation unless that is reusable. Rejected without the invitation, or for a name in use. */
+  /**
+   * Adds the token of a new node, and removes the invitation unless it is reusable. Rejected if the invitation does not exist, or
+   * the node's name is in use.
+   */
   | { readonly type: "invitationUse"; readonly id: string; readonly token: Token }
-  /** Replaces the CA. Rejected for an earlier generation, and for another CA of the same generation. */
+  /** Replaces the CA. Rejected if the new CA is of an earlier generation, or is a different CA of the same generation. */
   | { readonly type: "authoritySet"; readonly authority: Authority };
 
-/** Removes a bounded part of what an owner holds. */
+/** Removes a limited number of an owner's records. Repeat it until it changes nothing. */
 export interface OwnerEndCommand {
   readonly type: "ownerEnd";
   readonly owner: string;
   /**
-   * Those of them that have this owner are deleted. Without any, the command removes records of other kinds, and changes nothing
-   * once none is left.
+   * Keys to delete if they belong to this owner. If the list is empty, the command removes the owner's other kinds of records
+   * instead.
    */
   readonly keys: readonly string[];
 }

@@ -6,7 +6,7 @@ import { count, listOf } from "../schema/reply.ts";
 import { NODE_NAME } from "./records.ts";
 import { tokenIdOf } from "./token-secret.ts";
 
-/** Each becomes a rule of the node's token, which has three more. */
+/** The most services in an invitation. Each service becomes a rule of the node's token, which needs three further rules. */
 const SERVICES_MAX = LIMITS.rulesMax - 3;
 const WEEK_MS = 7 * 86_400_000;
 
@@ -64,7 +64,7 @@ const CredentialsSchema = z.object({
     .describe("Only for an hour after the join. `Secret` is empty for a client node."),
 });
 
-/** How nodes join a cluster that `dister init` has made, and keep their certificates. */
+/** The operations with which nodes join a cluster created by `dister init`, and renew their certificates. */
 export const NODE_OPERATIONS = {
   "invitation.create": operation({
     summary: "Creates a join token",

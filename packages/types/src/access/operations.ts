@@ -37,7 +37,7 @@ const AuditViewSchema: z.ZodType<AuditView> = z.object({
   outcome: z.string().describe("`ok`, or the code of the error."),
 });
 
-// The names are for the audit trail: `admin` has no prefix.
+// The names are passed only so that they appear in the audit trail: the right `admin` cannot be limited to a prefix.
 const administersOne = ({ body }: { body: { name: string } }) => each("admin", [body.name]);
 const administersEach = ({ body }: { body: readonly string[] }) => each("admin", body);
 
@@ -46,7 +46,7 @@ export const ACCESS_OPERATIONS = {
   "token.bootstrap": operation({
     summary: "Creates the first token and turns access control on",
     reply: CreatedTokenSchema,
-    // Only once, and on the loopback interface of a member.
+    // No token is needed, but the call works only once, and only on the loopback interface of a member.
     needs: "public",
   }),
   "token.create": operation({

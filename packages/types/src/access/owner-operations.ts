@@ -7,7 +7,7 @@ import { OwnerUsageSchema } from "./share-schemas.ts";
 
 const holdings = z.object({ count, first: listOf(z.string()).describe("The first 20 names.") });
 
-/** Who uses what of the state. */
+/** The operations that list how much of the state each owner uses, and remove an owner's records. */
 export const OWNER_OPERATIONS = {
   "owner.list": operation({
     summary: "Returns what each owner uses of the state, the fullest share first",

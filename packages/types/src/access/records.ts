@@ -5,13 +5,13 @@ import type { Amounts } from "./shares.ts";
 /** A right, optionally with a space and a prefix: `kv:read app/`. */
 export type Rule = Right | `${(typeof PREFIX_RIGHTS)[number]} ${string}`;
 
-/** Name of callers without a token, and of the role with their rules. */
+/** The name for callers without a token, and of the role that holds their rules. */
 export const ANONYMOUS = "anonymous";
 
 /** The role of the tokens that nodes get when they join. */
 export const NODE_ROLE = "node";
 
-/** The names under which a node can join. Those of agents are lower case. */
+/** The pattern for the name of a joining node. It is lower case, like the names of agents. */
 export const NODE_NAME = /^[a-z\d][a-z\d._-]{0,63}$/;
 
 /** The name of the token of a node. */
@@ -21,31 +21,34 @@ export function nodeTokenName(node: string): string {
 
 /** A token as the cluster stores it. It never changes. */
 export interface Token {
-  /** Public, 16 hexadecimal digits. */
+  /** The public id of the token: 16 hexadecimal digits. */
   readonly id: string;
   /** SHA-256 of the secret in hexadecimal. */
   readonly hash: string;
-  /** Tokens with the same name are one owner, with the same leases and share, so that one can replace the other. */
+  /**
+   * Who uses the token. Tokens with the same name count as one owner and share their leases and limits, so a new token can take
+   * over from an old one.
+   */
   readonly name: string;
   readonly rules: readonly Rule[];
   readonly roles: readonly string[];
-  /** End of validity in milliseconds since 1970, by the wall clock like that of a certificate; 0: never. */
+  /** When the token expires, in milliseconds since 1970; 0: never. Like the expiry of a certificate, it follows the wall clock. */
   readonly expiresMs: number;
-  /** Replaces parts of the default share of its name. The highest number of all its tokens and their roles counts. */
+  /** Overrides parts of the owner's default share. If several of the owner's tokens or roles set a limit, the highest applies. */
   readonly share?: Partial<Amounts>;
-  /** Only for an invitation, and for the token that a node got for one. */
+  /** Present only in an invitation, and in the token that a node received in exchange for an invitation. */
   readonly node?: {
     readonly role: Role;
     /** When the invitation was used, in milliseconds since 1970; 0: this is the invitation. */
     readonly joinedMs: number;
   };
-  /** What an invitation says besides the role. Absent below state version 2. */
+  /** The terms of an invitation, apart from the role. Absent below state version 2. */
   readonly invitation?: {
-    /** The name of the node, or with `reusable` the start of each name. Default: the machine chooses. */
+    /** The name of the new node; with `reusable`, the prefix of each node's name. Default: the machine chooses. */
     readonly name?: string | undefined;
-    /** The services of which the node can register instances. */
+    /** The services for which the node may register instances. */
     readonly services: readonly string[];
-    /** Any number of client nodes can use it. */
+    /** Whether any number of client nodes can join with this invitation. */
     readonly reusable: boolean;
   };
 }
@@ -57,7 +60,10 @@ export interface Authority {
   readonly cert: string;
   /** Its private key, encrypted with the `Secret` (PKCS #8). */
   readonly key: string;
-  /** Certificates of this CA and some earlier ones, each by the one before it, for nodes that trust only an earlier one. */
+  /**
+   * Cross-signed certificates: this CA and some earlier CAs, each signed by its predecessor. They let a node that trusts only an
+   * earlier CA verify this one.
+   */
   readonly bridge: string;
 }
 
@@ -71,7 +77,7 @@ export interface TokenView extends Omit<Token, "hash" | "expiresMs" | "node"> {
 export interface AccessRole {
   readonly name: string;
   readonly rules: readonly Rule[];
-  /** As that of a token; each owner with the role has a share of its own. */
+  /** Overrides parts of the default share, like `Token.share`. Each owner with this role gets a separate share of this size. */
   readonly share?: Partial<Amounts>;
 }
 
@@ -82,13 +88,16 @@ export interface Access {
   /** By id, oldest first. */
   readonly tokens: ReadonlyMap<string, Token>;
   readonly roles: ReadonlyMap<string, AccessRole>;
-  /** Only in a cluster that `dister init` has made. */
+  /** The CA of the cluster. Present only if the cluster was created by `dister init`. */
   readonly authority?: Authority;
 }
 
 export const NO_ACCESS_CONTROL: Access = Object.freeze({ rulesIndex: 0, tokens: new Map(), roles: new Map() });
 
-/** The basis on which a node has allowed a command. The state machine refuses the command if it no longer holds. */
+/**
+ * The token and the version of the rules under which a node allowed a command. The state machine refuses the command if they have
+ * changed since.
+ */
 export interface Authorization {
   /** Id of the token; empty without one. */
   readonly token: string;
@@ -103,7 +112,7 @@ export interface AuditView {
   readonly token: string | null;
   readonly address: string;
   readonly call: string;
-  /** The first names, each truncated. */
+  /** The first few names that the call concerned, such as keys or services, each truncated. */
   readonly names: readonly string[];
   /** Number of names that are not in `names`. */
   readonly omitted: number;

@@ -33,7 +33,7 @@ export const NewTokenSchema = z
   })
   .refine(({ rules, roles }) => rules.length + roles.length > 0, { path: ["rules"], error: "a rule, or a role" });
 
-/** Body of `DELETE /token`. An error does not repeat the text, which can be a secret. */
+/** Body of `DELETE /token`. An error does not quote the input, because a user may have sent the secret instead of the id. */
 export const TokenIdsSchema = list(z.string())
   .min(1)
   .refine((ids) => ids.every(isHexId), { error: "ids of tokens, 16 hexadecimal digits each" });

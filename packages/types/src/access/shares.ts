@@ -1,9 +1,11 @@
 import { LIMITS } from "../base/limits.ts";
 
 /**
- * What the state limits for each owner, which is the name of a token. `share` is the default for one owner, and `total` the limit
- * for all of them together. Records without an owner have no share, only the total. `atShare` is the effect of a further write:
- * it is refused, or evicts the oldest records of its owner.
+ * The resources that the state machine limits for each owner. An owner is the name of a token.
+ *
+ * `share` is the default limit for one owner, and `total` the limit for all owners together. Only the total applies to records
+ * without an owner. `atShare` says what happens to a write beyond the share: it is refused, or it evicts the owner's oldest
+ * records.
  * @see docs/formats/command.md, "Shares"
  */
 export const RESOURCES = Object.freeze({
@@ -57,7 +59,10 @@ export function byResource<T>(valueFor: (resource: Resource) => T): Record<Resou
   return Object.fromEntries(RESOURCE_NAMES.map((name) => [name, valueFor(name)])) as Record<Resource, T>;
 }
 
-/** The highest part of a share that is used, from 0 to 1 and above. Only resources count at whose limit writes are refused. */
+/**
+ * Returns how full an owner's fullest share is: 0 is empty, 1 is full, and more is possible. Only resources whose limit refuses
+ * writes are considered.
+ */
 export function fullness({ used, share }: OwnerUsage): number {
   const refusing = RESOURCE_NAMES.filter((resource) => RESOURCES[resource].atShare === "refuse");
   return Math.max(...refusing.map((resource) => used[resource] / Math.max(1, share[resource])));

@@ -1,4 +1,4 @@
-// The names are for the audit trail: `operate` has no prefix.
+// The names are passed only so that they appear in the audit trail: the right `operate` cannot be limited to a prefix.
 
 import { z } from "zod";
 import { each, only } from "../base/permission.ts";

@@ -45,7 +45,7 @@ const ComparisonSchema = z.object({
   ),
 });
 
-/** New versions can add fields of the consensus module without notice. */
+/** The status of the Raft module. New versions may add fields without notice. */
 const RaftSchema = z
   .object({
     role: z.string(),
@@ -78,7 +78,7 @@ const AccountUseSchema = z.object({
   used: count,
   allowed: count,
 });
-/** What a caller holds of one resource of a node. */
+/** How much of one resource of a node, such as connections, a caller uses and may use. */
 export type AccountUse = z.output<typeof AccountUseSchema>;
 export type NodeResource = AccountUse["resource"];
 

@@ -42,7 +42,7 @@ export type OperationInput<Name extends OperationName> = {
   readonly body: ReturnType<DeclaredBody<Name>["parse"]>;
 };
 
-/** Parameters that a client sends; a number stands for its text. */
+/** The query parameters that a client sends. A number may be given where the schema expects its text. */
 export type OperationQuery<Name extends OperationName> = WithNumberTexts<z.input<Declared<Name>["query"]>>;
 type WithNumberTexts<Query> = {
   readonly [Field in keyof Query]: string extends Query[Field] ? Query[Field] | number : Query[Field];

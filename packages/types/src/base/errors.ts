@@ -1,6 +1,8 @@
 /**
- * What a failed call has done: `none` if it had no effect, `unknown` if it can have taken effect, `decided` if the error is
- * the result of evaluating it against the state.
+ * What a failed call has done:
+ * - `none`: it had no effect.
+ * - `unknown`: it may have taken effect.
+ * - `decided`: the cluster evaluated the call against its state, and the error is the result.
  */
 export type ErrorEffect = "none" | "unknown" | "decided";
 
@@ -12,7 +14,7 @@ export interface ErrorKind {
   readonly effect: ErrorEffect;
   /** True if the same request can succeed later. */
   readonly retryable: boolean;
-  /** True if a change of the leader or server ends the error within moments, so that nodes retry the call themselves. */
+  /** True if the error ends within moments, once another leader or server takes over. Nodes retry such calls themselves. */
   readonly failover: boolean;
 }
 
@@ -149,13 +151,19 @@ export class DisterError extends Error {
     this.details = details;
   }
 
-  /** A program can have several copies of this class: the client has its own, once as ESM and once as CommonJS. */
+  /**
+   * Makes `instanceof` work across copies of this class. A program may load several: the client bundles its own, as ESM and as
+   * CommonJS.
+   */
   static override [Symbol.hasInstance](value: unknown): boolean {
     // biome-ignore lint/complexity/noThisInStatic: subclasses inherit this method, and must not accept every DisterError.
     return Function.prototype[Symbol.hasInstance].call(this, value) || (this === DisterError && isDisterError(value));
   }
 
-  /** HTTP status of a reply that carries this error. Not `status`, which Express and Fastify would send to their own callers. */
+  /**
+   * The HTTP status of a reply that carries this error. It is not named `status`, because Express and Fastify would send that to
+   * their own callers.
+   */
   get httpStatus(): number {
     return ERRORS[this.code].status;
   }
@@ -165,7 +173,10 @@ export class DisterError extends Error {
     return ERRORS[this.code].retryable;
   }
 
-  /** As in the catalog, but `none` for a call that was never sent (`details.sent` is false). */
+  /**
+   * What the failed call has done: the effect listed in the catalog, or `none` if the call was never sent (`details.sent` is
+   * false).
+   */
   get effect(): ErrorEffect {
     return this.details["sent"] === false ? "none" : ERRORS[this.code].effect;
   }
@@ -179,16 +190,17 @@ export function isDisterError(error: unknown, code?: ErrorCode): error is Dister
 }
 
 /**
- * Throws on a broken invariant, a condition that only a bug or a faulty disk can violate. Callers must not catch the
- * error to continue.
- * @param got - added to the message. Unlike a template, it costs nothing while the condition holds.
+ * Throws on a broken invariant, a condition that only a bug or a faulty disk can violate. Callers must not catch the error to
+ * continue.
+ * @param got - a number to append to the message. Unlike a template string, it costs nothing while the condition holds.
  */
 export function invariant(condition: boolean, message: string, got?: number): asserts condition {
   if (!condition) throw new Error(`invariant broken: ${message}${got === undefined ? "" : `, got ${got}`}`);
 }
 
 /**
- * Every reader of a format calls this first: data of a newer release is intact, and must be neither repaired nor replaced.
+ * Throws if data was written in a newer format than this release supports. Every reader of a format calls this first, because
+ * such data is intact, and must be neither repaired nor replaced.
  * @throws DisterError `DISTER_ERR_NEWER`.
  */
 export function assertNotNewer(what: string, versions: { readonly got: number; readonly supported: number }): void {

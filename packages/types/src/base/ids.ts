@@ -41,5 +41,5 @@ export function hexIdOf(bytes: Uint8Array): string {
 /** Identifies a lease: the log id of the command that created it. */
 export type LeaseId = LogId;
 
-/** The lease that the same transaction creates. */
+/** A placeholder id, by which the operations of a transaction refer to the lease that this transaction creates. */
 export const NEW_LEASE: LeaseId = 0;

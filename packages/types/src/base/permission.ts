@@ -1,8 +1,11 @@
 import { type LeaseId, type LogId, NEW_LEASE } from "./ids.ts";
 
-/** Rights that a rule can limit to names with a prefix. Locks count as keys of the same name; `agent` has names of nodes. */
+/**
+ * The rights that a rule can limit to names with a prefix. A lock counts as a key of the same name. For `agent`, the names are
+ * node names.
+ */
 export const PREFIX_RIGHTS = Object.freeze(["kv:read", "kv:write", "service:read", "service:write", "agent"] as const);
-/** All rights. None includes another one. */
+/** All rights. No right implies another. */
 export const RIGHTS = Object.freeze([...PREFIX_RIGHTS, "checks", "observe", "operate", "admin"] as const);
 /** What a rule allows; see docs/reference/access.md. */
 export type Right = (typeof RIGHTS)[number];
@@ -10,31 +13,35 @@ export type Right = (typeof RIGHTS)[number];
 /** What a call requires of its caller. */
 export type Permission =
   /**
+   * A right, for one name or for all.
    * @param name - a name, or a prefix of names; default: all.
-   * @param or - another right that is enough too.
-   * @param instance - the id of an instance that the call changes without a command, so that the state machine cannot check whose it is.
-   *   Null if the call names it by its address.
+   * @param or - another right that is also sufficient.
+   * @param instance - the id of the instance that the call changes, for calls that write no command, so that the state machine
+   * cannot check who owns the instance. Null if the call identifies the instance by its address.
    */
   | { readonly right: Right; readonly name?: string; readonly or?: Right; readonly instance?: string | null }
   /** Ownership of a lease; without an id, the right to create one. */
   | { readonly right: "lease"; readonly id?: LogId };
 
-/** What the use of a lease needs, in every API. */
+/** Returns the permissions needed to use a lease. All APIs share this rule. */
 export function leaseNeeds(id: LeaseId | undefined): Permission[] {
   return id === undefined || id === NEW_LEASE ? [] : [{ right: "lease", id }];
 }
 
-/** What a call about one machine needs, in every API: the token of its agent, or a right for the whole cluster. */
+/**
+ * Returns the permissions needed for a call about one machine: the right `agent` for its name, or a cluster-wide right. All APIs
+ * share this rule.
+ */
 export function machineNeeds(name: string, or: Right = "operate"): Permission[] {
   return [{ right: "agent", name: name.toLowerCase(), or }];
 }
 
-/** The same right for each name. */
+/** Returns one permission for each name, all with the same right. */
 export function each(right: Right, names: readonly string[]): Permission[] {
   return names.map((name) => ({ right, name }));
 }
 
-/** The needs of an operation that are the same for all its requests. */
+/** Returns the `needs` function of an operation that always requires the same right, whatever the request. */
 export function only(right: Right): () => Permission[] {
   return () => [{ right }];
 }

@@ -21,10 +21,10 @@ export interface ReplyMetadata {
   readonly protected?: true;
 }
 
-/** Acknowledgment of a change by members that have applied it, and by the client nodes and callers that follow them. */
+/** Who has acknowledged a change: the members that have applied it, and the client nodes and callers that watch it. */
 export interface Propagation {
   readonly acknowledged: number;
-  /** Those without an acknowledgment at the end of the wait: a node by its name, a caller as `name at address`. */
+  /** Those that had not acknowledged when the wait ended: a node by its name, a caller as `name at address`. */
   readonly pending: readonly string[];
   /** Number of further pending callers. */
   readonly omitted?: number;

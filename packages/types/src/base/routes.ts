@@ -105,7 +105,7 @@ export function isOperationName(name: string): name is OperationName {
   return Object.hasOwn(ROUTES, name);
 }
 
-/** Subprotocol of `/ws` in which a frame has any number of messages, one per line. */
+/** The WebSocket subprotocol of `/ws`, in which a frame contains any number of messages, one per line. */
 export const SOCKET_PROTOCOL = "dister.1";
 
 /** The operations of each route, in the order in which they are tried. */

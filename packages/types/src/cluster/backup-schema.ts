@@ -9,7 +9,7 @@ const id = z.string().refine(isHexId, { error: "16 hexadecimal digits" });
 /** How a backup stores the passwords and headers of checks. */
 const SecretsSchema = z.enum(["none", "omitted", "encrypted"]);
 
-/** Head of a backup, see docs/formats/backup.md. A format can get additional fields. */
+/** The head of a backup, see docs/formats/backup.md. Fields may be added without a new format version. */
 export const BackupHeadSchema = z
   .object({
     group: z.string().max(LIMITS.nameCharsMax).describe("Group of the cluster."),

@@ -1,4 +1,7 @@
-/** How current the applied state of a member is. Readiness and all marks of stale answers follow from it. */
+/**
+ * How current the applied state of a member is. It decides whether the member is ready, and whether its replies are marked as
+ * stale.
+ */
 export interface Freshness {
   /**
    * The state includes every write that was acknowledged, on any node, more than this many milliseconds ago. Infinity

@@ -10,10 +10,16 @@ export function groupUri(group: string, kind: "node" | "client" = "node"): strin
   return `dister://${encoded.replace(/[!'()*]/g, (char) => `%${char.charCodeAt(0).toString(16).toUpperCase()}`)}/${kind}`;
 }
 
-/** The URI of a member among the names of a certificate, whose other entries Node.js quotes if they contain a comma. */
+/**
+ * Matches the URI of a member in a certificate's list of names. Other entries cannot imitate it, because Node.js quotes those
+ * that contain a comma.
+ */
 const MEMBER_URI = /^URI:dister:\/\/[^/,]+\/node(?:, |$)/;
 
-/** A `checkServerIdentity` for which the role counts, and not the address: a client node must not get the tokens of others. */
+/**
+ * A `checkServerIdentity` function that accepts any member's certificate, whatever its address. It refuses the certificate of a
+ * client node, which must not receive the tokens of others.
+ */
 export function memberProblem(
   _host: string,
   { subjectaltname = "" }: { subjectaltname?: string | undefined },

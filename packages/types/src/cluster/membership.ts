@@ -100,7 +100,7 @@ export function parseMembership(value: unknown): Membership {
   return membershipOf(read.members, stateVersion);
 }
 
-/** Validates every field: a membership affects all members, whatever its origin. */
+/** Validates every field of a member. An invalid membership would harm all members, so no source is trusted. */
 function isMember({ id, name, role, voter, address }: Member): boolean {
   const ports = [address.ports.raft, address.ports.repl, address.ports.api];
   return (
@@ -122,5 +122,5 @@ function isStateVersion(value: number): boolean {
   return Number.isInteger(value) && value >= 1 && value <= 255;
 }
 
-/** The `reason` in the health of a member that knows of its removal. */
+/** The `reason` in the health report of a member that knows that it was removed. */
 export const REMOVED_REASON = "removed from the cluster";

@@ -1,7 +1,7 @@
 import type { NodeInfo } from "./node-info.ts";
 
 /**
- * A message of the original protocol: its type, a body, and the sender.
+ * A message in the protocol of the original Go project: its type, a body, and the sender.
  * @see docs/formats/message.md
  */
 export interface Msg {

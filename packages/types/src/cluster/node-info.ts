@@ -48,8 +48,8 @@ export interface NodeInfo {
   /** Newest state version that the node supports, 1 to 255; see `Membership.stateVersion`. */
   readonly stateVersion: number;
   /**
-   * Random id of the process, 16 hexadecimal digits. Two of them at the same time for one node id mean that two
-   * processes use one data directory.
+   * A random id of the process, 16 hexadecimal digits. If one node id shows two values at the same time, two processes use the
+   * same data directory.
    */
   readonly boot: string;
 }

@@ -41,12 +41,13 @@ export interface AppendReply extends WithTerm {
   readonly type: "appendReply";
   readonly ok: boolean;
   /**
-   * ok: highest index that matches the leader's log and is durable here. Not ok: `prev.index` of the rejected request.
+   * If `ok`, the highest index that matches the leader's log and is durable at the receiver. Otherwise `prev.index` of the
+   * rejected request.
    */
   readonly index: number;
   /**
-   * Not ok: where the leader can continue: the last position here whose term is not above the rejected term. Ok:
-   * `{index: 0, term: 0}`.
+   * After a rejection, where the leader should continue: the receiver's last position whose term is not above the rejected term.
+   * `{index: 0, term: 0}` if `ok` is true.
    */
   readonly hint: LogPosition;
 }
@@ -54,7 +55,10 @@ export interface AppendReply extends WithTerm {
 /** Heartbeat of a leader; also confirms reads. */
 export interface Heartbeat extends WithTerm {
   readonly type: "heartbeat";
-  /** At most the matching index of the receiver, so that it never commits entries that do not match. */
+  /**
+   * The commit index, capped at the receiver's match index, so that the receiver never commits entries that differ from the
+   * leader's.
+   */
   readonly commit: number;
   /** The commit index of the leader, by which the receiver detects that it lacks entries. */
   readonly leaderCommit: number;
@@ -69,8 +73,8 @@ export interface HeartbeatReply extends WithTerm {
 }
 
 /**
- * Reply to appends and heartbeats of a node whose log lost acknowledged entries: it revokes all earlier
- * acknowledgments, and the node counts towards no majority until it sends normal replies again.
+ * The reply to appends and heartbeats from a node whose log has lost entries that it had acknowledged. It revokes all earlier
+ * acknowledgments, and the node does not count towards a majority until it sends normal replies again.
  */
 export interface DamagedReply extends WithTerm {
   readonly type: "damagedReply";
@@ -99,7 +103,10 @@ export interface TimeoutNow extends WithTerm {
   readonly type: "timeoutNow";
 }
 
-/** Comparison round: requests the log position and the score of a peer. `term` has no effect on the receiver. */
+/**
+ * Asks a peer for its log position and its connection score, in the comparison round that picks the best candidate. `term` has no
+ * effect on the receiver.
+ */
 export interface CompareRequest extends WithTerm {
   readonly type: "compare";
   /** Number of the sender's round; replies to earlier rounds are ignored. */
@@ -148,8 +155,9 @@ export type RaftMessage =
 export type RaftMessageType = RaftMessage["type"];
 
 /**
- * Returns the port of a message. Heartbeats, votes, and read indexes never queue after log entries. The request for a read
- * index shares the connection of forwarded writes, so that a follower that gets one also gets those through.
+ * Returns the port on which a message is sent. Heartbeats, votes, and replies with a read index use `raft`, so that they never
+ * queue behind log entries. A request for a read index uses `repl`, like forwarded writes, so a follower that can read can also
+ * write.
  */
 export function messagePort({ type }: RaftMessage): "raft" | "repl" {
   return type === "append" || type === "appendReply" || type === "readIndex" ? "repl" : "raft";

@@ -49,7 +49,7 @@ const isExecutable = (path: string): boolean =>
 const EXECUTABLES = { error: "off, or absolute paths of executables" };
 
 const TARGETS = { error: "a network such as 10.0.0.0/8, an address, or a host name" };
-/** Rejects names that end in a number: they are mistyped addresses. */
+/** A host name that checks may connect to. A name that ends in a number is rejected, because it is a mistyped address. */
 const checkedName = z
   .string()
   .max(255)
@@ -95,7 +95,10 @@ const ChecksSchema = z.strictObject({
 
 const file = z.string().max(4_096).default("");
 const secret = z.string().max(1_024);
-/** A list has no empty forms, so that a missing value in a template cannot disable authentication. */
+/**
+ * One secret, or a list of secrets. An empty list and empty items are refused, so that a missing value in a template cannot turn
+ * authentication off.
+ */
 const secrets = z
   .union([secret, z.array(secret.min(1)).min(1).max(8)], { error: "a string or an array of strings" })
   .default("");

@@ -26,7 +26,7 @@ export interface FileHandle {
 /** Bytes for a position in a file. */
 export type FilePart = readonly [position: number, bytes: Uint8Array];
 
-/** Writes and syncs as one operation, which costs half as much as two. */
+/** Writes and syncs in one background operation, which costs half as much as doing them separately. */
 export interface DurableWriter {
   /** As {@link BackgroundFiles.write} followed by {@link FileHandle.datasync}. One call at a time, with at most 32 MiB. */
   write(file: FileHandle, parts: readonly FilePart[]): Promise<void>;
@@ -39,7 +39,7 @@ export interface BackgroundFiles {
   open(path: string, mode: "create" | "write"): Promise<FileHandle>;
   /** Writes parts that do not overlap, in any order. The file must stay open and the bytes unchanged until it settles. */
   write(file: FileHandle, parts: readonly FilePart[]): Promise<void>;
-  /** For the frequent writes of one owner, who closes it. */
+  /** Creates a writer for frequent durable writes. The caller must close it. */
   durableWriter(): DurableWriter;
   truncate(file: FileHandle, size: number): Promise<void>;
   remove(path: string): Promise<void>;
@@ -59,7 +59,10 @@ export interface BackgroundFiles {
  * 5. New files and directories are accessible to their owner only (0600, 0700).
  */
 export interface FileSystem {
-  /** For a running node. The other methods wait for the disk, which can be frozen: they are for starts and offline commands. */
+  /**
+   * The non-blocking operations, which a running node must use. The other methods block until the disk answers, which may take
+   * forever, so they are only for startup and offline commands.
+   */
   readonly background: BackgroundFiles;
   /** Creates a directory and its parents; no effect if it exists. */
   makeDirectory(path: string): void;

@@ -26,7 +26,7 @@ export interface LogRecovery {
 export type LogCheck =
   /** All entries before `next` are intact; after the last entry `next` is `lastIndex() + 1`. */
   | { readonly damaged: false; readonly next: number }
-  /** The file with the entries `from` to `to` (inclusive) has a damaged entry. */
+  /** The log file that holds the entries `from` to `to` (inclusive) contains a damaged entry. */
   | { readonly damaged: true; readonly from: number; readonly to: number; readonly reason: string };
 
 /**
@@ -70,9 +70,10 @@ export interface LogStore {
    */
   read(from: number, to: number, bytesMax: number): LogEntry[];
   /**
-   * `{0, 0}` for an intact log. After damage, `index` is the highest index that this node can have acknowledged, and
-   * `term` the term of the hard state at the time of detection. The node neither votes nor campaigns until a leader has
-   * replicated all entries again. Survives restarts, crashes, `append`, and `reset`; cleared by `markRepaired`.
+   * Returns how far the log must be replicated again after damage; `{0, 0}` for an intact log. `index` is the highest index that
+   * this node may have acknowledged, and `term` the term of the hard state when the damage was detected. The node neither votes
+   * nor campaigns until a leader has replicated all entries again. The point survives restarts, crashes, `append`, and `reset`;
+   * `markRepaired` clears it.
    */
   repairPoint(): LogPosition;
   /**

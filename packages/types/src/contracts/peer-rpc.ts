@@ -22,10 +22,10 @@ export interface PeerRpc {
   /** Registers the handler of a method; one per method. */
   serve(method: string, handler: RpcHandler): void;
   /**
-   * Calls a peer that is set on the transport.
+   * Calls a peer whose address was set with `Transport.setPeer`.
    * @param method - 1 to 64 ASCII characters.
-   * @throws DisterError the error of the peer, `DISTER_ERR_PEER_UNREACHABLE`, `DISTER_ERR_PEER_METHOD`,
-   *   `DISTER_ERR_TIMEOUT` (possibly executed), `DISTER_ERR_BUSY` (not executed).
+   * @throws DisterError the error of the peer, `DISTER_ERR_PEER_UNREACHABLE`, `DISTER_ERR_PEER_METHOD`, `DISTER_ERR_TIMEOUT`
+   * (possibly executed), `DISTER_ERR_BUSY` (not executed).
    */
   call(to: NodeId, method: string, body: Uint8Array, options: { timeoutMs: number }): Promise<Uint8Array>;
   /**

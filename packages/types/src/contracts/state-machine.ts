@@ -78,7 +78,10 @@ export interface StateMachine<R = unknown> {
   apply(entries: readonly LogEntry[]): Promise<readonly (R | undefined)[]>;
   /** Makes all applied entries durable and returns the durable position. */
   checkpoint(): Promise<LogPosition>;
-  /** @param onTaken - called while the state is that of the snapshot, which can be later than this call. */
+  /**
+   * Takes a snapshot of the applied state.
+   * @param onTaken - called at the moment when the state equals the snapshot, which may be later than this call.
+   */
   snapshot(onTaken?: () => void): Promise<SnapshotSource>;
   /**
    * Returns a snapshot to send: the existing one if its position is at least `from`, otherwise a new one.

@@ -14,7 +14,7 @@ export interface KvDeleteCommand {
   readonly keys: readonly string[];
 }
 
-/** Adds to the integer in a key; a missing key counts as 0. The outcome has the new record. */
+/** Adds to the integer in a key; a missing key counts as 0. The outcome contains the new record. */
 export interface KvAddCommand {
   readonly type: "kvAdd";
   readonly key: string;
@@ -31,7 +31,7 @@ export interface KvPurgeCommand {
 /** Commands for keys, apart from transactions. */
 export type KeyCommand = KvSetCommand | KvDeleteCommand | KvAddCommand | KvPurgeCommand;
 
-/** A condition. A missing key or lock has the number 0, and its value is different from every text. */
+/** A condition of a transaction. For a missing key or lock, every numeric field is 0, and the value differs from every text. */
 export interface Comparison {
   /**
    * A field of a key; `token`: the fencing token of a lock; `delay`: the remaining delay of a lock in milliseconds; `count`:
@@ -50,7 +50,7 @@ export interface Comparison {
   /** The key, the lock, or the prefix. */
   readonly name: string;
   readonly is: "=" | "!=" | "<" | ">";
-  /** A text for `value`, otherwise a number. */
+  /** What the field is compared to: a text for `value`, otherwise a number. */
   readonly to: string | number;
   /** For `value`: `to` is bytes in base64. Values are compared by their bytes, text in UTF-8. */
   readonly encoding?: KvRecord["encoding"];
@@ -89,7 +89,7 @@ export type TxnOperation =
   /** Returns the record, which includes the effect of earlier operations. */
   | { readonly type: "get"; readonly key: string }
   | LockOperation
-  /** Releases a lock, or gives up waiting for it. `isForced`: the delay of a holder starts, as when its lease expires. */
+  /** Releases a lock, or gives up waiting for it. With `isForced`, the holder's lock delay applies, as if its lease had expired. */
   | { readonly type: "unlock"; readonly name: string; readonly lease: LeaseId; readonly isForced?: true };
 
 /** Runs one of two lists of operations atomically, and can create a lease for them. */
@@ -99,7 +99,10 @@ export interface TxnCommand {
   /** Operations if all comparisons are true. */
   readonly then: readonly TxnOperation[];
   readonly else: readonly TxnOperation[];
-  /** With `then`: creates a lease, {@link NEW_LEASE} in the operations. Its id is the log id of the command. */
+  /**
+   * If the `then` branch runs, creates a lease with this TTL. Operations refer to it as {@link NEW_LEASE}. Its id is the log id
+   * of the command.
+   */
   readonly ttlMs?: number;
 }
 

@@ -2,20 +2,23 @@ import { each, leaseNeeds, type Permission } from "../base/permission.ts";
 import type { TxnCommand, TxnOperation } from "./commands.ts";
 import type { KvWriteQuery } from "./txn-schema.ts";
 
-/** A condition reveals something about its key or lock, so it counts as a read. */
+/**
+ * Returns the permissions needed to write keys. A condition reveals something about its key or lock, so it needs the right to
+ * read.
+ */
 export function keyWriteNeeds(keys: readonly string[], query: KvWriteQuery): Permission[] {
   const { ifVersion, ifModifyIndex, ifAbsent, fence, lease } = query;
   const compared = (ifVersion ?? ifModifyIndex ?? ifAbsent) === undefined ? [] : keys;
   return [...each("kv:write", keys), ...each("kv:read", compared.concat(fence?.lock ?? [])), ...leaseNeeds(lease)];
 }
 
-/** Both branches count, whichever runs. */
+/** Returns the permissions needed for a transaction. They cover both branches, whichever runs. */
 export function txnNeeds({ compare, then, else: otherwise, ttlMs }: TxnCommand): Permission[] {
   const needs = [
     ...compare.map(({ name }): Permission => ({ right: "kv:read", name })),
     ...[...then, ...otherwise].flatMap(operationNeeds),
   ];
-  // An empty transaction is still an entry of the log, like the one that creates a lease.
+  // An empty transaction still writes a log entry, so it needs the same right as creating a lease.
   return ttlMs === undefined && needs.length > 0 ? needs : [...needs, { right: "lease" }];
 }
 

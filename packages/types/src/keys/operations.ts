@@ -14,7 +14,7 @@ const KeyVersionSchema = KeyRecordSchema.extend({
   until: z.string().describe("Time of that, ISO 8601 in UTC."),
 });
 const { createIndex, modifyIndex, version } = KeyRecordSchema.shape;
-/** Without `meta=1`, only key, value, and encoding. */
+/** A key in a page. Without `meta=1`, it contains only key, value, and encoding. */
 const KeyItemSchema = KeyRecordSchema.extend({
   createIndex: createIndex.exactOptional(),
   modifyIndex: modifyIndex.exactOptional(),

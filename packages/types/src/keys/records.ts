@@ -1,6 +1,6 @@
 import type { LeaseId } from "../base/ids.ts";
 
-/** A key with its history. Indexes are log indexes. */
+/** A key with its value and metadata. All indexes are log indexes. */
 export interface KvRecord {
   readonly key: string;
   readonly value: string;
@@ -20,7 +20,7 @@ export interface KvRecord {
   readonly message?: string;
   /** The key is purged when it is deleted, or written without this attribute. */
   readonly autoPurge?: true;
-  /** Entry that created the key; a deleted key starts again. */
+  /** The index of the entry that created the key. A key that is deleted and written again gets a new index. */
   readonly createIndex: number;
   /** Entry that last wrote the key. */
   readonly modifyIndex: number;
@@ -30,7 +30,10 @@ export interface KvRecord {
 
 /** An earlier version of a key. */
 export interface KeyVersion extends KvRecord {
-  /** Entry that replaced or deleted this version, and its wall clock in milliseconds since 1970. */
+  /**
+   * The index of the entry that replaced or deleted this version. `untilMs` is that entry's wall-clock time, in milliseconds
+   * since 1970.
+   */
   readonly untilIndex: number;
   readonly untilMs: number;
 }

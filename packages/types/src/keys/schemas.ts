@@ -5,7 +5,10 @@ import { parseOrThrow } from "../schema/problem.ts";
 import { ConsistencySchema, integerText, maxStale, pageLimit, WAITING_READ } from "../schema/query.ts";
 
 const encoder = new TextEncoder();
-/** Short text is not encoded: a UTF-16 code unit has at most three bytes in UTF-8. */
+/**
+ * Whether a text fits into a number of UTF-8 bytes. Short text need not be encoded, because a UTF-16 code unit takes at most
+ * three bytes.
+ */
 const fits = (value: string, bytesMax: number): boolean =>
   value.length * 3 <= bytesMax || encoder.encode(value).length <= bytesMax;
 
@@ -35,7 +38,7 @@ export const KeySchema = z
     error: `1 to ${LIMITS.keyBytesMax} bytes of well-formed text without NUL`,
   });
 
-/** The start of keys; can be empty. */
+/** A prefix of keys; may be empty. */
 export const PrefixSchema = z.string().refine((prefix) => prefix === "" || isKey(prefix), {
   error: `at most ${LIMITS.keyBytesMax} bytes of well-formed text without NUL`,
 });

@@ -23,7 +23,7 @@ export const TtlSchema = z
   .max(LIMITS.leaseTtlMsMax)
   .describe("Milliseconds after the last renewal at which the new lease expires.");
 
-/** Text, because the numbers of JSON lose digits above 2^53. */
+/** The flags of a key: a 64-bit number, given as text because JSON numbers lose digits above 2^53. */
 export const FlagsSchema = z
   .string()
   .refine((text) => /^(?:0|[1-9]\d{0,19})$/.test(text) && BigInt(text) < 2n ** 64n, {
@@ -148,7 +148,7 @@ export const KvConditionsSchema = z.strictObject({
       const at = text.lastIndexOf(":");
       return { lock: text.slice(0, at), token: Number(text.slice(at + 1)) };
     })
-    // 0 is the token of a free lock, and what a script sends for a variable that is not set.
+    // Refuse token 0: it would match a free lock, and a script sends it by mistake when a variable is not set.
     .refine(({ lock, token }) => isKey(lock) && Number.isSafeInteger(token) && token > 0, { error: FENCE })
     .optional()
     .describe("`<lock>:<token>`: only while the lock is held with this token."),

@@ -8,13 +8,13 @@ export interface LeaseAddCommand {
 }
 
 /**
- * Ends leases: deletes their keys and instances, and releases their locks. Also grants the locks whose delay is over, even
- * without any lease.
+ * Ends leases: deletes their keys and instances, and releases their locks. It also grants any locks whose delay is over, even if
+ * the list of leases is empty.
  */
 export interface LeaseEndCommand {
   readonly type: "leaseEnd";
   readonly leases: readonly LeaseId[];
-  /** True if the owners did not renew the leases in time: only then do locks have a delay. */
+  /** True if the leases expired because their owners did not renew them in time. Only then does the delay of their locks apply. */
   readonly isExpiry: boolean;
 }
 
@@ -24,7 +24,7 @@ export interface LeaseRenewCommand {
   readonly leases: readonly LeaseId[];
 }
 
-/** A new leader gives the leases or the `ttl` checks that have no deadline one at their full TTL. */
+/** Written by a new leader. Every lease, or every `ttl` check, that has no deadline yet gets a deadline one full TTL from now. */
 export interface TimersStartCommand {
   readonly type: "timersStart";
   readonly kind: "leases" | "checks";

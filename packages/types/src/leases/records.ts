@@ -3,26 +3,26 @@ import type { InstanceName } from "../services/commands.ts";
 
 /** An instance on which a lease depends. */
 export interface LeaseDependency extends InstanceName {
-  /** Id of the only check that counts; default: the status of the instance. */
+  /** The id of the one check that the lease depends on. Default: the status of the whole instance. */
   readonly check?: string;
 }
 
-/** What the creator of a lease determines. */
+/** The settings that the creator of a lease chooses. */
 export interface LeaseOptions {
   /** Time after the last renewal at which the lease expires; 0: never. */
   readonly ttlMs: number;
   readonly name?: string;
-  /** Its keys remain without a lease when it ends. */
+  /** When the lease ends, its keys are kept without a lease instead of being deleted. */
   readonly keepsKeys?: true;
-  /** When it ends, the locks with the names of its keys are delayed by this time. */
+  /** When the lease ends, the locks named after its keys cannot be acquired for this many milliseconds. */
   readonly lockDelayMs?: number;
-  /** It expires when this member is removed. */
+  /** The lease expires when this member is removed. */
   readonly member?: NodeId;
-  /** It expires when one of these is removed or critical. */
+  /** The lease expires when one of these instances is removed or becomes critical. */
   readonly instances?: readonly LeaseDependency[];
-  /** It expires when the machine of this agent is removed or gets another agent. */
+  /** The lease expires when the machine of this agent is removed or gets another agent. */
   readonly agent?: string;
-  /** With `agent`: it also expires when the lease of the agent ends. */
+  /** With `agent`: the lease also expires when the agent's own lease ends. */
   readonly needsAgent?: true;
 }
 
@@ -30,11 +30,14 @@ export interface Lease extends LeaseOptions {
   readonly id: LeaseId;
   /** Name of the token that created it; absent without one. */
   readonly owner?: string;
-  /** It was created for the keys or claims of a transaction, and ends as soon as nothing depends on it. */
+  /** The lease was created for the keys or lock claims of a transaction, and ends as soon as nothing depends on it. */
   readonly isImplicit?: true;
-  /** It is from the cluster before a restore or recovery: it cannot be renewed, and ends at once if it has no TTL. */
+  /** The lease predates a restore or recovery of the cluster. It cannot be renewed, and ends at once if it has no TTL. */
   readonly isInherited?: true;
-  /** Log time at which it expires; absent without a TTL, and after a renewal until the next leader. It changes without an event. */
+  /**
+   * The log time at which the lease expires. Absent without a TTL, and from a renewal until the next change of leader. Changes of
+   * this field cause no event.
+   */
   readonly endsAtMs?: number;
 }
 
@@ -50,11 +53,11 @@ export interface LockClaim {
 /** A lock that is held, claimed, or delayed. */
 export interface Lock {
   readonly name: string;
-  /** The holder, unless the lock is delayed, and then all others in the order of their claims. */
+  /** The claims in the order in which they were made. The first is the holder, unless the lock is delayed. */
   readonly claims: readonly LockClaim[];
   /** Log time until which the lock remains free; 0 without a delay. */
   readonly delayedUntilMs: number;
-  /** Owner of the lease whose end caused the delay, which counts as one of its claims. */
+  /** The owner of the lease whose end caused the delay. The delay counts as one claim against that owner's share. */
   readonly delayOwner?: string;
 }
 

@@ -6,15 +6,16 @@ export interface AgentClaim extends Pick<Machine, "name" | "address" | "aliases"
   readonly place: AgentPlace;
   /** The membership has already verified the name and the identity of a member. */
   readonly isMember: boolean;
-  /** The process has been refused for so long that another agent with its key must be running. */
+  /** The process has been refused for so long that another agent with the same key must be running. */
   readonly isCopy: boolean;
   /** The address that the cluster last confirmed to this process. */
   readonly knownAddress?: string | undefined;
 }
 
 /**
- * Gives a machine to an agent, with a lease. It replaces another agent that is away, whose instances are removed. If the address
- * has changed, the instances of the agent move with it. Rejected with `DISTER_ERR_CONFLICT` as `joinConflict` describes.
+ * Assigns a machine to an agent, with a lease. If the machine belongs to another agent that is away, that agent is replaced and
+ * its instances are removed. If the address has changed, the agent's instances move with it. Rejected with `DISTER_ERR_CONFLICT`
+ * as `joinConflict` describes.
  */
 export interface MachineJoinCommand extends AgentClaim {
   readonly type: "machineJoin";
@@ -23,7 +24,7 @@ export interface MachineJoinCommand extends AgentClaim {
   readonly keepsAddress: boolean;
 }
 
-/** Creates or replaces an external node of Consul's catalog. Of a machine with an agent, it replaces only `meta`. */
+/** Creates or replaces an external node of Consul's catalog. If the machine has an agent, only `meta` is replaced. */
 export interface MachineSetCommand extends Pick<Machine, "name" | "address" | "meta"> {
   readonly type: "machineSet";
 }
@@ -34,11 +35,14 @@ export interface MachineModeCommand {
   readonly name: string;
   readonly mode: MachineMode;
   readonly reason?: string | undefined;
-  /** Present for a member, which may have no record yet. */
+  /** The addresses of the machine if it is a member, because a member may have no machine record yet. */
   readonly member?: Pick<Machine, "address" | "aliases"> | undefined;
 }
 
-/** Removes a machine with the lease and the instances of its agent. Its other instances stay drained if they are. */
+/**
+ * Removes a machine, with the lease and the instances of its agent. Other instances on the machine remain, and stay drained if
+ * they were.
+ */
 export interface MachineDeleteCommand {
   readonly type: "machineDelete";
   readonly name: string;

@@ -5,7 +5,10 @@ export const MACHINE_MODES = Object.freeze(["active", "draining"] as const);
 /** Whether a machine is in use. */
 export type MachineMode = (typeof MACHINE_MODES)[number];
 
-/** Distinguishes an agent from a copy of its data folder. A folder has a lock, so only one running process has both values. */
+/**
+ * Where an agent runs, which distinguishes it from an agent that was started on a copy of its data folder. The folder is locked,
+ * so only one running process can have both values.
+ */
 export interface AgentPlace {
   /** Identifies the data folder within its file system. */
   readonly folder: string;
@@ -15,13 +18,16 @@ export interface AgentPlace {
 
 /** A machine in the state machine. A member has a record only if it has been an agent, is drained, or has metadata. */
 export interface Machine {
-  /** Unique, whatever its case. */
+  /** Unique among machines, ignoring case. */
   readonly name: string;
   readonly address: string;
-  /** Verified addresses, and for a member its id. An instance without an agent is on this machine if it has one of them. */
+  /**
+   * The verified addresses of the machine, and for a member also its id. An instance without an agent belongs to this machine if
+   * it matches one of them.
+   */
   readonly aliases: readonly string[];
   readonly mode: MachineMode;
-  /** From Consul's `catalog/register`. */
+  /** Metadata that was set through Consul's `catalog/register`. */
   readonly meta: Readonly<Record<string, string>>;
   /** Index of the entry that last changed it. */
   readonly modifyIndex: number;
@@ -37,7 +43,10 @@ export interface Machine {
   readonly lease?: LeaseId;
   /** Present while the agent is away: the log time at which its lease ended. */
   readonly awaySinceMs?: number;
-  /** Its previous address, while it still has that one too. The instances there move when it loses the address. */
+  /**
+   * The machine's previous address, as long as the machine still has it too. The instances at that address move when the machine
+   * loses it.
+   */
   readonly formerAddress?: string;
 }
 

@@ -1,6 +1,6 @@
 import { z } from "zod";
 
-/** Text of at most `max` UTF-16 code units, as the store counts. The limit of zod alone counts code points. */
+/** A string of at most `max` UTF-16 code units, which is how the store counts. Zod's own `max` counts code points. */
 export function chars(max: number): z.ZodString {
   return z
     .string()

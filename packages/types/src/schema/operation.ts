@@ -10,9 +10,12 @@ export interface BodyLimits {
   /** Number of JSON values, including nested ones; parsing 20,000 takes up to 10 ms. Absent for bytes of any content type. */
   readonly valuesMax?: number;
 }
-/** For a list of names. */
+/** The limits for a small body, such as a list of names. */
 export const SMALL_BODY: BodyLimits = { bytesMax: LIMITS.httpSmallBodyBytesMax, valuesMax: 2_000 };
-/** For keys. It exceeds the limit of keys, so that the error can report their number. */
+/**
+ * The limits for a body with keys. They allow more values than a write may have keys, so that the error can state the number of
+ * keys.
+ */
 export const KEYS_BODY: BodyLimits = { bytesMax: LIMITS.httpBodyBytesMax, valuesMax: 2 * LIMITS.keysPerWriteMax };
 
 /** The body of a request: a client sends the input of `schema`, the handler gets `Parsed`. */
@@ -34,22 +37,28 @@ export function jsonBody<Schema extends z.ZodType>(
 export interface Operation<Query extends z.ZodType, Sent extends z.ZodType, Parsed, Reply extends z.ZodType> {
   /** One line. */
   readonly summary: string;
-  /** Whether a request with these unvalidated parameters is for this operation; absent for the last one of a route. */
+  /**
+   * Whether a request with these unvalidated parameters is meant for this operation. The last operation of a route needs no
+   * `when`.
+   */
   readonly when?: (query: Readonly<Record<string, unknown>>) => boolean;
   /** Parameters, each as text. */
   readonly query: Query;
   readonly body?: Body<Sent, Parsed, z.output<Query>>;
   /** `data` of a successful reply. New versions can add fields. */
   readonly reply: Reply;
-  /** What the caller needs in addition to being known; `public`: not even a token. */
+  /** The permissions that an authenticated caller needs. `public` means that not even a token is needed. */
   readonly needs: "public" | ((input: { query: z.output<Query>; body: Parsed }) => readonly Permission[]);
   /** Milliseconds for which the node can hold the request on purpose. */
   readonly waitMs?: (query: z.output<Query>) => number;
-  /** Over HTTP, the reply is the data itself with this media type. Base64 data is sent as its bytes. */
+  /** If set, the HTTP reply is the bare data with this media type, without the JSON envelope. Base64 data is sent as its bytes. */
   readonly bare?: string;
   /** The reply is a stream of values of `reply`. */
   readonly stream?: "events" | "bytes";
-  /** For the effect `once`: a node without tokens needs no read barrier, and so no cluster. */
+  /**
+   * For operations with the effect `once`: while there are no tokens, the node skips the read barrier, so the operation works
+   * without a cluster.
+   */
   readonly worksAlone?: true;
 }
 

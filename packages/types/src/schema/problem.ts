@@ -11,7 +11,7 @@ export interface Problem {
 
 /** Fields with secrets, including common misspellings. */
 const SECRET = /pass|pwd|secret|token|headers|(?<=\.)body$|\bauth|cred|api.?key/i;
-/** Text in place of checks can be their JSON, with secrets. */
+/** Matches the path of a check. A string given in place of a check may be its JSON, which can contain secrets. */
 const WHOLE_CHECK = /\.checks(?:\.\d+)?$/;
 /** The value of a key, which can be an environment with passwords. */
 const KEY_VALUE = /(?:^|\.)value\b/;
@@ -20,7 +20,9 @@ const AFTER_VARIABLE = /(?<=[A-Z\d]=).+/s;
 const SHOWN_CHARS_MAX = 80;
 export const FIELD_CHARS_MAX = 200;
 
-/** Prints single values only: lists and objects can be large and can contain secrets. */
+/**
+ * Formats a value for an error message. Lists and objects are only described, because they can be large and can contain secrets.
+ */
 export function shown(value: unknown): string {
   if (value === undefined) return "nothing";
   if (Array.isArray(value)) return `a list of ${value.length}`;
@@ -41,7 +43,7 @@ function withoutCredentials(whole: string): string {
   const text = queryAt < 0 ? whole : `${whole.slice(0, queryAt + 1)}***`;
   if (at < 0) return text;
   const scheme = /^[a-z][a-z\d+.-]{0,20}:\/\//i.exec(text)?.[0] ?? "";
-  // The `?` can be a part of the password, or the `@` one of the query.
+  // If a `?` comes before the `@`, hide everything: the `?` may be part of the password, or the `@` part of the query.
   return `${scheme}***${queryAt >= 0 && queryAt < at ? "" : text.slice(at)}`;
 }
 
@@ -73,7 +75,7 @@ export function firstProblem(error: z.ZodError, input: unknown, whole: string): 
   const issue = error.issues[0]!;
   const path = issue.code === "unrecognized_keys" ? [...issue.path, issue.keys[0]!] : issue.path;
   const field = path.length === 0 ? whole : path.map(String).join(".");
-  // An invalid name is reported itself, not the value under it.
+  // For an invalid field name, show the name itself and not its value.
   const came = issue.code === "invalid_key" ? String(path.at(-1)) : valueAt(input, path);
   const isSecretText = typeof came === "string" && (WHOLE_CHECK.test(field) || KEY_VALUE.test(field));
   const got = SECRET.test(field) || isSecretText ? "[redacted]" : shown(came);

@@ -4,14 +4,14 @@ import type { InstanceView } from "./records.ts";
 export const BALANCE_POLICIES = Object.freeze(["priority", "round-robin", "hash", "first"] as const);
 export type BalancePolicy = (typeof BALANCE_POLICIES)[number];
 
-/** The part of one instance of a service in a choice. */
+/** How one instance of a service fared in a choice. */
 export interface BalanceCandidate {
   /** The instance's id. */
   readonly id: string;
-  /** Host name or address, null when the node has none. */
+  /** Host name or address; null if the instance has none. */
   readonly host: string | null;
   readonly port: number | null;
-  /** The node's `priority`. */
+  /** The instance's `priority`. */
   readonly weight: number;
   /** The weight after slow start; 0 for an excluded instance. */
   readonly effectiveWeight: number;
@@ -32,6 +32,6 @@ export interface BalanceExplanation {
   readonly candidates: readonly BalanceCandidate[];
   /** Sum of the effective weights. */
   readonly totalWeight: number;
-  /** One sentence for each of `chosen`; a single one when nothing was chosen. */
+  /** One sentence that explains each of `chosen`, or a single sentence if nothing was chosen. */
   readonly draws: readonly string[];
 }

@@ -7,13 +7,16 @@ export interface ObserverChecks {
   /** The id of a member, or the name of an agent. */
   readonly node: string;
   readonly state: CheckStatus;
-  /** Reason for the result of the last check: one line; of the target's reply it contains at most the status code. */
+  /** One line that explains the result of the last check. It contains nothing from the target's reply except the status code. */
   readonly output: string;
   /** Smoothed duration of the successful checks in milliseconds; null before the first success. */
   readonly latencyMs: number | null;
   /** Number of checks by this observer since the instance was last redefined. */
   readonly checks: number;
-  /** Milliseconds since its last report, in which the result can have changed; it reports every 2,000. Absent for the leader. */
+  /**
+   * Milliseconds since this observer's last report; the result may have changed since. Observers report every 2,000 ms. Absent
+   * for the leader.
+   */
   readonly silentMs?: number | undefined;
 }
 
@@ -40,7 +43,7 @@ export interface InstanceChecks extends Writers {
   readonly away?: true;
   /** Observers that have reported; a majority of all assigned observers decides. */
   readonly observers: readonly ObserverChecks[];
-  /** For an instance with `checks`; its own `observers` are then empty. */
+  /** The results of each check, if the instance defines `checks`. The instance's own `observers` are then empty. */
   readonly checks?: readonly CheckResults[];
 }
 

@@ -19,7 +19,10 @@ export interface InstanceSetCommand {
   readonly type: "instanceSet";
   /** Missing services are created; the type of a service cannot change while instances use it. */
   readonly services: readonly ServiceConfig[];
-  /** Fails if another process uses one of the instances: it has neither this lease nor that of its new definition. */
+  /**
+   * If set, the command fails when another process uses one of the instances: the stored instance has neither this lease nor the
+   * lease in its new definition.
+   */
   readonly ifLease?: LeaseId | undefined;
 }
 
@@ -37,7 +40,10 @@ export interface InstanceDeleteCommand {
 
 export interface ModeChange extends InstanceName {
   readonly mode: InstanceMode;
-  /** The holder of this lease starts its own drain, or ends it with `active`. Ignored unless the instance has the lease. */
+  /**
+   * If set, the holder of this lease starts its own drain, or ends it with `active`. The change is ignored unless the instance is
+   * attached to the lease.
+   */
   readonly lease?: LeaseId | undefined;
 }
 
@@ -53,7 +59,10 @@ export interface StatusChange extends InstanceName {
   readonly check: string;
   /** `definedIndex` of the checked instance; results for an older definition are ignored. */
   readonly definedIndex: number;
-  /** `unknown` discards the result. If no check of the instance has one then, it is as if it had never been checked. */
+  /**
+   * The new status. `unknown` discards the previous result; if no check of the instance has a result then, the instance counts as
+   * never checked.
+   */
   readonly status: CheckStatus;
   /** At most `LIMITS.checkOutputCharsMax` characters; default: none. */
   readonly output?: string;
@@ -65,9 +74,10 @@ export interface StatusChange extends InstanceName {
 }
 
 /**
- * Changes the status of checks in order, and reevaluates every protected service, including those without a change. Without
- * any change, also removes the instances that have been critical for as long as their `forget` allows and the
- * machines that have been away for too long, and ends the last resorts whose time is over.
+ * Changes the status of checks in order, and reevaluates every protected service, including those without a change.
+ *
+ * With an empty list it also cleans up: it removes instances that have been critical for longer than their `forget` and machines
+ * that have been away for too long, and stops using silent instances as a last resort once their time is over.
  */
 export interface ServiceStatusCommand {
   readonly type: "serviceStatus";

@@ -4,7 +4,7 @@ import type { CheckConfig, ServiceNode } from "./instance-schema.ts";
 /** A check with all defaults. Its target is `url` for `web`, `script` for `custom`, none for `ttl`, otherwise `host` and `port`. */
 export type Check = CheckConfig & Pick<ServiceNode, "interval" | "timeout" | "rise" | "fall"> & { id: string };
 
-/** Fields with the state of an instance, which its definition does not have. */
+/** The fields that hold the state of an instance, as opposed to its definition. */
 export const INSTANCE_STATE_FIELDS = Object.freeze([
   "definedIndex",
   "checked",
@@ -37,15 +37,15 @@ interface Typed {
 }
 
 /**
- * Returns the checks of an instance, with their secrets: its `checks`, or else one of the type of its service. The fields of
- * the instance are their defaults.
+ * Returns the checks of an instance, including their secrets: its `checks`, or else one check of its service's type. Fields that
+ * a check leaves out default to the instance's fields.
  */
 export function checksOf({ type }: Typed, instance: ServiceNode): Check[] {
   const checks = instance.checks ?? (type === undefined ? [] : [{ type }]);
   if (checks.length === 0) return [];
   const fields = Object.keys(instance).filter((field) => !OWN_FIELDS.has(field)) as (keyof ServiceNode)[];
   return checks.map((check, at) => {
-    // A loop, because this runs for thousands of instances while one command is applied.
+    // Copy with a plain loop for speed, because this runs for thousands of instances while one command is applied.
     const defaults: Record<string, unknown> = Object.setPrototypeOf({ id: String(at + 1) }, null);
     for (const field of fields) defaults[field] = instance[field];
     return Object.assign(defaults, check) as Check;

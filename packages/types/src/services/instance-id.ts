@@ -1,7 +1,7 @@
 /** The characters in the name of a service. */
 export const SERVICE_NAME = /^[\p{L}\p{M}\p{N}_.:@%-]+$/u;
 
-/** The characters in a host name or an IP address. No program takes such a text for an option, and no shell for code. */
+/** The pattern of a host name or an IP address. A program cannot mistake such a text for an option, nor a shell for code. */
 export const HOST_NAME = /^(?!-)[\p{L}\p{M}\p{N}_.:%-]+$/u;
 
 /** Fields with the address of an instance. */

@@ -55,7 +55,10 @@ const webUrl = z
 
 type Target = Readonly<Partial<Record<"host" | "port" | "url", string | undefined>>>;
 
-/** Makes a URL of a path. It remains a path without an address, which the schema of the service rejects. */
+/**
+ * Expands a `url` that is only a path into a full URL. Without a host and a port it stays a path, which the schema of the service
+ * rejects.
+ */
 function withFullUrl<T extends Target>(target: T, instance: Target): T {
   const { host = instance.host, port = instance.port, url } = target;
   if (!url?.startsWith("/") || host === undefined || port === undefined) return target;
@@ -69,7 +72,7 @@ function withAddress<T extends Target & { readonly checks?: Target[] | undefined
   if (checks !== undefined) return { ...instance, checks: checks.map((check) => withFullUrl(check, instance)) };
   if (url === undefined || (host !== undefined && port !== undefined)) return withFullUrl(instance, instance);
   const checked = instanceAddress({ url });
-  // The port of a URL at another host is not that of the instance.
+  // If the URL points to another host, do not take the instance's port from it.
   if (checked.host === null || (host ?? checked.host) !== checked.host) return instance;
   return { ...instance, host: checked.host, port: port ?? checked.port };
 }
@@ -77,9 +80,11 @@ function withAddress<T extends Target & { readonly checks?: Target[] | undefined
 /** Error for invalid names in `meta`. */
 const META_NAME = { error: "a name of letters, digits, and _ . : / -, not starting with . : /" };
 
-/** Fields with an empty text in the original if they have no value. */
+/** The fields for which the original Go project sends an empty string to mean no value. */
 const MAY_BE_EMPTY = ["host", "port", "url", "script"] as const;
-/** More than an instance or a check has. Copying 100,000 unknown ones would take 300 ms. */
+/**
+ * The most fields in an instance or a check, which is more than either defines. Copying 100,000 unknown fields would take 300 ms.
+ */
 const FIELDS_MAX = 100;
 
 function withoutEmpty(node: unknown, context: z.RefinementCtx): unknown {
@@ -90,7 +95,8 @@ function withoutEmpty(node: unknown, context: z.RefinementCtx): unknown {
   }
   const { meta } = node as { meta?: unknown };
   const names = typeof meta === "object" && meta !== null ? Object.keys(meta) : [];
-  // The schema below silently drops a field with this name, and would validate any number of others.
+  // Check these cases here, because the schema would silently drop a field named `__proto__`, and would validate any number of
+  // names.
   if (names.includes("__proto__")) {
     context.addIssue({ code: "custom", path: ["meta", "__proto__"], message: META_NAME.error });
   } else if (names.length > LIMITS.instanceMetaMax) {
@@ -103,7 +109,10 @@ function withoutEmpty(node: unknown, context: z.RefinementCtx): unknown {
   return withLoginAsHeader(Object.fromEntries(entries));
 }
 
-/** Keeps the input type of the schema, against which clients are compiled. */
+/**
+ * Wraps a schema so that empty fields are dropped first. It preserves the schema's input type, against which clients are
+ * compiled.
+ */
 function ignoringEmpty<Schema extends z.ZodType>(schema: Schema) {
   type Input = Omit<z.input<Schema>, "tls"> & { tls?: boolean | string | undefined };
   return z.preprocess<unknown, Schema, Input>(withoutEmpty, schema);

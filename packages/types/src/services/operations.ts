@@ -28,7 +28,7 @@ import {
 import { parseServices } from "./service-problem.ts";
 import type { ServiceConfig } from "./service-schema.ts";
 
-/** For instances with up to 15 fields on average. */
+/** The limits for a body with services. They allow 15 fields per instance on average. */
 const SERVICES_BODY = { bytesMax: LIMITS.httpBodyBytesMax, valuesMax: 15 * LIMITS.serviceNodesPerWriteMax };
 
 /** A list of services, with errors that name the service and the instance. */

@@ -7,7 +7,10 @@ export const INSTANCE_MODES = Object.freeze(["active", "draining", "maintenance"
 /** Whether an instance is in use, or was taken out by an operator or its process. */
 export type InstanceMode = (typeof INSTANCE_MODES)[number];
 
-/** From best to worst: a failure of one check decides, even while others have no result. */
+/**
+ * The statuses of a check, from best to worst. `critical` ranks last, so one failed check decides even while others have no
+ * result.
+ */
 export const CHECK_STATUSES = Object.freeze(["passing", "warning", "unknown", "critical"] as const);
 /** The result of a check; `unknown` before the first one. */
 export type CheckStatus = (typeof CHECK_STATUSES)[number];
@@ -20,7 +23,7 @@ export type InstanceState = CheckStatus | "draining" | "maintenance" | "absent";
 
 /** The replicated result of one check. */
 export interface CheckState {
-  /** As in `checksOf`: "1" for the check of the type of a service. */
+  /** The id of the check, as `checksOf` assigns it. The default check given by the service's type has the id "1". */
   readonly id: string;
   readonly status: CheckStatus;
   /** Log time at which the check got this status; 0 while it is unknown. */
@@ -29,23 +32,32 @@ export interface CheckState {
   readonly sinceMs: number;
   /** Reason for the status, at most `LIMITS.checkOutputCharsMax` characters. */
   readonly output: string;
-  /** Log time at which a `ttl` check expires, from a change of leader until its next result. It changes without an event. */
+  /**
+   * The log time at which a `ttl` check expires. Present only from a change of leader until the next result. Changes of this
+   * field cause no event.
+   */
   readonly endsAtMs?: number;
 }
 
-/** The tokens that wrote a service or an instance, by name. Check results change neither, and only `GET /service/checks` returns them. */
+/**
+ * The names of the tokens that wrote a service or an instance. Check results do not change them, and only `GET /service/checks`
+ * returns them.
+ */
 export interface Writers {
-  /** The first one that registered it since it was created; absent if none did. */
+  /** The first token that registered it since it was created; absent if no token did. */
   readonly owner?: string;
-  /** The one of the last registration, or of a later change of the mode; absent for a command without a token. */
+  /** The token that last registered it or changed its mode; absent if that command had no token. */
   readonly author?: string;
 }
 
 /** An instance in the state machine: its definition and its state. */
 export interface ServiceInstance extends Omit<InstanceConfig, "draining">, Writers {
-  /** One for each check, in the order of their definitions. */
+  /** One state for each check, in the order of their definitions. */
   readonly checkStates: readonly CheckState[];
-  /** The worst status of its checks. It does not change while that is unknown, and starts as configured in `start`. */
+  /**
+   * 0 if a check is critical, otherwise 1. It keeps its value while the worst check status is `unknown`, and starts as configured
+   * in `start`.
+   */
   readonly status: Status;
   /** With status 1: a check has a warning. Setting or clearing it is not a status change. */
   readonly warning?: true;
@@ -64,19 +76,24 @@ export interface ServiceInstance extends Omit<InstanceConfig, "draining">, Write
   readonly failedAtMs: number;
   /** The mode that an operator has set, or else `draining` while the holder of its lease drains it or its machine is drained. */
   readonly mode: InstanceMode;
-  /** Present while the holder of its lease drains it: the mode that it has without this drain. */
+  /** Present while the holder of the instance's lease drains it: the mode that the instance would have without this drain. */
   readonly operatorMode?: InstanceMode;
   /** Present if it is `draining` only because its machine is. */
   readonly machineDrained?: true;
   /** Present while it is critical because its agent has no lease. */
   readonly away?: true;
-  /** Present if it is out of use only because it has fallen silent: the log time until which callers get it if there is no other. */
+  /**
+   * Present if the instance is out of use only because it has fallen silent. Until this log time, callers still get it when there
+   * is no other instance.
+   */
   readonly lastResortUntilMs?: number;
-  /** Present if its lease has expired, and it is stored only as a last resort. It is absent, and no list shows it. */
+  /**
+   * Present if the instance's lease has expired, and it is kept only as a last resort. It counts as absent, and no list shows it.
+   */
   readonly expired?: true;
   /** Critical but still in use, because its service is protected. */
   readonly retained: boolean;
-  /** Sorts the instances of a service; there can be gaps. */
+  /** The sort key of the instance within its service. There may be gaps. */
   readonly position: number;
 }
 

@@ -5,7 +5,7 @@ import { isOwnMachine } from "./own-machine.ts";
 import type { InstanceConfig, ServiceConfig } from "./service-schema.ts";
 import { isSafeMethod } from "./web-check.ts";
 
-/** What a registration needs, in every API. */
+/** Returns the permissions needed to register services. All APIs share this rule. */
 export function registrationNeeds(services: readonly ServiceConfig[]): Permission[] {
   return services.flatMap((service): Permission[] => [
     { right: "service:write", name: service.name },
@@ -15,8 +15,8 @@ export function registrationNeeds(services: readonly ServiceConfig[]): Permissio
 }
 
 /**
- * True if the checks run no program, change nothing, and connect to nothing but the address that the users of the instance get. A loopback
- * address is not that of the instance, but of the member that checks it.
+ * True if an instance's checks are harmless: they run no program, change nothing, and connect only to the instance's own address.
+ * A loopback address does not count as its own, because it reaches the member that runs the check.
  */
 function checksOnlyItself(service: ServiceConfig, instance: InstanceConfig): boolean {
   const own = instanceAddress(instance);

@@ -1,4 +1,5 @@
-// A reply can be registered again, so the schemas of a registration describe it. Their output is the stored form.
+// A service from a reply can be registered again, so replies are documented with the schemas of a registration. The casts are
+// needed because those schemas output the stored form.
 
 import { z } from "zod";
 import { count, listOf, WrittenSchema } from "../schema/reply.ts";

@@ -7,7 +7,7 @@ import { INSTANCE_MODES } from "./records.ts";
 import { ServiceConfigSchema } from "./service-schema.ts";
 import { splitMeta, splitTags } from "./tags.ts";
 
-/** Number of nodes in a list of unvalidated services; one with several checks counts for each. */
+/** Counts the instances in a list of unvalidated services. An instance with several checks counts once for each check. */
 function nodeCount(services: readonly unknown[]): number {
   const nodes = services.map((service) => (service as { node?: unknown } | null)?.node);
   const all: ({ checks?: unknown } | null)[] = nodes.filter(Array.isArray).flat();
@@ -17,7 +17,7 @@ function nodeCount(services: readonly unknown[]): number {
 /** A list of services. */
 export const ServiceListSchema = z.array(ServiceConfigSchema).min(1).max(LIMITS.servicesPerWriteMax);
 
-/** Services of a request. The nodes are counted first, because validating many thousands of them takes seconds. */
+/** The services in a request. The instances are counted first, because validating many thousands of them takes seconds. */
 const DefinitionsSchema = z
   .array(z.unknown())
   .min(1)
@@ -42,13 +42,13 @@ export const ServicesSchema = DefinitionsSchema.superRefine((services, context) 
 
 /** Whether an instance has an identity other than its position in the list. */
 function isNamed(instance: unknown): boolean {
-  // The schema reports values that are not objects.
+  // Accept values that are not objects here, because the schema reports them later.
   if (typeof instance !== "object" || instance === null || Array.isArray(instance)) return true;
   const { id, host, url } = instance as { id?: unknown; host?: unknown; url?: unknown };
   return [id, host, url].some((one) => one !== undefined && one !== "");
 }
 
-/** Body of `POST /service/instance`: as above, for instances with an identity of their own. */
+/** Body of `POST /service/instance`: a list of services, in which every instance must have an id, a host, or a URL. */
 export const InstancesSchema = z
   .array(z.unknown())
   .superRefine((services, context) => {

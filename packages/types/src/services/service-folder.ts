@@ -2,17 +2,17 @@ import type { ServiceConfig } from "./service-schema.ts";
 
 /** An instance that service files define. */
 export interface FileInstance {
-  /** Names of the files that have a part in it. */
+  /** The names of the files that contribute to this instance. */
   readonly files: readonly string[];
-  /** With this one instance. That of the node has only the checks of the files. */
+  /** The service, with only this instance. The instance that represents the node itself contains only the checks from the files. */
   readonly service: ServiceConfig;
 }
 
 /** What the service files of an agent define. */
 export interface FolderContent {
   readonly instances: readonly FileInstance[];
-  /** The error of each file that defines nothing, by its name. */
+  /** The error of each file that could not be used, by file name. */
   readonly errors: ReadonlyMap<string, string>;
-  /** The fields without an equivalent, by the name of their file. */
+  /** The fields that were ignored because dister has no equivalent, by file name. */
   readonly omitted: ReadonlyMap<string, readonly string[]>;
 }

@@ -3,7 +3,7 @@ import { DisterError } from "../base/errors.ts";
 import { FIELD_CHARS_MAX, firstProblem, shortened, shown, valueAt } from "../schema/problem.ts";
 import { instanceAddress, writtenAddress } from "./instance-id.ts";
 
-/** Only the first error is reported, and 100,000 of them would overflow the stack. */
+/** Stops validating at the first error. Only that error is reported, and collecting 100,000 errors would overflow the stack. */
 const UNTIL_FIRST_ERROR: z.core.ParseContextInternal<z.core.$ZodIssue> = { abortEarly: true };
 
 /**

@@ -39,7 +39,7 @@ function validateChecks(type: ServiceType | undefined, node: ServiceNode, reject
   });
 }
 
-/** Other machines cannot reach a local instance, so the instance must report its health itself. */
+/** Validates a local instance: it must listen on loopback, and use only `ttl` checks, because other machines cannot reach it. */
 function validateLocal(type: ServiceType | undefined, node: ServiceNode, reject: Reject): void {
   if (node.host === undefined || !isOwnMachine(node.host)) reject(["host"], "a loopback address, required by local");
   if (checksOf({ type }, node).some((check) => check.type !== "ttl")) {

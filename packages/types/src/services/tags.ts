@@ -13,7 +13,7 @@ export function joinMeta(meta: Readonly<Record<string, string>>): string {
   return joinTags(Object.entries(meta).map(([name, value]) => `${name}=${value}`));
 }
 
-/** Reverses {@link joinMeta}; undefined unless each entry has a name of its own and a `=`. */
+/** Reverses {@link joinMeta}. Returns undefined if an entry lacks a name or `=`, or if a name occurs twice. */
 export function splitMeta(text: string): Record<string, string> | undefined {
   const entries = splitTags(text).map((entry) => /^([^=]+)=(.*)$/s.exec(entry)?.slice(1));
   const meta = Object.fromEntries(entries.filter((entry) => entry !== undefined));

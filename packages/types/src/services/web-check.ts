@@ -6,12 +6,15 @@ const REFUSED_HEADERS = new Set(
 export const CHECK_HEADERS_MAX = 20;
 export const URL_CHARS_MAX = 2_048;
 
-/** True for the methods that change nothing at their target; the default is one of them. */
+/** True for the HTTP methods that change nothing at their target. The default method, GET, is one of them. */
 export function isSafeMethod(method = "GET"): boolean {
   return ["GET", "HEAD", "OPTIONS"].includes(method);
 }
 
-/** Moves the user and the password of `url` into `headers`, which are secret. A header of its own comes later, and wins. */
+/**
+ * Moves the user and the password of `url` into `headers`, which are kept secret. An explicit Authorization header comes later in
+ * the list, and wins.
+ */
 export function withLoginAsHeader(check: Record<string, unknown>): Record<string, unknown> {
   const { url: text, headers = "" } = check;
   const url = typeof text === "string" && text.length <= URL_CHARS_MAX && text.includes("@") ? URL.parse(text) : null;

@@ -15,13 +15,16 @@ export interface Caller {
   readonly secret: string | undefined;
   readonly address: string;
   /**
-   * `tls` and `plain` are from other machines; `proxy`: loopback, with a header of a proxy; `peer`: a client node has
-   * verified the channel and forwarded the request.
+   * How the request arrived:
+   * - `loopback`: from this machine.
+   * - `proxy`: over loopback, but with a header of a proxy.
+   * - `tls`, `plain`: from another machine, with or without TLS.
+   * - `peer`: forwarded by a client node, which has verified the original channel.
    */
   readonly channel: "loopback" | "proxy" | "tls" | "plain" | "peer";
 }
 
-/** Whose limits a request uses: the name of its token, `anonymous`, or undefined in a cluster without tokens. */
+/** The account that a request is charged to: the name of its token, `anonymous`, or undefined in a cluster without tokens. */
 export type AccountName = string | undefined;
 
 export type BackendState = Pick<
@@ -50,20 +53,23 @@ export interface BackendCall {
   /** Verifies the caller. @throws DisterError as {@link require}. */
   identify(): AccountName | Promise<AccountName>;
   /**
-   * Sets and verifies the needs of the request.
+   * Verifies that the caller has these permissions, and remembers them for `write`.
    * @throws DisterError `DISTER_ERR_TOKEN`, `DISTER_ERR_DENIED`, `DISTER_ERR_FORBIDDEN`.
    */
   require(needs: readonly Permission[]): Promise<void> | undefined;
-  /** Whether the caller has a right, by the local state. */
+  /** Whether the caller has a permission, according to this node's state. */
   allows(need: Permission): boolean;
   /**
-   * The prefixes of the names for which the caller has a right, by the local state; an empty one covers all.
+   * Returns the name prefixes for which the caller has a right, according to this node's state. An empty prefix covers all names.
    * @throws DisterError as {@link require}, but not for the lack of a token.
    */
   prefixes(right: Right): readonly string[];
-  /** Writes if the caller still has the last needs. Every error except `DISTER_ERR_UNKNOWN_OUTCOME` means no effect. */
+  /**
+   * Writes a command, if the caller still has the permissions last passed to `require`. After any error except
+   * `DISTER_ERR_UNKNOWN_OUTCOME`, the command had no effect.
+   */
   write(command: Command): Promise<CommandOutcome>;
-  /** For the audit trail. */
+  /** Records the outcome of the request in the audit trail. */
   end(outcome: "ok" | ErrorCode): void;
 }
 
@@ -79,13 +85,14 @@ export interface BackendCall {
 export interface Backend {
   readonly self: NodeId;
   readonly state: BackendState;
-  /** The same list until it changes; empty without a cluster. */
+  /** Returns the members, as the same array until they change. Empty if the node has no cluster. */
   members(): readonly Member[];
   leader(): NodeId | null;
   freshness(): Freshness;
   /**
    * Resolves when `state` can be read.
-   * @param consistency - `linearizable`: it has every acknowledged write; `local`: it had them at some time since the start.
+   * @param consistency - `linearizable`: the state includes every acknowledged write. `local`: it was that current at some time
+   * since the node started.
    */
   sync(consistency: "linearizable" | "local"): Promise<void>;
   /** Whether callers without a token have a right. */
@@ -95,7 +102,10 @@ export interface Backend {
    * @param name - method and route, for the audit trail.
    */
   open(caller: Caller, name: string): BackendCall;
-  /** @throws DisterError `DISTER_ERR_LEASE_NOT_FOUND`. */
+  /**
+   * Renews a lease.
+   * @throws DisterError `DISTER_ERR_LEASE_NOT_FOUND`.
+   */
   renew(id: LeaseId): Promise<Lease>;
   /** Resolves when all callers have stopped using instances that a write has removed, or after `waitMs`. */
   waitForCallers(removed: { logId: LogId; instances: readonly InstanceName[] }, waitMs: number): Promise<void>;

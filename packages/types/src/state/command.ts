@@ -31,7 +31,7 @@ export interface StampedCommand {
   readonly requestId: string;
   /** Log time: milliseconds since founding, the only clock of the state machine. */
   readonly timeMs: number;
-  /** Wall clock of the leader, in milliseconds since 1970. It decides nothing but the expiry of tokens. */
+  /** The leader's wall clock, in milliseconds since 1970. The only decision that depends on it is whether a token has expired. */
   readonly wallMs: number;
   /** Absent for commands of the cluster itself. */
   readonly authorization?: Authorization | undefined;

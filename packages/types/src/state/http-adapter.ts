@@ -1,12 +1,12 @@
 import type { Effect } from "../base/routes.ts";
 import type { AccountName, Caller } from "./backend.ts";
 
-/** A node with the id that it has, or would get, as an agent. */
+/** A node, with the id that it has as an agent, or would get if it became one. */
 export interface AgentNode {
   readonly id: string;
   readonly name: string;
   readonly address: string;
-  /** Why the machine with this name is not its own. */
+  /** Set if the machine record with this name belongs to someone else: the reason. */
   readonly conflict?: string | undefined;
 }
 
@@ -14,33 +14,36 @@ export interface AdapterRequest {
   readonly method: string;
   /** Path and query as received. */
   readonly url: string;
-  /** By names in lower case. */
+  /** The headers, by their names in lower case. */
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
-  /** With the token of the header `Authorization`. */
+  /** The sender, with the token from the header `Authorization`. */
   readonly caller: Caller;
-  /** The client node that has relayed the request; default: this member has received it. */
+  /** The client node that relayed the request. Absent if this member received it directly. */
   readonly node?: AgentNode | undefined;
   /**
-   * Returns the id of the agent of the caller's machine, after it has a lease and is a node of the catalog. Absent if the caller
-   * is on another machine than a member.
-   * @throws DisterError `DISTER_ERR_FORBIDDEN`, `DISTER_ERR_CONFLICT`, and as a write.
+   * Makes sure that the agent on the caller's machine has a lease and is listed in the catalog, and returns its id. Absent if the
+   * caller reached a member from another machine.
+   * @throws DisterError `DISTER_ERR_FORBIDDEN`, `DISTER_ERR_CONFLICT`, and the errors of a write.
    */
   readonly joinAgent?: (() => Promise<string>) | undefined;
   /** Aborts when the client has disconnected. */
   readonly signal: AbortSignal;
   /**
-   * Enters the request into the account of its caller. Call it before all other methods.
+   * Charges the request to the account of its caller. Call it before all other methods.
    * @throws DisterError `DISTER_ERR_ACCOUNT`, as do `hold` and `body`.
    */
   admit(caller: AccountName | Promise<AccountName>, effect: Effect): Promise<void> | undefined;
-  /** Call it before the request waits for a change. */
+  /** Marks the request as waiting, in its caller's account. Call it before the request waits for a change. */
   hold(): void;
   /**
    * Receives the body; called at most once.
    * @throws DisterError `DISTER_ERR_TOO_LARGE`.
    */
   body(bytesMax: number): Promise<Uint8Array>;
-  /** Resolves when the host has time and memory for expensive work: one change can wake thousands of requests. */
+  /**
+   * Resolves when the host has time and memory for expensive work. Await it before such work, because one change can wake
+   * thousands of requests.
+   */
   turn(): Promise<void>;
 }
 
@@ -49,7 +52,7 @@ export interface AdapterReply {
   readonly headers: Readonly<Record<string, string>>;
   /** Bytes, or parts of a text, which are generated while they are sent. */
   readonly body: Uint8Array | Iterable<string>;
-  /** For a text that many requests receive: bodies with the same name have the same parts, and are encoded once. */
+  /** A cache key for a body that many requests receive. Bodies with the same name must be equal, and are encoded only once. */
   readonly bodyName?: string;
 }
 
@@ -75,22 +78,22 @@ export interface RelayedRequest extends Pick<AdapterRequest, "method" | "url" | 
   readonly body: Uint8Array;
   /** Milliseconds for which the server can hold it on purpose. */
   readonly waitMs: number;
-  /** The URL for a further attempt, some time after the first; absent if the request must not be executed twice. */
+  /** Returns the URL for a retry, given the time since the first attempt. Absent if the request must not be executed twice. */
   readonly repeatUrl?: ((elapsedMs: number) => string) | undefined;
-  /** What it can change. After its reply, local reads of that include the change. */
+  /** What the request may change. After the reply, the client node's local reads of that data include the change. */
   readonly changes: readonly ("keys" | "services")[];
 }
 
 /** A client node as an adapter uses it. */
 export interface AdapterRelay {
   /**
-   * Verifies the channel of a caller; the server verifies its token.
-   * @returns its account, and the token to send.
+   * Verifies that the caller may use its channel. The token itself is verified by the server.
+   * @returns the caller's account, and the token to send.
    * @throws DisterError `DISTER_ERR_FORBIDDEN`, `DISTER_ERR_TOKEN`.
    */
   identify(caller: Caller): { account: AccountName | Promise<AccountName>; secret: string | undefined };
   /**
-   * Returns the reply of a server, of another one if the first has failed.
+   * Sends a request to a server and returns the reply. If that server fails, it tries another.
    * @throws DisterError `DISTER_ERR_NO_SERVER`, `DISTER_ERR_UNKNOWN_OUTCOME`, `DISTER_ERR_CANCELED`.
    */
   send(request: RelayedRequest): Promise<AdapterReply>;

@@ -20,7 +20,10 @@ export type ChangeEvent =
       readonly previous: KvRecord | null;
       /** Present if the lease of a deleted key has expired. */
       readonly isExpiry?: true;
-      /** Only in `changesSince`: a purge or a lack of room has replaced `previous` with null, or a purge `record` as well. */
+      /**
+       * Only in `changesSince`. `previous`: that field was set to null, by a purge or to save memory. `record`: a purge has set
+       * both `record` and `previous` to null.
+       */
       readonly erased?: "previous" | "record";
     }
   | { readonly type: "lock"; readonly logId: LogId; readonly name: string; readonly lock: Lock | null }
@@ -30,7 +33,7 @@ export type ChangeEvent =
   | ServiceChange
   | ChangeGap;
 
-/** Only in `changesSince`: stands for deletions of one entry for which the history has no room. */
+/** Only in `changesSince`: a placeholder for the deletions of one log entry that were too many to keep in the history. */
 export interface ChangeGap {
   readonly type: "gap";
   readonly logId: LogId;
@@ -47,14 +50,14 @@ export interface MachineChange {
   readonly previous: Machine | null;
 }
 
-/** A change of a service, of some of its instances, or of both. It has no instance that the command left untouched. */
+/** A change of a service, of some of its instances, or of both. It lists only the instances that the command changed. */
 export interface ServiceChange {
   readonly type: "service";
   readonly logId: LogId;
   readonly name: string;
   readonly service: ServiceRecord | null;
   readonly previous: ServiceRecord | null;
-  /** Each id once: the remaining instances by position, then the removed ones by position. */
+  /** Each changed instance once: first those that remain, then the removed ones, both sorted by position. */
   readonly instances: readonly InstanceChange[];
   /** Time of the command, milliseconds since 1970; absent in the copy of a client node. */
   readonly wallMs?: number;
@@ -110,42 +113,49 @@ export interface StateReader {
    */
   kvPage(query: { prefix: string; after: string; limit: number; bytesMax?: number }): KvRecord[];
   /**
-   * Returns the current keys with a prefix, for pages of that prefix in later turns. Copies no key and needs no closing. A page
-   * can throw `DISTER_ERR_BUSY` after `LIMITS.listingReplacedBytesMax` have been replaced.
+   * Returns a frozen view of the keys with a prefix, from which pages can be read in later turns of the event loop. It copies no
+   * keys and needs no closing. Reading a page may throw `DISTER_ERR_BUSY` once `LIMITS.listingReplacedBytesMax` of data have been
+   * replaced.
    */
   kvFrozen(prefix: string): Pick<StateReader, "kvPage">;
-  /** Highest modify index of the keys with a prefix: 0 without any, undefined for more than `keysMax`. */
+  /**
+   * Returns the highest `modifyIndex` among the keys with a prefix: 0 if there are none, undefined if there are more than
+   * `keysMax`.
+   */
   kvModifyIndex(prefix: string, keysMax: number): number | undefined;
   /** Whether keys with `prefix` exist that sort after `after`; reads no values. */
   kvHasMore(query: { prefix: string; after: string }): boolean;
   kvCount(): number;
   /**
    * Runs a transaction that has no TTL and only `get` operations.
-   * @throws DisterError `DISTER_ERR_TOO_LARGE` for its result.
+   * @throws DisterError `DISTER_ERR_TOO_LARGE` if the result is too large.
    */
   readTxn(txn: TxnCommand): CommandOutcome;
   services(): Service[];
-  /** The same object until the service changes. Only the first use of its `node` takes time for each instance. */
+  /**
+   * Returns a service, as the same object until it changes. Its list `node` is built at the first access, which takes time for
+   * each instance.
+   */
   service(name: string): Service | undefined;
-  /** Takes constant time. */
+  /** Returns one instance, in constant time. */
   instance(name: InstanceName): ServiceInstance | undefined;
-  /** Sorted by name; the same list until a machine changes. */
+  /** Returns the machines sorted by name, as the same array until a machine changes. */
   machines(): readonly Machine[];
-  /** @param name - in any case. */
+  /** Returns a machine by its name, ignoring case. */
   machine(name: string): Machine | undefined;
   machineOfAgent(agent: string): Machine | undefined;
-  /** Sorted by service and id. */
+  /** Returns the instances of an agent, sorted by service and id. */
   instancesOfAgent(agent: string): InstanceName[];
   leases(): Iterable<Lease>;
   lease(id: LeaseId): Lease | undefined;
-  /** Number of keys that depend on a lease. It can include a part of an entry that is being applied. */
+  /** The number of keys attached to a lease. While an entry is being applied, the count may include only some of its changes. */
   leaseKeyCount(id: LeaseId): number;
   leaseInstanceCount(id: LeaseId): number;
   /** The keys that depend on a lease, sorted. */
   leaseKeys(id: LeaseId): string[];
-  /** The names of the keys and locks, and those of the services, that the end of a lease changes. */
+  /** Returns the names of what would change if a lease ended: keys and locks in `keys`, and services in `services`. */
   leaseHoldings(id: LeaseId): { readonly keys: string[]; readonly services: string[] };
-  /** Sorted by name. */
+  /** Returns all locks, sorted by name. */
   locks(): Lock[];
   lock(name: string): Lock | undefined;
   /** Tokens and roles: the same object until they change. */
@@ -158,13 +168,13 @@ export interface StateReader {
 
   /** Approximate memory of keys, services, leases, and locks. */
   stateBytes(): number;
-  /** The names that use a part of the state, in no defined order; null for the records without an owner. */
+  /** Returns the owners that have records in the state, in no particular order. Null stands for the records without an owner. */
   owners(): (string | null)[];
   usage(owner: string | null): OwnerUsage;
 
   /**
-   * The last outcome of a request that was refused without being remembered; only the newest ones of this node. Such a
-   * request can be repeated with the same id.
+   * Returns the outcome of a request that was refused before its id was recorded, so that it can be repeated with the same id.
+   * This node remembers only the most recent refusals.
    */
   refusal(requestId: string): CommandOutcome | undefined;
 

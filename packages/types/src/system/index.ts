@@ -1,4 +1,4 @@
-/** Clock, random numbers, Node.js version, and access to files. */
+/** Access to the system: the clock, random numbers, the version of Node.js, and files. */
 
 export { assertNodeVersion } from "./node-version.ts";
 export { onDisk } from "./on-disk.ts";

@@ -8,8 +8,8 @@ import { DisterError } from "../base/errors.ts";
 /** How strictly a path is judged. */
 export interface PathTrust {
   /**
-   * Trusts whichever owner and group an administrator has chosen, as for a folder of code that a team shares. Only what every user
-   * can write, or can have created first, is a problem then.
+   * Trusts any owner and group that an administrator has chosen, as for a folder of code that a team shares. A path is then a
+   * problem only if every user can write to it, or could have created it first.
    */
   readonly isShared?: boolean;
   /** Throws the error of the system for a missing path, which another user could create right after the check. */
@@ -26,7 +26,7 @@ const LINKS_MAX = 40;
  */
 export function pathProblem(path: string, { isShared = false, mustExist = false }: PathTrust = {}): string | undefined {
   if (process.geteuid === undefined) return undefined;
-  // In a user namespace, the files of root have another number.
+  // Also trust the owner of `/`, because in a user namespace root's files have a different uid.
   const trusted = [process.geteuid(), 0, lstatSync("/").uid];
   // The path is not normalized, because `..` after a link leads to the parent of its target.
   const names = namesIn(path.startsWith("/") ? path : `${process.cwd()}/${path}`);
@@ -85,7 +85,10 @@ function statsOf(path: string): Stats | undefined {
   }
 }
 
-/** Many systems give each user a group of the same name, and let that group write new files. */
+/**
+ * Whether a group is root's, or this user's private group. Many systems give each user such a group, and make new files writable
+ * for it.
+ */
 function isOwnGroup(gid: number): boolean {
   if (gid === 0) return true;
   try {

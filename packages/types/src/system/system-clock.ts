@@ -5,7 +5,7 @@ export const systemClock: Clock = Object.freeze({
   nowMs: () => performance.now(),
   wallMs: () => Date.now(),
   setTimer(delayMs: number, fire: () => void) {
-    // Node.js rounds down, and a timer that is early needs a second one.
+    // Round up, because Node.js rounds down, and a timer that fires early would have to be set again.
     const timer = setTimeout(fire, Math.ceil(delayMs));
     return { cancel: () => clearTimeout(timer) };
   },

@@ -29,20 +29,23 @@ export interface WatchQuery {
   readonly previous: boolean;
   /** For the cache of a client node: services are sent as `record` events, instead of `settings` and `instance` events. */
   readonly records?: boolean;
-  /** Whether older changes are skipped if they are compacted or more than one reply, and instances have `time` and `output`. */
+  /**
+   * If true, older changes are skipped when they are compacted or exceed one reply, and events of instances include `time` and
+   * `output`.
+   */
   readonly recent?: boolean;
-  /** The cluster that gave the log id to continue from; any other answers `compacted`. */
+  /** The id of the cluster that issued the log id to continue from. Any other cluster answers `compacted`. */
   readonly cluster?: ClusterId | undefined;
-  /** Lists the caller as a follower of the target. */
+  /** If set, the caller is listed under this name as a subscriber of the target. */
   readonly name?: string | undefined;
-  /** With `name`: an id that is unique among the followers of its token. */
+  /** With `name`: an id that is unique among the subscribers with the same token. */
   readonly follower?: string | undefined;
 }
 
-/** The characters in the name and the id of a follower: printable ASCII without spaces, which cannot forge output. */
+/** The pattern for the name and the id of a subscriber: printable ASCII without spaces, so that it cannot forge lines of output. */
 export const FOLLOWER_NAME = /^[!-~]+$/;
 
-/** The caller of a named watch. */
+/** A subscriber: the caller of a named watch. */
 export interface FollowerView {
   readonly name: string;
   /** Name of its token; null in a cluster without tokens. */
@@ -50,20 +53,23 @@ export interface FollowerView {
   readonly address: string;
   /** Name of the member that it uses. */
   readonly node: string;
-  /** False for a few seconds after its last call. */
+  /** False if the subscriber has no open call. It stays listed for a few seconds after its last call. */
   readonly connected: boolean;
   /** True if drains wait for it. */
   readonly acknowledges: boolean;
-  /** Log entries to the last change: from what it has been sent, or from its last acknowledgment if another is due. */
+  /**
+   * How many log entries the subscriber is behind the last change. It counts from what the subscriber was sent, or from its last
+   * acknowledgment if another is due.
+   */
   readonly behind: number;
 }
 
-/** The followers of a key or a service, at all members. */
+/** The subscribers of a key or a service, collected from all members. */
 export interface FollowerList {
   readonly followers: readonly FollowerView[];
-  /** Number of followers beyond `LIMITS.followersListedMax` of a member. */
+  /** The number of subscribers left out because a member has more than `LIMITS.followersListedMax`. */
   readonly omitted: number;
-  /** Names of the members whose followers are missing. */
+  /** The names of the members that did not answer, so that their subscribers are missing. */
   readonly unreachable: readonly string[];
 }
 
@@ -85,7 +91,7 @@ export type WatchEvent =
       readonly settings: SettingsView | null;
       readonly previous?: SettingsView | null;
     }
-  /** `name` is that of the service. */
+  /** An instance was added, changed, or removed (null). `name` is the name of its service. */
   | {
       readonly type: "instance";
       readonly logid: LogId;
@@ -93,15 +99,18 @@ export type WatchEvent =
       readonly id: string;
       readonly instance: InstanceView | null;
       readonly previous?: InstanceView | null;
-      /** In a watch of one service, unless the instance was removed: what a follower needs to choose as a node does. */
+      /**
+       * The state that a subscriber needs to balance as a node does. Present in a watch of one service, unless the instance was
+       * removed.
+       */
       readonly balancing?: BalancingState;
       /** Present if the instance was removed, or has become absent, because its lease has expired. */
       readonly expired?: true;
-      /** In a watch of one service: an instance that was removed, while it is the last resort. Another event ends that. */
+      /** In a watch of one service: the removed instance, if callers may still use it as a last resort. A later event ends that. */
       readonly lastResort?: InstanceView;
       /** With `recent`: the time of the change, ISO 8601 in UTC. */
       readonly time?: string;
-      /** With `recent`: the output with which a check has given the instance a state of `critical` or `warning`. */
+      /** With `recent`: the output of the check that made the instance `critical` or `warning`. */
       readonly output?: string;
     }
   | RecordEvent
@@ -123,14 +132,17 @@ export type RecordEvent = RecordChange<null, ServiceRecord> | RecordChange<strin
 interface RecordChange<Id, Stored> {
   readonly type: "record";
   readonly logid: LogId;
-  /** Of the service. */
+  /** The name of the service. */
   readonly name: string;
   readonly id: Id;
   readonly record: Stored | null;
   readonly previous?: Stored | null;
 }
 
-/** @param name - of a service, or `*` for all. */
+/**
+ * Returns the watch target for a service.
+ * @param name - the name of a service, or `*` for all.
+ */
 export function serviceTarget(name: string): WatchTarget {
   return name === "*" ? { type: "services" } : { type: "service", name };
 }

@@ -19,7 +19,10 @@ export function rulesOf({ rules, roles }: Pick<Token, "rules" | "roles">, access
   return [...rules, ...roles.flatMap((name) => access.roles.get(name)?.rules ?? [])];
 }
 
-/** The id under which the outcome of a request is stored: a token can neither read nor block the outcomes of another. */
+/**
+ * Returns the id under which the outcome of a request is stored. It includes the token's id, so that a token can neither read nor
+ * block the outcomes of another token.
+ */
 export function storedRequestId(requestId: string, authorization: Authorization | undefined): string {
   return authorization?.token ? `${authorization.token} ${requestId}` : requestId;
 }

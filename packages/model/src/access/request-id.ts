@@ -2,9 +2,9 @@ import { isDisterError, LIMITS } from "@dister/types";
 
 /** The parts of a request id. */
 export interface RequestIdParts {
-  /** The whole id if it has no number. */
+  /** The name of the session. For an id that is not numbered, it is the whole id. */
   readonly session: string;
-  /** 1 or more; 0 without a number. */
+  /** The number of the request within its session, from 1; 0 if the id is not numbered. */
   readonly number: number;
   /** Lowest number of the session that can still be repeated; 0 without a number. */
   readonly openFrom: number;
@@ -27,14 +27,17 @@ export function parseRequestId(requestId: string): RequestIdParts {
   return { session: requestId.slice(0, first), number, openFrom };
 }
 
-/** Negative without a tilde. By hand, because every member parses the id of every write. */
+/**
+ * Returns the position of the last `~` before `end`, or a negative number. Written as a loop for speed, because every member
+ * parses the id of every write.
+ */
 function tildeBefore(text: string, end: number): number {
   let at = end - 1;
   while (at >= 0 && text.charCodeAt(at) !== TILDE) at--;
   return at;
 }
 
-/** Returns 0 for anything but digits without a leading zero. */
+/** Parses a part of a text as a positive integer. Returns 0 unless the part consists of digits without a leading zero. */
 function numberIn(text: string, start: number, end: number): number {
   if (end - start > DIGITS_MAX) return 0;
   let number = 0;
@@ -62,8 +65,11 @@ export interface OpenRequest {
 }
 
 /**
- * Creates the request ids of one client. They include which outcomes the client has received, so that the cluster does not
- * retain these for `LIMITS.requestIdRetentionMs` (Raft dissertation §6.3).
+ * Creates the request ids of one client. Requests are numbered within a session, and each id also names the lowest number that is
+ * still open. The cluster can then drop the outcomes of earlier requests, instead of keeping them for
+ * `LIMITS.requestIdRetentionMs` (Raft dissertation §6.3).
+ *
+ * A request whose outcome is unknown stays open forever, so the client starts a new session after it.
  */
 export class RequestNumbers {
   readonly #name: string;
@@ -93,7 +99,8 @@ export class RequestNumbers {
   }
 
   open(): OpenRequest {
-    // A slow request would retain the outcomes of all later ones of its session.
+    // Start a new session if one slow request is far behind, because it makes the cluster keep the outcomes of all later
+    // requests.
     if (this.#session.last - this.#session.openFrom >= LIMITS.requestsOpenMax / 2) this.#renew();
     const session = this.#session;
     const number = ++session.last;
@@ -103,7 +110,8 @@ export class RequestNumbers {
 
   /**
    * Call this when the request will not be repeated by this client.
-   * @param isKnown - false if its outcome is unknown: the id then remains valid for its user.
+   * @param isKnown - false if the outcome is unknown. The id then stays valid, so that the application can repeat the request
+   * with it.
    */
   settle({ session, number }: OpenRequest, isKnown: boolean): void {
     if (!isKnown) {

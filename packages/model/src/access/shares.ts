@@ -10,7 +10,10 @@ import {
 } from "@dister/types";
 import { compareText } from "../basics/compare-text.ts";
 
-/** The parts of the default share that tokens and roles replace: for each name, the highest number that one of them has. */
+/**
+ * Returns, for each owner, the limits that override the default share. If several of the owner's tokens or roles set a limit, the
+ * highest applies.
+ */
 export function sharesByOwner({ tokens, roles }: Access): Map<string, Partial<Amounts>> {
   const shares = new Map<string, Partial<Record<Resource, number>>>();
   const raise = (owner: string, given: Partial<Amounts> | undefined): void => {

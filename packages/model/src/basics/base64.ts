@@ -1,6 +1,6 @@
-// Without `Buffer`, for browsers.
+// Base64 conversions that do not use `Buffer`, so that they work in browsers.
 
-/** Bytes per call of a function, which takes a limited number of arguments. */
+/** Bytes per call of `String.fromCharCode`, because a function takes only a limited number of arguments. */
 const CHUNK_BYTES = 8_192;
 
 export function toBase64(bytes: Uint8Array): string {
@@ -11,7 +11,7 @@ export function toBase64(bytes: Uint8Array): string {
   return btoa(binary);
 }
 
-/** @throws DOMException for other text. */
+/** @throws DOMException if the text is not base64. */
 export function fromBase64(base64: string): Uint8Array {
   const binary = atob(base64);
   const bytes = new Uint8Array(binary.length);

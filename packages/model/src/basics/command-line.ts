@@ -1,4 +1,7 @@
-/** Returns a `dister` command for a POSIX shell. Arguments come from the cluster, so none can become code or an option. */
+/**
+ * Returns a `dister` command line for a POSIX shell. The arguments come from the cluster and are not trusted, so they are quoted,
+ * and cannot become code or options.
+ */
 export function commandLine(command: string, ...args: readonly string[]): string {
   const endOfOptions = args.some((one) => one.startsWith("-") && one !== "-") ? ["--"] : [];
   return ["dister", command, ...endOfOptions, ...args.map(shellQuoted)].join(" ");

@@ -1,4 +1,7 @@
-/** Milliseconds of the units of durations on the command line and in the configuration, from the largest. */
+/**
+ * The milliseconds in each unit of a duration, as written on the command line and in the configuration. The largest unit comes
+ * first.
+ */
 export const UNITS_MS = { d: 86_400_000, h: 3_600_000, m: 60_000, s: 1_000, ms: 1 } as const;
 
 const PART = /(\d+(?:\.\d*)?|\.\d+)(\p{Ll}+)/guy;

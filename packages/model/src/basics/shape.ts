@@ -3,7 +3,7 @@
 /** Returns a bounded copy of a value, without unknown fields. Throws if the value has another shape. */
 export type Shape<T> = (value: unknown) => T;
 
-/** Longer texts are cut. Every key and every id is shorter. */
+/** Longer texts are truncated to this length. Every key and every id is shorter. */
 const TEXT_CHARS_MAX = 4_096;
 
 /** Returns undefined if the text is not JSON of this shape. */
@@ -32,7 +32,7 @@ export function text(value: unknown): string {
   return uncutText(value).slice(0, TEXT_CHARS_MAX);
 }
 
-/** ISO 8601 in UTC. `Date.parse` alone accepts any text in parentheses. */
+/** Accepts a time in ISO 8601 and UTC. The pattern is needed because `Date.parse` ignores any text in parentheses. */
 export function time(value: unknown): string {
   return when<string>((iso) => !Number.isNaN(Date.parse(iso)))(matching(/^[\dT:.-]{10,30}Z$/)(value));
 }
@@ -56,7 +56,7 @@ export function orNothing<T>(shape: Shape<T>): Shape<T | undefined> {
   };
 }
 
-/** Longer lists are cut. */
+/** Accepts an array of items, and drops the items beyond `countMax`. */
 export function list<T>(item: Shape<T>, countMax: number): Shape<T[]> {
   return (value) => when<unknown[]>(Array.isArray)(value).slice(0, countMax).map(item);
 }

@@ -1,12 +1,12 @@
-/** Values in a block; a larger one is divided. In a single list, removing 100,000 values would move gigabytes. */
+/** The most values in a block; a larger block is split. With a single array, removing 100,000 values would move gigabytes. */
 const BLOCK_MAX = 256;
 
-/** Distinct values in order. A change moves the values of one block. */
+/** A sorted set of values. It is stored in blocks, so that an insertion or a deletion moves only the values of one block. */
 export class SortedList<Value> {
   readonly #compare: (a: Value, b: Value) => number;
-  /** A block is empty only if it is the only one. */
+  /** The values in order, split into blocks. A block is empty only if it is the only block. */
   readonly #blocks: Value[][] = [[]];
-  /** Blocks that a reader has, which are copied before their next change. */
+  /** The blocks that `frozen` has handed out. Each is copied before its next change. */
   #shared: ReadonlySet<Value[]> | undefined;
 
   constructor(compare: (a: Value, b: Value) => number) {
@@ -33,19 +33,22 @@ export class SortedList<Value> {
     if (block.length === 0 && this.#blocks.length > 1) this.#blocks.splice(at, 1);
   }
 
-  /** @param isBefore - true for the values up to some point, false for all after it, which are counted. */
+  /**
+   * Counts the values from the first one for which `isBefore` is false.
+   * @param isBefore - must be true for all values up to some point, and false for all after it.
+   */
   countAfter(isBefore: (value: Value) => boolean): number {
     const { at, position } = this.#search(isBefore);
     return this.#blocks.slice(at).reduce((count, block) => count + block.length, -position);
   }
 
-  /** The values in blocks that later changes do not affect. Copies no value. */
+  /** Returns the values in blocks that later changes do not affect. Nothing is copied until a block changes. */
   frozen(): readonly (readonly Value[])[] {
     this.#shared = new Set(this.#blocks);
     return [...this.#blocks];
   }
 
-  /** Later changes do not affect the result. */
+  /** Returns a copy of the values, in order. */
   values(): Value[] {
     return joinBlocks(this.#blocks);
   }
@@ -72,7 +75,7 @@ export class SortedList<Value> {
   }
 }
 
-/** Many times faster than `flat`. */
+/** Concatenates blocks. This is many times faster than `flat`. */
 export function joinBlocks<Value>(blocks: readonly (readonly Value[])[]): Value[] {
   return ([] as Value[]).concat(...blocks);
 }

@@ -1,6 +1,9 @@
 import type { Clock, Scheduler } from "@dister/types";
 
-/** Time for slices in one turn. Heartbeats and small requests wait for this long, and for the slice that exceeds it. */
+/**
+ * Milliseconds for slices of long work in one turn of the event loop. Heartbeats and small requests may wait this long, plus the
+ * slice that overruns it.
+ */
 const BUDGET_MS = 4;
 /** Tasks that can continue in one turn. */
 const TASKS_MAX = 64;
@@ -9,14 +12,17 @@ const TASKS_MAX = 64;
 export class TurnScheduler implements Scheduler {
   readonly #clock: Pick<Clock, "nowMs">;
   readonly #defer: (run: () => void) => void;
-  /** The tasks of each owner, in the order in which the owners continue. */
+  /** The waiting tasks of each owner. Owners are served in the order of the map, and move to its end when served. */
   readonly #waiting = new Map<unknown, Set<() => void>>();
   #waitingCount = 0;
-  /** End of the budget; undefined in a turn without slices. */
+  /** When this turn's budget ends; undefined until a slice runs in this turn. */
   #endMs: number | undefined;
   #isScheduled = false;
 
-  /** @param defer - runs a function after the input of this turn, and its promise callbacks before the next such function. */
+  /**
+   * @param defer - schedules a function to run after this turn's I/O. The promise callbacks that it triggers must run before the
+   * next deferred function.
+   */
   constructor(clock: Pick<Clock, "nowMs">, defer: (run: () => void) => void = (run) => void setImmediate(run)) {
     this.#clock = clock;
     this.#defer = defer;
@@ -41,7 +47,7 @@ export class TurnScheduler implements Scheduler {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
     this.#defer(() => this.#startTurn());
-    // A task does its slice between two of these callbacks.
+    // Defer one callback for each further task. Each task runs its slice before the next callback checks the budget.
     for (let task = 1; task < Math.min(this.#waitingCount, TASKS_MAX); task++) {
       this.#defer(() => {
         if (!this.isBusy) this.#take()?.();

@@ -4,7 +4,7 @@
 import { integer, list, object, when } from "../basics/shape.ts";
 import { countText } from "../basics/units.ts";
 
-/** What one version did with its requests. Only first attempts count. */
+/** Counts how one version answered its requests. Only first attempts count. */
 export interface Tally {
   readonly requests: number;
   /** Requests with a status of 500 or more, a broken connection, or no reply in time. */
@@ -17,15 +17,18 @@ export interface Tally {
   readonly latencies: readonly number[];
 }
 
-/** The counts of one proxy since its canary began to get requests, or the sum of several proxies. */
+/** The counts of one proxy since its canary began to get requests, or the sum of the counts of several proxies. */
 export interface CanaryComparison {
   readonly canary: Tally;
   readonly old: Tally;
-  /** For each factor by which the canary may fail more often, the logarithm of its likelihood ratio. */
+  /**
+   * The state of the statistical test: one log-likelihood ratio for each hypothesis that the canary fails 2, 5, 20, or 1,000
+   * times as often.
+   */
   readonly sums: readonly number[];
   /** Failed GET and HEAD requests of the canary that were repeated at an old process. */
   readonly repeated: number;
-  /** Requests that are waiting at the canary for unusually long, and may still turn out to hang. */
+  /** Requests that have been waiting at the canary for unusually long, and may still turn out to hang. */
   readonly overdue: number;
 }
 
@@ -37,7 +40,7 @@ export interface CanaryLimits {
   readonly minRequests?: number | undefined;
 }
 
-/** `doubtful`: the soak goes on. */
+/** The judgment of a change. While it is `doubtful`, the soak continues. */
 export type Verdict =
   | { readonly kind: "harmful"; readonly reason: string }
   | { readonly kind: "doubtful" | "harmless" };
@@ -47,11 +50,17 @@ export const SOAK_EXTENSION_MS = 120_000;
 
 /** The alternatives to a harmless change: the canary fails this many times more often than the old version. */
 const FACTORS = [2, 5, 20, 1_000];
-/** If failures are independent, a harmless change ever reaches an evidence of N with a probability of at most 1 / N. */
+/**
+ * Thresholds for {@link evidenceOf}. If failures are independent, the probability that a harmless change ever reaches an evidence
+ * of N is at most 1 / N.
+ */
 const EVIDENCE = { doubt: 2, strong: 20, proof: 5_000 };
-/** Replies that are no failures, but show a broken release if most replies of the canary are like that, and few of the old version. */
+/**
+ * Kinds of replies that are not failures, but indicate a broken release if they make up most replies of the canary and few of the
+ * old version.
+ */
 const SYMPTOMS = ["clientErrors", "unfinished"] as const;
-/** How many such replies prove that: at any time, and after an extended soak. */
+/** How many replies with a symptom prove harm: `proof` at any time, `strong` at the end of an extended soak. */
 const SYMPTOM_COUNTS = { proof: 10, strong: 5 };
 const VERBS = { failures: "failed", clientErrors: "got a status of 4xx", unfinished: "got no complete reply" };
 /** A median latency of this many times that of the old version, and at least this many milliseconds more, is worth a warning. */
@@ -60,7 +69,7 @@ const SLOWDOWN = { factor: 3, ms: 10 };
 const LATENCY_REPLIES_MIN = 20;
 /** The first bucket of the histogram ends at `firstMs`, and each further bucket is `growth` times as wide. */
 const BUCKETS = { firstMs: 0.25, growth: 2 ** 0.25, count: 80 };
-/** About this many failures at a canary with a quarter of the requests are proof. */
+/** The approximate number of failures that prove harm, at a canary that gets a quarter of the requests. */
 const FAILURES_FOR_PROOF = 7;
 
 const NO_REQUESTS: Tally = { requests: 0, failures: 0, clientErrors: 0, unfinished: 0, latencies: [] };
@@ -82,7 +91,7 @@ export const COMPARISON = object<CanaryComparison>({
   overdue: integer(),
 });
 
-/** Adds up the comparisons of several proxies. The sum of none is empty. */
+/** Adds up the comparisons of several proxies. An empty list gives a comparison without requests. */
 export function sumComparisons(comparisons: readonly CanaryComparison[]): CanaryComparison {
   return comparisons.reduce(
     (sum, one) => ({
@@ -97,8 +106,9 @@ export function sumComparisons(comparisons: readonly CanaryComparison[]): Canary
 }
 
 /**
- * Returns {@link CanaryComparison.sums} after one more failure. If the change is harmless, a failure is at the canary with the probability
- * of its share, whatever the traffic and the dependencies do.
+ * Returns {@link CanaryComparison.sums} after one more failure. The test rests on this: if the change is harmless, the
+ * probability that a failure occurs at the canary equals the canary's share of the requests, whatever the traffic and the
+ * dependencies do.
  * @param share - the probability with which the failed request could go to the canary.
  * @see Lindon and Malek, Anytime-Valid Inference for Multinomial Count Data, NeurIPS 2022.
  */
@@ -106,7 +116,10 @@ export function sumsAfterFailure(sums: readonly number[], isAtCanary: boolean, s
   return FACTORS.map((factor, at) => sums[at]! + Math.log((isAtCanary ? factor : 1) / (share * factor + 1 - share)));
 }
 
-/** Returns how much better a harmful change explains the failures than a harmless change. It may be read at any moment. */
+/**
+ * Returns the evidence of harm: how many times better a harmful change explains the failures than a harmless change. The test
+ * stays valid however often this is read.
+ */
 export function evidenceOf({ sums }: CanaryComparison): number {
   return sums.reduce((total, sum) => total + Math.exp(sum), 0) / FACTORS.length;
 }

@@ -1,11 +1,12 @@
-// Reads the value of a key as the environment of a program. Whatever would lose a part of the value is an error.
+// Reads the value of a key as the environment variables of a program. Input that could only be read by losing a part of it is an
+// error.
 
 import { compareText } from "../basics/compare-text.ts";
 
 /** Environment variables by name. */
 export type Variables = Readonly<Record<string, string>>;
 
-/** The variables in a value, sorted by name; or why the value is no environment. A problem never quotes a variable's value. */
+/** The variables in a value, sorted by name; or why the value is not an environment. A problem never quotes a variable's value. */
 export type Environment =
   | { readonly variables: Variables; readonly problem?: undefined }
   | { readonly variables?: undefined; readonly problem: string };
@@ -20,10 +21,10 @@ export interface EnvironmentChanges {
 /** The variable that names the code of a version. Unlike the values of other variables, its value is shown everywhere. */
 export const RELEASE_VARIABLE = "RELEASE";
 
-/** The problem of a version whose folder needs a release. */
+/** The error message for a version whose folder depends on `RELEASE`, when that variable is not set. */
 export const NO_RELEASE = 'RELEASE is not set. Deploy a release with "dister deploy"';
 
-/** In dotenv text, `place` has the offsets at which the line starts, and between which the value is written. */
+/** One variable. For dotenv text, `place` contains the offset of its line, and the offsets at which its value starts and ends. */
 type Entry = readonly [name: string, value: string, place?: readonly [line: number, from: number, to: number]];
 
 const NAME = /^[A-Za-z_][\w.-]*$/;
@@ -32,7 +33,7 @@ const BLANK_LINE = /[ \t]*(?:#[^\n]*)?(?:\n|$)/y;
 const ASSIGNMENT = /[ \t]*(?:export[ \t]+)?([A-Za-z_][\w.-]*)[ \t]*=([^\n]*)/y;
 const QUOTED = /[ \t]*(?:"((?:[^"\\]|\\[\s\S])*)"|'([^']*)'|`([^`]*)`)/y;
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", '"': '"', "\\": "\\" };
-/** A string with the colon that makes it a name, or a number. */
+/** Matches a JSON string, together with the following colon if it is a name, or a JSON number. */
 const JSON_TOKEN = /"(?:[^"\\]|\\.)*"(\s*:)?|(-?\d[\d.eE+-]*)/g;
 
 /**
@@ -56,7 +57,7 @@ export function parseEnvironment(value: string | Uint8Array): Environment {
 }
 
 /**
- * Sets variables in a valid environment, and removes those without a value. Comments, order, and the JSON form are kept.
+ * Sets variables in a valid environment, and removes those whose edit is undefined. Comments, order, and the JSON form are kept.
  * @param edits - must pass {@link variableProblem}.
  */
 export function editEnvironment(original: string, edits: ReadonlyMap<string, string | undefined>): string {
@@ -128,7 +129,7 @@ function invalid(reason: string): Environment {
   return { problem: `invalid environment: ${reason}` };
 }
 
-/** Returns a string for a problem. */
+/** Returns the variables in dotenv text, or a string that describes why the text is invalid. */
 function dotenvEntries(text: string): Entry[] | string {
   const entries: Entry[] = [];
   let at = 0;
@@ -160,7 +161,7 @@ function dotenvEntries(text: string): Entry[] | string {
   return entries;
 }
 
-/** Returns a string for a problem. */
+/** Returns the variables in a JSON object, or a string that describes why the text is invalid. */
 function jsonEntries(text: string): Entry[] | string {
   let entries: [string, unknown][];
   try {
@@ -171,7 +172,7 @@ function jsonEntries(text: string): Entry[] | string {
   if (entries.some(([name]) => !NAME.test(name))) return "it must be a JSON object whose keys are names of variables";
   const [nested] = entries.find(([, one]) => typeof one === "object") ?? [];
   if (nested !== undefined) return `${nested} must be a string, a number, or a boolean`;
-  // JSON.parse keeps only the last of two equal names, and rounds numbers.
+  // Inspect the raw text too, because JSON.parse keeps only the last of two equal names, and rounds numbers.
   const tokens = [...text.matchAll(JSON_TOKEN)];
   if (tokens.filter(([, colon]) => colon).length > entries.length) return "a variable is set twice";
   const isChanged = tokens.some(([, , number]) => number !== undefined && String(Number(number)) !== number);

@@ -6,9 +6,12 @@ export interface KvPageQuery {
   readonly after: string;
   /** Maximum number of keys. A page with large values is shorter (`LIMITS.pageBytesMax`). */
   readonly limit: number;
-  /** Of the keys with this text after the prefix, the page has only the first of each folder. */
+  /** Keys that contain this text after the prefix form folders. The page contains only the first key of each folder. */
   readonly separator?: string | undefined;
-  /** Only keys with this text, in any case, among the next `LIMITS.searchedKeysMax`. Not with `separator`. */
+  /**
+   * Only keys that contain this text, ignoring case, among the next `LIMITS.searchedKeysMax` keys. Cannot be combined with
+   * `separator`.
+   */
   readonly contains?: string | undefined;
 }
 
@@ -22,7 +25,10 @@ export interface KvPage {
 }
 
 const UTF8 = new TextEncoder();
-/** Sorts after the rest of any key: the last code point, which has four bytes, up to the longest key. */
+/**
+ * A suffix that sorts after the rest of any key: the highest code point, which takes four bytes, repeated to the length of the
+ * longest key.
+ */
 const AFTER_ALL = "\u{10FFFF}".repeat(LIMITS.keyBytesMax / 4);
 
 /** Returns a page of keys, limited by their number and size. */

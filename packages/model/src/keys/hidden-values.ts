@@ -27,7 +27,7 @@ export function isEnvironment(key: string, ...values: readonly (Value | undefine
   });
 }
 
-/** Returns a line for each variable of an environment, such as `DB_PASSWORD (hidden)`. Only the release has its value. */
+/** Returns a line for each variable of an environment, such as `DB_PASSWORD (hidden)`. Only the value of `RELEASE` is shown. */
 export function hiddenLines(key: string, value: Value): string[] {
   const { variables, problem } = parseEnvironment(textOf(key, value));
   if (problem !== undefined) return [`(hidden; ${problem})`];
@@ -36,7 +36,7 @@ export function hiddenLines(key: string, value: Value): string[] {
   );
 }
 
-/** Lists the names that were added, changed, and removed, in a line for each kind. Only the release has its values. */
+/** Lists the names that were added, changed, and removed, in one line for each kind. Only the values of `RELEASE` are shown. */
 export function changedNameLines(key: string, oldValue: Value = "", newValue: Value = ""): string[] {
   const { variables: before = {}, problem: oldProblem } = parseEnvironment(textOf(key, oldValue));
   const { variables: after, problem } = parseEnvironment(textOf(key, newValue));
@@ -52,7 +52,10 @@ export function changedNameLines(key: string, oldValue: Value = "", newValue: Va
   return lines.length > 0 ? lines : ["no variable changes"];
 }
 
-/** In valid JSON only the top level counts, so that `{"rates":{"EUR":1}}` is ordinary configuration. */
+/**
+ * Whether JSON text contains an upper-case name. In valid JSON only the top level counts, so that `{"rates":{"EUR":1}}` is
+ * ordinary configuration.
+ */
 function hasJsonVariable(text: string): boolean {
   if (!JSON_MEMBER.test(text)) return false;
   try {

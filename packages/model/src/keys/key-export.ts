@@ -1,7 +1,10 @@
 import type { KvRecord } from "@dister/types";
 import { isRolloutKey } from "./rollout.ts";
 
-/** Keys with a lease and those of rollouts belong to a running process, and would become permanent by an import. */
+/**
+ * Whether an export includes a key. Keys with a lease and the keys of rollouts are left out: they belong to a running process,
+ * and an import would make them permanent.
+ */
 export function isExported({ key, lease }: Pick<KvRecord, "key" | "lease">): boolean {
   return lease === undefined && !isRolloutKey(key);
 }

@@ -15,7 +15,7 @@ import { type CanaryComparison, COMPARISON } from "./comparison.ts";
  */
 export type ProcessState = "starting" | "serving" | "failing" | "draining" | "stopping";
 
-/** One process, or the place of one that has ended and will be started again. */
+/** One process, or the slot of a process that has ended and will be started again. */
 export interface ProcessReport {
   /** From 1 to `--count`. A process has the number of the process that it replaces, so two can have the same number for a moment. */
   readonly number: number;
@@ -24,17 +24,20 @@ export interface ProcessReport {
   /** During a rollout: a `canary` runs the trial beside the old processes, and a `standby` is an old process that is kept for an undo. */
   readonly role?: "canary" | "standby" | undefined;
   readonly pid?: number | undefined;
-  /** For people, such as `v7` or `trial`. It contains no values of the environment. */
+  /** The version for display, such as `v7` or `trial`. It contains no values of the environment. */
   readonly version?: string | undefined;
   /** The value of the variable `RELEASE`. */
   readonly release?: string | undefined;
   /** The working directory, with links resolved. */
   readonly folder?: string | undefined;
-  /** ISO 8601, by the clock of its machine. */
+  /** When the process started: ISO 8601, by the clock of its machine. */
   readonly startedAt?: string | undefined;
   /** Why the check fails, for a `failing` process. */
   readonly output?: string | undefined;
-  /** How often a process with this number has failed and was started again since the start of `dister run`. Changes do not count. */
+  /**
+   * How often a process with this number has failed and was restarted since `dister run` started. Replacements by a new version
+   * do not count.
+   */
   readonly restarts: number;
   /** The last failure of a process with this number. `reason` reads like `exited with code 1`; `at` is ISO 8601. */
   readonly lastEnd?: { readonly reason: string; readonly at: string } | undefined;
@@ -42,7 +45,7 @@ export interface ProcessReport {
 
 /** The value of the key {@link reportKey}. */
 export interface InstanceReport {
-  /** Sorted by number, and the oldest first. */
+  /** The processes, sorted by number and then by age, oldest first. */
   readonly processes: readonly ProcessReport[];
   /** Present while the instance takes part in a rollout. */
   readonly trial?: TrialReport | undefined;
@@ -52,7 +55,7 @@ export interface InstanceReport {
 export interface TrialReport {
   /** The id of the rollout. */
   readonly id: LogId;
-  /** Present from the start of the comparison, and updated about once a second. */
+  /** The request counts of the canary and the old version. Present once the comparison starts, and updated about once a second. */
   readonly comparison?: CanaryComparison | undefined;
   /** A second port of the proxy, which reaches only the processes of the trial. It is open only if the trial asks for it. */
   readonly previewPort?: number | undefined;
@@ -90,7 +93,7 @@ export const OUTPUT = list(
   OUTPUT_LIMITS.lineCount,
 );
 
-/** More than the old and the new processes of the highest `--count`. */
+/** The most processes that are read from a report. It exceeds the old and new processes together at the highest `--count`. */
 const PROCESSES_MAX = 1_000;
 
 const PROCESS = object<ProcessReport>({

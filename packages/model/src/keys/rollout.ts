@@ -20,7 +20,7 @@ import { type CanaryComparison, COMPARISON } from "./comparison.ts";
 import type { EnvironmentChanges } from "./environment.ts";
 import { OUTPUT, reportsPrefix } from "./process-report.ts";
 
-/** A value on trial, in the key {@link trialKey}. It ends with the lease of its rollout. */
+/** A value that a rollout is trying, stored in the key {@link trialKey}. The key is deleted when the rollout's lease ends. */
 export interface Trial {
   /** The id of the rollout. */
   readonly id: LogId;
@@ -45,7 +45,10 @@ export const TRIAL_STEPS = ["fetch", "start", "compare", "switch"] as const;
 
 /** What a proxy needs to know to compare a canary with the old version. */
 export interface CanaryRules {
-  /** Milliseconds without the headers of a reply after which a request hangs. A proxy allows more if the old version needs more. */
+  /**
+   * Milliseconds without the headers of a reply after which a request counts as hanging. A proxy allows more if the old version
+   * is slower.
+   */
   readonly replyTimeoutMs: number;
   /** Further statuses that count as failures, such as `429` or `4xx`. */
   readonly failOn: readonly string[];
@@ -62,15 +65,20 @@ export interface ConfigReport {
   readonly version?: number | undefined;
   /** The id of the trial in use. `dister run` reports it once all its processes pass with the trial. */
   readonly trial?: LogId | undefined;
-  /** A trial that the instance has not switched to, and the last step that it has completed. It has none while it fetches. */
+  /**
+   * A trial that the instance is preparing but has not switched to, with the last completed step. `step` is absent while it still
+   * fetches the release.
+   */
   readonly prepared?: { readonly trial: LogId; readonly step?: TrialStep | undefined } | undefined;
-  /** `dister run` reads the key as an environment, or as its restarts. Absent for `config()`. */
+  /**
+   * True if the report comes from `dister run`, which follows the key as its environment or for restarts. Absent for `config()`.
+   */
   readonly isSupervised?: true | undefined;
   /** The folder of the program depends on the variable `RELEASE`. */
   readonly usesRelease?: true | undefined;
   /** The instance can run a canary: its program speaks HTTP, and may run twice. */
   readonly canCompare?: true | undefined;
-  /** A trial or a stored version that it cannot use. */
+  /** A trial or a stored version that the instance cannot use, with the reason. */
   readonly refused?: Refusal | undefined;
   /** `dister run` is replacing its processes with another version. */
   readonly isChanging?: true | undefined;
@@ -83,8 +91,10 @@ export interface Refusal extends Pick<ConfigReport, "version" | "trial"> {
 }
 
 /**
- * Only `done` has written the key. `failed`: an instance or the verification has failed. `conflict`: the key was written by
- * someone else. `interrupted`: the process of the rollout has died, or lost the cluster.
+ * The status of a rollout. Only a rollout that is `done` has written the key.
+ * - `failed`: an instance or the verification has failed.
+ * - `conflict`: someone else has written the key.
+ * - `interrupted`: the process of the rollout has died, or lost the cluster.
  */
 export type RolloutStatus = "running" | "done" | "failed" | "aborted" | "conflict" | "interrupted";
 
@@ -93,27 +103,27 @@ export interface Rollout {
   /** The fencing token of its lock. */
   readonly id: LogId;
   readonly service: string;
-  /** Absent for a restart. */
+  /** The key that is rolled out; absent for a restart. */
   readonly key?: string | undefined;
   readonly message?: string | undefined;
   /** Name of the client that runs it. */
   readonly startedBy: string;
-  /** ISO 8601, by the clock of that client. */
+  /** When the rollout started: ISO 8601, by the clock of the client that runs it. */
   readonly startedAt: string;
   readonly updatedAt: string;
   readonly status: RolloutStatus;
-  /** The step of the last stage that has begun: the present one, or the one in which the rollout has ended. */
+  /** What the latest stage is doing, or was doing when the rollout ended. */
   readonly phase: "changing" | "soaking" | "verifying";
   readonly soakMs: number;
   readonly stages: readonly RolloutStage[];
-  /** Why it has not ended as `done`. */
+  /** Why the rollout has not ended as `done`. */
   readonly failure?: RolloutFailure | undefined;
   /** For an environment: the names of the variables that change, and the release of the new value. */
   readonly changes?: EnvironmentChanges | undefined;
   readonly release?: string | undefined;
-  /** After `done`: the `version` of the key that it has stored. */
+  /** After `done`: the `version` of the key that the rollout has stored. */
   readonly version?: number | undefined;
-  /** What all canaries had seen when this record was written. The reports of the instances have the live counts. */
+  /** The request counts of all canaries when this record was written. The reports of the instances contain the live counts. */
   readonly comparison?: CanaryComparison | undefined;
   /** What the user should know although it did not fail the rollout, such as too little traffic, or a machine that was skipped. */
   readonly warnings?: readonly string[] | undefined;
@@ -153,9 +163,9 @@ const TRIAL_SUFFIX = "@trial";
 const ROLLOUT_SUFFIX = "@rollout";
 const HISTORY_SUFFIX = "@history";
 const RESTART_SUFFIX = "@restart";
-/** Start of the names of reports in `meta`; a number follows. */
+/** The prefix of the names under which reports are stored in `meta`. A number follows it. */
 const REPORT_META = "dister.config.";
-/** Of a value in `meta`. */
+/** The longest report, which is the longest value that `meta` allows. */
 const REPORT_CHARS_MAX = 1_024;
 /** The most stages, warnings, or names of variables that are read from a {@link Rollout}. */
 const ITEMS_MAX = 1_000;
@@ -217,12 +227,18 @@ const TRIAL = object<Trial>({
   ),
 });
 
-/** It starts with the key, so that every rule that allows to read the key also allows to read the trial. */
+/**
+ * Returns the key of the {@link Trial} for a key. It starts with that key, so every rule that allows reading the key also allows
+ * reading the trial.
+ */
 export function trialKey(key: string): string {
   return key + TRIAL_SUFFIX;
 }
 
-/** A restart is a rollout of this key, which `dister run` follows. Its value is the id of the last restart that was completed. */
+/**
+ * Returns the key through which a service is restarted: a restart is a rollout of this key, which `dister run` follows. Its value
+ * is the id of the last completed restart.
+ */
 export function restartKey(service: string): string {
   return `${service}/${RESTART_SUFFIX}`;
 }
@@ -232,7 +248,10 @@ export function rolloutKey(service: string): string {
   return `${service}/${ROLLOUT_SUFFIX}`;
 }
 
-/** Each {@link Rollout} is written to this key once, when it has ended. The versions of the key are therefore the latest rollouts. */
+/**
+ * Returns the key to which each {@link Rollout} is written once, when it has ended. The versions of that key are therefore the
+ * latest rollouts.
+ */
 export function rolloutHistoryKey(service: string): string {
   return `${service}/${HISTORY_SUFFIX}`;
 }
@@ -243,23 +262,23 @@ export function isRolloutKey(key: string): boolean {
   return isNamed || key.endsWith(TRIAL_SUFFIX) || key.includes(reportsPrefix(""));
 }
 
-/** Returns undefined for anything else, because any writer can set these keys. */
+/** Parses a trial. Returns undefined if it is invalid, because any writer can set these keys. */
 export function parseTrial(json: unknown): Trial | undefined {
   return parse(TRIAL, json);
 }
 
-/** Returns how far one start of an instance is to go with a trial, or undefined if it takes no part yet. */
+/** Returns the step that a trial asks of the instance with this start id, or undefined if the instance takes no part yet. */
 export function trialStep({ startIds, steps }: Trial, startId: string): TrialStep | undefined {
   return startIds.includes(startId) ? "switch" : TRIAL_STEPS.find((step) => step === steps?.[startId]);
 }
 
-/** Returns the trial in the text of a {@link trialKey} if it has chosen this start of an instance. */
+/** Parses the value of a {@link trialKey}, and returns the trial if it asks the instance with this start id to switch. */
 export function chosenTrial(text: unknown, startId: string): Trial | undefined {
   const trial = parseTrial(text);
   return trial?.startIds.includes(startId) ? trial : undefined;
 }
 
-/** Returns undefined for anything else, and for a record that names another service than the one that it is stored under. */
+/** Parses the record of a rollout. Returns undefined if it is invalid, or names a different service than it is stored under. */
 export function parseRollout(json: unknown, service: string): Rollout | undefined {
   const rollout = parse(ROLLOUT, json);
   return rollout?.service === service ? rollout : undefined;
@@ -270,7 +289,7 @@ export function currentStage({ stages }: Rollout): number {
   return stages.findLastIndex(({ instances }) => instances !== undefined);
 }
 
-/** Returns the `meta` for reports. A reason is shortened to fit. */
+/** Encodes reports as entries for the `meta` of an instance. The reason of a refusal is shortened to fit. */
 export function reportsMeta(reports: readonly ConfigReport[]): Record<string, string> {
   return Object.fromEntries(reports.map((report, at) => [REPORT_META + (at + 1), encodeReport(report)]));
 }
@@ -289,7 +308,7 @@ export function servicesFollowing(key: string, services: readonly ReportingServi
   return services.filter(({ instances }) => instances.some(isFollowing)).map(({ name }) => name);
 }
 
-/** @throws DisterError `DISTER_ERR_INVALID` for a key that leaves no room in a report. */
+/** @throws DisterError `DISTER_ERR_INVALID` if the key is too long to fit into a report. */
 export function assertReportable(key: string): void {
   const [got, charsMax] = [JSON.stringify(key).length - 2, REPORT_CHARS_MAX / 2];
   if (got <= charsMax) return;

@@ -12,7 +12,7 @@ export interface RunInstance {
   readonly service: string;
   readonly id: string;
   readonly host: string;
-  /** Null for a worker. */
+  /** Null for a background worker, which does not listen on any port. */
   readonly port: number | null;
   readonly startId: string;
   /** The path of the socket; absent if `dister run` could not open it. */
@@ -22,7 +22,7 @@ export interface RunInstance {
 /** Which value of a key one `config()` uses. */
 export type ConfigUse = Pick<ConfigReport, "key" | "version" | "trial" | "refused">;
 
-/** Returns undefined for anything else. Drops unknown fields. */
+/** Parses one line from the socket, and drops unknown fields. Returns undefined if the line is invalid. */
 export function parseConfigUse(line: string): ConfigUse | undefined {
   return parse((value) => {
     const use = object<ConfigUse>(USE_FIELDS)(value);

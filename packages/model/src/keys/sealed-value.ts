@@ -12,7 +12,10 @@ export interface SealedValue {
   readonly ciphertext: string;
 }
 
-/** Returns undefined for a plain value. A damaged ciphertext still counts as sealed, so that no program gets it as its password. */
+/**
+ * Splits a sealed value into its parts; undefined for a plain value. A damaged ciphertext still counts as sealed, so that it is
+ * never passed to a program as its password.
+ */
 export function parseSealed(value: string): SealedValue | undefined {
   const [, keyId, ciphertext = ""] = SEALED.exec(value) ?? [];
   return keyId === undefined ? undefined : { keyId, ciphertext };
@@ -26,7 +29,7 @@ export function isSealed(value: string): boolean {
   return SEALED.test(value);
 }
 
-/** Returns the names of the sealed variables that a change gives a plain value. */
+/** Returns the names of the variables that were sealed before a change, and are plain text after it. */
 export function unsealedNames(before: Variables, after: Variables): string[] {
   return Object.keys(before).filter(
     (name) => isSealed(before[name]!) && Object.hasOwn(after, name) && !isSealed(after[name]!),
@@ -47,8 +50,8 @@ export function keypairsOf(keys: readonly string[]): string[] {
 }
 
 /**
- * Returns the key that stores the public keys of a key pair: the current one, and then the old ones, a line each. A rule that allows
- * writing `NAME/env` does not cover it.
+ * Returns the key that stores the public keys of a key pair, one per line: first the current key, then the old keys. A rule that
+ * allows writing `NAME/env` does not cover it.
  */
 export function publicKeyKey(keypair: string): string {
   return `${keypair}/@public-key`;

@@ -1,4 +1,5 @@
-// How the catalog of Consul follows from machines, services, and instances; shared by its HTTP API and DNS (docs/reference/consul.md).
+// Derives Consul's catalog from dister's machines, services, and instances. The Consul API and DNS share it
+// (docs/reference/consul.md).
 
 import {
   type Backend,
@@ -20,24 +21,30 @@ export const NODES_SCOPE = "consul.";
 /** The service that lists the servers. It is not stored, and a registered one of this name replaces it. */
 export const SERVERS_SERVICE = "consul";
 
-/** Names in `meta` for the fields that only Consul has. Its own names have no dots. */
+/**
+ * The names in `meta` under which Consul-only fields are stored. They cannot collide with Consul's own metadata, whose names
+ * contain no dots.
+ */
 export const CATALOG_META = Object.freeze({
   prefix: "consul.",
-  /** The name of the service as it was registered, if dister has another one. */
+  /** The name under which the service was registered in Consul, if its name in dister differs. */
   name: "consul.name",
   node: "consul.node",
   nodeId: "consul.node-id",
   warningWeight: "consul.warning-weight",
-  /** Present if a fixed check has a warning. */
+  /** Present if a fixed check, which only has a registered status, is in the state `warning`. */
   warning: "consul.warning",
-  /** Present if the host is that of the node. */
+  /** Present if the instance's host was taken from the address of its node. */
   nodeAddress: "consul.node-address",
   tagOverride: "consul.tag-override",
   taggedAddresses: "consul.tagged-addresses",
   reason: "consul.maintenance-reason",
-  /** Present in what an agent has from service files: their names, and a digest of the definition. */
+  /** Present in instances that an agent has read from service files: the file names, and a digest of the definition. */
   file: "consul.file",
-  /** Followed by a number: a check that only has a registered status. */
+  /**
+   * A prefix, followed by a number. Each such entry stores a fixed check: a check that never runs, and only has a registered
+   * status.
+   */
   fixedCheck: "consul.check.",
 } as const);
 
@@ -51,7 +58,7 @@ export interface CatalogNode {
   readonly checks?: { readonly service: Service; readonly instance: ServiceInstance } | undefined;
 }
 
-/** Ids of Consul can have spaces, those of dister cannot. */
+/** Escapes an id from Consul. Consul's ids may contain spaces, and dister's may not. */
 export function escapedId(id: string): string {
   return id.replaceAll(/[ %@]/g, encodeURIComponent);
 }
@@ -66,7 +73,7 @@ export function nodeNameOf(instance: ServiceNode): string {
   return instance.meta?.[CATALOG_META.node] ?? instanceAddress(instance).host ?? "";
 }
 
-/** The metadata of the application. */
+/** Returns the application's own metadata, without the entries that store Consul-only fields. */
 export function publicMeta(record: Pick<ServiceNode, "meta"> | undefined): Record<string, string> {
   const entries = Object.entries(record?.meta ?? {});
   return Object.fromEntries(entries.filter(([name]) => !name.startsWith(CATALOG_META.prefix)));
@@ -77,14 +84,14 @@ export function weightsOf({ priority, meta }: ServiceNode): { passing: number; w
   return { passing: Number(priority), warning: Number(/^\d{1,7}$/.test(warning) ? warning : priority) };
 }
 
-/** The members and the machines at one moment. Names are case-insensitive. */
+/** The nodes of Consul's catalog at one moment: the members and the machines. Names are case-insensitive. */
 export class CatalogNodes {
   readonly #members: readonly Member[];
   readonly #machines: readonly PublicMachine[];
   readonly #service: Service | undefined;
   readonly #byName = new Map<string, CatalogNode>();
 
-  /** Returns the current nodes: `known` if they are unchanged. */
+  /** Returns the current nodes. If nothing has changed, it returns `known` again. */
   static of(
     backend: Pick<Backend, "members"> & { state: Pick<Backend["state"], "service" | "machines"> },
     known?: CatalogNodes,
@@ -119,12 +126,12 @@ export class CatalogNodes {
     return this.#byName.get(name.toLowerCase());
   }
 
-  /** The node of an instance; an unknown one has the address of the instance. */
+  /** Returns the node of an instance. If that node is not in the catalog, it makes one up with the address of the instance. */
   nodeOf(instance: ServiceNode): CatalogNode {
     return this.get(nodeNameOf(instance)) ?? impliedBy(instance);
   }
 
-  /** {@link SERVERS_SERVICE}, with the port of Raft as in Consul. */
+  /** Builds the service {@link SERVERS_SERVICE}. As in Consul, each server is listed with its Raft port. */
   servers(): Service {
     const node = this.#members.filter(({ role }) => role === ROLE.server).map(serverInstance);
     const indexes = { definedIndex: 1, modifyIndex: 1, nextPosition: node.length };

@@ -1,10 +1,13 @@
 import { REDACTED, type ServiceNode, type ServiceType } from "@dister/types";
 
-/** Fields of an instance or a check that can have a secret, which replies, events, backups, and log lines never include. */
+/**
+ * The fields of an instance or a check that may contain a secret. Replies, events, backups, and log lines never include these
+ * secrets.
+ */
 export const SECRET_NODE_FIELDS = Object.freeze(["pass", "headers", "body", "url"] as const);
 
 /**
- * Splits the value of a field into its public start and its secret rest; undefined if it has no secret. Of a URL, the query
+ * Splits the value of a field into its public start and its secret rest; undefined if it contains no secret. In a URL, the query
  * and the fragment are secret.
  */
 export function splitSecret(field: string, value: unknown): { start: string; secret: string } | undefined {
@@ -14,7 +17,7 @@ export function splitSecret(field: string, value: unknown): { start: string; sec
   return at === 0 ? undefined : { start: value.slice(0, at), secret: value.slice(at) };
 }
 
-/** The value of a field with stars for its secret. */
+/** Returns the value of a field, with its secret part replaced by stars. */
 export function redactField<T>(field: string, value: T): T | string {
   const parts = splitSecret(field, value);
   return parts === undefined ? value : parts.start + REDACTED;
@@ -26,8 +29,8 @@ export function isRedacted(field: string, value: unknown): boolean {
 }
 
 /**
- * The target that receives the secrets of a check. A stored secret can only replace a redacted one for the same target.
- * Loopback addresses are different targets on each member and agent.
+ * Identifies the target that receives the secrets of a check. A registration with `******` keeps the stored secret only if the
+ * target is unchanged. A loopback address is a different target on each member and agent.
  */
 export function secretAudience(type: ServiceType, node: Partial<ServiceNode>): string {
   const { host, port, url, user, script, tls, verify, method, member, agent } = node;

@@ -1,4 +1,4 @@
-// The rules of machines: which instances are on a machine, and which agent may have it (docs/guides/agents.md).
+// The rules for machines: which instances are on a machine, and which agent may own it (docs/guides/agents.md).
 
 import {
   type AgentClaim,
@@ -18,7 +18,11 @@ export function isAway(machine: PublicMachine | undefined): boolean {
   return machine?.awaySinceMs !== undefined;
 }
 
-/** Whether a machine has been away for so long that it is removed. A drained machine is expected back. @param nowMs - log time. */
+/**
+ * Whether a machine has been away for so long that it is removed. A drained machine is never removed, because it is expected
+ * back.
+ * @param nowMs - log time.
+ */
 export function isMachineForgotten({ awaySinceMs, mode }: Machine, nowMs: number): boolean {
   return awaySinceMs !== undefined && mode === "active" && nowMs - awaySinceMs >= AWAY_FORGET_MS;
 }
@@ -28,7 +32,10 @@ export function isOfAgent({ agent }: Pick<ServiceNode, "agent">, machine: Machin
   return agent !== undefined && agent === machine?.agent;
 }
 
-/** An instance is on each machine whose {@link machineKeys} include this key. Several nodes can share an address. */
+/**
+ * Returns the key that ties an instance to machines: the instance is on each machine whose {@link machineKeys} include it. There
+ * may be several, because nodes can share an address.
+ */
 export function machineKeyOf(instance: ServiceNode): string {
   const { agent, member, local, meta } = instance;
   const node = meta?.[CATALOG_META.node];
@@ -37,26 +44,32 @@ export function machineKeyOf(instance: ServiceNode): string {
   return `alias ${member ?? local ?? instanceAddress(instance).host}`;
 }
 
-/** See {@link machineKeyOf}. */
+/** Returns the keys by which instances are matched to a machine. See {@link machineKeyOf}. */
 export function machineKeys({ name, agent, aliases }: Pick<Machine, "name" | "agent" | "aliases">): string[] {
   const keys = [`name ${name.toLowerCase()}`, ...aliases.map((alias) => `alias ${alias}`)];
   return agent === undefined ? keys : [`agent ${agent}`, ...keys];
 }
 
-/** The address that the machine of an agent had before the one in its claim; undefined if no instance can be left there. */
+/**
+ * Returns the address that an agent's machine had before the address in its claim. Undefined if no instance can still be
+ * registered there.
+ */
 export function previousAddress({ agent, address }: AgentClaim, machine: Machine | undefined): string | undefined {
   if (machine?.agent !== agent) return undefined;
   return machine.address === address ? machine.formerAddress : machine.address;
 }
 
-/** The machine of a member. @param resolved - its IP addresses, if its address is a host name. */
+/**
+ * Returns the address and the aliases of a member's machine.
+ * @param resolved - its IP addresses, if its address is a host name.
+ */
 export function memberMachine(member: Member, resolved: readonly string[] = []): Pick<Machine, "address" | "aliases"> {
   const { host } = member.address;
   return { address: host, aliases: [...new Set([member.id, host, ...resolved])] };
 }
 
 /**
- * Returns why an agent cannot have the machine with its name, or undefined if it can.
+ * Returns why an agent cannot take over the machine record with its name, or undefined if it can.
  * @param lease - the lease of that machine.
  * @param caller - the name of the agent's token.
  */
@@ -88,8 +101,10 @@ export function joinConflict(
 /** Whether a claim comes from the agent that last joined, possibly after a restart or a reboot, and not from a copy. */
 function isSameAgent({ place, aliases, address, knownAddress }: AgentClaim, machine: Machine): boolean {
   if (place.folder !== machine.place?.folder) return false;
-  // Two running machines cannot have the same address, so this is a reboot.
+  // The boot id has changed. If an address is still the same, this is a reboot, because two running machines cannot share an
+  // address.
   if (place.boot !== machine.place.boot) return aliases.some((alias) => machine.aliases.includes(alias));
-  // A snapshot of a running machine copies even the place. Only one of the two may change the address, or they would take turns.
+  // A clone of a running machine has even the same folder and boot id. Only one of the two may change the address, or they would
+  // keep overwriting each other.
   return address === machine.address || (knownAddress ?? machine.address) === machine.address;
 }

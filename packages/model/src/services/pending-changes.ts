@@ -1,11 +1,14 @@
 import type { InstanceChange, ServiceChange, ServiceRecord } from "@dister/types";
 
-/** After more changes, the reader starts again: that limits their memory, and costs a few instances for each. */
+/**
+ * The most changes that are kept. Beyond it, the reader rereads all instances, which limits memory and costs only a few instances
+ * per change.
+ */
 const CHANGES_MAX = 1_000;
 
 /** The changes of a service since the last use of something that is derived from its instances, such as a balancer. */
 export class PendingChanges {
-  /** The version of the service that the changes lead to; 0 for none. */
+  /** The `modifyIndex` of the service after the collected changes; 0 if the reader must reread all instances. */
   #modifyIndex = 0;
   #changes: InstanceChange[] = [];
 
@@ -20,8 +23,8 @@ export class PendingChanges {
   }
 
   /**
-   * Returns the changes from the service of the last call to this one, oldest first. Instances keep their places, and new ones
-   * are last. Undefined: the caller must read all instances.
+   * Returns the changes since the previous call, oldest first. In them, instances keep their order, and new instances come last.
+   * Returns undefined if the caller must read all instances instead.
    */
   take({ modifyIndex }: ServiceRecord): readonly InstanceChange[] | undefined {
     const changes = modifyIndex === this.#modifyIndex ? this.#changes : undefined;

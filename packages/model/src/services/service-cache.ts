@@ -15,15 +15,15 @@ interface Entry<Value> {
 }
 
 /**
- * What a node derives from the instances of services, such as balancers. A value catches up with the changes at its next use.
- * Until then it retains the instances that they replaced, so these count too. Beyond `LIMITS.serviceCacheBytesMax`, the least
- * recently used values are removed.
+ * Caches values that a node derives from the instances of services, such as balancers. A value catches up with changes at its
+ * next use. Until then it keeps the replaced instances in memory, so they count towards its size. Beyond
+ * `LIMITS.serviceCacheBytesMax`, the least recently used values are removed.
  */
 export class ServiceCache<Value> {
   readonly #sizeOf: (value: Value) => number;
-  /** By the name of the service, and by variant. */
+  /** The entries, by service name and then by variant. */
   readonly #entries = new Map<string, Map<string, Entry<Value>>>();
-  /** Least recently used first. */
+  /** All entries, least recently used first. */
   readonly #byUse = new Set<Entry<Value>>();
   #bytes = 0;
 
@@ -32,7 +32,10 @@ export class ServiceCache<Value> {
     this.#sizeOf = sizeOf;
   }
 
-  /** @param update - returns the current value. It gets the last one, and the changes as from {@link PendingChanges.take}. */
+  /**
+   * Returns the up-to-date value for a service and a variant.
+   * @param update - computes the current value from the previous value and the changes that {@link PendingChanges.take} returns.
+   */
   use(
     service: ServiceRecord,
     variant: string,
@@ -61,12 +64,15 @@ export class ServiceCache<Value> {
     }
   }
 
-  /** Least recently used first. */
+  /** Returns the cached variants of a service, least recently used first. */
   variants(name: string): string[] {
     return [...(this.#entries.get(name)?.keys() ?? [])];
   }
 
-  /** @param variants - default: all. */
+  /**
+   * Removes cached values of a service.
+   * @param variants - default: all.
+   */
   delete(name: string, variants = this.variants(name)): void {
     for (const variant of variants) this.#remove(this.#entries.get(name)!.get(variant)!);
   }

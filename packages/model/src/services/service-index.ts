@@ -30,7 +30,7 @@ export class ServiceIndex {
     ];
   }
 
-  /** Sorted by name. */
+  /** Returns the services that have an instance with this key, sorted by name. */
   get(key: string): Service[] {
     const ids = this.#ids.get(key);
     if (ids === undefined) return [];
@@ -38,7 +38,10 @@ export class ServiceIndex {
     return [...ids.keys()].sort().flatMap((name) => this.#state.service(name) ?? []);
   }
 
-  /** The instances that have both keys, sorted by service. Reads only those of the rarer key in each service. */
+  /**
+   * Returns the instances that have both keys, sorted by service. In each service, it scans only the instances with the rarer
+   * key.
+   */
   instances(key: string, other = key): InstanceName[] {
     return [...(this.#ids.get(key)?.keys() ?? [])].sort().flatMap((service) => {
       const [some, others] = [key, other].map((one) => this.#ids.get(one)?.get(service) ?? new Set<string>());

@@ -6,7 +6,10 @@ import { joinBlocks, SortedList } from "../basics/sorted-list.ts";
 export class ServiceState {
   #record: ServiceRecord;
   readonly #instances = new Map<string, ServiceInstance>();
-  /** Two instances can have the same position while a registration reorders them. */
+  /**
+   * The instances by position, and then by id, because two instances can have the same position while a registration reorders
+   * them.
+   */
   readonly #sorted = new SortedList<ServiceInstance>((a, b) => a.position - b.position || compareText(a.id, b.id));
   #whole: Service | undefined;
 
@@ -23,18 +26,23 @@ export class ServiceState {
     this.#whole = undefined;
   }
 
-  /** By id, in no defined order. */
+  /** The instances by id, in no particular order. */
   get instances(): ReadonlyMap<string, ServiceInstance> {
     return this.#instances;
   }
 
-  /** The form for readers, which later changes do not affect. Only the first use of `node` takes time for each instance. */
+  /**
+   * The service with its instances, as a snapshot that later changes do not affect. Its list `node` is built at the first access.
+   */
   get whole(): Service {
     this.#whole ??= withInstances(this.#record, this.#sorted.frozen());
     return this.#whole;
   }
 
-  /** @param instance - undefined removes it. */
+  /**
+   * Adds, replaces, or removes an instance.
+   * @param instance - undefined removes it.
+   */
   replace(id: string, instance: ServiceInstance | undefined): void {
     const old = this.#instances.get(id);
     this.#whole = undefined;
@@ -48,7 +56,7 @@ export class ServiceState {
 }
 
 function withInstances(record: ServiceRecord, blocks: readonly (readonly ServiceInstance[])[]): Service {
-  // An object with a getter is larger and slower, and most services are small.
+  // Skip the lazy getter for a small service, which most services are: an object with a getter is larger and slower.
   if (blocks.length === 1) return { ...record, node: blocks[0]! };
   let node: readonly ServiceInstance[] | undefined;
   return {

@@ -21,7 +21,7 @@ import {
 } from "@dister/types";
 import { redactNode } from "./check-secrets.ts";
 
-/** Unique among all services, whose names contain no slash. */
+/** Returns a key for an instance that is unique across all services, because the name of a service contains no slash. */
 export function instanceKey({ service, id }: InstanceName): string {
   return `${service}/${id}`;
 }
@@ -49,7 +49,10 @@ export function listed(service: Service | undefined): Service | undefined {
   return node.length > 0 || hasSettings(service) ? { ...service, node } : undefined;
 }
 
-/** Whether DNS, the Consul API, and the targets for Prometheus include an instance. Their answers are the same for all machines. */
+/**
+ * Whether DNS, the Consul API, and the targets for Prometheus include an instance. They give all machines the same answer, so
+ * they leave out local instances, and also absent ones.
+ */
 export function isAdvertised(instance: ServiceInstance): boolean {
   return instance.local === undefined && !isAbsent(instance);
 }
@@ -68,7 +71,10 @@ export function isHealthy({ mode, status }: Pick<ServiceInstance, "mode" | "stat
   return mode === "active" && status === 1;
 }
 
-/** Whether an instance can be chosen: it is healthy, or mass-failure protection retains it. Only for choosing. */
+/**
+ * Whether an instance can be chosen: it is healthy, or mass-failure protection keeps it in use. Use it only for balancing, not to
+ * report health.
+ */
 export function isAvailable(instance: Pick<ServiceInstance, "mode" | "status" | "retained">): boolean {
   return isHealthy(instance) || (instance.mode === "active" && instance.retained);
 }
@@ -81,7 +87,10 @@ export function isLastResort({
   return mode === "active" && lastResortUntilMs !== undefined;
 }
 
-/** @param nowMs - log time. */
+/**
+ * Whether the time in which an instance may serve as a last resort has ended.
+ * @param nowMs - log time.
+ */
 export function isLastResortOver({ lastResortUntilMs }: ServiceInstance, nowMs: number): boolean {
   return lastResortUntilMs !== undefined && lastResortUntilMs <= nowMs;
 }
@@ -94,11 +103,14 @@ export function worstStatus(checks: readonly { readonly status: CheckStatus }[])
   return CHECK_STATUSES.findLast((one) => checks.some(({ status }) => status === one)) ?? "unknown";
 }
 
-/** Whether a lease can continue. A check without a result does not end it. */
+/**
+ * Whether an instance is healthy enough for a lease that depends on it to continue. A check without a result does not end the
+ * lease.
+ */
 export function isDependencyMet({ check }: LeaseDependency, instance: ServiceInstance | undefined): boolean {
   if (instance === undefined || isAbsent(instance)) return false;
   if (check === undefined) return instance.status === 1;
-  // An agent that is away has lost the results of its probes.
+  // If the agent is away, the results of its checks are lost, so `unknown` counts as failing too.
   const failing = instance.away ? ["critical", "unknown"] : ["critical"];
   return instance.checkStates.some(({ id, status }) => id === check && !failing.includes(status));
 }
@@ -157,7 +169,7 @@ export function isForgotten(
   return nowMs - statusChangedAtMs >= Number(forget);
 }
 
-/** Whether {@link isForgotten} or {@link isLastResortOver} can select one of these instances of a service later. */
+/** Whether one of these instances will need cleaning up later, by {@link isForgotten} or {@link isLastResortOver}. */
 export function forgets(service: Service, instances = service.node): boolean {
   return instances.some(
     (one) => one.lastResortUntilMs !== undefined || isForgotten(one, service, Number.POSITIVE_INFINITY),
@@ -196,7 +208,7 @@ export function viewInstance(instance: ServiceInstance): InstanceView {
     installed,
     ...node
   } = redactNode(instance);
-  // A spread with further fields is slower, and a listing has thousands.
+  // `Object.assign` is faster than a spread with further fields, which matters in a listing of thousands of instances.
   return Object.assign(
     withNumbers(node),
     checks && { checks: checks.map((check) => withNumbers({ ...check })) },
@@ -239,7 +251,7 @@ export function viewSettings(record: ServiceRecord): SettingsView {
   );
 }
 
-/** Converts in place. */
+/** Converts the fields that are stored as text to numbers, in place. */
 function withNumbers<T extends object>(definition: T): WithNumbers<T> {
   const shown = definition as Record<string, unknown>;
   for (const field of NUMBER_FIELDS) if (shown[field] !== undefined) shown[field] = Number(shown[field]);
@@ -248,7 +260,10 @@ function withNumbers<T extends object>(definition: T): WithNumbers<T> {
 
 const TIMING_FIELDS: ReadonlySet<string> = new Set(["interval", "timeout", "rise", "fall", "jitter"]);
 
-/** Identifies what is checked, independent of timing and of the order of fields: while it is equal, results remain valid. */
+/**
+ * Returns a string that identifies what the checks of an instance test, ignoring timing and the order of fields. Check results
+ * stay valid as long as it does not change.
+ */
 export function nodeIdentity(service: Pick<ServiceConfig, "type">, instance: ServiceNode): string {
   const targets = checksOf(service, instance).map((check) =>
     Object.entries(check)

@@ -6,14 +6,14 @@ export interface Cursor {
   readonly cluster: ClusterId | undefined;
 }
 
-/** Memory for changes whose consumers are busy, in estimated bytes. Watches can share it. */
+/** A memory budget, in estimated bytes, for changes that wait for busy consumers. Several watches can share one budget. */
 export interface QueueRoom {
   /** Returns false, and takes nothing, if the bytes do not fit. */
   take(bytes: number): boolean;
   release(bytes: number): void;
 }
 
-/** A room of its own for one watch. */
+/** Creates a budget for a single watch. */
 export function queueRoom(bytesMax: number): QueueRoom {
   let usedBytes = 0;
   return {
@@ -31,21 +31,27 @@ export function queueRoom(bytesMax: number): QueueRoom {
 /** Requests the changes after a cursor, and waits for the next one unless `isImmediate`. */
 type Poll = (cursor: Cursor, isImmediate: boolean) => Promise<WatchChanges>;
 
-/** Estimated memory of the event of a key without its texts, and of a field of other events. */
+/** Estimated memory of a key's event, not counting its strings. `FIELD_BYTES` is the same for each field of other events. */
 const KEY_EVENT_BYTES = 200;
 const FIELD_BYTES = 24;
 
 /**
- * The changes of a target that its consumer has not taken yet. It requests more while the consumer is busy, so its cursor stays
- * in the history of the nodes, however many other changes pass. Without room, it continues when the consumer has caught up.
+ * Queues the changes of a target that the consumer has not taken yet. It keeps requesting changes while the consumer is busy, so
+ * that its cursor never falls out of the nodes' history, however many unrelated changes occur.
+ *
+ * At most one waiting request is open at a time. When the memory budget is used up, the queue pauses until the consumer has
+ * caught up. It ends for good after `compacted`, a failed request, or `close`.
  */
 export class ChangeQueue {
   readonly #poll: Poll;
   readonly #room: QueueRoom;
+  /** The position up to which changes have been received. */
   #cursor: Cursor;
   readonly #queued: { readonly changes: WatchChanges; readonly bytes: number }[] = [];
+  /** The open request, if there is one. */
   #polling: Promise<void> | undefined;
   #failure: { readonly error: unknown } | undefined;
+  /** True while the consumer waits in `next`. Changes that go straight to the consumer need no budget. */
   #isAwaited = false;
   #isEnded = false;
 
@@ -56,7 +62,10 @@ export class ChangeQueue {
     this.#readAhead();
   }
 
-  /** @throws the error of a request, before any queued changes: it can be a revocation. */
+  /**
+   * Returns the next changes, and waits if there are none.
+   * @throws the error of a request, even if changes are still queued, because the token may have been revoked.
+   */
   async next(): Promise<WatchChanges> {
     this.#isAwaited = true;
     while (this.#queued.length === 0 && this.#failure === undefined) await this.#request();
@@ -74,7 +83,8 @@ export class ChangeQueue {
       const cursor = this.#cursor;
       const changes = await this.#poll(cursor, true);
       if (!changes.compacted && !this.#add(changes)) return undefined;
-      // The waiting request needs no history: it follows the changes as they pass.
+      // If the immediate request made no progress, wait for the open request. It needs no history, because it receives changes as
+      // they happen.
       if (this.#cursor.logid === cursor.logid) await this.#request();
     }
     if (this.#failure !== undefined) throw this.#failure.error;
@@ -82,7 +92,7 @@ export class ChangeQueue {
     return this.#queued.flatMap(({ changes }) => (changes.compacted ? [] : changes.events));
   }
 
-  /** Releases the room. The caller ends the open request. */
+  /** Drops the queued changes and returns their memory to the budget. The caller must cancel the open request. */
   close(): void {
     this.#isEnded = true;
     for (const { bytes } of this.#queued.splice(0)) this.#room.release(bytes);
@@ -106,7 +116,10 @@ export class ChangeQueue {
     return this.#polling;
   }
 
-  /** Returns false if the changes are dropped. */
+  /**
+   * Queues received changes, and advances the cursor. Returns false if they are dropped, because the queue has ended or they do
+   * not fit.
+   */
   #add(received: WatchChanges): boolean {
     if (this.#isEnded) return false;
     const changes = changesAfter(received, this.#cursor.logid);
@@ -122,7 +135,7 @@ export class ChangeQueue {
   }
 }
 
-/** Removes what a request from an earlier position has returned in addition. */
+/** Drops the events up to `from`, which a request from an earlier position may have returned. */
 export function changesAfter(changes: WatchChanges, from: LogId): WatchChanges {
   if (changes.compacted || (changes.events[0]?.logid ?? changes.logid) > from) return changes;
   const events = changes.events.filter(({ logid }) => logid > from);
@@ -136,7 +149,7 @@ export function contentChars(record: Pick<KvRecord, "value" | "message"> | null 
 
 function eventBytes(event: WatchEvent): number {
   if (!("key" in event)) return valueBytes(event);
-  // One write can have thousands of these, for hundreds of watches.
+  // Estimate without walking the object, because one write can produce thousands of key events for hundreds of watches.
   const valueChars = (event.type === "put" ? contentChars(event) : 0) + contentChars(event.previous);
   return KEY_EVENT_BYTES + event.key.length + valueChars;
 }

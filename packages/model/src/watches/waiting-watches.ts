@@ -10,7 +10,9 @@ interface Due {
   readonly watches: Set<Wake>;
 }
 
-/** Waits from this length on end at a full second, up to a tenth early. */
+/**
+ * A wait of at least this length is rounded down to a full second, so that many waits share a timer. It ends up to a tenth early.
+ */
 const LONG_MS = 10_000;
 
 /** Watches that wait for the next change of their target. A change only costs time for the watches that follow it. */
@@ -27,7 +29,10 @@ export class WaitingWatches {
   };
   /** Number of watched prefixes of each length, of keys and of locks. */
   readonly #prefixLengths = new Map<number, number>();
-  /** The watches whose waits end at each millisecond. They continue in one turn, so those of a WebSocket share a frame. */
+  /**
+   * The watches by the millisecond at which their waits end. Each group wakes in one turn, so its replies on a WebSocket share a
+   * frame.
+   */
   readonly #byEnd = new Map<number, Due>();
   readonly #cancels = new Set<() => void>();
   #isStopped = false;
@@ -38,7 +43,8 @@ export class WaitingWatches {
   }
 
   /**
-   * Resolves at the next change of one of distinct targets, or after about `waitMs`, with a log id up to which none has changed.
+   * Resolves when one of the targets changes, or after about `waitMs`. The result is a log id up to which none of them has
+   * changed. The targets must be distinct.
    * @throws DisterError `DISTER_ERR_STOPPED` after {@link stop} or the signal.
    */
   next(targets: readonly WaitTarget[], waitMs: number, signal?: AbortSignal): Promise<LogId> {

@@ -2,14 +2,17 @@ import type { LogId, RecordEvent, WatchBatch, WatchChanges, WatchEvent, WatchQue
 import { compareText } from "../basics/compare-text.ts";
 import { ChangeQueue, type Cursor, type QueueRoom } from "./change-queue.ts";
 
-/** Source of watches. Both methods can be continued at any node. */
+/** Where a watch gets its data. A sequence of calls can be continued at any node. */
 export interface Watches {
   /**
    * Returns the changes after a log id: at once if there are any, otherwise with the next change or after `waitMs`.
    * @throws DisterError `DISTER_ERR_NO_LEADER` if this node may have missed changes, `DISTER_ERR_STOPPED`.
    */
   changes(query: WatchQuery, from: LogId, waitMs: number): Promise<WatchChanges>;
-  /** @param after - `next` of the previous part; undefined for the first. Each includes every acknowledged write. */
+  /**
+   * Returns one page of the current state. Each page includes every acknowledged write.
+   * @param after - `next` of the previous page; undefined for the first.
+   */
   state(query: WatchQuery, after?: string): Promise<WatchState>;
 }
 
@@ -24,13 +27,18 @@ export interface FollowOptions {
 /** Interval of `progress` events without other events, in milliseconds: proxies close connections after a minute. */
 export const PROGRESS_MS = 10_000;
 
-/** Wait of a request for changes while the state is sent, in milliseconds. A part of the state can depend on its reply. */
+/**
+ * Milliseconds that a request for changes waits while the initial state is being sent. It is short because the next page of the
+ * state may need its reply.
+ */
 const STATE_WAIT_MS = 1_000;
 
 /**
- * Follows a target: first its state at one log id unless `from` is given, then every change once and in order. Ends only by an
- * error, or with its consumer, which can take any time. One that falls behind the changes of its own target by more than the room
- * and the history gets the current state instead, and so does one whose cluster was replaced.
+ * Watches a target. It yields the state at one log id, unless `from` is given, and then every change once and in order. It ends
+ * only with an error, or when the consumer stops.
+ *
+ * The consumer can take any time. If it falls so far behind that neither the queue nor the nodes' history holds its changes, it
+ * gets `compacted` and the current state again. The same happens if the cluster was replaced.
  * @param open - returns the source, whose waits end with the signal.
  */
 export async function* follow(
@@ -56,7 +64,10 @@ export async function* follow(
   }
 }
 
-/** A watch until changes are lost. */
+/**
+ * One uninterrupted run of a watch: the initial state, and then changes. It ends when changes are lost, and `follow` starts a new
+ * run.
+ */
 class WatchRun {
   readonly #watches: Watches;
   readonly #query: WatchQuery;
@@ -71,7 +82,7 @@ class WatchRun {
     this.#room = room;
   }
 
-  /** Returns the log id at which changes were found missing. */
+  /** Yields the batches of this run. Returns the log id at which changes were found to be missing. */
   async *batches(from: LogId | undefined): AsyncGenerator<WatchBatch, LogId> {
     if (from !== undefined) this.#start({ logid: from, cluster: this.#query.cluster });
     const lostAt = from === undefined ? yield* this.#state() : undefined;
@@ -90,8 +101,8 @@ class WatchRun {
   }
 
   /**
-   * Yields the state at the log id of its first part. The later parts are read when the consumer is ready, at any node, and the
-   * queued changes are undone in them: no node keeps a view.
+   * Yields the initial state in pages, all as of the log id of the first page. Later pages are read when the consumer is ready,
+   * at any node, and the changes made in the meantime are rolled back in them. So no node has to keep a snapshot.
    */
   async *#state(): AsyncGenerator<WatchBatch, LogId | undefined> {
     let { events, next, logid, cluster } = await this.#watches.state(this.#query);
@@ -141,7 +152,7 @@ function identity(event: WatchEvent): string {
   return "id" in event ? JSON.stringify([event.name, event.id]) : sortName(event);
 }
 
-/** The event that the state had for the subject of a change; null if that did not exist. */
+/** Returns the event that described a key, service, or instance before a change; null if it did not exist then. */
 function stateBefore(change: WatchEvent): WatchEvent | null {
   if (!("previous" in change) || !change.previous) return null;
   const { logid } = change;
@@ -154,7 +165,7 @@ function stateBefore(change: WatchEvent): WatchEvent | null {
   return { type: "instance", name: change.name, id: change.id, instance: change.previous, logid };
 }
 
-/** Changes that were requested for {@link rewind} have more than the consumer has asked for. */
+/** Removes `previous` from events. It was requested only for {@link rewind}, and the consumer has not asked for it. */
 function withoutPrevious(events: readonly WatchEvent[]): readonly WatchEvent[] {
   const first = events.find(({ type }) => type !== "machine");
   if (first === undefined || !("previous" in first)) return events;

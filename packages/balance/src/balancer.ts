@@ -10,7 +10,7 @@ import { WeightedDraw } from "./policies/weighted-draw.ts";
 import { checkSlowStart, type SlowStart } from "./slow-start.ts";
 
 export interface BalancerComponents {
-  /** One number per choice with `priority`; unused by the other policies. */
+  /** The policy `priority` draws one random number per choice. The other policies use none. */
   readonly rng: Pick<Rng, "next">;
   /** Monotonic milliseconds, the clock of `healthySinceMs`; required for slow start only. */
   readonly nowMs?: (() => number) | undefined;
@@ -32,7 +32,7 @@ export interface BalancerOptions<T> {
 }
 
 /**
- * Chooses from a list of candidates. Eligible are those alive, not excluded and with a weight above 0.
+ * Chooses from a list of candidates. A candidate is eligible if it is alive, not excluded, and has a weight above 0.
  *
  * Policy `hash` requires a non-empty `key`; the others ignore it.
  */
@@ -57,8 +57,8 @@ export interface Balancer<T extends Candidate> {
    */
   pick(key?: string): T | undefined;
   /**
-   * Returns up to `count` distinct candidates in the order of choice; the first is chosen as by `pick`. With `round-robin` only
-   * the first is charged for its turn. Takes as long as `count` picks.
+   * Returns up to `count` distinct candidates in the order of choice; the first is chosen as by `pick`. With `round-robin`, only
+   * the first uses up its turn. Takes as long as `count` picks.
    * @param count - an integer, 1 or more.
    */
   pickMany(count: number, key?: string): T[];

@@ -24,15 +24,17 @@ export interface CandidatePoolOptions<T> {
 export class CandidatePool<T extends Candidate> {
   readonly #options: CandidatePoolOptions<T>;
   readonly #strategy: Strategy<T>;
-  /** By position. A removed candidate leaves a gap until the next rebuild. */
+  /** All candidates, by position. A removed candidate leaves a gap until the next rebuild. */
   #members: (Member<T> | undefined)[] = [];
+  /** The eligible candidates with their current weights, at the same positions as in `#members`. */
   #entries: (Entry<T> | undefined)[] = [];
   #positions = new Map<string, number>();
+  /** The number of positions that the strategy has room for. Going beyond it causes a rebuild. */
   #capacity = 0;
   #size = 0;
   /** Positions of the candidates in slow start. */
   readonly #warming = new Set<number>();
-  /** When their weights must be computed again. */
+  /** When the weights of the candidates in slow start must be computed again. */
   #staleAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: CandidatePoolOptions<T>, strategy: Strategy<T>) {
@@ -76,7 +78,10 @@ export class CandidatePool<T extends Candidate> {
     this.#rebuild(members);
   }
 
-  /** @throws DisterError `DISTER_ERR_INVALID` naming the field. */
+  /**
+   * Replaces the candidate with this id, or appends it.
+   * @throws DisterError `DISTER_ERR_INVALID` naming the field.
+   */
   set(id: string, candidate: T): void {
     checkCandidate(candidate, id);
     const member = memberOf(id, candidate);
@@ -105,7 +110,7 @@ export class CandidatePool<T extends Candidate> {
     for (const position of this.#warming) this.#weigh(position, nowMs);
   }
 
-  /** Closes the gaps, and leaves room for as many new candidates as there are, so that this is rare. */
+  /** Closes the gaps in the list, and reserves room for twice as many candidates, so that rebuilds are rare. */
   #rebuild(withGaps: readonly (Member<T> | undefined)[]): void {
     const members = withGaps.filter((member) => member !== undefined);
     this.#members = members;

@@ -17,7 +17,7 @@ export interface Candidate {
 /** The largest weight. The sum of any list of such weights is exact in a double. */
 export const WEIGHT_MAX = 1_000_000;
 
-/** Why a candidate is not eligible; null when it is. Of several reasons the first in this order. */
+/** Returns why a candidate is not eligible, or null if it is. Of several reasons, it returns the first that it checks. */
 export function exclusionOf(candidate: Candidate): string | null {
   if (!candidate.alive) return "dead";
   if (candidate.excluded !== undefined) return candidate.excluded;
@@ -41,7 +41,7 @@ export function checkCandidate({ weight, healthySinceMs, excluded }: Candidate, 
   }
 }
 
-/** The error for a wrong argument. Shows numbers and short texts, of other values only the type. */
+/** Returns the error for a wrong argument. It quotes numbers and short texts, and shows only the type of other values. */
 export function invalid(field: string, got: unknown, allowed: string): DisterError {
   const printable = typeof got === "number" || (typeof got === "string" && got.length <= 80);
   const shown = got === undefined ? "nothing" : printable ? got : typeof got;

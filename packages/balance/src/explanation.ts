@@ -1,7 +1,7 @@
 import type { Member } from "./candidate-pool.ts";
 import { type Entries, type Entry, formatNumber } from "./policies/strategy.ts";
 
-/** The part of one candidate in a choice. */
+/** How one candidate fared in a choice. */
 export interface CandidateReport<T> {
   readonly candidate: T;
   /** The configured weight; 0 or more. */
@@ -25,7 +25,7 @@ export interface Explanation<T> {
   readonly candidates: readonly CandidateReport<T>[];
   /** Sum of the effective weights before the first draw. */
   readonly totalWeight: number;
-  /** One sentence for each of `chosen`, with its id; a single one when nothing was chosen. */
+  /** One sentence that explains each of `chosen` and names its id, or a single sentence if nothing was chosen. */
   readonly draws: readonly string[];
 }
 
@@ -33,7 +33,7 @@ interface Outcome<T> {
   readonly policy: string;
   /** All candidates by position, with gaps. */
   readonly members: readonly (Member<T> | undefined)[];
-  /** The eligible ones. */
+  /** The eligible candidates, by position. */
   readonly entries: Entries<T>;
   readonly chosen: readonly Entry<T>[];
   /** The reason for each of `chosen`. */

@@ -27,7 +27,7 @@ export class BoundedHash<T> implements Strategy<T> {
   readonly #bound: LoadBound<T> | undefined;
   #entries: Entries<T> = [];
   #hashes = new Int32Array(0);
-  /** 1 / weight of each; 0 without an entry. */
+  /** 1 / weight for each position; 0 where there is no eligible candidate. */
   #inverses = new Float64Array(0);
 
   constructor(bound: LoadBound<T> | undefined) {
@@ -71,7 +71,7 @@ export class BoundedHash<T> implements Strategy<T> {
       const score = scoreOf(keyHash, hashes[at]!);
       const inverse = inverses[at]!;
       const share = (score + 0.5) * UNIT;
-      // 1 - s is below -ln(s), which saves most logarithms.
+      // Skip the logarithm for most candidates: 1 - s is a lower bound of -ln(s).
       if ((1 - share) * inverse > bestCost || inverse === 0) continue;
       const cost = -Math.log(share) * inverse;
       if (cost > bestCost || room?.[at] === false) continue;
@@ -84,7 +84,7 @@ export class BoundedHash<T> implements Strategy<T> {
     return this.#entries[best];
   }
 
-  /** The candidate with the lowest load for its weight; the first of equals. */
+  /** Returns the position of the candidate with the lowest load relative to its weight. In a tie, the first wins. */
   #leastLoaded(loads: readonly number[]): number {
     const inverses = this.#inverses;
     const relative = (at: number): number => (inverses[at] ? loads[at]! * inverses[at] : Number.POSITIVE_INFINITY);

@@ -12,7 +12,7 @@ export class FirstInOrder<T extends Candidate> implements Strategy<T> {
   #order = new PositionTree("minimum", 0);
 
   constructor(tagOrder: readonly string[]) {
-    // Of a repeated tag the first position counts.
+    // If a tag is repeated, its first position counts.
     this.#ranks = new Map([...new Set(tagOrder)].map((tag, rank) => [tag, rank]));
   }
 
@@ -39,7 +39,7 @@ export class FirstInOrder<T extends Candidate> implements Strategy<T> {
     return first;
   }
 
-  /** Candidates without a tag of the order come last. */
+  /** Returns the position in `tagOrder` of the candidate's earliest tag. A candidate with none of these tags ranks last. */
   #rankOf({ candidate }: Entry<T>): number {
     let best = this.#ranks.size;
     for (const tag of candidate.tags ?? []) best = Math.min(best, this.#ranks.get(tag) ?? best);

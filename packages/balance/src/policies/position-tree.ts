@@ -1,7 +1,10 @@
-/** A number for each position, and their sum or minimum. A change and a search take one step for each level of the tree. */
+/**
+ * A segment tree: it stores a number for each position, and maintains their sum or minimum. Changes and searches take logarithmic
+ * time.
+ */
 export class PositionTree {
   readonly #isSum: boolean;
-  /** The children of node n are 2n and 2n + 1; the root is 1, and the second half has the positions. */
+  /** The tree as an array. The root is node 1, the children of node n are 2n and 2n + 1, and the second half holds the leaves. */
   readonly #nodes: Float64Array;
   readonly #firstLeaf: number;
 
@@ -35,7 +38,10 @@ export class PositionTree {
     return node - this.#firstLeaf;
   }
 
-  /** The position whose range of the sum contains a point. It has a value, also if rounding takes the point beyond the sum. */
+  /**
+   * Lays the values end to end, and returns the position whose range contains a point. The result always has a value, even if
+   * rounding puts the point beyond the sum.
+   */
   containing(point: number): number {
     let node = 1;
     let rest = point;

@@ -1,7 +1,10 @@
 import { PositionTree } from "./position-tree.ts";
 import type { Draw, Entries, Entry, Strategy } from "./strategy.ts";
 
-/** The next pick of a candidate is due at `start + picks / weight`: repeated additions would accumulate rounding errors. */
+/**
+ * The schedule of one candidate. Its next pick is due at `start + picks / weight`; adding to a running time instead would
+ * accumulate rounding errors.
+ */
 interface Turn {
   readonly id: string;
   readonly weight: number;
@@ -9,26 +12,32 @@ interface Turn {
   picks: number;
 }
 
-/** Time after which all times are moved back. Until then, doubles distinguish the turns of the longest and heaviest list. */
+/**
+ * After this many cycles, all times are shifted back to 0. Up to here, doubles are precise enough to order the turns of the
+ * longest and heaviest list.
+ */
 const CYCLES_MAX = 1_024;
 
 /**
  * Policy `round-robin`, smooth and weighted: in a cycle of as many picks as the sum of the weights, each candidate is chosen
  * exactly as often as its weight, spread over the cycle.
  *
- * Time is counted in cycles. A candidate is due every 1 / weight, and each pick takes the one that is due next (the first of
- * equals). A choice of several charges only the first; the others are those that are due after it. Otherwise a caller that uses
- * the first and keeps the second as a fallback would only ever use two of four equal candidates.
+ * Time is counted in cycles. A candidate is due every 1 / weight, and each pick takes the candidate that is due next (in a tie,
+ * the first). When several are chosen at once, only the first uses up its turn; the others are the candidates due after it.
+ * Otherwise a caller that uses the first and keeps the second as a fallback would only ever use two of four equal candidates.
  */
 export class SmoothRoundRobin<T> implements Strategy<T> {
   #entries: Entries<T> = [];
-  /** By position. */
+  /** The schedule of each candidate, by position. */
   #turns: (Turn | undefined)[] = [];
   #due = new PositionTree("minimum", 0);
   /** When the last pick was due. */
   #now = 0;
 
-  /** Candidates of the old list keep their turns. Those of a first list start at different times, so that light ones are spread. */
+  /**
+   * Starts a new list. Candidates from the old list keep their turns. In the very first list, the start times are staggered, so
+   * that candidates with low weights are spread over the cycle.
+   */
   reset(entries: Entries<T>, capacity: number): void {
     const old = new Map(this.#turns.filter((turn) => turn !== undefined).map((turn) => [turn.id, turn]));
     this.#turns = entries.map((entry, position) => {
@@ -39,7 +48,10 @@ export class SmoothRoundRobin<T> implements Strategy<T> {
     this.#due = new PositionTree("minimum", capacity);
   }
 
-  /** A new candidate waits for a whole turn; one with a new weight for the rest of its turn. */
+  /**
+   * Updates the schedule at a position. A new candidate waits for a whole interval. A candidate with a new weight waits for the
+   * remaining fraction of its interval.
+   */
   changed(position: number): void {
     const entry = this.#entries[position];
     let turn = this.#turns[position];
@@ -69,7 +81,7 @@ export class SmoothRoundRobin<T> implements Strategy<T> {
     return entry;
   }
 
-  /** @param wait - share of its interval until it is due. */
+  /** @param wait - the fraction of the candidate's interval until it is due. */
   #turnOf({ id, weight }: Entry<T>, wait: number): Turn {
     return { id, weight, start: this.#now + wait / weight, picks: 0 };
   }

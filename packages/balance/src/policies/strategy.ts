@@ -7,11 +7,11 @@ export interface Entry<T> {
   readonly id: string;
   /** The effective weight, above 0: the candidate's weight times `slowStartShare`. */
   readonly weight: number;
-  /** Above 0, at most 1; 1 without slow start. */
+  /** The fraction of its weight that slow start allows: above 0 and at most 1. It is 1 without slow start. */
   readonly slowStartShare: number;
 }
 
-/** By position; undefined where the candidate is not eligible or was removed. */
+/** The eligible candidates by position; undefined where a candidate is not eligible or was removed. */
 export type Entries<T> = readonly (Entry<T> | undefined)[];
 
 /** One of several draws of a choice, with callbacks for an explanation. */
@@ -27,19 +27,22 @@ export interface Draw {
 /** The algorithm of a policy, over eligible candidates only. */
 export interface Strategy<T> {
   /**
-   * Starts a new list, followed by `changed` for each position.
-   * @param entries - changed in place until the next reset, up to a length of `capacity`.
+   * Starts a new list. The caller then calls `changed` for each position.
+   * @param entries - the caller changes this array in place until the next reset, and may grow it up to `capacity`.
    */
   reset(entries: Entries<T>, capacity: number): void;
   /** Reads the entry at a position again. */
   changed(position: number): void;
-  /** Chooses one without an allocation; undefined when the list is empty. */
+  /** Chooses one candidate without allocating memory; undefined if the list is empty. */
   next(key: string | undefined): Entry<T> | undefined;
-  /** Chooses one that is not taken; the first draw has the same result as `next`. It can be left out until `changed`. */
+  /**
+   * Chooses a candidate that is not in `draw.taken`; the first draw gives the same result as `next`. The strategy may leave the
+   * chosen candidate out until `changed` is called for its position.
+   */
   nextOf(draw: Draw, key: string | undefined): Entry<T> | undefined;
 }
 
-/** With at most four decimals. */
+/** Formats a number with at most four decimals. */
 export function formatNumber(value: number): string {
   return String(Number(value.toFixed(4)));
 }

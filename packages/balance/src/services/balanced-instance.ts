@@ -2,7 +2,7 @@ import type { BalancingState } from "@dister/types";
 
 type Timing = { readonly [Field in "interval" | "rise" | "timeout"]?: string | number | undefined };
 
-/** What the choice of an instance depends on. Nodes have it in their state, followers in the events of a watch. */
+/** The fields of an instance that balancing needs. A node reads them from its state, and a client from the events of a watch. */
 export interface BalancedInstance extends BalancingState, Timing {
   readonly id: string;
   readonly host?: string | undefined;

@@ -35,7 +35,10 @@ export class RecoveryTimes {
     for (const id of new Set([...this.#instances.keys(), ...current.keys()])) this.set(id, current.get(id) ?? null);
   }
 
-  /** @param instance - null removes it. */
+  /**
+   * Records a change of one instance.
+   * @param instance - null removes it.
+   */
   set(id: string, instance: BalancedInstance | null): void {
     const old = this.#instances.get(id);
     const backMs = instance && isPassing(instance) ? this.#backMs(instance, old) : undefined;

@@ -40,15 +40,17 @@ interface BalancedService {
   readonly slowStartMs: number;
 }
 
-/** Equal for selections that can share a balancer. */
+/** Returns a key that is equal for selections that can share a balancer. */
 export function selectionKey({ policy, tags, meta, prefer }: Selection): string {
   return (tags ?? meta ?? prefer) === undefined ? policy : `${policy} ${JSON.stringify([tags, meta, prefer])}`;
 }
 
 /**
- * Chooses among the instances of one service, at a node and in the client library alike. Of the instances at one address, only
- * the last registered one is eligible, whatever the filters: the others describe a process that is gone. A local instance is
- * eligible only for a caller on its machine. If no instance is eligible, it chooses among the last resorts.
+ * Chooses among the instances of one service, both at a node and in the client library. Its rules:
+ * - If several instances have the same address, only the last registered is eligible, whatever the filters. The others describe a
+ *   process that is gone.
+ * - A local instance is eligible only for a caller on its machine.
+ * - If no instance is eligible, it chooses among the silent instances that serve as a last resort.
  */
 export class ServiceBalancer<T extends BalancedInstance> {
   readonly service: BalancedService;
@@ -56,7 +58,7 @@ export class ServiceBalancer<T extends BalancedInstance> {
   readonly #tags: ReadonlySet<string>;
   readonly #meta: readonly (readonly [string, string])[];
   readonly #choices = new Map<string, Choice<T>>();
-  /** The instances that can be chosen, the newest first. */
+  /** For each address, the instances there that can be chosen, newest first. */
   readonly #byAddress = new Map<string, SortedList<T>>();
   /** The number of local instances by the address of their machine. */
   readonly #localCounts = new Map<string, number>();
@@ -90,7 +92,7 @@ export class ServiceBalancer<T extends BalancedInstance> {
     return this.#balancer.size;
   }
 
-  /** Whether an instance is eligible, or a last resort. */
+  /** Whether `pick` would succeed: there is an eligible instance, or one that serves as a last resort. */
   get canPick(): boolean {
     return this.#current().size > 0;
   }
@@ -163,7 +165,10 @@ export class ServiceBalancer<T extends BalancedInstance> {
     return this.#ofLastResorts.size > 0 ? this.#ofLastResorts : this.#balancer;
   }
 
-  /** Returns all choices with the last resorts as eligible ones, or nothing if there is no last resort. */
+  /**
+   * Returns all candidates, with the last-resort instances marked as eligible. Returns an empty list if there is no such
+   * instance.
+   */
   #withLastResorts(): Choice<T>[] {
     const choices = [...this.#choices.values()];
     const isEligible = ({ instance }: Choice<T>): boolean =>
@@ -233,7 +238,7 @@ export class ServiceBalancer<T extends BalancedInstance> {
   }
 }
 
-/** Exclusions whose names do not read well after a number. */
+/** Wordings for the reasons of exclusion whose names do not read well after a number. */
 const REASONS: Readonly<Record<string, string>> = {
   unknown: "not checked yet",
   maintenance: "in maintenance",
@@ -250,7 +255,10 @@ function canBeChosen(instance: BalancedInstance): boolean {
   return isAvailable(instance) && Number(instance.priority) > 0;
 }
 
-/** With the URL as client nodes have it, because one server can have several; empty for an instance without an address. */
+/**
+ * Returns the key by which duplicate instances are detected; empty for an instance without an address. It includes the URL,
+ * because one server can serve several. The URL is redacted, so that members and client nodes get the same key.
+ */
 function addressKey({ host, port, url, local }: BalancedInstance): string {
   const address = host !== undefined && port !== undefined ? writtenAddress(host, port) : "";
   // Every machine has its own loopback addresses.

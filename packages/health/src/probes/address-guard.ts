@@ -18,7 +18,7 @@ refuseIpv4("100.100.100.200", 32);
 refuseIpv4("168.63.129.16", 32);
 refuseIpv4("192.0.0.192", 32);
 REFUSED.addSubnet("fe80::", 10, "ipv6");
-// Metadata at ::254, container credentials at ::23; the entire range belongs to the cloud.
+// AWS serves metadata at ::254 and container credentials at ::23. The entire range belongs to the cloud, so refuse all of it.
 REFUSED.addSubnet("fd00:ec2::", 32, "ipv6");
 REFUSED.addAddress("fd20:ce::254", "ipv6");
 
@@ -65,12 +65,13 @@ export function allowTargets(targets: readonly string[]): AllowAddress {
   return (address, host) => allowAddress(address) && (names.has(host.toLowerCase()) || isIn(networks, address));
 }
 
-/** Where Debian resolves the name of the machine. It reaches no program that listens only on 127.0.0.1. */
+/** The address to which Debian resolves the machine's own name. It does not reach programs that listen only on 127.0.0.1. */
 const DEBIAN_HOST = "127.0.1.1";
 
 /**
- * Returns the filter of a node: {@link allowTargets}, or all without any. A name cannot lead to this machine unless it is one of
- * the targets, because the right for such a check is decided by its definition.
+ * Returns the address filter of a node: {@link allowTargets}, or the default filter if there are no targets. It also refuses a
+ * host name that resolves to this machine, unless the name is one of the targets. Checking this machine needs a special right,
+ * and that right is enforced only for definitions that visibly name loopback.
  */
 export function allowChecks(targets: readonly string[]): AllowAddress {
   const allow = targets.length === 0 ? allowAddress : allowTargets(targets);

@@ -41,7 +41,7 @@ export function customProbe(options: CustomProbeOptions, components: ProbeCompon
     let exited = false;
     child.on("exit", () => {
       exited = true;
-      // Immediately, because the id of the group can be reused later. The output is still read.
+      // Kill the group at once, because its id may be reused later. Output that is already in the pipe is still read.
       killGroup(child);
     });
     child.on("error", (error) => finish(false, reasonOf({ code: (error as { code?: unknown }).code })));
@@ -49,7 +49,7 @@ export function customProbe(options: CustomProbeOptions, components: ProbeCompon
     else child.on("close", (code, signal) => finish(code === 1 ? "warning" : code === 0, endOf(code, signal)));
     return () => {
       if (!exited) killGroup(child);
-      // A process that has left the group may hold the other end and continue to print.
+      // Close the pipe, because a process that has left the group may hold its other end and keep printing.
       child.stdout?.destroy();
     };
   });
@@ -89,7 +89,7 @@ function endOf(code: number | null, signal: string | null): string {
   return `ended with ${signal ?? `exit code ${code}`}`;
 }
 
-/** The id of the group is the pid of its first process. The group exists while any of its processes runs. */
+/** Kills the process group of a child. The group's id is the child's pid, and the group exists while any of its processes runs. */
 function killGroup({ pid }: ChildProcess): void {
   if (pid === undefined) return;
   try {

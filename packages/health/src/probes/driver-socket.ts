@@ -25,14 +25,14 @@ export function certificateName({ host, tls }: Pick<HostOptions, "host" | "tls">
   return typeof tls === "string" ? tls : host;
 }
 
-/** A guarded connection for a driver. The driver can get it before it is connected. */
+/**
+ * A socket that connects only to the probe's target, and limits the bytes that it receives. A driver can be given it before it is
+ * connected.
+ */
 export class DriverSocket extends Socket {
   readonly #dial: () => void;
 
-  /**
-   * @throws Error with the name of a field that contains control characters; no protocol gets any, not even quoted
-   * ones.
-   */
+  /** @throws Error that names an option which contains control characters. They are never sent in any protocol, not even quoted. */
   constructor(options: HostOptions, components: ProbeComponents, finish: Finish) {
     super();
     for (const [field, value] of Object.entries(options)) {
@@ -51,7 +51,10 @@ export class DriverSocket extends Socket {
   }
 }
 
-/** A control character could end a line of the protocol, and the text after it could be a command. */
+/**
+ * The error for an option with a control character, which could end a line of the protocol and turn the text after it into a
+ * command.
+ */
 class ControlCharacters extends Error {
   readonly code: string;
 
@@ -88,7 +91,8 @@ export function guardEvents(socket: Duplex, finish: Finish): void {
 }
 
 /**
- * Starts TLS on a connection. Only `verify` turns the verification of the certificate off, no environment variable.
+ * Starts TLS on a connection. Only the option `verify` can turn off the verification of the certificate; environment variables
+ * cannot.
  * @param alpn - protocol to request in the handshake; none unless set.
  */
 export function startTls(socket: Socket, options: HostOptions, finish: Finish, alpn?: string): TLSSocket {

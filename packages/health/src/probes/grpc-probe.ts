@@ -66,8 +66,8 @@ function checkHealth(socket: Socket, options: GrpcProbeOptions, finish: Finish):
 }
 
 /**
- * Wraps a socket in a plain stream. HTTP/2 reads sockets natively, which would bypass the limit of received bytes: a
- * target can send informational headers without an end.
+ * Wraps a socket in a plain stream. Otherwise HTTP/2 would read the socket natively and bypass the limit on received bytes, and a
+ * target could send informational headers forever.
  */
 function throughLimit(socket: Socket): Duplex {
   const stream = new Duplex({

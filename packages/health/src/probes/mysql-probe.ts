@@ -20,7 +20,7 @@ async function start(options: DatabaseProbeOptions, socket: DriverSocket, finish
     stream: () => socket.connect(),
     // The probe has its own timeout, and a timer of the driver would outlive it.
     connectTimeout: 0,
-    // A server can request the password in clear text; the other methods of the driver protect it.
+    // Refuse to send the password in clear text, which a server could request. The driver's other login methods protect it.
     enableCleartextPlugin: false,
     ...(usesTls(options) ? { ssl: {} } : {}),
   });
@@ -41,8 +41,8 @@ async function start(options: DatabaseProbeOptions, socket: DriverSocket, finish
 }
 
 /**
- * The driver requests TLS if `ssl` is set. Its own implementation does not verify the name of a server that is
- * registered by address, and lets invalid packets end the process.
+ * Replaces the driver's TLS implementation, which the driver calls if `ssl` is set. The original does not verify the name of a
+ * server that is registered by address, and lets invalid packets crash the process.
  */
 function useOurTls(connection: Connection, start: () => TLSSocket): void {
   type Internals = {
@@ -61,8 +61,8 @@ function useOurTls(connection: Connection, start: () => TLSSocket): void {
 }
 
 /**
- * The driver writes a line to stderr for each packet out of order. Some servers number packets wrongly, but a check
- * takes fewer packets than this. A target that sends thousands would fill the log. The error ends the probe.
+ * The most warnings about out-of-order packets before the probe fails. The driver writes each to stderr, so a target that sends
+ * thousands would fill the log. Some servers number packets wrongly, but a whole check takes fewer packets than this.
  */
 const WARNINGS_MAX = 16;
 
@@ -73,7 +73,7 @@ function limitWarnings(connection: Connection): void {
   });
 }
 
-/** Error codes of the driver are plain words; any other text comes from a server and is not repeated. */
+/** Returns the driver's error code, which consists of plain words. Any other text comes from the server, and is not passed on. */
 function codeOf(error: unknown): string {
   const reason = reasonOf(error);
   return /^(?:connect )?[A-Za-z_0-9 ]{1,60}$/.test(reason) ? reason : "failed";

@@ -59,8 +59,8 @@ async function start(options: DatabaseProbeOptions, socket: DriverSocket, finish
 }
 
 /**
- * Removes settings that the driver takes from the environment and that no option can disable. Any other value would be
- * sent, and a connection pool in front of a server refuses unknown start-up settings.
+ * Removes the settings that the driver takes from the environment and that no option can disable. Setting them to any other value
+ * would send them, and a connection pool in front of a server refuses unknown start-up settings.
  */
 function forgetEnvironment(client: Client): void {
   type Parameters = { replication?: unknown; options?: unknown };
@@ -70,9 +70,8 @@ function forgetEnvironment(client: Client): void {
 }
 
 /**
- * Allows one password hash per check. A server sets the number of iterations, and the driver hashes again for each
- * request, in the threads that the process needs for its files. A valid server sends one request. The error ends the
- * probe.
+ * Ends the probe if the server asks for a second password hash; a real server asks once. The server chooses the number of
+ * iterations, and the driver hashes in the thread pool that this process needs for its files.
  */
 function hashOnce({ connection }: Client): void {
   let hashed = false;
@@ -82,7 +81,7 @@ function hashOnce({ connection }: Client): void {
   });
 }
 
-/** The five characters of an SQLSTATE. A server can send any other text instead, which is not repeated. */
+/** Formats an SQLSTATE, which consists of five characters. A server could send any other text instead, which is not passed on. */
 function sqlStateOf(code: string | undefined): string {
   return code !== undefined && /^[0-9A-Z]{5}$/.test(code) && /\d/.test(code) ? `SQLSTATE ${code}` : INVALID_REPLY;
 }

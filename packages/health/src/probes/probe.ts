@@ -70,7 +70,7 @@ export async function runProbe(
   const clock = components.clock ?? systemClock;
   const startMs = clock.nowMs();
   let cleanUp = (): void => {};
-  // Not Promise.withResolvers, which Node.js 20 lacks.
+  // `Promise.withResolvers` is avoided, because Node.js 20 lacks it.
   let resolve!: (result: ProbeResult) => void;
   const promise = new Promise<ProbeResult>((settle) => (resolve = settle));
   const finish: Finish = (ok, output) =>

@@ -4,7 +4,7 @@ import type { HostOptions } from "./driver-socket.ts";
 import { type Finish, type ProbeComponents, type ProbeResult, runProbe } from "./probe.ts";
 
 export interface RedisProbeOptions extends HostOptions {
-  /** Without a password, it logs in with an empty one, which Redis accepts for a user with `nopass`. */
+  /** The user to log in as. Without `pass`, the probe sends an empty password, which Redis accepts for a user with `nopass`. */
   readonly user?: string | undefined;
   readonly pass?: string | undefined;
 }
@@ -12,7 +12,7 @@ export interface RedisProbeOptions extends HostOptions {
 /** Limit of a reply, which is one line; valid ones are far shorter. */
 const LINE_BYTES_MAX = 1_024;
 
-/** First words of known Redis errors. Other words from a target are not repeated. */
+/** The first words of known Redis errors. Only these appear in the output; other text from a target is not passed on. */
 const KNOWN_ERRORS = new Set(
   "BUSY CLUSTERDOWN DENIED ERR LOADING MASTERDOWN MISCONF NOAUTH NOPERM READONLY WRONGPASS".split(" "),
 );
@@ -32,7 +32,7 @@ export function redisProbe(options: RedisProbeOptions, components: ProbeComponen
   });
 }
 
-/** Encodes a command in RESP: a list of strings with their lengths in bytes, so that no string can pass for two. */
+/** Encodes a command in RESP: a list of strings with their lengths in bytes, so that a string cannot be misread as two. */
 function command(...words: string[]): string {
   return `*${words.length}\r\n${words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join("")}`;
 }

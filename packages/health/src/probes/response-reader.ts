@@ -4,19 +4,19 @@ export interface ResponseHandler {
   onStatus(status: number, location: string | undefined): void;
   onBody(bytes: Buffer): void;
   onEnd(): void;
-  /** Nothing follows. The reason has no data of the target. */
+  /** The response is invalid or incomplete, and no further call follows. The reason contains no data from the target. */
   onFailure(reason: string): void;
 }
 
-/** What the next line is, or for `body` and `chunk`, the next bytes. */
+/** The part of the response that the reader expects next. `body` and `chunk` are read as bytes, and the other parts as lines. */
 type Part = "status" | "header" | "body" | "chunkSize" | "chunk" | "chunkEnd" | "trailer" | "over";
 
 const LINE_FEED = 0x0a;
 const INVALID = "not a valid HTTP response";
 
 /**
- * Reads one HTTP/1 response, as tolerantly as curl. The parser of Node.js is strict against request smuggling, even in its
- * lenient mode, and would make targets critical that their clients can use. The caller limits the number of bytes.
+ * Reads one HTTP/1 response, as tolerantly as curl. The parser of Node.js is strict to prevent request smuggling, even in its
+ * lenient mode, so it would fail targets that work fine for their clients. The caller limits the number of bytes.
  */
 export class ResponseReader {
   readonly #handler: ResponseHandler;
@@ -45,7 +45,7 @@ export class ResponseReader {
     }
   }
 
-  /** The target has closed the connection. */
+  /** Call this when the target has closed the connection. */
   close(): void {
     if (this.#part === "header") this.#endHeaders();
     if (this.#part === "body" && this.#leftBytes === Number.POSITIVE_INFINITY) this.#end();
@@ -67,7 +67,7 @@ export class ResponseReader {
     const end = bytes.indexOf(LINE_FEED, at);
     const isStart = this.#part === "status" && this.#line.length < "HTTP/".length;
     this.#line += bytes.toString("latin1", at, end < 0 ? bytes.length : end);
-    // Another protocol may never end a line.
+    // Fail at the first wrong byte, because a server with another protocol may never end the line.
     if (isStart && !"HTTP/".startsWith(this.#line.trim().slice(0, "HTTP/".length).toUpperCase())) this.#fail(INVALID);
     if (end < 0) return bytes.length;
     const line = this.#line.trimEnd();
@@ -104,7 +104,7 @@ export class ResponseReader {
       this.#isChunked ||= /\bchunked\b/i.test(value);
       return;
     }
-    // Of several lengths, the last one counts.
+    // If there are several Content-Length headers, the last one counts.
     const length = Number.parseInt(value, 10);
     if (!(length >= 0)) return this.#fail(INVALID);
     this.#leftBytes = Number.isSafeInteger(length) ? length : Number.POSITIVE_INFINITY;

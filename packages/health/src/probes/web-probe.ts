@@ -23,7 +23,10 @@ export interface WebProbeOptions extends ProbeOptions {
   /** One `name: value` per line. */
   readonly headers?: string | undefined;
   readonly body?: string | undefined;
-  /** Redirects to follow, unless their status is accepted; default: 0. Another server gets neither `headers` nor `body`. */
+  /**
+   * Number of redirects to follow; default: 0. A redirect whose status is in `expect` is not followed. `headers` and `body` are
+   * not sent to another server.
+   */
   readonly redirects?: number | undefined;
   /** Accepted statuses and inclusive ranges: `200-299,401`; default: 200. With the default and with `2xx`, 429 is a warning. */
   readonly expect?: string | undefined;
@@ -33,18 +36,18 @@ export interface WebProbeOptions extends ProbeOptions {
   readonly equals?: string | undefined;
 }
 
-/** Evaluated bytes of a body. The rest of a longer one is not needed for the result. */
+/** The number of bytes of a body that are evaluated. The rest of a longer body does not affect the result. */
 export const BODY_BYTES_MAX = 64 * 1024;
 
 /**
- * Limit of a response, including everything around its body. A target can send informational responses without an end,
- * and a body that is sent byte by byte takes six times as many.
+ * The most bytes of a response, including headers and chunk framing. A target could send informational responses forever, and a
+ * body in one-byte chunks takes six times its size.
  */
 export const ANSWER_BYTES_MAX = 512 * 1024;
 
 /** Limit of the bytes that are read after the result, so that the target can finish writing. */
 export const REST_BYTES_MAX = 16 * 1024 * 1024;
-/** Idle time after which the target has stopped writing, in milliseconds: an event stream has no end. */
+/** Milliseconds without data after which the rest of a response is no longer read. An event stream, for example, never ends. */
 const REST_IDLE_MS = 1_000;
 
 /**
@@ -122,7 +125,8 @@ function exchange(
     if (bytes <= ANSWER_BYTES_MAX) reader.read(chunk);
     else if (state === "redirected") socket.destroy();
     else fail(`more than ${ANSWER_BYTES_MAX} bytes`);
-    // A server that serves one connection at a time could wait for this one to close.
+    // Close this connection now, because a server that handles one connection at a time would not accept the redirected request
+    // before.
     if (state === "redirected" && reader.isOver) socket.destroy();
   });
   socket.on("end", () => reader.close());
@@ -134,7 +138,7 @@ function exchange(
   };
 }
 
-/** The certificate must be valid for the name in the header `Host`. */
+/** Opens the connection for a request. With https, the certificate must be valid for the name in the header `Host`. */
 function open(request: WebRequest, { secureContext, verify }: WebProbeOptions, components: ProbeComponents): Socket {
   const { url, allow } = request;
   const host = withoutBrackets(url.hostname);
@@ -145,15 +149,15 @@ function open(request: WebRequest, { secureContext, verify }: WebProbeOptions, c
     ...{ host, port: Number(url.port || 443), lookup },
     ...(isIP(name) === 0 && { servername: name }),
     ...(secureContext && { secureContext }),
-    // Explicit, so that no environment variable can disable it.
+    // Set this explicitly, so that no environment variable can turn the verification off.
     rejectUnauthorized: verify !== "off",
   });
 }
 
 /**
- * Reads the rest after the result, because a connection that closes during a response causes an error in the target's
- * log. Stops at the end of the connection, after {@link REST_BYTES_MAX}, when no data arrives, or after the time of one
- * more check.
+ * Reads and discards the rest of a response once the result is known, because closing the connection early causes an error in the
+ * target's log. Stops at the end of the connection, after {@link REST_BYTES_MAX}, when no data arrives, or after another
+ * `timeoutMs`.
  */
 function readRest(socket: Socket, { timeoutMs }: ProbeOptions, clock: Clock = systemClock): void {
   if (socket.destroyed) return;
@@ -188,7 +192,7 @@ interface Expectation {
 function expectationOf({ expect, contains, equals }: WebProbeOptions): Expectation {
   const statuses = read("expect", expect ?? "200", parseExpectedStatus);
   const mismatch: Expectation["mismatch"] = (body, complete) => {
-    // Compared as bytes, so that a binary body is only a different body.
+    // Compare bytes and not text, so that a binary body simply does not match.
     if (contains !== undefined && !body().includes(contains)) return "the body lacks the expected text";
     if (equals === undefined || (complete && body().toString("utf8").trim() === equals.trim())) return undefined;
     return "the body is not the expected one";
@@ -207,7 +211,7 @@ function read<T>(field: "headers" | "expect", text: string, parse: (text: string
   throw new DisterError("DISTER_ERR_INVALID", { field, got: "a text that is not shown", allowed });
 }
 
-/** Finishes as soon as the result is certain. */
+/** Returns a handler that judges a response, and finishes the probe as soon as the result is certain. */
 function evaluator(expectation: Expectation, finish: Finish): ResponseHandler {
   const { mismatch, warningStatus } = expectation;
   const chunks: Buffer[] = [];

@@ -7,7 +7,7 @@ export type Header = readonly [name: string, value: string];
 export interface WebRequest {
   readonly url: URL;
   readonly method: string;
-  /** Without the defaults. */
+  /** The headers from the check's definition, without the default headers. */
   readonly headers: readonly Header[];
   readonly body: string | undefined;
   readonly allow: AllowAddress;
@@ -20,7 +20,7 @@ const DEFAULT_HEADERS: readonly Header[] = [
   ["user-agent", "dister-health"],
 ];
 
-/** The last header of a name counts. */
+/** Returns the `Host` header to send. If the check defines several, the last counts. */
 export function hostHeaderOf({ url, headers }: WebRequest): Header {
   return headers.findLast(([name]) => name.toLowerCase() === "host") ?? ["Host", url.host];
 }
@@ -35,8 +35,9 @@ export function requestText(request: WebRequest): string {
 }
 
 /**
- * The request after a redirect; undefined for an invalid location. Headers, body, and a method that writes remain with their
- * server. Only this machine can redirect to this machine, because a check of it needs a right of its own.
+ * Returns the request that follows a redirect; undefined for an invalid location. Headers, the body, and a method that writes are
+ * never sent to another server. Only a target on this machine may redirect to this machine, because checking this machine needs a
+ * special right.
  */
 export function redirected(request: WebRequest, status: number, location: string): WebRequest | undefined {
   const url = URL.parse(location, request.url.href);
@@ -55,7 +56,7 @@ export function withoutBrackets(host: string): string {
   return host.replace(/^\[|\]$/g, "");
 }
 
-/** The same origin, or the step from port 80 to 443. */
+/** Whether two URLs have the same origin, or differ only by an upgrade from http to https. */
 function isSameServer(from: URL, to: URL): boolean {
   return from.host === to.host && (from.protocol === to.protocol || to.protocol === "https:");
 }

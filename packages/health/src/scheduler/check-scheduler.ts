@@ -81,10 +81,11 @@ interface Run {
 }
 
 /**
- * Checks targets periodically and reports a target whose current status is wrong.
+ * Checks targets periodically, and reports a target whose current status is wrong.
  *
- * `intervalMs` is the time from the start of one check to the start of the next. A check is skipped if the previous one
- * still runs or waits. A key never has two checks at once, not even during a change of its definition.
+ * Each check goes through these states: its timer is pending, it waits in a queue for a slot, and it runs. `intervalMs` is the
+ * time from the start of one check to the start of the next. A check is skipped if the previous check still runs or waits. A key
+ * never has two checks running at once, not even while its definition changes.
  */
 export class CheckScheduler<T extends CheckTarget = CheckTarget> {
   readonly #components: CheckSchedulerComponents<T>;
@@ -92,6 +93,7 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
   readonly #checks = new Map<string, Check<T>>();
   /** Checks that are due and wait for a slot. Checks that run processes have their own slots. */
   readonly #queues: { readonly sockets: CheckQueue<Check<T>>; readonly processes: CheckQueue<Check<T>> };
+  /** The running probe of each key. It stays here until it settles, even if its target was removed. */
   readonly #runs = new Map<string, Run>();
   readonly #lateness = { checks: 0, late: 0, worstMs: 0 };
   #stopped = false;
@@ -303,7 +305,7 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
     const { key } = check.target;
     check.checks += 1;
     check.output = output;
-    // An overloaded target rejects requests quickly, which must not attract more of them.
+    // Record only the latency of clean successes. An overloaded target rejects requests quickly, and must not look fast.
     if (ok && !warning && latencyMs !== undefined) check.latency.observe(latencyMs);
     const before = stateOf(check);
     if (ok) check.warning = warning;

@@ -28,8 +28,8 @@ export interface CheckTarget {
 /** Results of the checks of one target. */
 export interface CheckReport {
   /**
-   * `unknown` until the checks decide a status or confirm the current one, then the status that they found. A first
-   * failure of a target that counts as alive does neither. `warning`: alive, and the last success had a warning.
+   * The status that the checks have found. It is `unknown` until they decide a status or confirm the current one; a single
+   * failure of a target that counts as alive may do neither. `warning` means alive, with a warning in the last success.
    */
   readonly state: "unknown" | "alive" | "warning" | "dead";
   /** Output of the last check; undefined before the first. */

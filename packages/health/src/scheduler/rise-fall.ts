@@ -16,7 +16,7 @@ export class RiseFall {
   readonly #fall: number;
   #status: Status | null;
   #found: Status | null = null;
-  /** Number of consecutive results for another status, and that status. */
+  /** The latest run of consecutive results that contradict the current status: the status that they indicate, and their number. */
   #against: { status: Status; count: number } = { status: STATUS.dead, count: 0 };
 
   /** @throws DisterError `DISTER_ERR_INVALID` if `rise` or `fall` is not a whole number from 1. */
@@ -31,7 +31,10 @@ export class RiseFall {
     return this.#status;
   }
 
-  /** The status after a result has confirmed or decided it, because the initial one can be outdated; null before. */
+  /**
+   * The status, once results have confirmed or decided it; null before. Unlike `status`, it never returns the initial status
+   * unchecked, which may be outdated.
+   */
   get found(): Status | null {
     return this.#found;
   }

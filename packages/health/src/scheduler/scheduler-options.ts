@@ -19,8 +19,8 @@ export interface CheckSchedulerOptions {
    */
   readonly startSpreadMs?: number;
   /**
-   * Maximum random delay of each check, as a part of its interval, 0 to 0.5, default 0. The interval itself does not
-   * drift. It keeps the schedulers of a shared target apart.
+   * Maximum random delay of each check, as a fraction of its interval: 0 to 0.5, default 0. It keeps several schedulers from
+   * checking a shared target at the same moment. The interval itself does not drift.
    */
   readonly jitter?: number;
   /**

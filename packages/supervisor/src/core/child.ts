@@ -6,19 +6,22 @@ import type { Version } from "./versions.ts";
 
 /** The times that apply to each process, in milliseconds. */
 export interface Timing {
-  /** Between two checks of a process that has started. */
+  /** The time between two checks of a process, once it has started. */
   readonly checkIntervalMs: number;
-  /** After which the launcher gives up one check. */
+  /** The time after which the launcher gives up on one check. */
   readonly checkTimeoutMs: number;
-  /** For a new process to pass its check. */
+  /** The time that a new process gets to pass its check. */
   readonly startTimeoutMs: number;
-  /** Without an answer to a check or a request, after which a process is replaced. */
+  /** A process that answers neither checks nor requests for this long is replaced. */
   readonly hangTimeoutMs: number;
-  /** For the open requests of a process that is to stop. */
+  /** The time that a process gets to finish its open requests before it is stopped. */
   readonly drainTimeoutMs: number;
 }
 
-/** How a process has failed. Only after `exit` and `hang` is the process gone; after the others, it answers with errors. */
+/**
+ * How a process has failed. After `exit` and `hang` the process is lost. After the other kinds it still runs, but answers with
+ * errors.
+ */
 export interface Failure {
   readonly kind: "exit" | "hang" | "never-passed" | "check";
   readonly reason: string;
@@ -27,7 +30,7 @@ export interface Failure {
 export interface ChildParts {
   readonly clock: Clock;
   readonly launcher: Launcher;
-  /** Absent for workers. */
+  /** The proxy. Absent for workers, which get no requests. */
   readonly traffic?: Traffic | undefined;
   readonly timing: Timing;
   readonly log: (line: string) => void;
@@ -54,21 +57,21 @@ const START_CHECK_FACTOR = 20;
 export class Child {
   readonly number: number;
   readonly startedAtWallMs: number;
-  /** Changes when another version has the same environment and folder. */
+  /** The version that the process runs. It is replaced by another version that has the same environment and folder. */
   version: Version;
   state: ProcessState = "starting";
-  /** Undefined until the launcher has started it. */
+  /** The real process; undefined until the launcher has started it. */
   process: RunningProcess | undefined;
   /** The result of the last check. */
   result: CheckResult | undefined;
-  /** Since when it has been serving without a break. */
+  /** The time since which the process has been serving without a break; infinite while it is not serving. */
   servingSinceMs = Number.POSITIVE_INFINITY;
   hasEnded = false;
   readonly #parts: ChildParts;
   readonly #retired = new AbortController();
   #drainLimitMs: number;
   #failedCheckCount = 0;
-  /** For how long it has been starting, or has not answered. */
+  /** For how long the process has been starting, or has not answered. */
   #waitedMs = 0;
   #answerCount = 0;
 
@@ -78,11 +81,11 @@ export class Child {
     this.version = version;
     this.startedAtWallMs = parts.clock.wallMs();
     this.#drainLimitMs = parts.timing.drainTimeoutMs;
-    // After the caller has returned, so that no event reaches it before it knows this child.
+    // Start in a microtask, so that the caller has stored this child before it gets the first event.
     void Promise.resolve().then(() => this.#live());
   }
 
-  /** For the log. */
+  /** The name of the process in the log. */
   get name(): string {
     return `process ${this.number}${this.process === undefined ? "" : ` (pid ${this.process.pid})`}`;
   }
@@ -148,7 +151,10 @@ export class Child {
     }
   }
 
-  /** Moves between `starting`, `serving`, and `failing`. */
+  /**
+   * Applies a check result, which moves the state between `starting`, `serving`, and `failing`. Returns a failure if the process
+   * has just failed.
+   */
   #evaluate({ outcome, output }: CheckResult, elapsedMs: number): Failure | undefined {
     const { clock, timing, log } = this.#parts;
     if (outcome === "passed") {
@@ -179,7 +185,10 @@ export class Child {
     return { kind: "check", reason: `fails its check: ${output}` };
   }
 
-  /** Whether it has answered a request since the last call. Killing a process that is merely overloaded would make things worse. */
+  /**
+   * Whether the process has answered a request since the last call. If so, it is overloaded and not hung, and killing it would
+   * make things worse.
+   */
   #hasAnsweredRequests(): boolean {
     const before = this.#answerCount;
     const port = this.process?.port;

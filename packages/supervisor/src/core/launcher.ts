@@ -10,11 +10,11 @@ export interface CheckResult {
 /** A started program, with all processes that it has started in turn. */
 export interface RunningProcess {
   readonly pid: number;
-  /** Where it is to listen, at 127.0.0.1; undefined for a worker. */
+  /** The port at 127.0.0.1 on which the program must listen; undefined for a worker. */
   readonly port: number | undefined;
   /** Resolves when its main process has ended, with words such as `exited with code 1`. Never rejects. */
   readonly exited: Promise<string>;
-  /** Checks it once, within a time limit. Resolves early if the signal aborts. Never rejects. */
+  /** Runs the program's check once, within a time limit. Resolves early if the signal aborts. Never rejects. */
   check(signal: AbortSignal): Promise<CheckResult>;
   /** Returns the last lines that it has printed, within `OUTPUT_LIMITS`, and with the values of its environment masked. */
   lastLines?(): readonly string[];
@@ -24,7 +24,7 @@ export interface RunningProcess {
 
 /** What a process is started with. */
 export interface Launch {
-  /** From 1 to the count of processes. */
+  /** The number of the process, from 1 to the configured count. */
   readonly number: number;
   readonly variables: Variables;
   readonly folder: string;
@@ -32,7 +32,7 @@ export interface Launch {
 
 /** Why the code of a version could not be fetched. */
 export interface FetchFailure {
-  /** Such as `the fetch of v18 exited with code 1`. */
+  /** A sentence such as `the fetch of v18 exited with code 1`. */
   readonly reason: string;
   /** The last lines of the command, as in {@link RunningProcess.lastLines}. */
   readonly output: readonly string[];

@@ -1,21 +1,24 @@
-// The places of the processes of one supervisor, and what follows from them for the proxy and for reports.
+// Defines seats, the slots in which a supervisor runs its processes, and derives the proxy's route and the reports from them.
 
 import { type ProcessReport, RELEASE_VARIABLE } from "@dister/model";
 import type { Child } from "./child.ts";
 import type { Route, TrialRoute } from "./traffic.ts";
 import type { RunningTrial, Version } from "./versions.ts";
 
-/** The place of one process and of those that follow it. */
+/** One of the `count` slots of a supervisor. It holds one process at a time, plus the processes involved in replacing it. */
 export interface Seat extends Pick<ProcessReport, "number"> {
-  /** Starting, serving, or failing; undefined while the seat waits for its next process. */
+  /** The process that occupies the seat: starting, serving, or failing. Undefined while the seat waits for its next process. */
   current?: Child | undefined;
   /** A process of another version that is starting beside `current`. */
   successor?: Child | undefined;
   /** A process of the trial that runs beside `current` until the switch. Only the last seat has one. */
   canary?: Child | undefined;
-  /** The old process that the trial has replaced first. It gets no ordinary requests, and takes its seat back at an undo. */
+  /**
+   * The first old process that the trial replaced. It keeps running without ordinary requests, and takes its seat back if the
+   * trial is undone.
+   */
   standby?: Child | undefined;
-  /** Processes that have failed in a row. */
+  /** The number of processes that have failed in a row in this seat. */
   failureCount: number;
   /** No process is started before this time. */
   notBeforeMs: number;
@@ -25,7 +28,7 @@ export interface Seat extends Pick<ProcessReport, "number"> {
 
 /** Failures in a row that make a crash loop. */
 export const CRASH_LOOP_FAILURES = 3;
-/** The part of the requests that a canary gets, unless that is more than each old process gets. */
+/** The fraction of the requests that a canary gets. It is lower if the canary would otherwise get more than each old process. */
 const CANARY_SHARE = 0.25;
 
 export function isCrashLooping({ failureCount }: Seat): boolean {
@@ -33,9 +36,12 @@ export function isCrashLooping({ failureCount }: Seat): boolean {
 }
 
 /**
- * Returns the best place for requests: processes that pass; else those that answer their check with an error; else a process
- * that is about to start; else those that do not answer, which may only be busy.
- * @param target - what empty seats are started with.
+ * Returns where the proxy should send requests. It takes the first of these that exists:
+ * 1. the processes that pass their check;
+ * 2. the processes that answer their check with an error;
+ * 3. a process that is about to start, for which the requests are held;
+ * 4. the processes that do not answer, which may only be busy.
+ * @param target - the version that is started in empty seats.
  */
 export function routeOf(seats: readonly Seat[], target: Version | undefined, trial: RunningTrial | undefined): Route {
   const seated = seats.map(({ current }) => current);
@@ -70,7 +76,10 @@ function portsOf(children: readonly (Child | undefined)[], isChosen: (child: Chi
   return children.flatMap((child) => (child && isChosen(child) && child.process?.port) || []);
 }
 
-/** @param children - all processes, the oldest first. */
+/**
+ * Returns a report for each process, and for each seat that waits for a process.
+ * @param children - all processes, the oldest first.
+ */
 export function processReports(seats: readonly Seat[], children: readonly Child[]): ProcessReport[] {
   return seats.flatMap(({ number, current, canary, standby, restarts, lastEnd }) => {
     const own = children.filter((child) => child.number === number);

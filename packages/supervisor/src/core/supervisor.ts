@@ -4,13 +4,13 @@ import { Child, type ChildParts, FAILED_CHECKS_MAX, type Failure, type Timing } 
 import { CRASH_LOOP_FAILURES, isCrashLooping, processReports, routeOf, type Seat } from "./seats.ts";
 import { covers, type Proposal, type SavedVersion, type Version, Versions, type Wanted } from "./versions.ts";
 
-/** Everything outside of the supervisor. */
+/** The dependencies of a supervisor, and its callbacks. */
 export interface SupervisorComponents extends Pick<ChildParts, "clock" | "launcher" | "traffic" | "log"> {
   /** Called after anything that can have changed {@link Supervisor.status}. */
   readonly onChange?: () => void;
   /** Called when a process has ended by itself, hangs, or begins to fail its check. */
   readonly onFailure?: (failure: RolloutFailure) => void;
-  /** Called when another version has become the one to fall back on. */
+  /** Called when a new version has become the fallback, so that it can be saved to disk. */
   readonly save?: (version: SavedVersion) => void;
   /**
    * For an exclusive program: resolves when its process may stop, for example because no other machine is replacing its process.
@@ -25,14 +25,14 @@ export interface SupervisorOptions extends Timing {
   readonly count: number;
   /** The program must not run twice, so the old process stops before the new one starts. */
   readonly isExclusive: boolean;
-  /** The version that `save` got last, from an earlier run. */
+  /** The version that was last passed to `save`, in an earlier run. */
   readonly saved?: SavedVersion | undefined;
 }
 
 /** The state of all processes at one moment. */
 export interface SupervisorStatus {
   readonly processes: readonly ProcessReport[];
-  /** A process passes its check, or an exclusive process that passed is being replaced. */
+  /** True if a process passes its check, or while a healthy exclusive process is being replaced. */
   readonly isHealthy: boolean;
   /** A process keeps failing soon after each start. */
   readonly isCrashLooping: boolean;
@@ -85,12 +85,17 @@ export class Supervisor {
   readonly #fetches = new Map<Version, AbortController>();
   #target: Version | undefined;
   #saved: Version | undefined;
-  /** Successors that have failed in a row with the present target, and the end of the delay after the last one. */
+  /**
+   * The number of successors that have failed in a row with the current target, and the time before which no further one starts.
+   */
   #successors = { failureCount: 0, notBeforeMs: 0 };
-  /** The replacement of a serving exclusive process. */
+  /**
+   * Present while a serving exclusive process is being replaced: first `waiting` for this machine's turn, and `taken` once it may
+   * stop.
+   */
   #turn: { state: "waiting" | "taken"; readonly end: AbortController } | undefined;
   #timer: Timer | undefined;
-  /** Present from the call of `stop`. */
+  /** Present once `stop` has been called. */
   #stopping: { readonly stopped: Promise<void>; readonly resolve: () => void } | undefined;
 
   /** Starts nothing before the first call of {@link want}. */
@@ -154,7 +159,7 @@ export class Supervisor {
     const { proposal, isFetched, output } = trial.version;
     const { canary } = this.#seats.at(-1)!;
     const observed = this.#components.traffic?.observed(proposal.id);
-    // The output of a canary leaves this machine only when it may have to explain a failure.
+    // Report the output of a canary only if it may explain a failure, because the report leaves this machine.
     const { failures = 0, clientErrors = 0, requests = 0 } = observed?.comparison?.canary ?? {};
     const isSuspect = failures > 0 || clientErrors > requests / 2;
     return {
@@ -222,7 +227,7 @@ export class Supervisor {
   #advanceStandby(seat: Seat, standby: Child): void {
     const [{ current }, target] = [seat, this.#target];
     if (target === undefined) return this.#retire(seat, standby);
-    // After a restart that was undone, both processes fit the target, but only the standby is known to be good.
+    // If a restart was undone, both processes match the target. Prefer the standby then, because only it is known to be good.
     const isStaying = current !== undefined && covers(current.version, target) && !covers(standby.version, target);
     if (isStaying && target.isTrial) return;
     if (isStaying || (current?.state === "serving" && standby.state !== "serving")) return this.#retire(seat, standby);
@@ -231,14 +236,17 @@ export class Supervisor {
     this.#components.log(`${standby.name} gets the requests again`);
   }
 
-  /** Takes a process out of its seat for its successor. A worker cannot be a standby, because it would keep taking jobs. */
+  /**
+   * Takes a process out of its seat to make way for its successor. During a trial, the first such process becomes the standby. A
+   * worker cannot be a standby, because it would keep taking jobs.
+   */
   #makeWay(seat: Seat, old: Child): void {
     const isWanted = this.#target!.isTrial && this.#components.traffic && this.#seats.every(({ standby }) => !standby);
     if (isWanted && old.state === "serving" && !old.version.isTrial) [seat.standby, seat.current] = [old, undefined];
     else this.#retire(seat, old);
   }
 
-  /** Another version starts without the delays that the failures of the last one have caused. */
+  /** Sets the target version. If it really differs, the restart delays that failures of the previous version caused are reset. */
   #setTarget(target: Version | undefined): void {
     const last = this.#target;
     this.#target = target;
@@ -253,7 +261,8 @@ export class Supervisor {
     for (const child of [seat.current, seat.successor]) {
       if (child === undefined) continue;
       if (target !== undefined && covers(child.version, target)) child.version = target;
-      // If the very first deploy is undone, no other version will replace its processes.
+      // Stop the processes of a trial if there is no target. That happens when the very first deploy is undone, and nothing will
+      // replace them.
       const isOrphaned = target === undefined && child.version.isTrial;
       const isUseless =
         child.version !== target && (child === seat.successor || child.state === "starting" || isOrphaned);
@@ -282,7 +291,10 @@ export class Supervisor {
     seat.successor = this.#start(seat, this.#target!);
   }
 
-  /** Retires the process when it has its turn. `#advanceSeat` starts the next one when nothing is left of it. */
+  /**
+   * Retires an outdated exclusive process once this machine has its turn. `#advanceSeat` starts the next process when the old one
+   * is gone.
+   */
   #replaceExclusive(seat: Seat): void {
     const { current } = seat;
     if (this.#isOutdated(seat)) {
@@ -333,7 +345,8 @@ export class Supervisor {
     const { version } = child;
     const nowMs = clock.nowMs();
     log(`${child.name} ${reason}`);
-    // A check that begins to fail later usually says something about a database, and not about a stored version.
+    // Do not blame a stored version for a check that passed and then begins to fail. The cause is usually a dependency, such as a
+    // database.
     const isBlamed = kind !== "check" || version.isTrial;
     const cause = { reason: `a process ${reason}`, output: child.process?.lastLines?.() };
     this.#components.onFailure?.(cause);
@@ -341,18 +354,20 @@ export class Supervisor {
       log(`gives up ${version.proposal.label}${version.isTrial ? "" : " for now"}`);
     }
     const isSuccessor = child === seat.successor;
-    // A restart does not bring a database back, so a process that answers with errors keeps its seat.
+    // A process that answers with errors keeps its seat, because a restart would not bring a failed database back.
     if (!isSuccessor && (kind === "check" || kind === "never-passed")) return;
 
     seat.lastEnd = { reason, at: new Date(clock.wallMs()).toISOString() };
     if (child === seat.canary || child === seat.standby) return this.#retire(seat, child);
     const failures = isSuccessor ? this.#successors : seat;
-    // A process that has hung for its whole start time has already kept its callers waiting for too long.
+    // A process that hung for its whole start time counts as a crash loop at once, because its callers have already waited too
+    // long.
     failures.failureCount += kind === "hang" && !version.hasPassed ? CRASH_LOOP_FAILURES : 1;
     failures.notBeforeMs = nowMs + Math.min(RESTART.firstMs * 2 ** (failures.failureCount - 1), RESTART.maxMs);
     if (!isSuccessor) seat.restarts++;
     this.#retire(seat, child);
-    // Whoever repairs a program that has never run may do so by moving its link.
+    // If the version has never worked, resolve its folder again at the next start, because someone may repair it by moving a
+    // symbolic link.
     const isInUse = [...this.#children].some((other) => other.version === version && !other.isRetired);
     if (!version.hasPassed && !isInUse) version.folder = undefined;
   }

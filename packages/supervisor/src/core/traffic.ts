@@ -10,17 +10,20 @@ export type Route =
       readonly overflow?: readonly number[] | undefined;
       readonly trial?: TrialRoute | undefined;
     }
-  /** Nowhere yet: a process is starting, and the requests wait for it. */
+  /** Hold the requests: a process is starting, and they wait for it. */
   | { readonly kind: "hold" }
   /**
-   * Nowhere, and no process is expected soon. The proxy closes its port, because a balancer in front of it tries another machine
-   * after a refused connection, but not after a status of 503.
+   * Refuse the requests, because no process is expected soon. The proxy closes its port, because a balancer in front of it tries
+   * another machine after a refused connection, but not after a status of 503.
    */
   | { readonly kind: "refuse" };
 
-/** The two versions of a rollout with canaries. Both lists may contain processes that are not in `ports` of the route. */
+/**
+ * The ports of the new and the old version during a rollout with canaries. Both lists may contain processes that are not in the
+ * route's `ports`.
+ */
 export interface TrialRoute extends CanaryRules {
-  /** Another id begins another comparison. */
+  /** Identifies the trial. A new id starts a new comparison. */
   readonly id: string;
   readonly newPorts: readonly number[];
   readonly oldPorts: readonly number[];

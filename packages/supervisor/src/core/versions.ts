@@ -4,20 +4,20 @@ import type { CanaryRules, ConfigReport, TrialStep, Variables } from "@dister/mo
 
 /** An environment that the processes are asked to run. */
 export interface Proposal {
-  /** Differs for everything that deserves a new attempt after a failure. */
+  /** Identifies the proposal. A proposal with a new id gets a fresh attempt, even if the previous one failed. */
   readonly id: string;
-  /** For people, such as `v7`. */
+  /** The name for display, such as `v7`. */
   readonly label: string;
-  /** Sorted by name. */
+  /** The environment variables, sorted by name. */
   readonly variables: Variables;
   /** Why it cannot be run, such as a malformed line. */
   readonly problem?: string | undefined;
   /**
-   * Ids of restarts, the newest first. The proposal asks for the first one, and a process that is started for it has done all of
-   * them. Default: none.
+   * The ids of requested restarts, newest first. The proposal requires the first, and a process that is started for this proposal
+   * satisfies all of them. Default: none.
    */
   readonly restarts?: readonly string[] | undefined;
-  /** The keys that it comes from. The supervisor only passes them on. */
+  /** The keys that the proposal was read from, with their versions. The supervisor only passes them on. */
   readonly origins?: readonly Pick<ConfigReport, "key" | "version" | "trial">[] | undefined;
 }
 
@@ -40,18 +40,21 @@ export interface SavedVersion extends Proposal {
 export interface Version {
   readonly proposal: Proposal;
   readonly isTrial: boolean;
-  /** Resolved for the first process, so that all processes run the same code even if a link moves. */
+  /**
+   * The working directory. It is resolved once, for the first process, so that all processes run the same code even if a link
+   * moves.
+   */
   folder: string | undefined;
   /** Its code is on this machine. No process starts before that. */
   isFetched: boolean;
   hasPassed: boolean;
   failureCount: number;
-  /** Why it was given up; removed when it passes again. */
+  /** Why the version was given up; cleared when one of its processes passes again. */
   refusal: string | undefined;
   /** The last lines of the process or fetch that has caused the refusal. */
   output?: readonly string[] | undefined;
   refusalCount: number;
-  /** It is not used before this time. */
+  /** The version is not used before this time. */
   retryAtMs: number;
 }
 
@@ -64,7 +67,10 @@ export interface RunningTrial extends Pick<Wanted, "canary"> {
   readonly step: TrialStep;
 }
 
-/** Failures after which a stored version is given up although it has passed. One or two can have any cause, such as `kill`. */
+/**
+ * The number of failures after which a stored version is given up even though it once passed. One or two failures can have any
+ * cause, such as `kill`.
+ */
 const FAILURES_MAX = 3;
 /**
  * The delay until a stored version is tried again. It doubles with each refusal. For an exclusive program it grows much further,
@@ -93,7 +99,7 @@ export class Versions {
 
   constructor({ saved, isExclusive }: { readonly saved?: SavedVersion | undefined; readonly isExclusive: boolean }) {
     this.#retryMaxMs = isExclusive ? RETRY.exclusiveMaxMs : RETRY.maxMs;
-    // The cluster may have been restored since, and then uses the same id for something else.
+    // Replace the saved id, because the cluster may have been restored since, and may now use the same id for something else.
     const proposal = saved && { ...saved, id: "saved" };
     this.#fallback = proposal && {
       ...newVersion(proposal, false),
@@ -116,7 +122,10 @@ export class Versions {
     return [this.#trial, this.#stored].filter((version) => version?.refusal !== undefined) as Version[];
   }
 
-  /** When {@link target} can change without an event; possibly in the past. */
+  /**
+   * The time at which {@link target} may change without any event, because the stored version is tried again. It may be in the
+   * past.
+   */
   get retryAtMs(): number {
     return this.#stored?.retryAtMs ?? 0;
   }
@@ -134,7 +143,10 @@ export class Versions {
     if (trial?.id !== lastTrial?.proposal.id) this.#trial = trial && this.#versionOf(trial, true);
   }
 
-  /** Returns the version that all processes are to run. If there is no other one, that is a stored version even if it is refused. */
+  /**
+   * Returns the version that all processes should run. If no other version is available, it returns the stored version even if
+   * that is refused.
+   */
   target(nowMs: number): Version | undefined {
     const stored = this.#stored;
     const candidates = [this.#step === "switch" ? this.#trial : undefined, stored, this.#unproven];
@@ -183,7 +195,10 @@ export class Versions {
     if (version === this.#unproven) this.#unproven = undefined;
   }
 
-  /** A proposal that is already known under another id keeps its folder, so that the commit of a trial restarts nothing. */
+  /**
+   * Creates the version for a proposal. If the same environment has already passed under another id, it keeps that folder, so
+   * that committing a trial restarts nothing.
+   */
   #versionOf(proposal: Proposal, isTrial: boolean): Version {
     const known = [this.#trial, this.#stored, this.#unproven, this.#fallback].find(
       (one) => one?.hasPassed && hasVariablesOf(one, proposal) && one.proposal.restarts?.[0] === proposal.restarts?.[0],
@@ -192,7 +207,10 @@ export class Versions {
   }
 }
 
-/** Whether a process that was started with one version also serves as another one. */
+/**
+ * Whether a process that was started with the version `running` also satisfies the version `wanted`, so that it need not be
+ * replaced.
+ */
 export function covers(running: Version, wanted: Version): boolean {
   if (running === wanted) return true;
   const [restart] = wanted.proposal.restarts ?? [];

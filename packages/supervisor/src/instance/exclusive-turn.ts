@@ -19,9 +19,10 @@ export interface TurnOptions {
 }
 
 /**
- * Surrounds the replacement of an exclusive process, which leaves a gap. The instances of a service take turns through a lock, so
- * that they never all stop at once, and an instance is drained for its turn if another one can take its callers. If the cluster
- * does not answer, the replacement goes ahead anyway, because the proxy holds the requests. Never rejects.
+ * Takes and holds this instance's turn to replace its exclusive process, during which it cannot serve. The instances of a service
+ * take turns through a lock, so that they never all stop at once. The instance is drained for its turn if another instance can
+ * take its callers. If the cluster does not answer, the replacement goes ahead anyway, because the proxy holds the requests.
+ * Never rejects.
  */
 export async function holdTurn(parts: ClusterParts, options: TurnOptions): Promise<void> {
   const { client, log } = parts;
@@ -32,7 +33,7 @@ export async function holdTurn(parts: ClusterParts, options: TurnOptions): Promi
   let lock: Lock | undefined;
   let lease: number | undefined;
   try {
-    // Each instance before this one can need two starts: one that fails, and one of its old version.
+    // Allow two starts for each instance ahead in the queue: one that fails, and one of its old version.
     const waitMs = 2 * options.startTimeoutMs * (await readInstances()).length;
     lock = await client.lock(`${reportsPrefix(name)}@turn`, { ...call, value: id, ttlMs, waitMs });
     const instances = await readInstances();

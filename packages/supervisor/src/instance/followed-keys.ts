@@ -37,32 +37,44 @@ export interface FollowOptions {
   readonly signal: AbortSignal;
   /** Called when all keys have been read, and after each change. */
   readonly onWanted: (wanted: Wanted) => void;
-  /** Called for an error that waiting does not cure, such as a refused token or a missing key. The follower keeps trying. */
+  /**
+   * Called for an error that waiting does not cure, such as a refused token or a missing key. The keys are still read again
+   * later.
+   */
   readonly onRefusal: (error: Error) => void;
 }
 
-/** A key, and the trial of it that has chosen this instance. */
+/** A key's stored record, and its trial if the trial includes this instance. */
 interface Layer {
   readonly key: string;
   readonly record?: KvRecord | undefined;
   readonly trial?: Trial | undefined;
 }
 
-/** Milliseconds between two attempts after a refusal. The token can be replaced, or get further rights. */
+/**
+ * Milliseconds between two attempts after a refusal. Retrying is worthwhile because the token may be replaced, or get further
+ * rights.
+ */
 const REFUSED_RETRY_MS = 30_000;
 
-/** While the cluster is unreachable, the last state of the keys remains in force. */
+/**
+ * Watches the keys of an instance and their trials, and calls `onWanted` with what the processes should run. It calls nothing
+ * until every key has been read once. While the cluster is unreachable, the last state of the keys stays in force.
+ */
 export class FollowedKeys {
   readonly #parts: ClusterParts;
   readonly #options: FollowOptions;
   readonly #envKeys: readonly string[];
   readonly #restartKey: string;
   readonly #layers = new Map<string, Layer>();
-  /** The keys whose last read has failed, so that an outage is one line of the log for each. */
+  /** The keys whose last read has failed. An outage is logged only once for each key. */
   readonly #failing = new Set<string>();
-  /** An instance whose token cannot read the key of restarts still runs, but cannot be restarted. */
+  /** True if the token cannot read the restart key. The instance still runs, but cannot be restarted. */
   #isRestartDenied = false;
-  /** Once the default key has existed, its deletion is taken for a mistake, and not for a wish to run without any variable. */
+  /**
+   * True if a missing environment key is an error: with explicit keys, or once the default key has existed. Its deletion is then
+   * taken for a mistake, and not for a wish to run without variables.
+   */
   #areKeysRequired: boolean;
 
   constructor(parts: ClusterParts, options: FollowOptions) {
@@ -95,7 +107,7 @@ export class FollowedKeys {
             if (changes?.length !== 0) await readAgain();
           }
         } catch {
-          // The read meets the same refusal, and reports it.
+          // The watch was refused. A read fails in the same way, and reports the error.
           await readAgain();
           await sleep(clock, REFUSED_RETRY_MS, signal);
         }
@@ -110,7 +122,8 @@ export class FollowedKeys {
     for (let failures = 0; !signal.aborted; failures++) {
       let layer: Layer;
       try {
-        // The trial is read first. If it has ended with a commit, the key then has its value, and no process is replaced.
+        // Read the trial before the key. If the trial has just been committed, the key then already has its value, and no process
+        // is replaced.
         const trial = parseTrial((await client.kv.record(trialKey(key), { signal }))?.value);
         const isChosen = trial !== undefined && trialStep(trial, startId) !== undefined;
         layer = { key, trial: isChosen ? trial : undefined, record: await client.kv.record(key, { signal }) };
@@ -161,7 +174,10 @@ export class FollowedKeys {
     });
   }
 
-  /** @param layers - those of the environment, and then that of restarts. */
+  /**
+   * Builds the proposal for a set of layers.
+   * @param layers - the layers of the environment, followed by the layer of the restart key.
+   */
   #proposal(layers: readonly Layer[]): Proposal {
     const restart = layers.at(-1)!;
     const environments = layers.slice(0, -1).map((layer) => {

@@ -1,4 +1,5 @@
-// Merges what the `config()` of all processes use into one report for each key, so that the instance takes part in its rollouts.
+// Merges the reports of the `config()` calls in all processes into one report for each key, so that the instance takes part in
+// the rollouts of those keys.
 
 import type { ConfigReport, ConfigUse, RolloutFailure, TrialReport } from "@dister/model";
 import type { Clock, LogId } from "@dister/types";
@@ -11,12 +12,15 @@ interface KeyTrial {
   untilMs: number;
 }
 
-/** Further keys take no part in rollouts, because the `meta` of an instance has a size limit. */
+/** The most keys that take part in rollouts. Further keys are ignored, because the `meta` of an instance has a size limit. */
 const KEYS_MAX = 32;
 /** How long a trial is remembered after the last process that used it has ended, so that its rollout learns the reason. */
 const MEMORY_MS = 60_000;
 
-/** It knows of a trial only from the processes, because the token of `dister run` need not be able to read their keys. */
+/**
+ * Tracks which value each `config()` in the program's processes uses. It learns of a trial only from the processes, because the
+ * token of `dister run` may not be allowed to read their keys.
+ */
 export class ProgramConfigs {
   readonly #clock: Pick<Clock, "nowMs">;
   readonly #uses = new Map<object, ConfigUse>();
@@ -32,7 +36,10 @@ export class ProgramConfigs {
     return newest && { id: newest.id, output: newest.failure?.output };
   }
 
-  /** A version or a trial is reported only if all processes that follow the key use it. One refusal is enough to refuse. */
+  /**
+   * One report for each key. A version or a trial is reported only if all processes that follow the key use it. A refusal is
+   * reported if any process refuses.
+   */
   get reports(): Omit<ConfigReport, "startId">[] {
     return this.#keys().map((key) => {
       const uses = [...this.#uses.values()].filter((use) => use.key === key);
@@ -48,7 +55,10 @@ export class ProgramConfigs {
     });
   }
 
-  /** @param use - undefined when the connection has closed. */
+  /**
+   * Records the report of one connection.
+   * @param use - undefined when the connection has closed.
+   */
   update(connection: object, use: ConfigUse | undefined): void {
     const keys = this.#keys();
     if (use !== undefined && keys.length >= KEYS_MAX && !keys.includes(use.key)) return;

@@ -14,7 +14,8 @@ export function metaOf(
   const { running, refused, isChanging, isCrashLooping, detectionMs } = status;
   const reports = keys.map((key): ConfigReport => {
     const { version, trial } = originOf(running, key);
-    // A refused version is reported for the keys in which it differs from what runs, because one of those is the cause.
+    // Report a refused version only for the keys in which it differs from the running version, because one of those keys is the
+    // cause.
     const [refusal] = refused.flatMap(({ proposal, reason }) => {
       const origin = originOf(proposal, key);
       const isTrial = proposal.origins?.some((one) => one.trial !== undefined);

@@ -17,9 +17,9 @@ import { type ClusterParts, FollowedKeys, type FollowOptions } from "./followed-
 import { ProgramConfigs } from "./program-configs.ts";
 import { healthOf, metaOf, reportOf } from "./reports.ts";
 
-/** Everything outside of an instance. The errors of the client's background work should go to the same log. */
+/** The dependencies of an instance. The errors of the client's background work should go to the same log. */
 export interface InstanceComponents extends ClusterParts, Pick<SupervisorComponents, "launcher" | "traffic" | "save"> {
-  /** Default: a machine whose address never changes. */
+  /** Tracks the address of this machine. Default: the address never changes. */
   readonly machine?: OwnMachine;
 }
 
@@ -48,28 +48,36 @@ export interface InstanceOptions
   readonly isHttp?: boolean | undefined;
   /** How the cluster checks that it can reach the proxy. */
   readonly reachability?: CheckDefinition | undefined;
-  /** Of the lease. */
+  /** The TTL of the instance's lease. */
   readonly ttlMs: number;
-  /** The least time of a drain, for callers that use DNS. */
+  /** The minimum duration of a drain, which gives callers that use DNS time to notice. */
   readonly minWaitMs: number;
 }
 
-/** A start with a saved version waits this long for the cluster; longer than most elections. */
+/** How long a start with a saved version waits for the cluster. It is longer than most elections. */
 const START_MS = 2_000;
 /** The time between two reports during a trial. A soak counts only time that a later report confirms. */
 const TRIAL_REPORT_MS = 1_000;
 /** How long a drain waits for callers, and how long for a cluster that does not answer. */
 const DRAIN = { waitMs: 15_000, timeoutMs: 3_000 };
-/** After a refusal, the delay grows longer than usual, because each denied call is an entry in the audit trail. */
+/**
+ * The retry delays after a refused call. They grow longer than usual, because each denied call adds an entry to the audit trail.
+ */
 const REFUSED_BACKOFF = { firstMs: 50, maxMs: 10_000 };
-/** What a report meets after the lease has expired, or an operator has removed the service. */
+/** The errors that a report gets after the lease has expired, or an operator has removed the service. */
 const REMOVED = ["DISTER_ERR_SERVICE_NOT_FOUND", "DISTER_ERR_LEASE_NOT_FOUND"];
-/** Each watch and each call listens for the end of the instance. Node.js 20 would report a leak from the eleventh on. */
+/**
+ * The limit on listeners of the instance's abort signal. Each watch and each call adds one, and Node.js 20 would warn of a leak
+ * from the eleventh on.
+ */
 const LISTENERS_MAX = 200;
 
 /**
  * Connects a {@link Supervisor} to a cluster. It follows the keys, registers one instance, and keeps the cluster informed: `meta`
- * for rollouts, the check `processes` for callers, and a report for `dister ps`. The processes depend on none of this.
+ * for rollouts, the check `processes` for callers, and a report for `dister ps`. The processes keep running if any of this fails.
+ *
+ * The instance is *running* until `drain` or `stop` aborts `#final`. It is then *draining* for good, and has *ended* once all
+ * processes have stopped and `#ending` aborts.
  */
 export class SupervisedInstance {
   readonly supervisor: Supervisor;
@@ -96,7 +104,7 @@ export class SupervisedInstance {
   #watchesVerdict = false;
   /** Whether the cluster has accepted this instance once. */
   #isAccepted = false;
-  /** The last turn of an exclusive process; it ends when the instance is in use again. */
+  /** The latest turn to replace an exclusive process. It resolves when the instance is back in use. */
   #turn: Promise<void> | undefined;
   /** Fires when the cluster has accepted no report for the time of one lease. */
   #silence: Timer | undefined;
@@ -139,7 +147,7 @@ export class SupervisedInstance {
     this.#published = this.#publish().catch(() => undefined);
   }
 
-  /** Takes the report of one `config()` of a process; undefined when its connection has closed. */
+  /** Records the report of one `config()` in a process. `use` is undefined when its connection has closed. */
   reportConfig(connection: object, use: ConfigUse | undefined): void {
     this.#configs.update(connection, use);
     this.#change.abort();
@@ -171,7 +179,10 @@ export class SupervisedInstance {
     return this.#options.isHttp === true && !this.#options.isExclusive;
   }
 
-  /** Nobody judges a canary whose instance has lost the cluster, and nobody can end it. So the instance ends the canary by itself. */
+  /**
+   * Restarts the timer that abandons the canary if the cluster stays unreachable. Without the cluster, no rollout can judge or
+   * end the canary.
+   */
   #restartSilence(): void {
     const abandon = (): void => this.supervisor.abandonCanary("it has lost the cluster");
     this.#silence?.cancel();
@@ -250,19 +261,21 @@ export class SupervisedInstance {
     const { client, machine } = this.#parts;
     const { service, id, host, port, local, installed, tags, weight, ttlMs, reachability } = this.#options;
     const { signal } = this.#ending;
-    // Cloned machines often have the same host name. They must not take the instance from each other.
+    // Refuse to register if another machine runs an instance with this id. Cloned machines often have the same host name, and
+    // must not take the instance from each other.
     const other = (await client.services.get(service, { signal }))?.instances.find((instance) => instance.id === id);
     const address = other?.local ?? other?.host;
-    // A clone also has the same --host. Only an address of this machine shows that the other instance is left from a crash here.
+    // The existing instance is left over from a crash here only if its address really belongs to this machine. A clone has the
+    // same --host too.
     const isLeftOver = address === (local ?? host) && machine?.hasAddress(address) !== false;
     if (other?.lease !== undefined && !isLeftOver) {
       throw new Error(
         `cannot register, because ${address} already runs ${service} as ${id}. Give one of them a --name`,
       );
     }
-    // The call can have waited through an outage in which the address changed.
+    // Check the address again, because it may have changed while the call above waited through an outage.
     if (machine?.hasMoved()) throw new Error(`cannot register yet, because this machine has lost ${local ?? host}`);
-    // The lease normally ends first. The check expires only if renewals arrive and reports do not.
+    // The check's TTL is longer than the lease's, so it expires only if renewals arrive and reports do not.
     const processes = { id: PROCESSES_CHECK, type: "ttl", ttlMs: Math.min(2 * ttlMs, LIMITS.leaseTtlMsMax) } as const;
     const check = [processes, ...(reachability ? [reachability] : [])];
     const options = { id, host, local, installed, tags, weight, ttlMs, check, meta: this.#meta() };
@@ -273,7 +286,10 @@ export class SupervisedInstance {
     return registration;
   }
 
-  /** Sends what has changed, and the health also when it is due. Returns when it is due next. */
+  /**
+   * Sends whatever has changed, and also the health when its report is due. Returns the time at which the next health report is
+   * due.
+   */
   async #send(registration: Registration, sent: { health: string; healthMs: number; report: string }): Promise<number> {
     const { client, clock } = this.#parts;
     const { service: name, id, ttlMs } = this.#options;
@@ -313,7 +329,7 @@ export class SupervisedInstance {
     sent.report = `${lease} ${text}`;
   }
 
-  /** Logs what the cluster thinks of this instance. A firewall can make that differ from what this machine sees. */
+  /** Logs the state in which the cluster lists this instance. A firewall can make it differ from what this machine sees. */
   async #watchVerdict(): Promise<void> {
     const { client } = this.#parts;
     const { service, id } = this.#options;
@@ -322,10 +338,11 @@ export class SupervisedInstance {
     for await (const { entries } of client.watchState({ service }, { signal })) {
       const event = entries.get(`${service}/${id}`);
       const state = event?.type === "instance" ? event.instance?.state : undefined;
-      // A new lease needs a new report.
+      // Report again after a change of state, which may mean that the instance has a new lease.
       if (state !== lastState) this.#change.abort();
       lastState = state;
-      // The cause can change while the state stays the same. The watch yields about every ten seconds, so it is read again.
+      // Read the cause each time the watch yields, about every ten seconds, because the cause can change while the state stays
+      // the same.
       if (state === "critical") {
         const { instances } = await client.services.checks(service, { signal });
         const failed = instances.find((one) => one.id === id)?.checks?.findLast((check) => check.state === "critical");
@@ -341,7 +358,10 @@ export class SupervisedInstance {
     }
   }
 
-  /** Resolves when the exclusive process may stop. An earlier turn first takes the instance back into use. */
+  /**
+   * Resolves when the exclusive process may stop. If an earlier turn is still open, it first waits until that has put the
+   * instance back into use.
+   */
   #takeTurn(over: AbortSignal): Promise<void> {
     return new Promise((begin) => {
       const turn = (this.#turn ?? Promise.resolve())

@@ -12,7 +12,7 @@ type UseListener = (connection: object, use: ConfigUse | undefined) => void;
 
 const CONNECTIONS_MAX = 4_096;
 const LINE_CHARS_MAX = 16_384;
-/** A longer path of a socket may be cut silently, and then lies outside of the private folder. */
+/** The longest path of a Unix socket. A longer path may be truncated silently, and would then lie outside of the private folder. */
 const PATH_BYTES_MAX = 103;
 
 /** Listens in a new folder that only this user can enter. Disposing of the result removes the folder. */
@@ -32,12 +32,12 @@ export async function openConfigChannel(listener: UseListener): Promise<AsyncDis
     await close();
     throw error;
   }
-  // A connection that cannot be accepted must not end `dister run`.
+  // Ignore errors: a connection that cannot be accepted must not crash `dister run`.
   server.on("error", () => {});
   return { path, [Symbol.asyncDispose]: close };
 }
 
-/** Closes the connection at the first line that is invalid or too long. */
+/** Reads reports from a connection, one per line. Closes the connection at the first line that is invalid or too long. */
 function readUses(socket: Socket, listener: UseListener): void {
   let unfinished = "";
   socket.setEncoding("utf8").on("data", (text: string) => {

@@ -1,17 +1,24 @@
-// Prepares the output of a program for leaving its machine: in a report, in the log of a pipeline, or in the console.
+// Masks secrets in the output of a program before it leaves the machine: in a report, in the log of a pipeline, or in the
+// console.
 
 import { unescape as decodePercents } from "node:querystring";
 import { inspect, stripVTControlCharacters } from "node:util";
 import { OUTPUT_LIMITS, RELEASE_VARIABLE, type Variables } from "@dister/model";
 
-/** Shorter values, such as `1` and `false`, stay visible, because masking them would make the text unreadable. */
+/**
+ * The shortest value that is masked. Shorter values, such as `1` and `false`, stay visible, because masking them would make the
+ * text unreadable.
+ */
 const VALUE_CHARS_MIN = 6;
-/** The same limit for a value that is known to be secret, from the name of its variable or from its place in a URL. */
+/** The shortest value that is masked if it is known to be secret, from the name of its variable or from its place in a URL. */
 const SECRET_CHARS_MIN = 3;
 const SECRET_NAME = /PASS|PWD|SECRET|TOKEN|KEY$|PIN$/i;
 /** A password in a URL, and a password in a query or a connection string. */
 const INNER_SECRET = /:\/\/[^\s:/]*:(\S+)@|(?:password|pwd|secret|token|key)=([^\s&;]+)/gi;
-/** Each part of a sealed value is masked from this length on, because errors often quote only the start or one field of a value. */
+/**
+ * Any part of a sealed value with at least this many characters is masked, because errors often quote only the start or one field
+ * of a value.
+ */
 const FRAGMENT_CHARS = 8;
 
 /**
@@ -34,7 +41,10 @@ export function maskedLines(lines: readonly string[], variables: Variables, seal
   });
 }
 
-/** Returns all parts of a value with the length of a fragment: as text, as hex, and as base64 at any offset in a longer text. */
+/**
+ * Returns every substring of `FRAGMENT_CHARS` characters in a value: as text, as hex, and as base64 at each of its three
+ * alignments.
+ */
 function fragmentsOf(value: string): string[] {
   const bytes = Buffer.from(value);
   // Node.js prints a Buffer as hex with spaces.
@@ -57,7 +67,10 @@ function withoutFragments(line: string, fragments: ReadonlyMap<string, string>):
   return result;
 }
 
-/** Returns the texts that would reveal a value: each of its lines and passwords, also as JSON, `console.log`, and URLs write them. */
+/**
+ * Returns the strings that would reveal a value: each of its lines and embedded passwords, plain and as escaped by JSON,
+ * `console.log`, and URLs.
+ */
 function spellingsOf(value: string, isSecret: boolean): string[] {
   const charsMin = isSecret ? SECRET_CHARS_MIN : VALUE_CHARS_MIN;
   const passwords = [...value.matchAll(INNER_SECRET)].map(([, inUrl, inQuery]) => inUrl ?? inQuery!);

@@ -9,7 +9,7 @@ import { promisify } from "node:util";
 
 /** The file descriptors of one pipe. The caller must close all three. */
 export interface OutputPipe {
-  /** The read end for this process, which does not block. */
+  /** The non-blocking read end, for this process. */
   readonly reader: number;
   readonly writer: number;
   /** A blocking read end, for the shell that cleans up if this process is killed. */
@@ -28,7 +28,7 @@ export async function openOutputPipes(): Promise<OutputPipe[] | undefined> {
   try {
     const paths = ["stdout", "stderr"].map((name) => join(folder, name));
     await promisify(execFile)("mkfifo", paths);
-    // In this order, no call waits for the other end of its pipe.
+    // Open the ends in this order, so that no `open` blocks while it waits for the other end.
     return paths.map((path) => ({
       reader: open(path, constants.O_RDONLY | constants.O_NONBLOCK),
       writer: open(path, constants.O_WRONLY),

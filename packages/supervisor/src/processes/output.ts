@@ -10,9 +10,9 @@ import type { ProcessTree } from "./process-tree.ts";
 export type LineSink = (lines: Uint8Array) => void;
 
 export interface CaptureOptions {
-  /** Stands in brackets before each line. */
+  /** The text that is put in brackets before each line. */
   readonly mark: string;
-  /** For standard output and standard error. Without sinks, the lines are only remembered. */
+  /** Where standard output and standard error go. Without sinks, the lines are only remembered. */
   readonly sinks: readonly [LineSink, LineSink] | undefined;
   /** The values to mask in the last lines. What goes to the sinks is not masked. */
   readonly variables: Variables;
@@ -24,9 +24,12 @@ export interface CaptureOptions {
 const LINE_BYTES_MAX = 1 << 20;
 /** While this many bytes wait for a slow reader, further lines are dropped. */
 const BACKLOG_BYTES_MAX = 4 << 20;
-/** How long the end of a process waits for its pipes to close. A process that it has left behind may hold them open. */
+/** How long to wait for the pipes to close after a process has ended. A child that it has left behind may hold them open. */
 const LAST_WORDS_MS = 100;
-/** The place of the mark: after a priority for the journal, such as `<3>`. A line of JSON gets no mark, so that it stays JSON. */
+/**
+ * Matches where the mark is inserted: after a journal priority such as `<3>`, if there is one. A line of JSON gets no mark, so
+ * that it stays JSON.
+ */
 const MARK_PLACE = /^(?!(?:<\d>)?\{")(?:<\d>)?/;
 
 /** Returns a sink that drops lines while the reader of a stream is too slow, and says so afterwards. The caller handles `error`. */
@@ -73,7 +76,7 @@ export class CapturedOutput {
     return this.#masked;
   }
 
-  /** Returns a function that passes an unfinished line on. */
+  /** Starts reading a stream. Returns a function that flushes its unfinished line. */
   #read(stream: Readable, sink: LineSink | undefined): () => void {
     const mark = `$&[${this.#options.mark}] `;
     let unfinished = "";

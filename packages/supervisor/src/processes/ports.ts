@@ -5,14 +5,20 @@ import { readFile } from "node:fs/promises";
 import { createServer } from "node:net";
 import { DisterError } from "@dister/types";
 
-/** Below the ports that the system assigns, so that no other socket gets one by chance while a program starts. */
+/**
+ * The ports for processes. They lie below the range that the system assigns, so that no other socket gets one by chance while a
+ * program starts.
+ */
 const PROCESS_PORTS = { first: 21_000, count: 3_000 };
 /** The proxy has ports of its own, so that no process takes its port while `dister run` restarts. */
 export const PROXY_PORTS = { first: 27_000, count: 1_000 };
 
 /** A line of `/proc/net/tcp` in the state 0A, which is LISTEN: its local address and port in hexadecimal, and its user. */
 const LISTENER = /: (\w+):(\w+) \S+ 0A \S+ \S+ \S+ +(\d+) /g;
-/** All addresses or 127.0.0.1, in either byte order, and also mapped to IPv6. */
+/**
+ * Matches the addresses in `/proc/net/tcp` that accept connections to 127.0.0.1: the wildcard, and 127.0.0.1 in either byte
+ * order, also mapped to IPv6.
+ */
 const REACHES_LOOPBACK = /^0*(?:FFFF0*)?(?:0100007F|7F000001)?$/;
 
 export interface ClaimedPort {
@@ -28,7 +34,8 @@ export async function claimPort({ first, count } = PROCESS_PORTS): Promise<Claim
   const offset = randomInt(count);
   for (let tried = 0; tried < count; tried++) {
     const port = first + ((offset + tried) % count);
-    // The claim is a UDP socket with another number, because the program must be able to bind its port in any way.
+    // Claim the port by binding a UDP socket at an offset. The port itself must stay free, so that the program can bind it in any
+    // way.
     const claim = createSocket("udp4").unref();
     try {
       await once(claim.bind(port + count, "127.0.0.1"), "listening");
@@ -38,7 +45,7 @@ export async function claimPort({ first, count } = PROCESS_PORTS): Promise<Claim
       return { port, release: () => void claim.close() };
     } catch (error) {
       claim.close();
-      // Windows has ranges that no program may bind.
+      // EACCES also means that the port is unavailable: Windows has ranges that no program may bind.
       if (!["EADDRINUSE", "EACCES"].includes((error as NodeJS.ErrnoException).code!)) throw error;
     }
   }

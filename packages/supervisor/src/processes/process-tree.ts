@@ -33,7 +33,7 @@ export interface ProcessTree {
   readonly pid: number;
   /** Standard output and standard error if they are captured, and otherwise empty. The caller must read both. */
   readonly outputs: readonly Readable[];
-  /** Resolves when the first process has ended: with its exit code, or 128 and the number of its signal. */
+  /** Resolves when the first process has ended: with its exit code, or with 128 plus the number of the signal that ended it. */
   readonly exited: Promise<number>;
   /** Resolves with the same code when the last process has ended. */
   readonly ended: Promise<number>;
@@ -79,7 +79,9 @@ const OUTPUT_TARGETS = {
   ignore: ["ignore", "ignore"],
   capture: ["pipe", "pipe"],
 } as const;
-/** Only a parent is notified of the end of a process, so the others are polled. */
+/**
+ * The interval for checking whether the other processes of a tree have ended. Only a parent is notified, so they must be polled.
+ */
 const POLL_MS = 25;
 
 /**
@@ -156,11 +158,11 @@ function superviseTree(
     clearTimeout(killTimer);
     return code;
   });
-  // After the end, the ids can belong to other processes.
+  // Send nothing after the tree has ended, because its process ids may have been reused.
   const signal = (name: NodeJS.Signals): void => {
     if (!hasEnded) members.signal(name);
   };
-  // Repeated, because a process can start another one just before it is killed.
+  // Send SIGKILL repeatedly, because a process can start another one just before it is killed.
   const kill = (): void => {
     signal("SIGKILL");
     killTimer = setTimeout(kill, POLL_MS);

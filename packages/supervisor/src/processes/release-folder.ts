@@ -14,9 +14,11 @@ const run = promisify(execFile);
 const LOCK_PORTS = { first: 28_000, count: 1_000 };
 
 /**
- * The records lie beside the releases, in the folder `.dister`. `NAME.made` is on disk before the folder exists, and identifies the
- * folder that dister has made. `NAME.done` is written after all files of the release are on disk, and is removed before them.
- * `create`, `complete`, and `remove` need the lock.
+ * The folder of one release. Its state is stored in two marker files in the folder `.dister`, beside the releases:
+ * - `NAME.made` is on disk before the release's folder exists, and identifies the folder that dister has created.
+ * - `NAME.done` is written after all files of the release are on disk, and is removed before them.
+ *
+ * The caller must hold the lock for `create`, `complete`, and `remove`.
  */
 export class ReleaseFolder {
   readonly path: string;
@@ -40,7 +42,10 @@ export class ReleaseFolder {
     return existsSync(this.#done) && existsSync(this.path) ? "complete" : "partial";
   }
 
-  /** Returns undefined if the lock is taken. The lock is a socket, so the system frees it when its process is killed. */
+  /**
+   * Takes the lock of this release, or returns undefined if it is held. The lock is a socket, so the system frees it when its
+   * process is killed.
+   */
   async tryLock(): Promise<Disposable | undefined> {
     const hash = createHash("sha256")
       .update(join(await realpath(this.records), this.name))
@@ -77,7 +82,7 @@ export class ReleaseFolder {
     await writeDurably(this.#done, "");
   }
 
-  /** Removes the records, and also the folder if it is the one that dister has made. Returns whether it was. */
+  /** Removes the marker files, and also the folder if dister has created it. Returns whether the folder was removed. */
   async remove(): Promise<boolean> {
     await rm(this.#done, { force: true });
     await syncFolder(this.records);
@@ -101,7 +106,7 @@ async function syncFolder(path: string): Promise<void> {
   await folder.sync();
 }
 
-/** Tells a folder from a later folder with the same name. Returns undefined if nothing exists at the path. */
+/** Returns an id that distinguishes a folder from a later folder with the same name. Undefined if nothing exists at the path. */
 async function identityOf(path: string): Promise<string | undefined> {
   const stats = await lstat(path, { bigint: true }).catch(() => undefined);
   return stats && `${stats.ino} ${stats.birthtimeNs}`;

@@ -9,7 +9,7 @@ import { ReleaseFolder, writeDurably } from "./release-folder.ts";
 
 /** How a program whose folder contains `$RELEASE` gets and keeps its releases. */
 export interface ReleaseOptions {
-  /** Tells this instance from the others that share the folders, and stays the same across restarts. */
+  /** Distinguishes this instance from others that share the folders. It stays the same across restarts. */
   readonly owner: string;
   /** A shell command that fills the empty folder of a release. Without it, somebody else provides and removes the folders. */
   readonly fetch?: string | undefined;
@@ -21,20 +21,26 @@ export interface ReleaseOptions {
 /** The names of the folders that one instance needs, the newest first. They are stored in `.dister/OWNER.uses`. */
 type Uses = Readonly<Record<"saved" | "wanted" | "running", readonly string[]>>;
 
-/** The stored version and a trial can be wanted at the same time. */
+/** The number of releases that can be wanted at the same time: the stored version and a trial. */
 const WANTED_COUNT = 2;
 const LOCK_POLL_MS = 100;
-/** The time that the guard of a killed `dister run` gets to end its fetch, before the folder is used again. */
+/**
+ * How long to wait before reusing a partly fetched folder. If its `dister run` was killed, the guard process needs this time to
+ * end the fetch.
+ */
 const ORPHAN_MS = 1_000;
 
 /**
- * An instance records that it uses a folder before it takes the folder's lock to see whether the release is complete. A folder is
- * removed only under its lock, and only if no record lists it. So no instance loses a release that it has found complete.
+ * Fetches and removes the releases of one instance, in folders that other instances may share.
+ *
+ * Invariant: an instance records that it uses a folder before it takes the folder's lock to see whether the release is complete.
+ * A folder is removed only under its lock, and only if no record lists it. So no instance loses a release that it has found
+ * complete.
  */
 export class Releases {
   readonly #options: ReleaseOptions;
   readonly #log: (line: string) => void;
-  /** One entry for each process. */
+  /** The release of each running process, with one entry per process. */
   readonly #running = new Set<ReleaseFolder>();
   #writes: Promise<unknown> = Promise.resolve();
 
@@ -97,7 +103,7 @@ export class Releases {
   /** Writes which releases have processes, and moves a folder to the front of a list. */
   #record(folder: ReleaseFolder, list?: "saved" | "wanted"): Promise<void> {
     const write = async (): Promise<void> => {
-      // Without records, no instance fetches or removes anything here.
+      // If the folder `.dister` does not exist, no instance fetches or removes releases here, so there is nothing to record.
       if (!existsSync(folder.records)) return;
       const before = this.#ownUses(folder);
       const uses = { ...before, running: [...new Set([...this.#running].map(({ name }) => name))] };
@@ -111,7 +117,7 @@ export class Releases {
     return written;
   }
 
-  /** Goes through the siblings of a folder. Removes nothing if the record of any instance cannot be read. */
+  /** Removes the releases beside a folder that no instance uses. Removes nothing if the record of any instance cannot be read. */
   async #removeUnused({ records }: ReleaseFolder): Promise<void> {
     if (this.#options.fetch === undefined) return;
     const filesOf = (suffix: string): string[] => readdirSync(records).filter((name) => name.endsWith(suffix));

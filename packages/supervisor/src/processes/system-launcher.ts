@@ -37,11 +37,11 @@ export type ProcessCheck =
 
 /** A program, and how to run it. */
 export interface Program {
-  /** `$NAME` and `${NAME}` in the arguments stand for `PORT`, `HOST`, and the extra ports. Everything else stays as it is. */
+  /** The program and its arguments. `$NAME` and `${NAME}` are expanded only for `PORT`, `HOST`, and the extra ports. */
   readonly command: readonly string[];
-  /** An absolute path, which may be a link. `$NAME` and `${NAME}` stand for variables of the version. */
+  /** The working directory: an absolute path, which may be a link. `$NAME` and `${NAME}` stand for variables of the version. */
   readonly cwd: string;
-  /** The variables that a version adds to, or overrides. */
+  /** The base environment. A version adds variables to it, or overrides them. */
   readonly env: TreeOptions["env"];
   /** `free`: each process gets a free port in `PORT`. A number: the program always listens there. `none`: it is a worker. */
   readonly port: "free" | "none" | number;
@@ -54,7 +54,7 @@ export interface Program {
   readonly stopTimeoutMs: number;
   /** Receive the lines of standard output and standard error, marked with `[NUMBER:PID]` or `[fetch RELEASE]`. */
   readonly sinks?: CaptureOptions["sinks"];
-  /** Used only if `cwd` contains `$RELEASE`. */
+  /** How releases are fetched and kept. Used only if `cwd` contains `$RELEASE`. */
   readonly releases?: ReleaseOptions | undefined;
   /** Opens sealed values, as `openVariables` of `@dister/secrets` does. Without it, a version with such values is refused. */
   readonly open?: (variables: Variables) => Promise<Variables>;
@@ -69,7 +69,10 @@ const UNCHECKED_MS = 1_000;
 const PORT_REST_MS = 5_000;
 /** Names of variables whose values only this launcher can choose. */
 const OWN_VARIABLES = ["PORT", "DISTER_PROCESS"];
-/** A fetch runs the install scripts of other people's packages, so it gets neither access to the cluster nor sealed values. */
+/**
+ * The variables that a fetch does not get. It runs the install scripts of other people's packages, so it gets neither access to
+ * the cluster nor sealed values.
+ */
 const WITHHELD_FROM_FETCH = { DISTER_TOKEN: undefined, DISTER_TOKEN_FILE: undefined, [RUN_VARIABLE]: undefined };
 
 /**
@@ -91,7 +94,10 @@ export class SystemLauncher implements Launcher {
     this.#releases = program.releases && new Releases(program.releases, log);
   }
 
-  /** Also opens the sealed values, so that a missing key refuses a version before any process is stopped for it. */
+  /**
+   * Fetches the release of a version. It also opens the sealed values, so that a missing private key refuses the version before
+   * any process is stopped for it.
+   */
   fetch(variables: Variables, signal: AbortSignal): Promise<FetchFailure | undefined> | undefined {
     if (sealedNames(variables).length === 0) return this.#provideRelease(variables, signal);
     return this.#open(variables).then(
@@ -114,7 +120,7 @@ export class SystemLauncher implements Launcher {
       const folder = this.#releaseFolder(variables);
       if (folder === undefined) return undefined;
       if (!this.#releases!.takeIfReady(folder)) return this.#fetch(folder, variables, signal);
-      // This throws for a release that nobody has copied here, before an exclusive process is stopped for it.
+      // Called for its error: if nobody has copied the release here, fail before an exclusive process is stopped for it.
       this.resolveFolder(variables);
       return undefined;
     } catch (error) {
@@ -188,12 +194,12 @@ export class SystemLauncher implements Launcher {
     });
   }
 
-  /** Returns undefined if the program has no releases. */
+  /** Returns the folder of a version's release; undefined if the program has no releases. */
   #releaseFolder(variables: Variables): ReleaseFolder | undefined {
     const part = this.#releases && releasePart(this.#program.cwd);
     if (part === undefined) return undefined;
     const folder = new ReleaseFolder(resolve(this.#expand(part, variables)));
-    // Another user could otherwise plant a release under the name of the next deploy.
+    // Check that the folders are private, because another user could otherwise plant a release under the name of the next deploy.
     for (const path of [dirname(folder.path), folder.records]) assertPrivatePath(path, { isShared: true });
     return folder;
   }
@@ -282,10 +288,10 @@ export class SystemLauncher implements Launcher {
     }
   }
 
-  /** Returns the ports as variables. */
+  /** Claims the ports for one process. Returns them as environment variables, with a function that releases them. */
   async #claimPorts(): Promise<{ ports: Variables; release: () => void }> {
     const { port, extraPorts, checkTimeoutMs: timeoutMs } = this.#program;
-    // The other program would pass the check in place of the new process.
+    // Refuse a fixed port that is in use, because the program listening there would pass the check in place of the new process.
     if (typeof port === "number" && (await tcpProbe({ host: HOST, port, timeoutMs })).ok) {
       throw new Error(`another program listens at port ${port}`);
     }
@@ -303,8 +309,9 @@ export class SystemLauncher implements Launcher {
   }
 
   /**
-   * Any user can bind a port while the program starts, answer its check, and then receive its requests. So a process passes for the
-   * first time only when the port is its own. Returns undefined if it is, or if the system does not tell.
+   * Verifies that the listener on a port belongs to the process, before the process passes for the first time. Otherwise any user
+   * could bind the port while the program starts, answer its check, and receive its requests. Returns undefined if the port is
+   * fine, or if the system does not tell.
    */
   async #checkListener(port: number, tree: ProcessTree): Promise<CheckResult | undefined> {
     const listeners = await listenersAt(port);
@@ -366,7 +373,10 @@ function sealedNames(variables: Variables): string[] {
   return Object.keys(variables).filter((name) => isSealed(variables[name]!));
 }
 
-/** Shells and npm report the signal that has ended their program as an exit code above 128, so both cases read the same. */
+/**
+ * Describes an exit code. Shells and npm report the signal that ended their program as a code above 128, so such a code is
+ * described as that signal.
+ */
 function endText(code: number): string {
   const signal = (Object.keys(constants.signals) as NodeJS.Signals[]).find((name) => codeOfSignal(name) === code);
   return signal === undefined ? `exited with code ${code}` : `was ended by ${signal}`;

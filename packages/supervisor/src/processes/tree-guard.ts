@@ -2,19 +2,20 @@ import { spawn } from "node:child_process";
 
 /** A shell that ends a tree of processes when this process cannot, because it is killed or paused. */
 export interface Guard {
-  /** Sets the first process, or its group as a negative id. */
+  /** Tells the guard which tree to end: the pid of the first process, or its process group as a negative id. */
   watch(target: number): void;
   killAfter(this: void, ms: number): void;
   dismiss(): void;
 }
 
 /**
- * The first line of the input is the target. Each further one is the time until SIGKILL in seconds, or empty to end the guard.
- * The input ends when this process does. `send` signals the target, and then once each marked process outside of it: a shell
- * whose child is killed first would go on with its next command.
+ * The shell script of the guard. The first line of its input is the target. Each further line is the time until SIGKILL in
+ * seconds, or is empty to dismiss the guard. The input ends when this process does. `send` signals the target first, and then
+ * each marked process outside of it once. The order matters, because a shell whose child is killed first would go on with its
+ * next command.
  *
- * Descriptors 3 and 4 are the pipes of a captured output. The guard copies them to 5 and 6 after this process has ended, so that a
- * program that logs while it stops does not die of SIGPIPE. If that copy fails or falls behind, the rest is discarded.
+ * Descriptors 3 and 4 are the pipes of a captured output. The guard copies them to 5 and 6 after this process has ended, so that
+ * a program that logs while it stops does not die of SIGPIPE. If that copy fails or falls behind, the rest is discarded.
  */
 const SCRIPT = `# guard of dister
 trap '' HUP INT QUIT TERM USR1 USR2
@@ -52,7 +53,8 @@ export function startGuard(id: string, graceMs: number, readers?: readonly numbe
   if (process.platform === "win32") return { watch() {}, killAfter() {}, dismiss() {} };
   const args = ["-c", SCRIPT, "dister-guard", id, String(graceMs / 1_000), String(readers !== undefined)];
   const outputs = readers === undefined ? [] : [...readers, 1, 2];
-  // Its own group: signals for the group of this process must not end it, and `kill 0` must reach only its timers.
+  // The guard gets its own process group: signals to this process's group must not end it, and its `kill 0` must reach only its
+  // own timers.
   const guard = spawn("/bin/sh", args, { detached: true, stdio: ["pipe", "ignore", "ignore", ...outputs] });
   const input = guard.stdin!;
   guard.on("error", () => {});

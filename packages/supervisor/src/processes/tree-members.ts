@@ -16,7 +16,7 @@ interface ProcessStat {
   /** In the foreground group of its terminal. */
   readonly isForeground: boolean;
   readonly isZombie: boolean;
-  /** Distinguishes processes that had the same id. */
+  /** When the process started, in clock ticks. It distinguishes processes that had the same pid. */
   readonly startTicks: number;
 }
 
@@ -28,7 +28,7 @@ export class TreeMembers {
   /** The first process, or its group as a negative id. */
   readonly target: number;
   readonly #id: string;
-  /** Undefined without `/proc`. */
+  /** The first process of the tree; undefined without `/proc`. */
   readonly #first: ProcessStat | undefined;
   /** The result of the last scan. A process remains a member when its parent ends. */
   #known: readonly ProcessStat[];
@@ -42,7 +42,7 @@ export class TreeMembers {
 
   anyAlive(): boolean {
     if (this.#first === undefined) return send(this.target, 0);
-    // Two scans, because one misses the child of a process that forks and ends meanwhile.
+    // Scan twice, because a single scan can miss the child of a process that forks and ends during the scan.
     return this.#known.some(isAlive) || this.#scan().length > 0 || this.#scan().length > 0;
   }
 
@@ -55,7 +55,8 @@ export class TreeMembers {
 
   /** Sends a signal once to each process. */
   signal(signal: NodeJS.Signals): void {
-    // The terminal has sent these to its foreground group, and many programs skip their cleanup after a second one.
+    // The terminal has already sent these signals to its foreground group, and many programs skip their cleanup if they get a
+    // second one.
     const isFromKeyboard = signal === "SIGINT" || signal === "SIGQUIT";
     if (this.#first === undefined) {
       if (this.target < 0 || !isFromKeyboard) send(this.target, signal);
@@ -65,7 +66,8 @@ export class TreeMembers {
     if (this.target < 0) send(this.target, signal);
     for (const { pid, isForeground } of others) {
       if (isFromKeyboard && isForeground) continue;
-      // An inner `dister` passes signals on itself, for example after it has drained its instance.
+      // Skip the processes of a nested tree, except for SIGKILL. Their own `dister` passes signals on, for example after it has
+      // drained its instance.
       if (signal === "SIGKILL" || !readMark(pid).includes(`${this.#id}/`)) send(pid, signal);
     }
   }
@@ -115,7 +117,10 @@ function isAlive({ pid, startTicks }: ProcessStat): boolean {
   return stat?.startTicks === startTicks && !stat.isZombie;
 }
 
-/** npm replaces its command line with a title such as `npm start`; the others appear as a script of Node.js. */
+/**
+ * Whether a process only launches the real program. npm replaces its command line with a title such as `npm start`; the other
+ * launchers written for Node.js appear as its script.
+ */
 function isLauncher(pid: number): boolean {
   const [first = "", second = ""] = readProcessFile(pid, "cmdline")
     .split(/[\0 ]/)
@@ -123,7 +128,7 @@ function isLauncher(pid: number): boolean {
   return LAUNCHER.test(first === "node" ? second : first) || (first === "bun" && second === "run");
 }
 
-/** Returns false if the target does not exist. */
+/** Sends a signal. Returns false if the target does not exist. */
 function send(target: number, signal: NodeJS.Signals | 0): boolean {
   try {
     return process.kill(target, signal);
@@ -145,7 +150,7 @@ function readStat(pid: number): ProcessStat | undefined {
     parent: Number(parent),
     group: Number(group),
     isForeground: group === foregroundGroup,
-    // The state is that of the main thread, which can end before the others.
+    // The state describes only the main thread, which can end before the other threads.
     isZombie: state === "Z" && Number(threads) <= 1,
     startTicks: Number(startTicks),
   };

@@ -37,6 +37,7 @@ export interface AttemptOptions {
 
 const CONNECTION_HEADER = { pooled: "keep-alive", fresh: "close", upgrade: "Upgrade" };
 
+/** Sends one request to one process. It settles exactly once, unless it is canceled first. */
 export class Attempt {
   readonly #options: AttemptOptions;
   /** The connection, until the pool or a tunnel takes it over. */
@@ -87,7 +88,8 @@ export class Attempt {
       if (hasBody(incoming)) relayBody(incoming, outgoing);
       else outgoing.end();
     } catch (error) {
-      // Node.js checks what it sends more strictly than what it receives, above all under --insecure-http-parser.
+      // Sending can throw, because Node.js validates what it sends more strictly than what it receives, above all under
+      // --insecure-http-parser.
       process.nextTick(() => this.#settle({ kind: "broken", isSilent: false, reason: (error as Error).message }));
     }
   }
@@ -120,7 +122,7 @@ export class Attempt {
   }
 }
 
-/** Passes the body and the trailers of a request or a reply on, with backpressure. The headers leave at once. */
+/** Passes on the body and the trailers of a request or a reply, with backpressure. The headers are sent at once. */
 export function relayBody(from: IncomingMessage, to: OutgoingMessage): void {
   const end = (): void => {
     if (from.rawTrailers.length > 0) to.addTrailers(trailersOf(from));
@@ -130,7 +132,7 @@ export function relayBody(from: IncomingMessage, to: OutgoingMessage): void {
     for (let chunk = from.read(); chunk !== null; chunk = from.read()) to.write(chunk);
     return end();
   }
-  // Unlike `flushHeaders`, this leaves bytes above 127 in the headers as they are.
+  // Send the headers with an empty write. `flushHeaders` would change header bytes above 127.
   to.write("", "latin1");
   from.on("end", end).pipe(to, { end: false });
 }

@@ -4,35 +4,48 @@
 import { type CanaryComparison, judge, latencyBucket, sumComparisons, sumsAfterFailure } from "@dister/model";
 import type { Rng } from "@dister/types";
 
-/** The first attempt of one request. */
+/** The assignment of one request's first attempt to the canary or the old version. */
 export interface Draw {
   readonly side: "canary" | "old";
-  /** The probability with which it could go to the canary. With 0, its failure is no evidence. */
+  /** The probability with which the request could go to the canary. If it is 0, a failure of the request is not evidence. */
   readonly share: number;
   readonly startMs: number;
-  /** The number of rests of the canary before this request. */
+  /** How often the canary had been rested when this request began. */
   readonly restCount: number;
 }
 
-/** Failures in the first milliseconds of a comparison are no evidence, because a new process has cold caches and pools. */
+/**
+ * Failures in this many milliseconds at the start of a comparison are not evidence, because a new process has cold caches and
+ * pools.
+ */
 const WARM_UP_MS = 3_000;
-/** After a failure the canary gets no requests for this long, so that one short burst counts once. It doubles until a request succeeds. */
+/**
+ * The length of a *rest*: after a failure the canary gets no requests for this long, so that one short burst counts once. It
+ * doubles until a request succeeds.
+ */
 const REST = { firstMs: 1_000, maxMs: 8_000 };
-/** How many more requests may wait at the canary than the old version explains. It bounds the harm of a canary that hangs. */
+/**
+ * How many more requests may wait at the canary than is expected from the old version. It limits the harm of a canary that hangs.
+ */
 const WAITING_EXCESS_MAX = 8;
-/** Requests that wait at the old version, such as long polls, explain this many times their proportion at the canary. */
+/** If requests wait at the old version, as long polls do, the canary may have this many times its proportional number waiting. */
 const WAITING_SLACK = 1.5;
 /** Milliseconds after which a waiting request is overdue. */
 const OVERDUE_MS = 1_000;
-/** Milliseconds after its request from which a body that is still being sent counts as unfinished. */
+/** A body that is still being sent this many milliseconds after its request counts as unfinished. */
 const UNFINISHED_MS = 3_000;
-/** A caller that leaves sooner has changed its mind. One that leaves later without a reply has given up, which is a failure. */
+/**
+ * A caller that leaves without a reply after this many milliseconds has given up, which counts as a failure. A caller that leaves
+ * sooner has only changed its mind.
+ */
 const GIVE_UP_MS = 200;
 
 /**
- * The canary is *open*, *resting* after a failure, or *on probation* from the end of a rest until a request succeeds. On probation it
- * gets one request at a time, apart from long polls.
- * Whether a request can go to the canary depends only on earlier requests, which keeps the test valid.
+ * Decides which requests go to the canary, and counts their outcomes.
+ *
+ * The canary is *open*, *resting* after a failure, or *on probation* from the end of a rest until a request succeeds. While it
+ * rests it gets no requests, and on probation one at a time, apart from long polls. Whether a request can go to the canary
+ * depends only on earlier requests, which keeps the statistical test valid.
  */
 export class CanarySplit {
   readonly #rng: Pick<Rng, "next">;
@@ -68,7 +81,7 @@ export class CanarySplit {
     return draw;
   }
 
-  /** Records the headers of a reply that is no failure. */
+  /** Records that the headers of a reply have arrived, with a status that does not count as a failure. */
   replied(draw: Draw, status: number, nowMs: number): void {
     const tally = this.#count(draw);
     if (status >= 400) tally.clientErrors++;
@@ -76,7 +89,8 @@ export class CanarySplit {
     while (tally.latencies.length <= bucket) tally.latencies.push(0);
     tally.latencies[bucket]!++;
     if (draw.side === "old" || draw.restCount !== this.#restCount) return;
-    // A canary that has lost its routes would otherwise keep its full share until the rollout has read the next report.
+    // Rest a canary that answers mostly with 4xx, as when it has lost its routes. Otherwise it would keep its full share until
+    // the rollout reads the next report.
     const isLost = tally.clientErrors > tally.requests / 2 && judge(this.comparison(nowMs), -1).kind === "harmful";
     if (isLost) this.#rest(nowMs);
     else this.#streak = 0;
@@ -91,8 +105,8 @@ export class CanarySplit {
   }
 
   /**
-   * Records a failure, also after `replied` if the body breaks off. An `error` is no evidence during the warm-up, or if its request was
-   * in flight when a rest began. A `hang` always is, because it has outlasted any cold start or short burst.
+   * Records a failure. It may follow `replied`, if the body breaks off. An `error` is not evidence during the warm-up, or if its
+   * request was in flight when a rest began. A `hang` always is, because it has outlasted any cold start or short burst.
    */
   failed(draw: Draw, kind: "error" | "hang", nowMs: number): void {
     const isAtCanary = draw.side === "canary";
@@ -152,7 +166,7 @@ export class CanarySplit {
   }
 }
 
-/** Returns how many waiting requests at the canary are explained by this waiting request. */
+/** Returns how many waiting requests are expected at the canary because this request is waiting at the old version. */
 function explainedBy({ side, share }: Draw): number {
   return side === "old" ? (WAITING_SLACK * share) / (1 - share) : 0;
 }

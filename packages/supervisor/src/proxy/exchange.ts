@@ -1,4 +1,4 @@
-/** The way of one HTTP request through the proxy: its attempts, and the reply that its caller gets. */
+/** Takes one HTTP request through the proxy: its attempts, and the reply that its caller gets. */
 import { type IncomingMessage, type InformationEvent, type ServerResponse, STATUS_CODES } from "node:http";
 import type { Socket } from "node:net";
 import { Attempt, type Outcome, relayBody } from "./attempt.ts";
@@ -19,16 +19,19 @@ export interface ExchangeContext {
 /** The path of a script, style, font, or image, whose name may contain a hash of its content or of its build. */
 const ASSET_PATH =
   /^[^?]*\.(?:m?js|css|map|wasm|woff2?|[ot]tf|eot|svg|png|jpe?g|gif|webp|avif|ico|mp[34]|webm)(?:\?|$)/i;
-/** JSON usually comes from an API. It is an asset only in the folder of a framework, such as `/_next/`. */
+/**
+ * The path of a JSON asset. JSON usually comes from an API, so it counts as an asset only in the folder of a framework, such as
+ * `/_next/`.
+ */
 const DATA_PATH = /^\/_\w+\/[^?]*\.json(?:\?|$)/;
 /** The requests of socket.io and Engine.IO. They stand in for a WebSocket, and only the process that knows their session can answer them. */
 const SOCKET_IO = /[?&]EIO=\d/;
 
 /**
- * An exchange has at most one attempt at a time, and ends when its response closes.
+ * One HTTP request in the proxy. It has at most one attempt at a time, and ends when its response closes.
  *
  * A program may close a kept-alive connection just as a request is sent on it, and nobody can tell whether it has acted on that
- * request. So only a request that can safely be repeated uses such a connection, and its one repetition gets a fresh connection.
+ * request. So only a request that can safely be repeated uses such a connection, and its one retry gets a fresh connection.
  */
 export class Exchange implements RoutedRequest {
   readonly kind: RoutedRequest["kind"];

@@ -15,7 +15,10 @@ const HOP_BY_HOP = new Set([
 ]);
 /** Headers that say who the original caller is. CGI and WSGI read an underscore in a name as a hyphen. */
 const FORWARDING = /^(x[-_]forwarded[-_].*|x[-_]real[-_]ip|forwarded)$/;
-/** Node.js would send a request with any other method and without a length as a chunked one, which some programs cannot read. */
+/**
+ * The methods whose requests need no Content-Length. With any other method, Node.js would send a request without a length as
+ * chunked, which some programs cannot read.
+ */
 const USUALLY_WITHOUT_BODY = new Set(["GET", "HEAD", "DELETE", "OPTIONS", "TRACE"]);
 
 /** Returns a function that says whether an address is on loopback, or among some addresses and CIDR ranges. Throws for an invalid one. */
@@ -27,7 +30,7 @@ export function trustedAddresses(peers: readonly string[]): (address: string) =>
     if (bits === undefined) list.addAddress(address, familyOf(address));
     else list.addSubnet(address, Number.parseInt(bits, 10), familyOf(address));
   }
-  // The first comparison spares the usual caller a look-up, which costs more than the rest of its headers.
+  // Test for 127.0.0.1 first. It is the usual caller, and a lookup in the list costs more than all other work on its headers.
   return (address) => address === "127.0.0.1" || list.check(address, familyOf(address));
 }
 
@@ -52,7 +55,8 @@ export function hasBody({ headers }: IncomingMessage): boolean {
 
 /**
  * Returns the headers of a request for the program, without `Connection`.
- * @param untrustedPeer - the address of the caller, unless the caller is trusted to say whom it forwards.
+ * @param untrustedPeer - the address of the caller. Undefined if the caller is trusted, so that its own forwarding headers are
+ * kept.
  */
 export function requestHeaders(request: IncomingMessage, untrustedPeer: string | undefined): string[] {
   const { host, connection, "transfer-encoding": coding, "content-length": length } = request.headers;
@@ -99,7 +103,7 @@ function endToEnd(raw: readonly string[], connection: string | undefined, keepsF
   const kept: string[] = [];
   for (let index = 0; index < raw.length; index += 2) {
     const name = raw[index]!.toLowerCase();
-    // Naming them in Connection removes neither the Host nor what a balancer has said about the caller.
+    // `Connection` cannot remove Host or the forwarding headers of a balancer, even if it names them.
     const isKept = FORWARDING.test(name)
       ? keepsForwarding
       : name === "host" || !(HOP_BY_HOP.has(name) || named.includes(name));

@@ -12,7 +12,7 @@ export const HEALTH_PATH = "/.dister/health";
  * connection sooner (nginx after 60 s, Caddy after 120 s), so they never send a request just as the proxy closes it.
  */
 export const CALLER_IDLE_MS = 130_000;
-/** The most requests that a caller can send ahead on one connection. */
+/** The most pipelined requests that a caller can have open on one connection. */
 const PIPELINED_COUNT_MAX = 100;
 
 export interface FrontOptions extends Omit<ExchangeContext, "isClosing"> {
@@ -21,7 +21,7 @@ export interface FrontOptions extends Omit<ExchangeContext, "isClosing"> {
   readonly isTrusted: (address: string) => boolean;
 }
 
-/** A connection either has open requests, or a timer that closes it. */
+/** A caller's connection. It always has either open requests, or a timer that will close it. */
 interface Caller {
   readonly socket: Socket;
   /** The address that the proxy puts into the forwarding headers. Undefined for a trusted caller, whose own headers are kept. */
@@ -69,7 +69,10 @@ export class HttpFront {
     this.#server.emit("connection", socket);
   }
 
-  /** Makes each later reply the last on its connection, and closes connections that are idle for `graceMs`. Undefined ends that. */
+  /**
+   * Starts closing: each later reply is the last on its connection, and connections that are idle for `graceMs` are closed.
+   * Undefined returns to normal operation.
+   */
   setClosing(graceMs: number | undefined): void {
     if (graceMs === this.#graceMs) return;
     this.#graceMs = graceMs;
@@ -81,7 +84,7 @@ export class HttpFront {
     caller.idleTimer = undefined;
     if (caller.openCount > 0 || caller.socket.destroyed) return;
     const timer = this.#options.clock.setTimer(this.#graceMs ?? CALLER_IDLE_MS, () => {
-      // Timers run before sockets are read, so a request that has already arrived gets one more turn.
+      // Wait one more turn, because timers run before sockets are read, and a request may already have arrived.
       setImmediate(() => caller.idleTimer === timer && caller.socket.destroy());
     });
     caller.idleTimer = timer;
@@ -104,7 +107,10 @@ export class HttpFront {
     else this.#serve(caller, response, isUpgrade);
   }
 
-  /** Node.js hands over the bare socket for an upgrade. It gets a response here, because the program may decline the upgrade. */
+  /**
+   * Handles an upgrade request, for which Node.js hands over the bare socket. A response is created for it, because the program
+   * may decline the upgrade.
+   */
   #receiveUpgrade(request: IncomingMessage, head: Buffer): void {
     const { socket } = request;
     const response = new ServerResponse(request);
@@ -144,9 +150,9 @@ function discardUpload(request: IncomingMessage): void {
 }
 
 /**
- * A request that counts as an upgrade only if the proxy opens a tunnel for it. Node.js reads any other one as an ordinary request.
- * A tunnel to HTTP/2 (h2c) would carry requests whose headers the proxy never sees, and the body of an upgrade could hide a request.
- * The option `shouldUpgradeCallback` does the same, but Node.js 20 lacks it.
+ * A request that counts as an upgrade only if the proxy is willing to open a tunnel for it. Node.js reads other upgrades as
+ * ordinary requests. A tunnel to HTTP/2 (h2c) would carry requests whose headers the proxy never sees, and the body of an upgrade
+ * could hide a request. The option `shouldUpgradeCallback` does the same, but Node.js 20 lacks it.
  */
 class CallerRequest extends IncomingMessage {
   declare asksForUpgrade: boolean;

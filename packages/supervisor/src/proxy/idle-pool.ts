@@ -17,7 +17,7 @@ interface Idle {
 /** The kept-alive connections to the processes that carry no request at present. */
 export class IdlePool {
   readonly #clock: Clock;
-  /** Ordered by the time of their last use. */
+  /** The idle connections, least recently used first. */
   readonly #idle: Idle[] = [];
 
   constructor(clock: Clock) {
@@ -28,7 +28,7 @@ export class IdlePool {
     const timer = this.#clock.setTimer(POOL_IDLE_MS, () => this.#remove(this.#idle.indexOf(idle)).destroy());
     const idle = { port, socket, timer };
     this.#idle.push(idle);
-    // Bytes on an idle connection would become the reply to the next request.
+    // Close an idle connection that receives data, because those bytes would be mistaken for the reply to the next request.
     socket.on("data", destroy).on("end", destroy);
   }
 

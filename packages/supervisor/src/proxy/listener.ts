@@ -19,7 +19,10 @@ export interface ListenerOptions {
   readonly log: (line: string) => void;
 }
 
-/** The port is open at all of its addresses, or at none. Changes run one after another, and each goes to the state last asked for. */
+/**
+ * Opens and closes the proxy's port. The port is open at all of its addresses, or at none. Changes run one after another, and
+ * each moves to the state that was last asked for.
+ */
 export class Listener {
   readonly #clock: Clock;
   #options: ListenerOptions;
@@ -74,7 +77,7 @@ export class Listener {
 
   async #listenAt(host: string): Promise<Server> {
     const { hosts, port, log } = this.#options;
-    // The probes of TCP keep-alive find a caller whose machine is gone, since a request has no time limit.
+    // Enable TCP keep-alive to detect a caller whose machine is gone, because requests have no time limit.
     const server = createServer({ allowHalfOpen: true, noDelay: true, keepAlive: true, keepAliveInitialDelay: 60_000 });
     server.on("connection", (socket) => {
       this.#acceptCount++;
@@ -100,12 +103,13 @@ export class Listener {
   }
 
   /**
-   * Closing a port resets the connections that wait to be accepted, and nginx does not repeat a POST that it has sent on one of
-   * them. Node.js accepts one connection in each turn of its event loop, so the port is closed after a short turn that accepted none.
+   * Closes the port at a quiet moment. Closing resets the connections that wait to be accepted, and nginx does not retry a POST
+   * that it has sent on one of them. Node.js accepts one connection in each turn of its event loop, so this waits for a short
+   * turn that accepted none.
    */
   async #close(): Promise<void> {
     const endMs = performance.now() + QUIET_WAIT_MS_MAX;
-    // The rest of the present turn may not look for connections.
+    // Skip the rest of the current turn, which may not poll for connections any more.
     await setImmediate();
     for (let isQuiet = false; !isQuiet && this.#servers.length > 0 && performance.now() < endMs; ) {
       const [countBefore, startMs] = [this.#acceptCount, performance.now()];

@@ -13,12 +13,15 @@ import { forwardConnection } from "./tcp-connection.ts";
 
 export { HEALTH_PATH } from "./http-front.ts";
 
-/** How long `close` waits for a request on a connection that has none. A balancer may be about to send one. */
+/** How long `close` keeps an idle connection open, because a balancer may be about to send a request on it. */
 const CLOSE_GRACE_MS = 2_000;
 
 export interface ProxyOptions {
   readonly protocol: "http" | "tcp";
-  /** The first must be bound. Further ones (::1 beside 127.0.0.1) are skipped if the machine lacks that address, but not if it is in use. */
+  /**
+   * The addresses to listen on. The first is required. Further addresses, such as ::1 beside 127.0.0.1, are skipped if the
+   * machine lacks them; an address in use is still an error.
+   */
   readonly hosts: readonly string[];
   readonly port: number;
   /** Addresses or CIDR ranges whose X-Forwarded-* headers are passed on, besides loopback. */
@@ -128,7 +131,7 @@ class ListeningProxy implements LocalProxy {
     if (this.#http !== undefined) for (const socket of this.#callers) socket.destroy();
   }
 
-  /** The first route of the preview opens its port. */
+  /** Opens, updates, or closes the preview according to the trial. The preview's port opens with its first route. */
   #routePreview(trial: TrialRoute | undefined): void {
     if (trial?.hasPreview && trial.newPorts.length > 0) {
       const options = { ...this.#options, hosts: this.#options.hosts.slice(0, 1), port: 0 };

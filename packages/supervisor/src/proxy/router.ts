@@ -9,16 +9,26 @@ export const HELD_COUNT_MAX = 1_000;
 export const REFUSED_PAUSE_MS = 250;
 /** The time over which a drain closes its remaining requests, so that their callers do not all reconnect at once. */
 export const CUT_SPREAD_MS = 3_000;
-/** A process cannot carry more load when it has answered none of its latest requests, of this number. Older ones may be long polls. */
+/**
+ * A process counts as overloaded when it has answered none of this many latest requests. Older open requests may be long polls,
+ * and are ignored.
+ */
 export const OVERLOAD_COUNT = 16;
-/** A request may take `factor` times as long as the slowest recent reply of the old version, up to `maxMs`, before it hangs. */
+/**
+ * A request counts as hanging only after `factor` times the slowest recent reply of the old version, up to `maxMs`. Replies are
+ * tracked in periods of `periodMs`.
+ */
 const SLOW_REPLY = { factor: 1.5, maxMs: 90_000, periodMs: 300_000 };
 
 /** A request, or with tcp a connection. The router may call these methods before `submit`, `retry`, or `route` returns. */
 export interface RoutedRequest {
   /**
-   * `repeatable`: a GET or HEAD without a body. `asset`: such a request for a static file. `single`: any other HTTP request.
-   * Upgrades, polls of socket.io, and connections have no kind, and never go to a canary.
+   * The kind of an HTTP request:
+   * - `repeatable`: a GET or HEAD without a body.
+   * - `asset`: such a request for a static file.
+   * - `single`: any other request.
+   *
+   * Upgrades, polls of socket.io, and TCP connections have no kind, and never go to a canary.
    */
   readonly kind?: "asset" | "repeatable" | "single" | undefined;
   /** Starts one attempt at the process with this port. */
@@ -47,10 +57,10 @@ interface Backend {
   /** For each running drain, the function that ends it. */
   readonly drains: Set<() => void>;
   answerCount: number;
-  /** The attempts that were sent here, and the highest number among those that were answered. */
+  /** The number of attempts that were sent to this process. `lastAnswered` is the highest attempt number that it has answered. */
   sentCount: number;
   lastAnswered: number;
-  /** The number of the last attempt that went here. It decides ties. */
+  /** The router's turn counter when this process last got an attempt. It breaks ties between equally busy processes. */
   lastTurn: number;
 }
 
@@ -61,11 +71,11 @@ interface Progress {
   refusedBy: Backend[];
   /** Set when the request first has to wait. */
   deadlineMs: number | undefined;
-  /** The number of the present attempt at its process. */
+  /** The number of the current attempt, as counted by the process's `sentCount`. */
   number?: number;
-  /** The start of the present attempt, until its reply begins. */
+  /** When the current attempt started; undefined once its reply has begun. */
   waitingSinceMs?: number | undefined;
-  /** The process is not in `ports` of the route: it is a canary, a standby, or an overflow. */
+  /** True if the request is at a process outside of the route's `ports`: a canary, a standby, or a process of an undone trial. */
   isDetour?: boolean;
   /** An asset has already been tried at the other version. */
   hasCrossed?: boolean;
@@ -75,11 +85,13 @@ interface Progress {
 }
 
 /**
- * From `submit` until `finish`, `reject`, or `cut`, a request is in exactly one of two states. It is *open* at one process, or it is
- * *held*, with a timer for its next try. Held requests get their processes in the order in which they began to wait.
+ * Assigns requests to processes.
  *
- * During a rollout, a request can take a *detour* to a process of the other version. If it fails there and can be repeated, it returns
- * to the ordinary processes.
+ * From `submit` until `finish`, `reject`, or `cut`, a request is in exactly one of two states. It is *open* at one process, or it
+ * is *held*, with a timer for its next try. Held requests get their processes in the order in which they began to wait.
+ *
+ * During a rollout, a request can take a *detour* to a process of the other version. If it fails there and can be repeated, it
+ * returns to the ordinary processes.
  */
 export class Router implements Traffic {
   readonly #clock: Clock;
@@ -88,11 +100,13 @@ export class Router implements Traffic {
   readonly #requests = new Map<RoutedRequest, Progress>();
   readonly #held = new Map<RoutedRequest, Timer>();
   #kind: Route["kind"] = "hold";
+  /** The processes in the route's `ports`, which get the ordinary requests. */
   #listed: readonly Backend[] = [];
   #overflow: readonly number[] = [];
   #trial: TrialRoute | undefined;
-  /** The latest comparison. It outlasts its route, because the last counts are reported afterwards. */
+  /** The latest comparison. It is kept after its route is replaced, because the final counts are reported afterwards. */
   #compared: { readonly id: string; readonly split: CanarySplit } | undefined;
+  /** The slowest ordinary reply in the current period and in the previous one, and when the current period began. */
   #slowest = { presentMs: 0, beforeMs: 0, sinceMs: 0 };
   #turn = 0;
 
@@ -232,7 +246,10 @@ export class Router implements Traffic {
     this.#release(request, progress);
   }
 
-  /** Chooses a process of an undone trial in place of an overloaded process. That process still gets an equal share. */
+  /**
+   * If the chosen process is overloaded, may return a process of an undone trial to relieve it. The choice is random, so the
+   * overloaded process still gets an equal share.
+   */
   #relief(backend: Backend | undefined): Backend | undefined {
     const { length } = this.#overflow;
     if (length === 0 || backend === undefined || backend.sentCount - backend.lastAnswered < OVERLOAD_COUNT)
@@ -249,7 +266,10 @@ export class Router implements Traffic {
     if (isRepeated) sample?.split.repeated();
   }
 
-  /** A file with a hash in its name exists in only one version, so its 404 says nothing. Returns whether the request has moved. */
+  /**
+   * Retries an asset at the other version after a 404. A file with a hash in its name exists in only one version, so the 404 is
+   * not counted. Returns whether the request has moved.
+   */
   #tryOtherVersion(request: RoutedRequest, progress: Progress): boolean {
     const { newPorts = [], oldPorts = [] } = this.#trial ?? {};
     // The process may have been replaced since the request began, and is then in neither list.
@@ -271,7 +291,10 @@ export class Router implements Traffic {
     else this.#slowest.presentMs = Math.max(presentMs, tookMs);
   }
 
-  /** Returns the milliseconds after which a request hangs. They leave room for the long polls of the old version. */
+  /**
+   * Returns the milliseconds after which a request counts as hanging. The limit leaves room for the long polls of the old
+   * version.
+   */
   #hangLimitMs({ replyTimeoutMs }: TrialRoute): number {
     const slowestMs = Math.max(this.#slowest.presentMs, this.#slowest.beforeMs);
     return Math.max(replyTimeoutMs, Math.min(slowestMs * SLOW_REPLY.factor, SLOW_REPLY.maxMs));

@@ -13,7 +13,9 @@ export interface KeyFile {
   readonly path: string;
 }
 
-/** Contains the keys of root. The user of an installed service gets copies, in a subfolder that is named after its uid. */
+/**
+ * The folder with root's private keys. The user of an installed service gets copies, in a subfolder that is named after its uid.
+ */
 export const SYSTEM_KEY_FOLDER = "/etc/dister-keypairs";
 
 /**

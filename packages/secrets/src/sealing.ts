@@ -3,7 +3,10 @@
 import { sealedText } from "@dister/model";
 import { DisterError } from "@dister/types";
 
-/** The plaintext of a sealed value. It names its own place, so that nobody can move it to a variable that the program prints. */
+/**
+ * The plaintext of a sealed value. It includes its key and variable name, so that nobody can move the value to a variable that
+ * the program prints.
+ */
 export interface Secret {
   /** The key of the environment, such as `shop/env`. */
   readonly key: string;
@@ -49,7 +52,10 @@ export async function seal({ key, name, value }: Secret, publicKey: string): Pro
   return sealedText({ keyId: keyIdOf(publicKey), ciphertext });
 }
 
-/** Returns undefined if the key does not fit, or the content is no {@link Secret}. Errors are dropped, because they can quote either. */
+/**
+ * Decrypts a sealed value. Returns undefined if the private key does not fit, or the content is not a {@link Secret}. Errors are
+ * dropped, because they may quote the key or the content.
+ */
 export async function unseal(ciphertext: string, privateKey: string): Promise<Secret | undefined> {
   const decrypter = new (await loadAge()).Decrypter();
   try {

@@ -2,7 +2,8 @@ import { createPrivateKey } from "node:crypto";
 import { type Authority, DisterError } from "@dister/types";
 
 /**
- * Encrypts the key of a CA with the first secret, so that the others can be removed; returns the same object if it is already.
+ * Re-encrypts the key of a CA with the first secret, so that the other secrets can be removed. Returns the same object if the key
+ * already uses the first secret.
  * @throws DisterError `DISTER_ERR_CONFIG` if no secret decrypts it.
  */
 export function withFirstSecret(authority: Authority, secrets: readonly string[]): Authority {

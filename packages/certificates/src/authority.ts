@@ -12,20 +12,20 @@ import {
 } from "./sign.ts";
 
 const AUTHORITY_DAYS = 20 * 365;
-/** Start of every CA, so that one from a server with a wrong clock is still valid for all nodes. */
+/** Every CA is valid from this fixed date, so that a CA created by a server with a wrong clock is still valid for all nodes. */
 const AUTHORITY_START_MS = Date.UTC(2025, 0, 1);
-/** Number of replacements of the CA that a node can miss. */
+/** The number of bridges (cross-signed CA certificates) that are kept. A node can miss this many replacements of the CA. */
 const BRIDGES_MAX = 5;
 const PEM_END = /(?<=-----END CERTIFICATE-----\n)/;
-/** Also the longest time for which a removed client node can still connect. */
+/** The lifetime of a node's certificate. It is also the longest time for which a removed client node can still connect. */
 const CERTIFICATE_DAYS = 90;
 
 /** The cluster for which a CA signs. */
 interface Signer {
   readonly group: string;
-  /** The keys of its `Secret`: the first one encrypts the key of a CA, and any one can decrypt it. */
+  /** The cluster's `Secret` keys. The first encrypts the key of a CA, and each is tried for decrypting it. */
   readonly secrets: readonly string[];
-  /** Milliseconds since 1970. */
+  /** The current time, in milliseconds since 1970. */
   readonly wallMs: number;
 }
 
@@ -55,7 +55,7 @@ export async function issueCredentials(
 ): Promise<Credentials> {
   const { from, to } = lifetimeOf(CERTIFICATE_DAYS, wallMs);
   const endMs = Math.min(to.getTime(), Date.parse(new X509Certificate(authority.cert).validTo));
-  // A node chooses its name, which some programs would take for a host name if it stood alone.
+  // Prefix the name: a node chooses its own name, and some programs would take a bare name for a host name.
   const request = { ...node, name: `node ${node.name}`, group, lifetime: { from, to: new Date(endMs) } };
   const cert = await signNodeCertificate(decrypt(authority, secrets), request);
   return { cert: cert + (authority.bridge || authority.cert), ca: authority.cert, ...(!node.client && { authority }) };

@@ -1,6 +1,6 @@
 import { createPublicKey, generateKeyPairSync, hash, type X509Certificate } from "node:crypto";
 
-/** Share of its lifetime after which a certificate is renewed, and how much earlier at most. */
+/** A certificate is renewed after this fraction of its lifetime, or up to `JITTER_SHARE` earlier. */
 const RENEWAL_SHARE = 2 / 3;
 const JITTER_SHARE = 0.05;
 
@@ -15,12 +15,15 @@ export function publicKeyOf(pem: string): string {
   return createPublicKey(pem).export({ type: "spki", format: "der" }).toString("base64url");
 }
 
-/** Identifies a CA by the SHA-256 of its public key, so that its bridge has the same fingerprint. */
+/** Identifies a CA by the SHA-256 of its public key, so that its cross-signed certificate (its bridge) has the same fingerprint. */
 export function fingerprintOf(cert: string): string {
   return hash("sha256", Buffer.from(publicKeyOf(cert), "base64url"), "base64url");
 }
 
-/** True from about two thirds of its lifetime on, and before its start. The serial number spreads the nodes over some days. */
+/**
+ * Whether a certificate should be renewed: after about two thirds of its lifetime, or if it is not valid yet. The serial number
+ * adds jitter, which spreads the renewals of the nodes over some days.
+ */
 export function isRenewalDue({ validFrom, validTo, serialNumber }: X509Certificate, wallMs: number): boolean {
   const [fromMs, toMs] = [Date.parse(validFrom), Date.parse(validTo)];
   const jitter = (JITTER_SHARE * Number.parseInt(serialNumber.slice(-2), 16)) / 0xff;

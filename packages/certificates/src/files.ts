@@ -2,12 +2,14 @@ import { open, rename, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { type Authority, DisterError } from "@dister/types";
 
-/** What a node gets from a server. Its private key is not part of it, and stays the same. */
+/** The certificates that a node gets from a server. They do not include the node's private key, which never changes. */
 export interface Credentials {
-  /** Its certificate, followed by that of the CA or by its bridges. */
+  /**
+   * The node's certificate, followed by the CA's certificate or by its bridges (the cross-signed certificates from earlier CAs).
+   */
   readonly cert: string;
   readonly ca: string;
-  /** With it, a member can renew its certificate while no server runs. */
+  /** The CA with its encrypted key, for members only. It lets a member renew its own certificate while no server runs. */
   readonly authority?: Authority | undefined;
 }
 
@@ -22,14 +24,14 @@ export function authorityPath({ ca }: CertificateFiles): string {
   return join(dirname(ca), "authority.json");
 }
 
-/** The file with the servers that a node has last known. */
+/** Returns the path of the file that lists the servers which a node last knew. */
 export function serversPath({ ca }: CertificateFiles): string {
   return join(dirname(ca), "servers.json");
 }
 
 /**
- * Replaces the files of a node; durable on return. They fit together after a crash at any point, because a certificate
- * includes the bridge from the CA before.
+ * Replaces the certificate files of a node, durably. After a crash at any point the files still match, because a new certificate
+ * includes the bridge by which the previous CA vouches for the new CA.
  * @throws DisterError `DISTER_ERR_DISK`.
  */
 export async function saveCredentials(files: CertificateFiles, { cert, ca, authority }: Credentials): Promise<void> {
@@ -56,7 +58,7 @@ export async function replaceFile(path: string, text: string, mode: number): Pro
 async function writeDurably(path: string, text: string, mode: number): Promise<void> {
   const file = await open(path, "wx", mode);
   try {
-    // The umask of an installer must not hide a file from the user of the daemon.
+    // Set the mode explicitly, so that the umask of an installer cannot hide the file from the user of the daemon.
     await file.chmod(mode);
     await file.writeFile(text);
     await file.sync();

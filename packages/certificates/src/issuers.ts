@@ -15,21 +15,21 @@ import {
 } from "@dister/types";
 import { fingerprintOf, publicKeyOf } from "./certificate.ts";
 
-/** Time limit for one server. It holds a request for four seconds while it has no leader. */
+/** The time limit for one server. It must exceed the four seconds for which a server holds a request while it has no leader. */
 const ANSWER_MS = 6_000;
 
 /** The servers that a node can ask, in this order. */
 export interface Issuers {
   /** Addresses of their API, as `host:port`. */
   readonly servers: readonly string[];
-  /** Certificate of their CA, or its bridge. */
+  /** The certificate of the servers' CA, or a cross-signed certificate (bridge) of that CA. */
   readonly ca: string;
   readonly signal?: AbortSignal | undefined;
 }
 
 /**
- * Returns the certificate of the CA that the first reachable server presents, without sending anything. Nothing proves it, unless
- * `fingerprint` is given: then servers with another one are skipped.
+ * Returns the CA certificate that the first reachable server presents, without sending any request. The certificate is unverified
+ * unless `fingerprint` is given; servers with a different CA are then skipped.
  * @throws DisterError `DISTER_ERR_PEER_UNREACHABLE` with the reason of each server.
  */
 export function fetchAuthority({ servers, signal }: Omit<Issuers, "ca">, fingerprint?: string): Promise<string> {
@@ -48,7 +48,7 @@ export function fetchAuthority({ servers, signal }: Omit<Issuers, "ca">, fingerp
 }
 
 /**
- * Replaces an invitation by the token of a node, which the node has created itself: it then has its token even if the reply is lost.
+ * Exchanges an invitation for a node's token. The node creates that token itself, so it has the token even if the reply is lost.
  * @throws DisterError as {@link requestCertificate}.
  */
 export async function useInvitation(
@@ -72,20 +72,21 @@ export async function requestCertificate(
   return (await call(issuers, token, { route })) as OperationReply<"certificate.issue">;
 }
 
-/** True for the error of a server that the others would repeat. */
+/** True if a server has refused a request for a reason that every other server would give too. */
 export function isRefusal(error: unknown): error is DisterError {
   return isDisterError(error) && !error.retryable && error.httpStatus < 500;
 }
 
 function call(issuers: Issuers, token: string, { route, body }: { route: string; body?: unknown }): Promise<unknown> {
   const [method, path] = route.split(" ");
-  // An import of this module would load the WebSocket client of Node.js, which costs an agent memory.
+  // Use `require`, because an ES import of this module would also load the WebSocket client of Node.js, which costs an agent
+  // memory.
   const { request } = createRequire(import.meta.url)("node:https") as typeof import("node:https");
   return firstAnswer(issuers.servers, async (server) => {
     const sent = request({
       ...{ ...endpointOf(server), method, path, agent: false, signal: withTimeLimit(issuers.signal) },
       ...{ ca: issuers.ca, allowPartialTrustChain: true, checkServerIdentity: memberProblem },
-      // The address of a server can be a name that is not in its `Api.hosts`.
+      // Send `localhost` as the host, because the server's address may be a name that is not in its `Api.hosts`.
       headers: { host: "localhost", authorization: `Bearer ${token}`, "content-type": "application/json" },
     });
     const [response] = await once(sent.end(JSON.stringify(body)), "response");

@@ -5,18 +5,18 @@ export interface JoinToken {
   readonly role: RoleName;
   /** The name that the node must have. */
   readonly name?: string | undefined;
-  /** For a reusable invitation: the start of that name. */
+  /** For a reusable invitation: the prefix that the node's name must have. */
   readonly prefix?: string | undefined;
   /** Fingerprint of the CA, by which the node recognizes the servers. */
   readonly authority: string;
   /** The token of the invitation. */
   readonly secret: string;
-  /** Addresses of their API, as `host:port`. */
+  /** The API addresses of the servers, as `host:port`. */
   readonly servers: readonly string[];
 }
 
 const START = "dister_join_";
-/** The end of the text, so that a truncated token is not taken for one with other addresses. */
+/** Marks the end of the text, so that a truncated token is not mistaken for a token with different addresses. */
 const END = ".";
 const FIELDS = /^(\w+)(?::([\w.-]+)(\*?))? ([\w-]{43}) (\w[\w-]+)((?: [\w.[\]:-]+:\d{1,5})+) \.$/;
 
@@ -26,7 +26,7 @@ export function formatJoinToken({ role, name, prefix, authority, secret, servers
   return START + Buffer.from([node, authority, secret, ...servers, END].join(" ")).toString("base64url");
 }
 
-/** @throws DisterError `DISTER_ERR_INVALID`, without the text, which can be a secret. */
+/** @throws DisterError `DISTER_ERR_INVALID`. The error does not quote the text, which may be a secret. */
 export function parseJoinToken(text: string): JoinToken {
   const decoded = text.startsWith(START) ? Buffer.from(text.slice(START.length), "base64url").toString() : "";
   const [, role = "", name, star, authority = "", secret = "", servers = ""] = FIELDS.exec(decoded) ?? [];

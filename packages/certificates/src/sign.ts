@@ -23,7 +23,7 @@ export interface CertificateAndKey {
   readonly key: string;
 }
 
-/** Both ends are included. */
+/** The period in which a certificate is valid, including both ends. */
 export interface Lifetime {
   readonly from: Date;
   readonly to: Date;
@@ -36,13 +36,13 @@ export interface CertificateRequest {
   readonly hosts: readonly string[];
   /** True for a node of the role client, which gets no other rights. */
   readonly client: boolean;
-  /** On the curve P-256: its SubjectPublicKeyInfo in base64url. */
+  /** The node's public key on the curve P-256, as SubjectPublicKeyInfo in base64url. */
   readonly publicKey: string;
   readonly lifetime: Lifetime;
 }
 
 const DAY_MS = 86_400_000;
-/** Validity before the current time, because clocks of nodes differ. */
+/** A certificate becomes valid this long before it is issued, because the clocks of nodes differ. */
 const CLOCK_SKEW_MS = 3_600_000;
 
 const { subtle } = webcrypto;
@@ -123,7 +123,7 @@ async function sign(
   { extensions = [], ...fields }: Omit<X509CertificateCreateWithKeyParams, "signingKey">,
 ): Promise<string> {
   const ca = new X509Certificate(authority.cert);
-  // Of two CA certificates with the same name, as during a key change, this identifier selects the right one.
+  // Include the CA's key id. It selects the right CA certificate if two have the same name, as during a key change.
   const caKeyId = ca.getExtension(SubjectKeyIdentifierExtension)?.keyId;
   const pkcs8 = createPrivateKey(authority.key).export({ format: "der", type: "pkcs8" });
   const cert = await X509CertificateGenerator.create({

@@ -16,9 +16,9 @@ export interface DnsComponents {
   readonly backend: DnsBackend;
   readonly rng: Pick<Rng, "next">;
   readonly logger: Logger;
-  /** Default: one of its own. */
+  /** Shares the event loop with other long work. Default: the server creates its own. */
   readonly scheduler?: Scheduler;
-  /** Default: that of the system. */
+  /** Default: the system clock. */
   readonly clock?: Clock;
   /** Called when a limit truncates or drops a query, or closes a connection. */
   readonly onLimit?: (limit: DnsLimit) => void;
@@ -27,14 +27,17 @@ export interface DnsComponents {
 export interface DnsOptions extends ZoneOptions {
   /** Listen address; default: 127.0.0.1. */
   readonly host?: string;
-  /** For UDP and TCP; 0 selects a free one. */
+  /** The port for UDP and TCP; 0 selects a free port. */
   readonly port: number;
   /** Largest reply over UDP, from 512. With the default, 0, it is 8,192 over loopback and otherwise `LIMITS.dnsUdpBytesMax`. */
   readonly udpBytesMax?: number;
 }
 
 const LENGTH_BYTES = 2;
-/** HAProxy needs large replies, because it never changes to TCP. Over loopback, they cannot flood another machine. */
+/**
+ * The default size of a UDP reply over loopback. HAProxy needs large replies, because it never switches to TCP, and over loopback
+ * they cannot flood another machine.
+ */
 const LOOPBACK_UDP_BYTES = 8_192;
 
 /** An authoritative server for the services of a backend. It answers from the local state, also without a leader. */
@@ -46,7 +49,7 @@ export class DnsServer {
   readonly #tcp: Server;
   readonly #clock: Clock;
   readonly #rates: ReplyRates;
-  /** With their addresses, oldest first. */
+  /** The open TCP connections with their remote addresses, oldest first. */
   readonly #connections = new Map<Socket, string>();
   #udp: UdpSocket | undefined;
   #pending = 0;
@@ -105,7 +108,8 @@ export class DnsServer {
       }
       const resolution = this.#zone.resolve(query.question!);
       const { isStale, isBehind } = backend.freshness();
-      // Few resolvers heed the mark of a stale answer, but all ask their next server after a failure.
+      // Answer SERVFAIL if the state is unreliable. Few resolvers heed the mark of a stale answer, but all ask their next server
+      // after a failure.
       const isUnreliable = isBehind || (isStale && resolution.rcode === RCODE.nxDomain);
       const reply = encodeReply(query, isUnreliable ? { rcode: RCODE.servFail } : { ...resolution, isStale }, bytesMax);
       if (sender !== undefined) this.#rates.add(sender, reply.length);
@@ -117,7 +121,7 @@ export class DnsServer {
   }
 
   async #receive(bytes: Buffer, { address, port }: RemoteInfo): Promise<void> {
-    // Sending to the port 0 of a forged sender would throw.
+    // Drop a query from port 0, which only a forged sender has. Sending a reply there would throw.
     if (port === 0) return;
     if (this.#pending >= LIMITS.dnsPendingMax) return this.#components.onLimit?.("dnsPendingMax");
     this.#pending++;
@@ -134,7 +138,7 @@ export class DnsServer {
       this.#closeAt("dnsConnectionsMax", oldest!);
     }
     this.#connections.set(socket, socket.remoteAddress ?? "");
-    // Not the timeout of the socket, which every single byte extends.
+    // Use a separate timer, because the socket's own timeout restarts with every byte.
     const startTimer = () => this.#clock.setTimer(LIMITS.dnsIdleMs, () => this.#closeAt("dnsIdleMs", socket));
     let timer = startTimer();
     const onReplied = (): void => {
@@ -150,7 +154,10 @@ export class DnsServer {
     this.#components.onLimit?.(limit);
   }
 
-  /** Replies only while the client reads them, and reads no further queries meanwhile. */
+  /**
+   * Yields the replies to the queries on a TCP connection. It reads no further query until the client has taken the previous
+   * reply.
+   */
   async *#replies(socket: Socket, onReplied: () => void): AsyncGenerator<Buffer> {
     let received = Buffer.alloc(0);
     for await (const chunk of socket.iterator({ destroyOnReturn: false })) {

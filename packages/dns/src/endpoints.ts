@@ -12,17 +12,17 @@ import { type InstanceChange, instanceAddress, type Service, type ServiceInstanc
 import { type Host, HostSet, hostOf } from "./host.ts";
 
 const WEIGHT_MAX = 65_535;
-/** Tags of one service whose endpoints are kept. */
+/** The number of tags per service for which the matching endpoints are cached. */
 const TAGS_MAX = 16;
 
-/** An instance that answers include. */
+/** An instance as it appears in DNS answers. */
 export interface Endpoint {
   readonly position: number;
   readonly host: Host;
   readonly port: number;
-  /** As registered. */
+  /** The weight as it was registered, before scaling. */
   readonly weight: number;
-  /** In lower case. */
+  /** The tags, in lower case. */
   readonly tags: readonly string[];
   readonly isLastResort: boolean;
 }
@@ -30,8 +30,8 @@ export interface Endpoint {
 /** The endpoints of one answer. */
 class Selection {
   /**
-   * In the order of their registration: HAProxy takes the records that fit into its buffer, and would exchange its servers all
-   * the time if these were different in each answer.
+   * The endpoints in the order of their registration. The order must be stable: HAProxy takes only the records that fit into its
+   * buffer, and would keep swapping its servers if these differed in each answer.
    */
   readonly endpoints = new SortedList<Endpoint>((a, b) => a.position - b.position);
   readonly hosts = new HostSet();
@@ -40,7 +40,7 @@ class Selection {
   count(endpoint: Endpoint, step: 1 | -1): void {
     if (step > 0) this.endpoints.set(endpoint);
     else this.endpoints.delete(endpoint);
-    // An address has no weight, so that 0 can only mean to leave it out.
+    // Address records carry no weight, so a host with weight 0 is left out of them.
     if (endpoint.weight > 0) this.hosts.count(endpoint.host, step);
   }
 }
@@ -55,14 +55,15 @@ class Tiers {
   }
 }
 
-/** Whether DNS knows an instance, whatever its health. */
+/** Whether an instance can appear in DNS answers at all, whatever its health. */
 export function canBeAnswer(instance: ServiceInstance): boolean {
   return isAdvertised(instance) || (isLastResort(instance) && instance.local === undefined);
 }
 
 /**
- * The healthy instances of a service on healthy nodes. An answer cannot be marked as protected, so it has retained instances
- * only if the service sets `protect`. An answer without a healthy instance has the last resorts.
+ * The instances of a service that DNS answers with: the healthy instances on healthy nodes. Instances that mass-failure
+ * protection keeps in use are included only if the service sets `protect`, because an answer cannot be marked as protected. If no
+ * instance is healthy, the answer contains the silent instances that serve as a last resort.
  */
 export class Endpoints {
   readonly #nodes: CatalogNodes;
@@ -72,7 +73,7 @@ export class Endpoints {
   >();
   #heaviest = new SortedList(heaviestFirst);
   #all = new Tiers();
-  /** Oldest first. */
+  /** The cached endpoints for each tag, oldest first. */
   readonly #byTag = new Map<string, Tiers>();
   #hasRetained = false;
 
@@ -80,12 +81,15 @@ export class Endpoints {
     this.#nodes = nodes;
   }
 
-  /** Number of instances. A selection by a tag has only references to them, and counts an eighth. */
+  /** The size for the cache's memory limit, in instances. Each cached tag adds an eighth, because it holds only references. */
   get size(): number {
     return this.#counted.size * (1 + this.#byTag.size / 8);
   }
 
-  /** @param changes - since the last call; undefined: unknown. */
+  /**
+   * Brings the endpoints up to date with a service.
+   * @param changes - the changes since the last call; undefined if they are unknown.
+   */
   update(service: Service, changes: readonly InstanceChange[] | undefined): void {
     const hasRetained = service.protect !== undefined;
     if (changes !== undefined && hasRetained === this.#hasRetained) {
@@ -100,15 +104,19 @@ export class Endpoints {
     for (const instance of service.node) this.#replace(instance.id, instance);
   }
 
-  /** @param tag - in lower case; undefined: all. */
+  /**
+   * Returns the endpoints for an answer.
+   * @param tag - in lower case; undefined selects all.
+   */
   select(tag: string | undefined): Selection {
     const { healthy, lastResorts } = tag === undefined ? this.#all : (this.#byTag.get(tag) ?? this.#addTag(tag));
     return healthy.hosts.size === 0 && lastResorts.hosts.size > 0 ? lastResorts : healthy;
   }
 
   /**
-   * The weight in an SRV record.
-   * @param isPlain - otherwise the largest becomes 65,535, because HAProxy divides them by 256.
+   * Returns the weight for an SRV record.
+   * @param isPlain - true: the weight as registered. False: scaled so that the largest is 65,535, because HAProxy divides weights
+   * by 256.
    */
   recordWeight({ weight }: Endpoint, isPlain: boolean): number {
     const largest = Math.max(1, Number(this.#heaviest.first!.priority));

@@ -4,7 +4,7 @@ import { isIPv4, isIPv6 } from "node:net";
 export interface Host {
   readonly type: "A" | "AAAA" | "CNAME";
   readonly data: string;
-  /** All bytes of an IP address; empty for a name. */
+  /** The bytes of an IP address, in hexadecimal; empty for a name. */
   readonly hex: string;
 }
 
@@ -32,17 +32,17 @@ export class HostSet {
   }
 }
 
-/** A name with a final dot can look like an address. */
+/** Returns a unique key for a host. A name gets a final dot, because it may otherwise look like an IP address. */
 function keyOf({ type, data }: Host): string {
   return type === "CNAME" ? `${data}.` : data;
 }
 
-/** Whether the codec can write a name: it does not verify the lengths. */
+/** Whether a name is valid in DNS. Check this before encoding a name, because the codec does not verify lengths. */
 export function isDnsName(name: string): boolean {
   return name.length <= 253 && name.split(".").every((label) => /^[ -~]{1,63}$/.test(label));
 }
 
-/** Undefined for text that no record can have. */
+/** Parses an address or a name. Returns undefined for text that no record can contain. */
 export function hostOf(text: string): Host | undefined {
   if (isIPv4(text)) return { type: "A", data: text, hex: Buffer.from(text.split(".").map(Number)).toString("hex") };
   if (isIPv6(text)) return hostOfHex(ipv6Hex(text));
@@ -62,9 +62,9 @@ export function reverseHex(name: string): string | undefined {
   return name.endsWith(".ip6.arpa") && parts.length === 32 ? hostOfHex(parts.join(""))?.hex : undefined;
 }
 
-/** Empty for an address with a zone. */
+/** Returns the 32 hexadecimal digits of an IPv6 address; empty for an address with a zone. */
 function ipv6Hex(address: string): string {
-  // A URL writes an embedded IPv4 address in hexadecimal.
+  // Normalize through a URL, which converts an embedded IPv4 address to hexadecimal.
   const normal = URL.parse(`http://[${address}]`)?.hostname.slice(1, -1);
   if (normal === undefined) return "";
   const [head = "", tail = ""] = normal.split("::").map((half) =>

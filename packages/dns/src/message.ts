@@ -1,13 +1,13 @@
 import packet, { type Answer, type OptAnswer, type Question } from "dns-packet";
 import { isDnsName } from "./host.ts";
 
-/** RFC 1035 §4.1.1, RFC 6891 §9. */
+/** The response codes of DNS (RFC 1035 §4.1.1, RFC 6891 §9). */
 export const RCODE = Object.freeze({ ok: 0, formErr: 1, servFail: 2, nxDomain: 3, notImp: 4, refused: 5, badVers: 16 });
 
 const HEADER_BYTES = 12;
 const RESPONSE_BIT = 0x8000;
 const OPCODE_BITS = 0x7800;
-/** A question with every option of EDNS is far shorter. */
+/** The longest query that is accepted. Even a question with every option of EDNS is far shorter. */
 export const QUERY_BYTES_MAX = 1_024;
 const UDP_BYTES = 512;
 export const TCP_BYTES = 65_535;
@@ -23,20 +23,26 @@ export interface Query {
   readonly rcode?: number;
 }
 
-/** An answer, and the records of its target for the additional section, one for each name. A reply has all or none. */
+/**
+ * An answer, with the records of its target for the additional section, one for each name. A reply includes an item completely or
+ * not at all.
+ */
 export type Item = readonly [answer: Answer, ...additionals: Answer[]];
 
 export interface Resolution {
   readonly rcode: number;
-  /** Only those that fit are generated. */
+  /** The answers. They are generated lazily, so only those that fit into the reply are built. */
   readonly items?: Iterable<Item>;
-  /** For a reply without answers (RFC 2308). */
+  /** The SOA record to send if the reply has no answers (RFC 2308). */
   readonly soa?: Answer;
   /** The answers can be outdated: they are marked, and must not be cached. */
   readonly isStale?: boolean;
 }
 
-/** Undefined for bytes that get no reply: two servers could answer each other's errors without end. */
+/**
+ * Decodes a query. Returns undefined for a message that must get no reply, such as a response: two servers could otherwise answer
+ * each other's errors forever.
+ */
 export function decodeQuery(bytes: Buffer): Query | undefined {
   if (bytes.length < HEADER_BYTES || bytes.readUInt16BE(2) & RESPONSE_BIT) return undefined;
   const [id, flags] = [bytes.readUInt16BE(0), bytes.readUInt16BE(2)];
@@ -52,7 +58,7 @@ export function decodeQuery(bytes: Buffer): Query | undefined {
 }
 
 function sectionsOf(bytes: Buffer): packet.Packet | undefined {
-  // The decoder allocates lists for the counts of the header.
+  // Check the counts in the header first, because the decoder allocates lists of those sizes.
   const hasOneQuestion = bytes.readUInt16BE(4) === 1 && bytes.readUInt32BE(6) === 0 && bytes.readUInt16BE(10) <= 2;
   try {
     return hasOneQuestion && bytes.length <= QUERY_BYTES_MAX ? packet.decode(bytes) : undefined;

@@ -6,19 +6,22 @@ import type { Item } from "./message.ts";
 
 /** A question within a domain of the zone. */
 export interface Asked {
-  /** As in the question: resolvers vary its case and compare. */
+  /** The name exactly as in the question. Some resolvers randomize its case, and check that the reply matches. */
   readonly name: string;
   readonly type: string;
   readonly domain: string;
   readonly datacenter: string;
-  /** Seconds. */
+  /** The TTL of the answers, in seconds. */
   readonly ttl: number;
 }
 
-/** A string of a TXT record. */
+/** The longest string in a TXT record. */
 const TEXT_BYTES_MAX = 255;
 
-/** The addresses of the asked type, each once and in random order. Names count only without any address, as one CNAME. */
+/**
+ * Yields the addresses of the asked type, each once and in random order. Host names are used only if there is no address at all,
+ * and then as a single CNAME.
+ */
 export function* addressItems(
   { byType }: HostSet,
   { name, type, ttl }: Asked,
@@ -39,7 +42,7 @@ export function* addressItems(
   }
 }
 
-/** Each address and port once, in the given order. */
+/** Yields an SRV record for each distinct address and port, in the given order. */
 export function* serviceItems(
   endpoints: Iterable<Endpoint>,
   { name, ttl, domain, datacenter }: Asked,
@@ -49,8 +52,8 @@ export function* serviceItems(
   for (const endpoint of endpoints) {
     const { host, port } = endpoint;
     const { type, data, hex } = host;
-    // HAProxy gives an additional record to one SRV record only, and uses others with that target a second later. So each has its
-    // own target, except where programs expect that of Consul.
+    // Give each SRV record its own target name, because HAProxy applies an additional record to only one SRV record, and resolves
+    // the others a second later. Under `consul`, keep the form that Consul's users expect.
     const label = domain === "consul" ? hex : `${hex}-${port}`;
     const target = type === "CNAME" ? data : `${label}.addr.${datacenter}.${domain}`;
     if (sent.has(`${target}:${port}`)) continue;
@@ -70,7 +73,7 @@ export function textItems(meta: Readonly<Record<string, string>>, { name, type }
   });
 }
 
-/** With the minimum 0, so that resolvers do not cache a missing name. */
+/** Returns the SOA record of a domain. Its minimum TTL is 0, so that resolvers do not cache a missing name. */
 export function soaOf(domain: string, serial: number): Answer {
   const times = { refresh: 3_600, retry: 600, expire: 86_400, minimum: 0 };
   return {

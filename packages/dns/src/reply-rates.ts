@@ -14,7 +14,7 @@ export class ReplyRates {
     this.#clock = clock;
   }
 
-  /** True if an address has had all its bytes of this second. */
+  /** True if an address has used up its bytes for the current second. */
   isExceeded(address: string): boolean {
     const key = this.#keyOf(address);
     return (this.#bytes.get(key) ?? 0) >= LIMITS.dnsBytesPerSecondMax;

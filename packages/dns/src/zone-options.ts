@@ -8,12 +8,15 @@ export interface DnsBackend extends Pick<Backend, "members" | "sync" | "freshnes
 }
 
 export interface ZoneOptions {
-  /** Default: `consul` and `dister`. Reverse lookups return the first. */
+  /** The domains to answer for. Default: `consul` and `dister`. Reverse lookups return the first. */
   readonly domains?: readonly string[];
   /** Optional label before the domain, in lower case; default: `dc1`. */
   readonly datacenter?: string;
-  /** Seconds by service, such as `web=5`, `db-*=10`, `*=1`. The first match counts; without one, 0. */
+  /** The TTLs in seconds, by service, such as `web=5`, `db-*=10`, `*=1`. The first match counts; without a match, the TTL is 0. */
   readonly ttls?: readonly string[];
-  /** Weights as registered; by default the largest of a service is 65,535, as HAProxy needs it. */
+  /**
+   * If true, SRV records carry the weights as registered. By default they are scaled so that the largest is 65,535, as HAProxy
+   * needs.
+   */
   readonly plainWeights?: boolean;
 }

@@ -24,7 +24,10 @@ const MISSING: Resolution = { rcode: RCODE.nxDomain };
 const REFUSED: Resolution = { rcode: RCODE.refused };
 /** Aliases that are followed for one question, in all of its answers. */
 const ALIASES_MAX = 8;
-/** Names without records but with names below them. NXDOMAIN would deny those too (RFC 8020). */
+/**
+ * Matches names that have no records, but have names below them. They get an empty answer, because NXDOMAIN would also deny the
+ * names below (RFC 8020).
+ */
 const BRANCH = /^(?:|service|node|addr|_[^.]+(?:\.service)?)$/;
 
 /** Answers questions from the local state (docs/reference/dns.md). */
@@ -73,7 +76,7 @@ export class Zone {
     for (const stop of this.#stopListening) stop();
   }
 
-  /** Adds the records of aliases within the zone: a resolver that only forwards does not ask for them. */
+  /** Follows aliases within the zone and adds their records, because a resolver that only forwards does not ask for them. */
   *#withTargets(items: Iterable<Item>, type: string, seen: Set<string>): Generator<Item> {
     for (const item of items) {
       const [answer, address] = item;
@@ -119,12 +122,13 @@ export class Zone {
       const own = this.#backend.members().find(({ id }) => id === this.#backend.self);
       return this.#host(hostOf(own?.address.host ?? ""), asked);
     }
-    // RFC 2782.
+    // The form `_service._protocol` of RFC 2782.
     const [, service, protocol] = /^_(.+)\._([^.]+)(?:\.service)?$/.exec(path) ?? [];
     if (service !== undefined) return this.#service(service, protocol === "tcp" ? undefined : protocol, asked);
     switch (labels.at(-1)) {
       case "service":
-        // Always a tag, also if a service has the whole name: its team could take over the tagged name of another.
+        // Always read the leading labels as a tag, even if a service has the whole name. Otherwise its team could take over the
+        // tagged name of another service.
         return this.#service(labels.at(-2)!, labels.slice(0, -2).join(".") || undefined, asked);
       case "node":
         return this.#node(subject, asked);
@@ -136,7 +140,7 @@ export class Zone {
   }
 
   #service(name: string, tag: string | undefined, question: Asked): Resolution {
-    // Names that differ only in case are different services, possibly of different teams.
+    // Prefer the exact name: names that differ only in case are different services, possibly of different teams.
     const all = this.#index.get(`name ${name}`);
     const service = all.find((one) => one.name === name) ?? all[0];
     if (!this.#isPublic(service?.name ?? name)) return REFUSED;
@@ -164,7 +168,10 @@ export class Zone {
     return found(addressItems(hosts, asked, this.#rng));
   }
 
-  /** Other addresses and all other names belong to other servers. */
+  /**
+   * Answers a reverse lookup for the address of a node or an instance. Everything else is refused, because it belongs to other
+   * servers.
+   */
   #reverse(name: string, type: string): Resolution {
     const hex = reverseHex(name.toLowerCase());
     if (hex === undefined) return REFUSED;

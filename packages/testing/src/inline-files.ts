@@ -1,6 +1,6 @@
 import type { BackgroundFiles, FileSystem } from "@dister/types";
 
-/** The `background` of a file system that never blocks: each operation runs in the call. */
+/** Implements `background` for a file system that never blocks: each operation runs directly within the call. */
 export function inlineFiles(fileSystem: Omit<FileSystem, "background">): BackgroundFiles {
   const write: BackgroundFiles["write"] = async (file, parts) => {
     for (const [position, bytes] of parts) file.writeAt([bytes], position);

@@ -1,6 +1,6 @@
 import type { Clock, Timer } from "@dister/types";
 
-/** A clock that a test moves. Timers fire by time, then by creation. */
+/** A clock that a test moves. Timers fire in the order of their times, and in a tie in the order of their creation. */
 export class ManualClock implements Clock {
   #now = 0;
   #wallOffset = 1_700_000_000_000;

@@ -5,7 +5,7 @@ import { type CrashChoice, Directory, MemoryInode } from "./memory-inode.ts";
 /** Operations that can fail by injection; `sync` is the sync of a file. */
 export type FileOperation = "write" | "truncate" | "sync" | "create" | "remove" | "rename" | "syncDirectory";
 
-/** A future failure. */
+/** A failure that a test schedules for a later operation. */
 export interface InjectedFault {
   readonly operation: FileOperation;
   /** Fails the n-th such operation from now on, starting at 1. */
@@ -28,6 +28,7 @@ export class MemoryFileSystem implements FileSystem {
   readonly #locks = new Set<string>();
   #faults: { fault: InjectedFault; left: number }[] = [];
   #operationsLeft = Number.POSITIVE_INFINITY;
+  /** The number of crashes so far. A handle, lock, or sync from before a crash no longer works. */
   #life = 0;
   #held: (() => void)[] | undefined;
   #capacityBytes = Number.POSITIVE_INFINITY;
@@ -151,7 +152,7 @@ export class MemoryFileSystem implements FileSystem {
     };
   }
 
-  /** Simulates a power loss: open files fail, locks are released, and unsynced data is lost unless chosen. */
+  /** Simulates a power loss: open files fail, locks are released, and unsynced data is lost unless `choice` keeps it. */
   crash(choice: CrashChoice = {}): void {
     this.#life++;
     this.#locks.clear();

@@ -9,9 +9,9 @@ export type NameChange =
 
 /** Selects the unsynced data that survives a crash; the default is none. */
 export interface CrashChoice {
-  /** A sector of 512 bytes, by file and offset. */
+  /** Whether an unsynced sector of 512 bytes survives, given its file and offset. */
   keepSector?(path: string, offset: number): boolean;
-  /** A created, renamed, or removed name. */
+  /** Whether an unsynced creation, rename, or removal of a name survives. */
   keepName?(change: NameChange): boolean;
 }
 

@@ -166,7 +166,7 @@ export class MemoryLogStore implements LogStore {
     for (const { resolve } of this.#waiting.splice(0)) resolve();
   }
 
-  /** Makes only the oldest pending append durable; for a store on hold. */
+  /** Makes only the oldest pending append durable. Use it after `hold`. */
   syncOldest(): void {
     const oldest = this.#waiting.shift();
     oldest?.after();

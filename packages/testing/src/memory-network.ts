@@ -25,7 +25,7 @@ export class MemoryNetwork implements MemoryWires {
   readonly #usual: LinkBehavior;
   readonly #behaviors = new Map<string, LinkBehavior>();
   readonly #cuts = new Set<string>();
-  /** By link, the only lanes that are cut. */
+  /** For each link that is only partly cut, the lanes that are cut. */
   readonly #cutLanes = new Map<string, readonly MemoryLane["name"][]>();
   readonly #queues = new Map<string, (() => void)[]>();
   readonly #busyUntil = new Map<string, number>();
@@ -54,7 +54,7 @@ export class MemoryNetwork implements MemoryWires {
 
   /**
    * Drops all messages in one direction, including those in transit.
-   * @param lanes - drops only new messages of these lanes, and the connections stay open.
+   * @param lanes - if given, only new messages on these lanes are dropped, and the connections stay open.
    */
   cut(from: NodeId, to: NodeId, lanes?: readonly MemoryLane["name"][]): void {
     if (lanes === undefined) this.#cuts.add(`${from}>${to}`);
@@ -120,7 +120,7 @@ export class MemoryNetwork implements MemoryWires {
   carry(lane: MemoryLane, arrive: () => void): void {
     const link = `${lane.from}>${lane.to}`;
     const behavior = this.#behaviors.get(link) ?? this.#usual;
-    // Always draw all numbers, so that a cut does not change later messages.
+    // Always draw all three random numbers, so that a cut does not change the random sequence of later messages.
     const [drop, double, spread] = [this.#rng.next(), this.#rng.next(), this.#rng.next()];
     const isCut = this.#cuts.has(link) || this.#cutLanes.get(link)?.includes(lane.name);
     if (isCut || (lane.lossy && drop < behavior.dropRate)) return;
@@ -133,7 +133,10 @@ export class MemoryNetwork implements MemoryWires {
     }
   }
 
-  /** Each timer delivers the head of its queue, which preserves the order for any clock resolution. */
+  /**
+   * Schedules a delivery on a lane. Each timer delivers the head of the queue, which preserves the order for any clock
+   * resolution.
+   */
   #enqueue(name: string, delayMs: number, arrive: () => void): void {
     const now = this.clock.nowMs();
     const at = Math.max(now + delayMs, this.#busyUntil.get(name) ?? 0);

@@ -64,7 +64,7 @@ export class MemoryPeer implements Transport, PeerRpc {
   readonly #links = new Map<NodeId, Link>();
   readonly #handlers = new Map<string, RpcHandler>();
   readonly #calls = new Map<number, Call>();
-  /** For the handlers: one per connection, by peer. */
+  /** For each peer, the controller whose signal tells the call handlers there that the connection has closed. */
   readonly #closings = new Map<NodeId, AbortController>();
   #nextCall = 1;
   #receiver: TransportReceiver | undefined;
@@ -275,7 +275,10 @@ export class MemoryPeer implements Transport, PeerRpc {
     return member && !oneCluster ? "it belongs to another cluster" : undefined;
   }
 
-  /** Returns the connected member. Detects a stopped one, like a reset after the next packet. */
+  /**
+   * Returns the connected member. If that member has stopped, the connection breaks, like a TCP reset in answer to the next
+   * packet.
+   */
   #reach(to: NodeId): MemoryPeer | undefined {
     const target = this.#links.get(to)?.target;
     if (this.#closed || target === undefined) return undefined;
@@ -286,7 +289,7 @@ export class MemoryPeer implements Transport, PeerRpc {
     return target;
   }
 
-  /** Returns false for a rejected message, whose connection is then closed. */
+  /** Delivers a message. Returns false if the receiver rejects it; the connection is then closed. */
   #deliver(from: NodeId, message: RaftMessage): boolean {
     if (this.#closed) return true;
     try {

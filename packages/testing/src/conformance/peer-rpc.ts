@@ -82,7 +82,7 @@ function expectCode(outcome: Outcome<unknown>, code: ErrorCode): DisterError {
   return outcome.error;
 }
 
-/** Tests for every {@link PeerRpc}, together with the transport that has its peers. */
+/** Tests for every {@link PeerRpc}, together with the transport that connects it to its peers. */
 export function peerRpcConformance(suite: Suite<PeerLab>): void {
   const check = (name: string, run: (lab: PeerLab) => Promise<void>): void => {
     suite.test(`PeerRpc: ${name}`, () => withFresh(suite, run));

@@ -3,7 +3,7 @@ import { type ErrorCode, isDisterError } from "@dister/types";
 /** The `test` function of a test runner, such as Vitest, node:test, or Jest. */
 export type Check = (name: string, run: () => Promise<void>) => void;
 
-/** A new subject of a suite with its cleanup. */
+/** A fresh instance of the implementation under test, with its cleanup. */
 export interface Trial<T> {
   readonly subject: T;
   cleanup(): Promise<void>;

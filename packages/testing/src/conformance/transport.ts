@@ -107,10 +107,10 @@ class RecordingReceiver implements TransportReceiver {
   offers: { from: NodeId; offer: SnapshotOffer }[] = [];
   /** Number of the first requested chunk; null rejects the snapshot without reading it. */
   first: number | null = 0;
-  /** If set, the reply to a received snapshot waits for it. */
+  /** The reply to a received snapshot waits for this promise. */
   answer: Promise<void> = Promise.resolve();
   read = false;
-  /** If set, reading of a snapshot waits for it. */
+  /** Reading a snapshot waits for this promise. */
   gate: Promise<void> = Promise.resolve();
 
   message(from: NodeId, message: RaftMessage): void {

@@ -29,7 +29,7 @@ export class Child {
   #hasEnded = false;
 
   constructor([program, ...args]: readonly string[], { env, hasInput, ...options }: ChildOptions = {}) {
-    // `NODE_OPTIONS` has the loaders and debuggers of the test runner.
+    // Drop `NODE_OPTIONS` too, because it contains the loaders and debuggers of the test runner.
     const inherited = Object.entries(process.env).filter(([name]) => !/^DISTER_|^NODE_OPTIONS$/.test(name));
     const child = spawn(program!, args, { ...options, env: { ...Object.fromEntries(inherited), ...env } });
     child.stdout.setEncoding("utf8").on("data", (text: string) => {

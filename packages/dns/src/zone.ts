@@ -22,7 +22,7 @@ export interface ZoneComponents {
 
 const MISSING: Resolution = { rcode: RCODE.nxDomain };
 const REFUSED: Resolution = { rcode: RCODE.refused };
-/** Aliases that are followed for one question, in all of its answers. */
+/** The most aliases that are followed for one question, across all of its answers. */
 const ALIASES_MAX = 8;
 /**
  * Matches names that have no records, but have names below them. They get an empty answer, because NXDOMAIN would also deny the

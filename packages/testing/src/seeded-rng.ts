@@ -1,6 +1,6 @@
 import type { Rng } from "@dister/types";
 
-/** Reproducible random numbers (xorshift family, 32 bits of state mixed per draw). */
+/** Reproducible random numbers from a seed (Mulberry32, which has 32 bits of state). */
 export class SeededRng implements Rng {
   #state: number;
 

@@ -60,7 +60,7 @@ export class BoundedHash<T> implements Strategy<T> {
     return best;
   }
 
-  /** The best candidate for a key that is not taken and has room. */
+  /** Returns the best candidate for a key, among the candidates that are not taken and are below their load limit. */
   #best(keyHash: number, taken: ReadonlySet<number>, room?: readonly boolean[]): Entry<T> | undefined {
     const hashes = this.#hashes;
     const inverses = this.#inverses;

@@ -18,7 +18,7 @@ export interface Selection {
 
 /** What one process has observed of the instances, by id. */
 export interface Measures {
-  /** For slow start, see `RecoveryTimes`. */
+  /** When each instance came back into use, for slow start. See `RecoveryTimes`. */
   readonly backSinceMs?: ReadonlyMap<string, number> | undefined;
   /** Instances that the process avoids because its requests failed. */
   readonly ejected?: ReadonlyMap<string, unknown> | undefined;
@@ -63,7 +63,7 @@ export class ServiceBalancer<T extends BalancedInstance> {
   /** The number of local instances by the address of their machine. */
   readonly #localCounts = new Map<string, number>();
   readonly #isCallerAt: ServiceBalancerComponents["isCallerAt"];
-  /** Chooses among the last resorts. It is updated only when it is needed. */
+  /** A second balancer, for the silent instances that serve as a last resort. It is updated only when it is needed. */
   readonly #ofLastResorts: Balancer<Choice<T>>;
   #areLastResortsStale = true;
 

@@ -39,8 +39,8 @@ type History = OperationReply<"kv.history">;
 const FALLBACK_MS = 2_000;
 
 /**
- * Determines the value of a configuration, by the same rules at the start and later. A missing key has the initial value. A bad
- * value is reported and skipped, and so is a missing key without an initial value.
+ * Determines the value of a configuration, by the same rules at the start and later. If the key is missing, the initial value
+ * applies. An invalid value is reported and skipped, and so is a missing key if there is no initial value.
  */
 export class ConfigSource<Output> {
   readonly #core: Core;

@@ -20,11 +20,14 @@ export interface Lease extends AsyncDisposable {
    * process was paused.
    */
   readonly signal: AbortSignal;
-  /** Ends the lease. Until then, it keeps the process running. After an error, the cluster ends it within its TTL. */
+  /**
+   * Ends the lease. Until it is released, a lease keeps the process running. If the call fails, the cluster ends the lease within
+   * its TTL.
+   */
   release(options?: CallOptions): Promise<void>;
 }
 
-/** A lease in replies: its `ttl` in milliseconds, and as `owner` the name of the token that created it. */
+/** A lease as the API returns it. `ttl` is in milliseconds, and `owner` is the name of the token that created the lease. */
 export type LeaseView = OperationReply<"lease.get">;
 
 /** A lease that the cluster has created. */

@@ -4,7 +4,10 @@ import type { Platform, Socket, SocketListener } from "./platform.ts";
 import type { Settings } from "./settings.ts";
 import { type Attempt, type Cancel, decodeReply, type EncodedCall, parseJson, type Transport } from "./transport.ts";
 
-/** A UTF-16 code unit has at most three bytes in UTF-8. */
+/**
+ * The longest frame in characters. It is a third of the limit in bytes, because a UTF-16 code unit takes at most three bytes in
+ * UTF-8.
+ */
 const FRAME_CHARS_MAX = Math.floor(LIMITS.socketMessageBytesMax / 3);
 
 /** Silence is counted in ticks and not by the clock, so that a pause of this process does not count as a pause of the node. */

@@ -108,7 +108,7 @@ class Subscription {
   }
 
   #push({ events, logid }: WatchBatch): void {
-    // Only `compacted`, and the state after it, have no log id.
+    // A batch without a log id is `compacted`, or the state that follows it. The subscription cannot continue then.
     if (logid === undefined) return this.#end();
     if (this.#received === undefined) void Promise.resolve().then(() => this.#passOn());
     const changes = events[0]?.type === "progress" ? [] : events;

@@ -18,7 +18,10 @@ import { followState } from "../watches/watch-state.ts";
 export interface LockOptions extends LeaseOptions {
   /** Text that others see, for example the address of an elected leader. */
   readonly value?: string | undefined;
-  /** Milliseconds to wait for the lock; default: without a limit. A call that has begun by then still has its `timeoutMs`. */
+  /**
+   * Milliseconds to wait for the lock; default: no limit. A request that is open when this time ends still gets its full
+   * `timeoutMs`.
+   */
   readonly waitMs?: number | undefined;
   /** Milliseconds for which the lock remains free after its holder has crashed, default 0. */
   readonly delayMs?: number | undefined;

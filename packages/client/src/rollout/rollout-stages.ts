@@ -290,7 +290,7 @@ export function hasReached(present: TrialStep | undefined, step: TrialStep): boo
  */
 export function evaluate(instances: readonly RolloutInstance[], trial: LogId, chosen: Chosen): Evaluation {
   const byStartId = new Map(instances.map((instance) => [instance.report?.startId, instance]));
-  // An instance that copies the start id of another could otherwise report success in its place.
+  // Fail if two instances report the same start id, because the copy could report success in place of the original.
   const copied = instances.find((one) => one.report && byStartId.get(one.report.startId) !== one);
   if (copied !== undefined) {
     const twin = byStartId.get(copied.report!.startId)!;

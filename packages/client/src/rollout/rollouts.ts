@@ -158,7 +158,7 @@ function canaryRequest(options: RolloutOptions): Pick<RolloutRequest, "canary" |
   if (maxSlowdown !== undefined && !(maxSlowdown > 1))
     throw invalid("maxSlowdown", String(maxSlowdown), "a factor above 1");
   checkedInteger("minRequests", minRequests, 0, Number.MAX_SAFE_INTEGER);
-  // With a longer limit, even an extended soak could end before a hang is noticed.
+  // `replyTimeoutMs` is capped, because with a longer limit even an extended soak could end before a hang is noticed.
   checkedInteger("replyTimeoutMs", replyTimeoutMs, 100, (options.soakMs ?? 0) + SOAK_EXTENSION_MS);
   return { canary, rules: { failOn: statuses, replyTimeoutMs, hasPreview: verify !== undefined } };
 }

@@ -79,7 +79,10 @@ export interface CheckDefinition extends Optional<Omit<Check, "type" | "tls">>, 
 /** Definition of an instance. The fields of its state are ignored, so that an {@link Instance} can be registered again. */
 export interface InstanceDefinition extends Optional<Omit<Instance, "checks" | "tags" | "tls">>, Widened {
   readonly tags?: readonly string[] | undefined;
-  /** Checks that replace the default check given by the service's `type`. With an empty list, the instance is always passing. */
+  /**
+   * Checks that replace the default check given by the service's `type`. With an empty list, the instance is passing unless
+   * `start` says otherwise.
+   */
   readonly checks?: readonly CheckDefinition[] | undefined;
 }
 

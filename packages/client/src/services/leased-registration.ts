@@ -52,7 +52,7 @@ export class LeasedRegistration implements Registration {
   readonly #signalLimits: ReturnType<typeof checkedLimits> | undefined;
   /** What each `config()` that takes part in rollouts reports about its version. */
   readonly #reports = new Map<object, ConfigReport>();
-  /** Callers of `written`, each woken by the end of its scope. */
+  /** The waiting `written` calls. Ending a scope wakes its call. */
   readonly #waiting = new Set<Scope>();
   /** The waiting `ready` calls. They fail when the phase `serving` ends. */
   readonly #awaitingUse = new Set<Scope>();

@@ -22,7 +22,7 @@ export interface RequestSettings {
 }
 
 export const REQUEST_OPTIONS = [...CHOICE_OPTIONS, "retries", "key"] as const;
-/** These statuses come from an instance or its proxy that is in trouble; others are answers of the application. */
+/** The statuses that count as a failure of the instance or its proxy. Other statuses are answers of the application. */
 export const FAILURE_STATUSES: readonly number[] = [502, 503, 504];
 /**
  * A request that its caller aborts after this many milliseconds without a response is a failure of the instance. The reason of

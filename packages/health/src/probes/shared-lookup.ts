@@ -2,7 +2,7 @@ import type { Clock } from "@dister/types";
 import { systemClock } from "@dister/types/system";
 import { type NameLookup, systemLookup } from "./address-guard.ts";
 
-/** A lookup that fails after this time has timed out; a missing name is reported faster. */
+/** A lookup that takes longer than this to fail counts as timed out. A name that does not exist is reported faster. */
 const TIMEOUT_MS = 1_000;
 
 /**

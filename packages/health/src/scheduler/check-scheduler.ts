@@ -218,7 +218,7 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
     const run = this.#runs.get(key);
     const queue = this.#queueOf(check);
     if (run?.overdue === true || (run?.dropped === true && queue.has(check))) {
-      // A prober that ignores the abort signal must not keep its target alive forever.
+      // Count a failure, so that a prober that ignores its abort signal cannot keep its target alive forever.
       this.#observe(check, { ok: false, output: "the previous check is still running" });
     } else if (run === undefined || run.dropped) this.#enqueue(check, plannedMs);
   }

@@ -100,7 +100,7 @@ export type RolloutStatus = "running" | "done" | "failed" | "aborted" | "conflic
 
 /** The latest rollout of a service, in the key `<service>/@rollout`. It contains no values except the release. */
 export interface Rollout {
-  /** The fencing token of its lock. */
+  /** The id of the rollout, which is the fencing token of its lock. */
   readonly id: LogId;
   readonly service: string;
   /** The key that is rolled out; absent for a restart. */

@@ -45,7 +45,7 @@ export interface Version {
    * moves.
    */
   folder: string | undefined;
-  /** Its code is on this machine. No process starts before that. */
+  /** True once the version's code is on this machine. No process starts before that. */
   isFetched: boolean;
   hasPassed: boolean;
   failureCount: number;

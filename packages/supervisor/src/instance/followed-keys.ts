@@ -28,7 +28,10 @@ export interface ClusterParts {
 
 export interface FollowOptions {
   readonly service: string;
-  /** Keys with environments, which must exist; a later one overrides an earlier one. Empty: `SERVICE/env`, which need not exist yet. */
+  /**
+   * The keys that contain the environment. They must exist, and a later key overrides an earlier key. An empty list means
+   * `SERVICE/env`, which need not exist yet.
+   */
   readonly envKeys: readonly string[];
   /** The folder of the program depends on the variable `RELEASE`, so no process can start before the first deploy. */
   readonly needsRelease?: boolean | undefined;

@@ -10,7 +10,10 @@ import { DisterError } from "@dister/types";
  * program starts.
  */
 const PROCESS_PORTS = { first: 21_000, count: 3_000 };
-/** The proxy has ports of its own, so that no process takes its port while `dister run` restarts. */
+/**
+ * The ports for proxies. They are separate from the ports of processes, so that no process takes a proxy's port while
+ * `dister run` restarts.
+ */
 export const PROXY_PORTS = { first: 27_000, count: 1_000 };
 
 /** A line of `/proc/net/tcp` in the state 0A, which is LISTEN: its local address and port in hexadecimal, and its user. */

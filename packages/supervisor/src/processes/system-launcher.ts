@@ -28,11 +28,11 @@ import { type ReleaseOptions, Releases } from "./releases.ts";
 export type ProcessCheck =
   /** A GET of the path must return a status of 2xx. Each header has the form `Name: value`. */
   | { readonly type: "http"; readonly path: string; readonly headers: readonly string[] }
-  /** Its port must accept a connection. */
+  /** The process's port must accept a connection. */
   | { readonly type: "tcp" }
   /** A shell command, with the environment and the folder of the process, must exit with code 0. */
   | { readonly type: "command"; readonly command: string }
-  /** It must stay alive for a second. */
+  /** No check: the process must only stay alive for a second. */
   | { readonly type: "none" };
 
 /** A program, and how to run it. */

@@ -8,7 +8,7 @@ import type { Clock, Timer } from "@dister/types";
 const REOPEN_PAUSE_MS = 1_000;
 /** How long closing waits for a moment in which no connection arrives. */
 const QUIET_WAIT_MS_MAX = 1_000;
-/** A turn of the event loop that took longer may have missed a connection that arrived during it. */
+/** The longest turn of the event loop that counts as quiet. A longer turn may have missed a connection that arrived during it. */
 const QUIET_TURN_MS_MAX = 0.2;
 /** The errors of `listen` on a machine that lacks an address, or all of IPv6. */
 const MISSING_ADDRESS = ["EADDRNOTAVAIL", "EAFNOSUPPORT"];

@@ -125,7 +125,7 @@ export class Router implements Traffic {
     if (trial !== undefined && trial.share > 0 && trial.id !== this.#compared?.id) {
       this.#compared = { id: trial.id, split: new CanarySplit(this.#options.rng, this.#clock.nowMs()) };
     }
-    // A process that is back in use must not lose its requests to an earlier drain.
+    // End the drains of a process that is back in use, so that an earlier drain does not cut its requests.
     for (const backend of this.#listed) if (!before.includes(backend)) endDrains(backend);
     for (const request of [...this.#held.keys()]) this.#wake(request);
   }

@@ -2,7 +2,7 @@ import type { ErrorCode, ErrorDetails } from "./errors.ts";
 
 /** Metadata that a reply of the HTTP API has in addition to its value. */
 export interface ReplyMetadata {
-  /** From the cache of a client node. */
+  /** Present if the value comes from the cache of a client node. */
   readonly cached?: true;
   /**
    * Recent changes can be missing: the node has no leader or server, or its state is older than two election timeouts.

@@ -129,7 +129,7 @@ export interface CompareReply extends WithTerm {
 }
 
 /**
- * Requests that the receiver campaigns first, as the best connected of the most up-to-date members. The receiver runs a
+ * Asks the receiver to campaign first, because it is the best connected of the most up-to-date members. The receiver runs a
  * normal pre-vote. `term` has no effect on the receiver.
  */
 export interface CampaignRequest extends WithTerm {

@@ -4,7 +4,7 @@ import type { AgentPlace, Machine, MachineMode } from "./records.ts";
 export interface AgentClaim extends Pick<Machine, "name" | "address" | "aliases"> {
   readonly agent: string;
   readonly place: AgentPlace;
-  /** The membership has already verified the name and the identity of a member. */
+  /** True if the agent is a member of the cluster, whose name and identity the membership has already verified. */
   readonly isMember: boolean;
   /** The process has been refused for so long that another agent with the same key must be running. */
   readonly isCopy: boolean;

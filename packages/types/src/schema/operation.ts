@@ -35,7 +35,7 @@ export function jsonBody<Schema extends z.ZodType>(
 
 /** An operation of the API. Its name, route, and effect are in {@link ROUTES}. */
 export interface Operation<Query extends z.ZodType, Sent extends z.ZodType, Parsed, Reply extends z.ZodType> {
-  /** One line. */
+  /** A description of the operation in one line. */
   readonly summary: string;
   /**
    * Whether a request with these unvalidated parameters is meant for this operation. The last operation of a route needs no

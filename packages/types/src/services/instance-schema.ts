@@ -23,7 +23,10 @@ export const text = (max: number) =>
     error: "well-formed text without NUL",
   });
 
-/** Text that a check sends to its target: a line break could inject another command. */
+/**
+ * A schema for text that a check sends to its target. It refuses control characters, because a line break could inject another
+ * command.
+ */
 const sentText = (max: number) => text(max).regex(/^\P{Cc}*$/u, { error: "text without control characters" });
 
 /** Rejects `host:port` and addresses in brackets, which would be resolved as names. */

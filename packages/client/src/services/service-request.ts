@@ -22,7 +22,7 @@ export interface RequestSettings {
 }
 
 export const REQUEST_OPTIONS = [...CHOICE_OPTIONS, "retries", "key"] as const;
-/** These statuses come from an instance or its proxy that is in trouble; others are answers of the application. */
+/** The statuses that count as a failure of the instance or its proxy. Other statuses are answers of the application. */
 export const FAILURE_STATUSES: readonly number[] = [502, 503, 504];
 /**
  * A request that its caller aborts after this many milliseconds without a response is a failure of the instance. The reason of
@@ -41,7 +41,10 @@ export function requestSettings(options: RequestOptions): RequestSettings {
   return { selection, retries, keyOf };
 }
 
-/** Returns the started table of the service as it is written, or else in lower case. The caller releases it. */
+/**
+ * Returns the table of a service, once it has started. If the name as written has no instances, it tries the name in lower case.
+ * The caller must release the table.
+ */
 export async function acquireTable(
   tables: ServiceTables,
   name: string,

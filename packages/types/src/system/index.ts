@@ -1,4 +1,4 @@
-/** Clock, random numbers, Node.js version, access to files, and HTTP requests. */
+/** Access to the system: the clock, random numbers, the version of Node.js, files, the heap, and HTTP requests. */
 
 export { lightFetch } from "./light-fetch.ts";
 export { assertNodeVersion } from "./node-version.ts";

@@ -1,7 +1,7 @@
 import type { LogEntry, Logger, LogStore, StateMachine } from "@dister/types";
 import { LogSizes } from "./log-sizes.ts";
 
-/** Checkpoint interval, and the part of the log that remains after compaction. */
+/** How often the state is checkpointed, and how much of the log is kept when the log is compacted. */
 export interface CompactionOptions {
   /**
    * Applied entries between two checkpoints; default 100,000. Lower values cost disk writes, higher values cost disk
@@ -14,11 +14,14 @@ export interface CompactionOptions {
    * Entries retained before the checkpoint, so that a follower needs no snapshot after a short outage; default 20,000.
    */
   readonly keepEntries: number;
-  /** Maximum payload bytes of those entries; default 64 MiB. */
+  /** Maximum payload bytes of the entries that `keepEntries` retains; default 64 MiB. */
   readonly keepBytes: number;
   /** Maximum entries retained for a follower during and after a snapshot transfer; default 1,000,000. */
   readonly holdEntries: number;
-  /** Maximum payload bytes of those entries; default 512 MiB. Beyond this limit the follower needs a new snapshot. */
+  /**
+   * Maximum payload bytes of the entries that `holdEntries` retains; default 512 MiB. A follower that falls further behind needs
+   * a new snapshot.
+   */
   readonly holdBytes: number;
 }
 
@@ -44,6 +47,7 @@ export class Compactor {
   readonly #options: CompactionOptions;
   readonly #heldFrom: () => number;
   readonly #sizes = new LogSizes();
+  /** The checkpoint that `applied` has started; null if none is running. */
   #running: Promise<void> | null = null;
 
   constructor(parts: {
@@ -51,7 +55,7 @@ export class Compactor {
     stateMachine: StateMachine<unknown>;
     logger: Logger;
     options: CompactionOptions;
-    /** Index after which a follower needs the log; infinity if there is none. */
+    /** Returns the index after which the log must be kept for followers that receive a snapshot; infinity if there are none. */
     heldFrom: () => number;
   }) {
     this.#log = parts.log;
@@ -61,7 +65,7 @@ export class Compactor {
     this.#heldFrom = parts.heldFrom;
   }
 
-  /** Starts a checkpoint if it is due after these applied entries; the caller handles failures. */
+  /** Records entries that were just applied, and starts a checkpoint if one is due. Calls `failed` if the checkpoint fails. */
   applied(entries: readonly LogEntry[], failed: (error: unknown) => void): void {
     this.#sizes.add(entries);
     if (this.#running !== null || !this.#isDue(entries.at(-1)!.index)) return;

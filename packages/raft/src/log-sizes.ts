@@ -1,6 +1,6 @@
 import type { LogEntry } from "@dister/types";
 
-/** Payload bytes between two marks: the precision of the sizes. */
+/** Payload bytes between two recorded positions ("marks"). Sizes are only accurate to this amount. */
 const MARK_BYTES = 1024 * 1024;
 
 interface Mark {
@@ -21,12 +21,15 @@ export class LogSizes {
     }
   }
 
-  /** Returns the known bytes after an index, rounded down. */
+  /** Returns the approximate payload bytes of the entries after `index`, rounded down. */
   bytesAfter(index: number): number {
     return this.#total - this.#bytesUpTo(index);
   }
 
-  /** Returns the index after which about `bytes` follow up to `index`; 0 if fewer are known. */
+  /**
+   * Returns the index from which the entries up to `index` add up to about `bytes`. Returns 0 if the known entries are smaller
+   * than that.
+   */
   startOfLast(bytes: number, index: number): number {
     const wanted = this.#bytesUpTo(index) - bytes;
     return this.#marks.findLast((mark) => mark.bytes <= wanted)?.index ?? 0;

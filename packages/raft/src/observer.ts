@@ -9,7 +9,7 @@ export interface SnapshotTransfer {
   /** Bytes sent or received in this transfer, also if it failed; without the chunks of earlier attempts. */
   readonly bytes: number;
   readonly durationMs: number;
-  /** `refused`: the receiver has the entries already, or follows another leader. */
+  /** How the transfer ended. `refused` means that the receiver already has the entries, or follows another leader. */
   readonly outcome: "done" | "refused" | "failed";
 }
 

@@ -22,8 +22,8 @@ export class Proposals<R> {
   }
 
   /**
-   * Resolves the proposal of an applied entry. A deposed leader rejects all proposals before another entry can replace
-   * theirs.
+   * Resolves the proposal whose entry was just applied. The entry cannot be another leader's, because a deposed leader rejects
+   * all its proposals before their entries can be replaced.
    */
   resolve(position: LogPosition, result: R | undefined): void {
     const waiting = this.#waiting.get(position.index);
@@ -33,7 +33,7 @@ export class Proposals<R> {
     waiting.resolve({ index: position.index, term: position.term, result });
   }
 
-  /** Rejects all proposals, whose outcome is unknown. */
+  /** Rejects all waiting proposals. Their entries may or may not be committed later. */
   rejectAll(error: () => DisterError): void {
     const waiting = [...this.#waiting.values()];
     this.#waiting.clear();

@@ -36,8 +36,11 @@ import { StateAge } from "./state-age.ts";
 const SMALL_BATCH_BYTES = 32 * 1024;
 
 /**
- * A Raft node: the core and its effects. One loop takes the output of the core, and persists, sends, applies, and
- * replies. It has all asynchronous work and makes no decisions.
+ * A running Raft node. The core makes all decisions, and this class does all I/O: one loop takes the output of the core, writes
+ * to the log, sends messages, applies entries, and answers callers.
+ *
+ * A node runs until `stop` is called or a fatal error occurs. It then rejects all pending and new calls, and cannot be restarted.
+ * At most one batch of entries is being applied at a time, and only a leader has waiting proposals.
  */
 export class RaftNode<R = unknown> {
   readonly id: NodeId;
@@ -46,7 +49,7 @@ export class RaftNode<R = unknown> {
   readonly #components: RaftComponents<R>;
   readonly #options: RaftNodeOptions<R>;
   readonly #core: RaftCore;
-  /** Clock of the core. */
+  /** The clock that the core uses. It stands still while this process is stalled. */
   readonly #clock: RunningClock;
   readonly #defer: (run: () => void) => void;
   readonly #proposals = new Proposals<R>();
@@ -59,8 +62,11 @@ export class RaftNode<R = unknown> {
   readonly #scrubber: Scrubber;
   readonly #work = new PendingWork((error) => this.#fail(error));
   readonly #peers: MemberPeers | undefined;
+  /** Resolves when the newest log write has ended. */
   #writes: Promise<void> = Promise.resolve();
+  /** Resolves when the newest batch of entries is applied. */
   #applying: Promise<void> = Promise.resolve();
+  /** True if the next run of the loop is already scheduled. */
   #scheduled = false;
   #stopped = false;
   #status: CoreStatus;
@@ -164,7 +170,7 @@ export class RaftNode<R = unknown> {
     return this.#stopped ? null : this.#core.leader;
   }
 
-  /** The current membership: that of the newest membership entry in the log, committed or not. */
+  /** The current membership, which is set by the newest membership entry in the log, even if that entry is not committed. */
   get membership(): Membership {
     return this.#core.membership;
   }
@@ -199,7 +205,7 @@ export class RaftNode<R = unknown> {
         return error;
       }
     });
-    // Entries are applied in order.
+    // Entries are applied in order, so it is enough to wait for the last one.
     if (last !== undefined) await this.#proposals.wait(last);
     return results;
   }
@@ -249,7 +255,7 @@ export class RaftNode<R = unknown> {
     return this.#appliedWaiters.wait(index);
   }
 
-  /** Starts a leadership transfer; the status shows its result. */
+  /** Starts a leadership transfer and returns its target, without waiting. Use `status` to see whether the transfer succeeded. */
   transferLeadership(to?: NodeId): NodeId {
     this.#assertRunning();
     const target = this.#core.transferLeadership(to, this.#clock.nowMs());
@@ -401,7 +407,10 @@ export class RaftNode<R = unknown> {
     if (this.#core.hasReady) this.#schedule();
   }
 
-  /** Defers the tick once, so that a late timer handles received messages before it detects a timeout. */
+  /**
+   * Sets the timer for the core's next tick. The tick is deferred, so that messages that have already arrived are handled before
+   * a timeout is detected.
+   */
   #setTimer(): void {
     this.#clock.wakeAt(this.#core.deadlineMs, () => {
       this.#defer(() => this.#input(() => this.#core.tick(this.#clock.nowMs())));
@@ -435,7 +444,8 @@ export class RaftNode<R = unknown> {
     this.#assertRunning();
     if (!this.#isAccepted(from)) throw new DisterError("DISTER_ERR_MESSAGE", { reason: `${from} is not a member` });
     const refused = this.#core.offerSnapshot(from, offer, this.#clock.nowMs());
-    // Run earlier effects now: the complete snapshot may be here already.
+    // Start all pending writes of the core now, because the whole snapshot may have arrived already and could be installed before
+    // them.
     do this.#runEffects();
     while (this.#core.hasReady && !this.#stopped);
     if (refused !== null) return refused;

@@ -1,6 +1,9 @@
 import { type Clock, DisterError, type Timer } from "@dister/types";
 
-/** Time after which reads no longer wait for the previous request, in milliseconds: above a round trip in a data center. */
+/**
+ * How long new reads wait for the previous request before they start their own, in milliseconds. It is longer than a round trip
+ * in a data center.
+ */
 const OVERLAP_MS = 5;
 
 interface Batch {
@@ -20,15 +23,18 @@ interface ReadBatchesParts {
 }
 
 /**
- * Batches the reads of this node: reads that arrive during a request to the leader share the next request. They cannot
- * share the current one, because its index may be older than they are. Slow requests overlap.
+ * Batches the read index requests of this node. Reads that arrive while a request to the leader is in progress share the next
+ * request. They cannot use the current request, because its index may miss writes that ended before they began. If the current
+ * request is slow, the next one starts without waiting for it.
  */
 export class ReadBatches {
   readonly #parts: ReadBatchesParts;
+  /** The requests in progress, by id. */
   readonly #underWay = new Map<number, Batch>();
   #lastId: number;
+  /** The reads that wait for the next request. */
   #next: Batch["pending"] = [];
-  /** Runs while reads wait for the last request. */
+  /** The timer that starts the next request if the previous request takes longer than `OVERLAP_MS`. */
   #overlap: Timer | undefined;
 
   constructor(parts: ReadBatchesParts) {
@@ -66,7 +72,7 @@ export class ReadBatches {
     return pending;
   }
 
-  /** Handles the result of a request; that of one that has timed out is ignored. */
+  /** Completes the reads of request `id`. Does nothing if the request has already timed out. */
   completed(id: number, index: number): void {
     this.#end(id, ({ resolve, reject }) => {
       if (index >= 0) resolve(index);

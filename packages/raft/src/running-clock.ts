@@ -1,10 +1,13 @@
 import type { Clock, Timer } from "@dister/types";
 import type { CoreStatus } from "./core/status.ts";
 
-/** Delay of a timer after which the process counts as stalled. */
+/** If a timer fires more than this many milliseconds late, the process counts as stalled. */
 const STALL_MS = 10;
 
-/** Above the rounding errors of times: a shorter timer could fire before `atMs` again and again. */
+/**
+ * The shortest timer delay. It exceeds floating-point rounding errors, which could make a timer fire before `atMs` again and
+ * again.
+ */
 const DELAY_MS_MIN = 0.001;
 
 /**
@@ -18,10 +21,13 @@ export class RunningClock {
   #timer: Timer | null = null;
   #wake = (): void => {};
   #dueMs = Number.POSITIVE_INFINITY;
-  /** Total excluded time. */
+  /** Total duration of all stalls, by which this clock lags behind the system clock. */
   #stalledMs = 0;
 
-  /** @param timerMaxMs - maximum delay of the timer, and thereby the maximum part of a stall that counts. */
+  /**
+   * @param timerMaxMs - maximum delay of the timer. A stall is detected only by a late timer, so up to this much of a stall goes
+   * unnoticed.
+   */
   constructor(clock: Clock, timerMaxMs: number) {
     this.#clock = clock;
     this.#timerMaxMs = timerMaxMs;
@@ -36,7 +42,7 @@ export class RunningClock {
     return latestMs;
   }
 
-  /** Converts the times in a status to the system clock. Later stalls shift them. */
+  /** Converts the times in a status to the system clock. A stall after such a time makes it appear later than it was. */
   statusOf(status: CoreStatus): CoreStatus {
     const { comparison } = status;
     return {
@@ -52,7 +58,8 @@ export class RunningClock {
     const nowMs = this.nowMs();
     const leftMs = atMs > nowMs ? Math.max(atMs - nowMs, DELAY_MS_MIN) : 0;
     const delayMs = Math.min(leftMs, this.#timerMaxMs);
-    // A busy node moves its deadline thousands of times per second, so a timer that is a little early remains.
+    // Keep the existing timer if it fires only a little early, because a busy node moves its deadline thousands of times per
+    // second.
     const earlyMs = nowMs + delayMs - this.#dueMs;
     if (this.#dueMs > nowMs && earlyMs > -DELAY_MS_MIN && earlyMs < delayMs / 4) return;
     this.#timer?.cancel();

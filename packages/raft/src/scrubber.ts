@@ -16,8 +16,8 @@ export const SCRUB_DEFAULTS: ScrubOptions = Object.freeze({ scrubBytes: 256 * 10
 const READ_BYTES = 1024 * 1024;
 
 /**
- * Verifies old log files in a loop. Damage is found while the other nodes, or the state machine, still have the lost
- * entries, and before two nodes need them at the same time.
+ * Verifies old log files continuously in the background. This finds damage while other nodes or the state machine still have the
+ * affected entries, and before a second node loses the same entries.
  */
 export class Scrubber {
   readonly #log: LogStore;
@@ -36,7 +36,7 @@ export class Scrubber {
     clock: Clock;
     logger: Logger;
     options: ScrubOptions;
-    /** Stops the node after damage that it cannot repair itself; other nodes repair it after the restart. */
+    /** Stops the node when it finds damage that it cannot repair itself. After a restart, the other nodes repair the log. */
     fail: (error: unknown) => void;
   }) {
     this.#log = parts.log;
@@ -51,7 +51,7 @@ export class Scrubber {
     this.#timer = this.#clock.setTimer(this.#options.scrubPauseMs, () => this.#step());
   }
 
-  /** Resolves when no repair is in progress. */
+  /** Stops verifying, and resolves when any repair in progress has ended. */
   async stop(): Promise<void> {
     this.#timer?.cancel();
     this.#timer = null;
@@ -71,7 +71,10 @@ export class Scrubber {
     }
   }
 
-  /** Removes damaged entries that are applied and durable. Peers that lack them get a snapshot. */
+  /**
+   * Removes damaged entries by compacting the log, if the state machine has durably applied them. Peers that still need these
+   * entries get a snapshot.
+   */
   async #repairRange({ from, to, reason }: { from: number; to: number; reason: string }): Promise<void> {
     this.#logger.error("the log is damaged", { from, to, reason });
     const durable = await this.#stateMachine.checkpoint();

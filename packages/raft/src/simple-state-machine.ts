@@ -59,11 +59,14 @@ export async function openStateMachine<R>(
 }
 
 /**
- * Between two tasks of `#calls`, the state of the application is exactly that of `#applied`. If `apply` or `restore` throws,
- * the state may be half changed, so all later tasks fail with the same error and the state is never saved or sent.
+ * Implements `StateMachine` with the three functions of an application.
  *
- * A task of `#saves` includes taking or restoring its snapshot, so an older snapshot never replaces a newer one in the file.
- * Unfinished transfers are kept in memory only, and start again after a restart.
+ * All calls of these functions run one at a time in the queue `#calls`. Between two calls, the application's state includes
+ * exactly the entries up to `#applied`. If `apply` or `restore` throws, the state may be half changed, so all later calls fail
+ * with the same error, and the state is never saved or sent.
+ *
+ * Writes of the snapshot file run in the queue `#saves`. Each task there also takes or restores its snapshot, so an older
+ * snapshot never replaces a newer one in the file. Unfinished transfers are kept in memory only, and start again after a restart.
  */
 class SimpleStateMachine<R> implements StateMachine<R> {
   readonly #functions: StateFunctions<R>;
@@ -142,7 +145,7 @@ class SimpleStateMachine<R> implements StateMachine<R> {
       chunkCount: chunks.length,
       write: async (chunk) => void chunks.push(Buffer.from(chunk)),
       commit: async () => {
-        // The chunks are used up, so that damaged ones are not resumed.
+        // Empty the list of chunks, so that a later transfer does not resume with damaged chunks.
         const state = Buffer.concat(chunks.splice(0));
         if (content !== undefined && checksumOf(state).toString("hex") !== content.digest) {
           throw new DisterError("DISTER_ERR_SNAPSHOT", { reason: "its checksum does not match" });

@@ -11,7 +11,7 @@ import {
 } from "@dister/types";
 import { CountedChunks, type SnapshotTransfer } from "./observer.ts";
 
-/** Time to resume an interrupted transfer, in milliseconds: enough for a restart of the receiver. */
+/** How long an interrupted transfer can be resumed, in milliseconds. It is long enough for the receiver to restart. */
 const GRACE_MS = 60_000;
 
 interface SenderParts {
@@ -27,23 +27,26 @@ interface SenderParts {
 }
 
 /**
- * Sends snapshots. An interrupted transfer resumes with the same snapshot while the log still reaches back to it, so
- * the log after the snapshot is retained meanwhile.
+ * Sends snapshots to followers. An interrupted transfer resumes with the same snapshot, provided that the log still contains all
+ * entries after that snapshot. These entries are therefore kept during transfers, and for a grace period after the last transfer.
+ * When the grace period ends, the prepared snapshot is deleted.
  */
 export class SnapshotSender {
   readonly #parts: SenderParts;
   readonly #stopped = Promise.withResolvers<never>();
   #isStopped = false;
+  /** Number of transfers in progress. */
   #transferCount = 0;
   /** A transfer was interrupted, so the prepared snapshot may be needed again. */
   #isResumable = false;
   #heldFrom = Number.POSITIVE_INFINITY;
+  /** The timer that ends the grace period. */
   #grace: Timer | null = null;
 
   constructor(parts: SenderParts) {
     this.#parts = parts;
     this.#stopped.promise.catch(() => undefined);
-    // A receiver may resume a transfer from before the restart.
+    // Keep a snapshot that was prepared before the restart for a while, because its receiver may resume the transfer.
     this.#startGrace(GRACE_MS);
   }
 

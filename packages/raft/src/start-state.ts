@@ -29,7 +29,7 @@ export async function reconcileLogAndState(
       reason: `it holds an entry of term ${applied.term}, the log's hard state is of term ${log.hardState().term}`,
     });
   }
-  // No interrupted installation causes this: the state machine switches to a snapshot before the log does.
+  // An interrupted snapshot installation cannot leave the state behind the log's base, because the state machine switches first.
   if (applied.index < log.base().index) {
     throw new DisterError("DISTER_ERR_DAMAGED", {
       path: "the database",
@@ -73,14 +73,17 @@ async function endRepair(log: LogStore, stateMachine: StateMachine<unknown>, log
   logger.info("damaged log repaired from the applied state", { index });
 }
 
-/** Makes the applied state durable. An earlier process may have ended before the sync. */
+/**
+ * Makes the applied state durable, and returns false if that was not possible. An earlier process may have ended before its sync.
+ */
 async function isDurable(stateMachine: StateMachine<unknown>): Promise<boolean> {
   const durable = await stateMachine.checkpoint();
   return durable.index >= stateMachine.applied().index;
 }
 
 /**
- * Refuses a log that lost acknowledged entries if no other voter can repair it: the node would wait forever.
+ * Throws if the log has lost acknowledged entries and there is no other voter to repair it from. The node would otherwise wait
+ * forever.
  * @throws DisterError `DISTER_ERR_LOG_CORRUPT`.
  */
 export function assertRecoverable(log: LogStore, { id, membership, membershipIndex }: CoreStatus): void {
@@ -95,8 +98,8 @@ export function assertRecoverable(log: LogStore, { id, membership, membershipInd
 }
 
 /**
- * Returns the founding membership until the first membership change. Until then, state machine and snapshots have
- * none. A node that joins later gets its membership from the log.
+ * Returns the stored membership, or the founding membership if none is stored. The state machine and its snapshots contain no
+ * membership until the first membership change. A node that joins later gets its membership from the log.
  */
 export function effectiveMembership(stored: Membership | undefined, founding: Membership): Membership {
   return stored === undefined || stored.members.length === 0 ? founding : stored;

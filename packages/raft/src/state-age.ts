@@ -2,30 +2,32 @@ import type { Clock, Freshness, Timer } from "@dister/types";
 import type { RaftCore } from "./core/core.ts";
 import type { RaftOptions } from "./core/options.ts";
 
-/** In election timeouts: the interval between two confirmations, and the age at which a state is stale. */
+/** The interval between two confirmations of the state, and the age at which the state is stale, both in election timeouts. */
 const REFRESH_TIMEOUTS = 0.5;
 const STALE_TIMEOUTS = 2;
-/** Confirmations in progress. More than one, so that a lost message delays the next one by no more than the interval. */
+/** Maximum number of confirmations in progress. It is above 1, so that a lost message does not hold up the next confirmation. */
 const REFRESHES_MAX = 4;
 
 interface StateAgeParts {
   readonly clock: Clock;
   readonly options: RaftOptions;
-  /** A linearizable read, which confirms the state. */
+  /** Performs a linearizable read, which confirms that the state is current. */
   readonly barrier: () => Promise<unknown>;
 }
 
 /**
- * The age of the applied state: it includes every write that was acknowledged, on any node, more than this time ago.
+ * Tracks the age of this node's applied state. An age of N ms means that the state includes every write that was acknowledged, on
+ * any node, more than N ms ago.
  *
- * The age runs from the start of the last linearizable read that completed on this node, and a node without readers makes
- * such reads itself. Both ends are on one clock, so the age includes pauses of this process, delayed messages, entries
- * that are not applied yet, and the time for which a deposed leader has not detected its successor.
+ * The age is measured from the start of the last linearizable read that completed on this node. A node without readers makes such
+ * reads itself. Only this node's clock is used, so the age includes pauses of this process, delayed messages, entries that are
+ * not applied yet, and the time for which a deposed leader has not detected its successor.
  */
 export class StateAge {
   /** Age above which the state is stale, in milliseconds: two election timeouts. */
   readonly staleMs: number;
   readonly #parts: StateAgeParts;
+  /** When the last completed linearizable read began, on the monotonic clock and on the wall clock. */
   #confirmed = { nowMs: Number.NEGATIVE_INFINITY, wallMs: Number.NEGATIVE_INFINITY };
   #refreshCount = 0;
   #timer: Timer | undefined;
@@ -44,11 +46,12 @@ export class StateAge {
 
   get #ageMs(): number {
     const { clock } = this.#parts;
-    // The monotonic clock stands still while a machine is suspended. A wrong wall clock can only add to the age.
+    // Use the wall clock too, because the monotonic clock stands still while a machine is suspended. A wrong wall clock can only
+    // increase the age.
     return Math.max(clock.nowMs() - this.#confirmed.nowMs, clock.wallMs() - this.#confirmed.wallMs);
   }
 
-  /** Call it at the start of a linearizable read, and its result when the index of the read is applied. */
+  /** Call this at the start of a linearizable read. Call the function that it returns once the read index is applied. */
   beginConfirmation(): () => void {
     const { clock } = this.#parts;
     const start = { nowMs: clock.nowMs(), wallMs: clock.wallMs() };
@@ -72,7 +75,7 @@ export class StateAge {
 
   async #confirm(): Promise<void> {
     this.#refreshCount++;
-    // After a failure, the age grows.
+    // A failed read needs no handling: the age simply keeps growing.
     await this.#parts.barrier().catch(() => undefined);
     this.#refreshCount--;
   }

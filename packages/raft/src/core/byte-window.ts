@@ -1,4 +1,4 @@
-/** Payload bytes of uncommitted proposals, by index. */
+/** Tracks the total payload size of the proposals that are not committed yet. */
 export class ByteWindow {
   #items: { readonly index: number; readonly bytes: number }[] = [];
   #head = 0;

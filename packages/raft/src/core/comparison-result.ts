@@ -5,7 +5,7 @@ export interface PeerScore {
   readonly id: NodeId;
   /** Response time in microseconds; null if the peer did not reply in time. */
   readonly responseUs: number | null;
-  /** Position of its last log entry, 0 while its log is damaged; null without a reply. */
+  /** Position of the peer's last log entry. It is index 0 if the peer refuses to campaign, and null if the peer did not reply. */
   readonly last: LogPosition | null;
   /** Number of peers that replied in the peer's own last round, and the sum of their response times in microseconds. */
   readonly scoreCount: number | null;
@@ -15,10 +15,10 @@ export interface PeerScore {
 /** Result of a comparison round. */
 export interface ComparisonResult {
   readonly round: number;
-  /** Time on the core's clock, in milliseconds. */
+  /** When the round ended, in milliseconds on the core's clock. */
   readonly endedMs: number;
-  /** True if the round follows a suspected leader failure, false for a periodic measurement. */
+  /** True if the round selects a candidate after a suspected leader failure; false if it only measures response times. */
   readonly decides: boolean;
-  /** All other voters. */
+  /** The result for each of the other voters. */
   readonly peers: readonly PeerScore[];
 }

@@ -5,15 +5,16 @@ import { becomeFollower, canCampaign, isBackingOff, isLeaderAlive, resetElection
 import type { ChangeReason, CoreState } from "./state.ts";
 
 /*
- * A comparison round requests the log position and the score of every other voter. It only selects the first candidate,
- * which makes split votes rare; the election itself does not depend on it (scenario E15).
+ * In a comparison round, a node asks every other voter for its log position and its score (how many peers it reaches, and how
+ * fast). The round only selects which node campaigns first, which makes split votes rare. The election itself does not depend on
+ * the round (scenario E15).
  */
 
 /** Starts the search for a candidate when the leader has failed. */
 export function campaignOnSilence(s: CoreState): void {
   const silence = s.term === 0 ? "no leader" : "silence of the leader";
   const reason: ChangeReason = s.leaderConnectionLost ? "connection to the leader closed" : silence;
-  // A single voter that campaigns already waits only for its own disk.
+  // If the only voter is already campaigning, it is just waiting for its own disk write.
   const isCampaigning = s.otherVoters.length === 0 && s.role !== "follower";
   if (!canCampaign(s)) return onLeaderConnectionLost(s, reason);
   if (isCampaigning) return resetElectionDeadline(s);
@@ -29,15 +30,15 @@ export function campaignOnSilence(s: CoreState): void {
 }
 
 /**
- * A node that cannot campaign waits for a new leader and reports none meanwhile, unless it is receiving a snapshot from
- * the old one.
+ * Makes a node that cannot campaign forget its leader and wait for a new one. While the node receives a snapshot, it keeps its
+ * leader.
  */
 function onLeaderConnectionLost(s: CoreState, reason: ChangeReason): void {
   if (s.role === "follower" && s.leader !== null && !s.installing) becomeFollower(s, s.term, null, reason);
   else resetElectionDeadline(s);
 }
 
-/** Starts a periodic measurement of the score. */
+/** Starts the periodic comparison round that measures this node's score: how many voters reply, and how fast. */
 export function measureScore(s: CoreState): void {
   s.measureDeadlineMs = s.nowMs + s.options.measureMs * (0.5 + s.rng.next());
   if (s.comparison === null && s.otherVoters.length > 0) startRound(s, false);
@@ -56,7 +57,7 @@ export function onCompare(s: CoreState, from: NodeId, round: number): void {
     type: "compareReply",
     term: s.term,
     round,
-    // A node that refuses to campaign must not be selected.
+    // A node that refuses to campaign reports an empty log, so that it is not selected as the candidate.
     last: s.repair === null && !isBackingOff(s) ? s.log.last : LOG_START,
     scoreCount: s.scoreCount,
     score: s.score,
@@ -75,7 +76,7 @@ export function onCompareReply(s: CoreState, from: NodeId, reply: CompareReply):
   if (awaited.every((voter) => comparison.answers.has(voter))) endRound(s);
 }
 
-/** Ends a round after all replies or its timeout. */
+/** Ends a comparison round, when all voters have replied or the round has timed out. */
 export function endRound(s: CoreState): void {
   const { round, answers, responseUs, decides } = s.comparison!;
   s.comparison = null;

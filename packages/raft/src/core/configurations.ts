@@ -18,7 +18,7 @@ export class Configurations {
     return this.#known.at(-1)!.membership;
   }
 
-  /** Index of the entry with the current membership; for the first one, 0 or the index of the snapshot. */
+  /** Log index of the entry that set the current membership. For the initial membership, it is 0 or the index of the snapshot. */
   get index(): number {
     return this.#known.at(-1)!.index;
   }

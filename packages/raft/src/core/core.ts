@@ -67,7 +67,7 @@ export class RaftCore {
     const repair = logRepairOf(start.repairPoint ?? LOG_START);
     const { commit } = start.hardState;
     invariant(repair !== null || commit <= log.lastIndex, `commit ${commit}, log ends at ${log.lastIndex}`);
-    // The rest of a damaged log may differ from the committed entries.
+    // With a damaged log, only applied entries count as committed, because the later entries may differ from the committed ones.
     const hardState = { ...start.hardState, commit: repair === null ? commit : applied.index };
     const configurations = new Configurations(applied.index, membership);
     const s = new CoreState({ ...start, hardState, log, configurations, applied: applied.index });
@@ -76,14 +76,14 @@ export class RaftCore {
     s.nowMs = start.nowMs;
     s.roleSinceMs = start.nowMs;
     this.#findMemberships(applied.index);
-    // This node may have confirmed a leader before its restart: it votes after one election timeout (scenario E9).
+    // This node may have confirmed a leader just before its restart, so it refuses votes for one election timeout (scenario E9).
     if (s.term > 0) s.leaderContactMs = start.nowMs;
     s.measureDeadlineMs = start.nowMs + s.options.measureMs * s.rng.next();
     resetElectionDeadline(s);
     if (s.voters.length === 1 && s.configurations.isVoter(s.id)) campaign(s, "only voter");
   }
 
-  /** Finds memberships after the applied index: they are in effect even if they are not committed. */
+  /** Records the membership entries that follow the applied index. They are in effect even if they are not committed. */
   #findMemberships(applied: number): void {
     const { log } = this.#s;
     for (let from = Math.max(applied + 1, log.firstIndex); from <= log.lastIndex; ) {
@@ -210,7 +210,7 @@ export class RaftCore {
     if (s.leader !== peer || s.leaderConnectionLost) return;
     s.leaderConnectionLost = true;
     s.leaderContactMs = Number.NEGATIVE_INFINITY;
-    // A short delay, so that the other nodes detect the closed connection first.
+    // Wait a few milliseconds, so that the other nodes also notice that their connections to the leader have closed.
     s.electionDeadlineMs = Math.min(s.electionDeadlineMs, nowMs + 2 + 4 * s.rng.next());
   }
 
@@ -254,7 +254,7 @@ export class RaftCore {
     for (const { message } of own) this.step(s.id, message, nowMs);
   }
 
-  /** Reports that the log store has marked the log as repaired: this node votes again. */
+  /** Reports that the log store has marked the log as repaired. From now on, this node votes again. */
   repaired(nowMs: number): void {
     const s = this.#s;
     s.nowMs = nowMs;
@@ -283,10 +283,11 @@ export class RaftCore {
     if (reply?.ok) progress.awaitedMs = Number.POSITIVE_INFINITY;
     progress.becomeProbe(nowMs);
     progress.paused = !reply?.ok; // After a failure, replication resumes with the next heartbeat reply.
-    // Without new entries no append reply would end the probe, and a learner would never become a voter.
+    // A peer that has all entries leaves the probe state here. Otherwise, on an idle cluster, no append reply would end the
+    // probe, and a learner would never become a voter.
     if (progress.match === s.log.lastIndex) progress.becomeReplicate(nowMs);
     s.replicate = true;
-    if (s.transfer?.to === to) sendTimeoutNow(s); // Without new entries, no append reply would continue the transfer.
+    if (s.transfer?.to === to) sendTimeoutNow(s); // On an idle cluster, no append reply would trigger this.
   }
 
   /**
@@ -308,7 +309,7 @@ export class RaftCore {
     const { position } = header;
     if (s.installing) return { term: s.term, ok: false, index: 0 };
     if (position.index <= s.commit || s.log.matches(position)) {
-      s.commit = Math.max(s.commit, position.index); // A snapshot has only committed entries.
+      s.commit = Math.max(s.commit, position.index); // A snapshot contains only committed entries.
       return { term: s.term, ok: true, index: Math.min(s.commit, s.log.durableIndex) };
     }
     s.installing = true;
@@ -356,7 +357,10 @@ export class RaftCore {
     );
   }
 
-  /** Only durable entries are applied, so that the state machine is never ahead of the log (scenario R7). */
+  /**
+   * The highest index that can be applied. Only durable entries are applied, so that the state machine is never ahead of the log
+   * (scenario R7).
+   */
   get #applicable(): number {
     const s = this.#s;
     return s.installing ? s.applied : Math.min(s.commit, s.log.durableIndex);
@@ -399,7 +403,7 @@ export class RaftCore {
     return this.#s.leader;
   }
 
-  /** The current membership: that of the newest membership entry in the log, committed or not. */
+  /** The current membership, which is set by the newest membership entry in the log, even if that entry is not committed. */
   get membership(): Membership {
     return this.#s.configurations.current;
   }
@@ -414,7 +418,7 @@ export class RaftCore {
     return this.#s.commit;
   }
 
-  /** True if entries are known to be committed that this node has not applied, or does not even have. */
+  /** True if this node knows of committed entries that it has not applied yet, including entries that it has not received. */
   get lacksCommitted(): boolean {
     const s = this.#s;
     return Math.max(s.commit, s.knownCommit) > s.applied;
@@ -425,7 +429,7 @@ export class RaftCore {
     return this.#s.applied;
   }
 
-  /** @param nowMs - end of the periods of silence in the result; by default, the time of the last input. */
+  /** @param nowMs - the time up to which the durations in the status are measured; by default, the time of the last input. */
   status(nowMs: number = this.#s.nowMs): CoreStatus {
     return statusOf(this.#s, nowMs);
   }

@@ -78,12 +78,18 @@ function onPreVoteRequest(s: CoreState, from: NodeId, request: VoteRequest): voi
   s.send(from, { type: "voteReply", pre: true, term: s.term, granted, asked: request.term });
 }
 
-/** Returns true for a vote request with a higher term while the leader is alive. A leadership transfer is exempt. */
+/**
+ * Returns true if a vote request must be ignored, because it has a higher term while the leader is still alive. Requests that are
+ * part of a leadership transfer are never ignored.
+ */
 export function isVoteIgnored(s: CoreState, request: VoteRequest): boolean {
   return !request.pre && !request.transfer && request.term > s.term && isLeaderAlive(s);
 }
 
-/** Counts a vote. Replies to an earlier round, or to the other kind of round, are ignored. */
+/**
+ * Counts a vote. Ignores replies from an earlier election, pre-vote replies during an election, and vote replies during a
+ * pre-vote.
+ */
 export function onVoteReply(s: CoreState, from: NodeId, reply: VoteReply): void {
   const asked = reply.pre ? s.term + 1 : s.term;
   if (s.role !== (reply.pre ? "preCandidate" : "candidate") || reply.asked !== asked) return;
@@ -127,7 +133,10 @@ function becomeLeader(s: CoreState): void {
   maybeCommit(s);
 }
 
-/** A state machine gets its state version only from entries, so a cluster that is founded above 1 logs that first. */
+/**
+ * Writes the founding membership as the first log entry if the cluster is founded with a state version above 1. The state machine
+ * learns its state version only from log entries.
+ */
 function logFoundingVersion(s: CoreState): void {
   const { current } = s.configurations;
   if (s.log.lastIndex > 0 || stateVersionOf(current) === 1) return;

@@ -1,6 +1,9 @@
 import type { CoreState } from "./state.ts";
 
-/** Sends every peer a heartbeat with the commit index for its log and the read round that a reply confirms. */
+/**
+ * Sends a heartbeat to every peer. It carries the index up to which that peer can commit, and the number of the current read
+ * round, which the peer confirms by replying.
+ */
 export function sendHeartbeats(s: CoreState): void {
   const { term, commit: leaderCommit, readRound: round } = s;
   for (const [id, { match }] of s.progress) {

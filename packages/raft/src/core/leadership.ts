@@ -17,15 +17,21 @@ import { dropRemoved, probeIdlePeers, recordMembership, sendTimeoutNow } from ".
 import { becomeFollower } from "./role.ts";
 import type { ChangeReason, CoreState } from "./state.ts";
 
-/** Election timeouts that a leader waits for its own disk or for a majority: slowness is no reason for a new leader. */
+/**
+ * How many election timeouts a leader waits for its own disk, or for a majority, before it steps down. The wait is long because
+ * mere slowness does not justify a new leader.
+ */
 const STALL_TIMEOUTS = 3;
-/** Election timeouts for which it then leaves the election to the others: after the first stall in a row, and at most. */
+/**
+ * For how many election timeouts a leader that stalled does not campaign. Each consecutive stall adds the first value, up to the
+ * second.
+ */
 const BACK_OFF_TIMEOUTS = 4;
 const BACK_OFF_TIMEOUTS_MAX = 12;
 
 /** Appends a proposal to the leader's log. If this throws, the proposal is not appended. */
 export function propose(s: CoreState, payload: Uint8Array): LogPosition {
-  // JavaScript callers have no compiler to stop them, and anything else would be written to the log as other bytes.
+  // Check the type at run time for JavaScript callers. A payload of another type would be written to the log as wrong bytes.
   if (!(payload instanceof Uint8Array)) {
     throw new DisterError("DISTER_ERR_INVALID", {
       field: "payload",
@@ -126,7 +132,7 @@ export function leaderTick(s: CoreState): void {
   sendHeartbeats(s);
 }
 
-/** Returns why this leader cannot commit, if another voter might. */
+/** Returns the reason why this leader is unable to commit. Returns undefined if it is not stalled, or if it is the only voter. */
 function stallOf(s: CoreState): ChangeReason | undefined {
   if (s.otherVoters.length === 0) return undefined;
   const sinceMs = s.nowMs - STALL_TIMEOUTS * s.options.electionTimeoutMs;
@@ -136,11 +142,12 @@ function stallOf(s: CoreState): ChangeReason | undefined {
 }
 
 /**
- * Ends a leadership whose heartbeats would prevent the election of a working leader. This node has the longest log and
- * would win again, so it backs off.
+ * Makes a stalled leader step down, because its heartbeats would prevent the election of a working leader. The node has the
+ * longest log and would win again, so it does not campaign for a while.
  */
 function stepDown(s: CoreState, reason: ChangeReason): void {
-  // Saves the others an election timeout. The voter wins only if its log is up to date for a majority.
+  // Ask the best voter to campaign now, which saves an election timeout. That voter wins only if a majority finds its log up to
+  // date.
   s.send(bestTransferTarget(s)!, { type: "timeoutNow", term: s.term });
   const timeouts = Math.min(++s.stalls.count * BACK_OFF_TIMEOUTS, BACK_OFF_TIMEOUTS_MAX);
   s.stalls.backOffUntilMs = s.nowMs + timeouts * s.options.electionTimeoutMs;
@@ -148,9 +155,9 @@ function stepDown(s: CoreState, reason: ChangeReason): void {
 }
 
 /**
- * A peer with a damaged log needs an entry of a later term. A leadership transfer creates one without an outage. An
- * only voter with a learner starts an election instead, after all its entries are committed, so that no proposal is
- * lost.
+ * Starts a new term, because the repair of a peer's damaged log needs an entry of a later term. A leadership transfer does that
+ * without an outage. If this node is the only voter, it holds an election instead, but only once all its entries are committed,
+ * so that no proposal is lost.
  */
 function startNewTerm(s: CoreState): void {
   const isBusy = s.transfer !== null || s.configurations.index > s.commit || s.commit < s.termStart;

@@ -8,16 +8,20 @@ import type { CoreState } from "./state.ts";
  * the log store has two copies of them, or refuses to open.
  */
 
-/** Election timeouts that a leader waits for writes that may reach the repair point of a damaged log. */
+/** How many election timeouts a leader waits for new writes to reach a peer's repair point, before it starts a new term. */
 const CATCH_UP_CHECKS = 10;
 
 /** Progress of the repair of a damaged log. */
 export interface LogRepair {
   /**
-   * `index`: highest index that may have been acknowledged; `term`: term of the hard state when the damage was found.
+   * The repair point. `index` is the highest index that this node may have acknowledged before the damage, and `term` is the
+   * node's term when the damage was found.
    */
   readonly lost: LogPosition;
-  /** The log is complete up to this index and matches the leader of `completeTerm`; 0 while entries are missing. */
+  /**
+   * The index at which the log was found to be complete again, compared with the leader of `completeTerm`; 0 while entries are
+   * missing.
+   */
   completeIndex: number;
   completeTerm: number;
   /** Index up to which the log matches the leader of `matchedTerm`. */
@@ -67,7 +71,9 @@ export function comparedIndex({ repair, log, term }: CoreState): number {
   return repair.matchedTerm === term ? repair.matched : 0;
 }
 
-/** Replies to a leader from a node with a damaged log, in place of any reply that counts. */
+/**
+ * Tells the leader that this node's log is damaged. The message replaces the normal replies, which would count toward a majority.
+ */
 export function replyDamaged(s: CoreState, to: NodeId, hint: LogPosition): void {
   const known = comparedIndex(s);
   const reply: DamagedReply = {
@@ -80,9 +86,9 @@ export function replyDamaged(s: CoreState, to: NodeId, hint: LogPosition): void 
 }
 
 /**
- * Returns true if a peer with a damaged log has had all entries for a long time, but its repair point is still ahead.
- * The repair point can be too high, because it includes entries that were never committed. In an unchanged term, the
- * repair then ends only if enough new entries are written. An entry of a later term ends it in any case.
+ * Returns true if a peer with a damaged log has been caught up for a long time, but has still not reached its repair point. The
+ * repair point can be too high, because it includes entries that were never committed. Within the same term, the repair then ends
+ * only if enough new entries are written. An entry of a later term always ends the repair.
  */
 export function isHeldBackByTerm(s: CoreState): boolean {
   let isHeldBack = false;
@@ -96,7 +102,7 @@ export function isHeldBackByTerm(s: CoreState): boolean {
   return isHeldBack;
 }
 
-/** Handles the reply of a peer with a damaged log: its acknowledgements are void, and replication starts again. */
+/** Handles the reply of a peer with a damaged log: discards the peer's earlier acknowledgments, and restarts replication to it. */
 export function onDamagedReply(s: CoreState, from: NodeId, { matched, hint }: DamagedReply): void {
   const progress = s.progress.get(from);
   if (s.role !== "leader" || progress === undefined) return;

@@ -8,9 +8,9 @@ import type { CoreState } from "./state.ts";
  */
 
 /**
- * Maximum increase of the term per period through messages from peers. It exceeds the effect of any outage (ten
- * elections per second for thirteen years), but a peer needs years to exhaust the range of terms, which would prevent
- * all further elections.
+ * How far messages from peers can raise the term within `TERM_RISE_PERIOD_MS`. No real outage comes near the limit (ten elections
+ * per second for thirteen years). Yet with the limit, a malicious peer needs years to use up all terms, which would prevent
+ * further elections.
  */
 export const TERM_RISE_MAX = 2 ** 32;
 export const TERM_RISE_PERIOD_MS = 60_000;
@@ -20,18 +20,23 @@ export function assertMessage(condition: boolean, reason: string): asserts condi
   if (!condition) throw new DisterError("DISTER_ERR_MESSAGE", { reason });
 }
 
-/** Returns true if the term of a peer is within the limit. */
+/**
+ * Returns true if a term received from a peer does not raise this node's term by more than `TERM_RISE_MAX` in the current period.
+ */
 export function isTermPlausible(s: CoreState, term: number): boolean {
   if (s.nowMs - s.termRise.sinceMs >= TERM_RISE_PERIOD_MS) s.termRise = { from: s.term, sinceMs: s.nowMs };
   return term - s.termRise.from <= TERM_RISE_MAX;
 }
 
-/** Rejects unreadable memberships, because a membership takes effect when it is appended. */
+/**
+ * Rejects a message whose membership entries cannot be decoded. They are checked on arrival, because a membership takes effect as
+ * soon as it is appended.
+ */
 export function assertMemberships(entries: readonly LogEntry[]): void {
   assertReadable(entries, ENTRY_KIND.membership, decodeMembership);
 }
 
-/** Rejects invalid commands: a committed one would stop every member. */
+/** Rejects a message that contains an invalid command. If such a command were committed, it would stop every member. */
 export function assertCommands(entries: readonly LogEntry[], check: ((payload: Uint8Array) => void) | undefined): void {
   if (check !== undefined) assertReadable(entries, ENTRY_KIND.command, check);
 }

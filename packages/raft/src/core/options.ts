@@ -14,11 +14,11 @@ export interface RaftOptions {
    * of several megabytes can block a process for half a second.
    */
   readonly electionTimeoutMs: number;
-  /** Duration of a comparison round; default 40, below the election timeout. */
+  /** How long a comparison round waits for replies; default 40. It must be below the election timeout. */
   readonly compareMs: number;
-  /** Interval of periodic score measurements; default 15,000. */
+  /** Average interval at which a node measures the response times of the other voters; default 15,000. */
   readonly measureMs: number;
-  /** Unanswered AppendEntries messages per follower; default `LIMITS.inflightAppendsMax`. */
+  /** Maximum number of unanswered AppendEntries messages per follower; default `LIMITS.inflightAppendsMax`. */
   readonly inflightAppendsMax: number;
   /** Maximum payload of one AppendEntries message, and of a batch to apply; default `LIMITS.appendBytesMax`. */
   readonly appendBytesMax: number;

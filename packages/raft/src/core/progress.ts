@@ -1,20 +1,28 @@
-/** Consecutive rejections of acknowledged entries that prove a loss of data. */
+/**
+ * How many times in a row a peer must reject entries that it has already acknowledged before the leader concludes that the peer
+ * lost data.
+ */
 const LOSS_REJECTIONS = 3;
 
-/** Replication progress of one peer, with the states of etcd: probe, replicate, snapshot. */
+/**
+ * The leader's view of how far the log is replicated to one peer. As in etcd, the peer is in one of three states:
+ *
+ * - `probe`: the leader does not know where the logs match, and sends one message at a time.
+ * - `replicate`: the logs match, and the leader sends a window of messages without waiting for replies.
+ * - `snapshot`: the peer needs compacted entries, and gets no entries until it has installed a snapshot.
+ *
+ * `next` is always above `match`. `match` never decreases, unless the peer reports a damaged log.
+ */
 export class Progress {
   /** Highest index known to be durable on the peer. */
   match = 0;
   /** Next index to send; always above `match`. */
   next: number;
-  /**
-   * probe: one message at a time until the match is known; replicate: a window of unacknowledged messages; snapshot: no
-   * messages until the snapshot is installed.
-   */
+  /** How the leader currently sends entries to the peer; the class comment describes the states. */
   state: "probe" | "replicate" | "snapshot" = "probe";
-  /** In probe: a message is unacknowledged; wait for its reply or a heartbeat reply. */
+  /** In the probe state: true while the leader waits for the reply to its last message, or for a heartbeat reply. */
   paused = false;
-  /** In replicate: last index of each unacknowledged message, oldest first. */
+  /** In the replicate state: the last index of each unacknowledged message, oldest first. */
   readonly inflight: number[] = [];
   /** Last commit index sent to the peer. */
   sentCommit = 0;
@@ -22,23 +30,26 @@ export class Progress {
   activeMs: number;
   /** Highest read round that the peer has confirmed. */
   readRound = 0;
-  /** Start of the wait for entries or a snapshot to get any further; infinity if no reply is expected. */
+  /**
+   * Since when the leader has been waiting for the peer to make progress with entries or a snapshot; infinity if no reply is
+   * expected.
+   */
   awaitedMs = Number.POSITIVE_INFINITY;
-  /** Time of the last progress of the peer, or of the first message after an empty window. */
+  /** When the peer last made progress, or when the leader sent a message while no other was unacknowledged. */
   progressMs: number;
   /** The peer is removed, but has not received the commit of its removal yet. */
   leaving = false;
   /** The log of the peer is damaged: the peer does not count until it sends normal replies again. */
   damaged = false;
-  /** Catch-up of a peer with a damaged log. */
+  /** Measures for how long a peer with a damaged log has kept up with the leader's log. */
   readonly catchUp = new CatchUpCounter();
-  /** In probe: time of the last message, with the last index and the commit index at that time. */
+  /** In the probe state: when the last message was sent, and the leader's last index and commit index at that time. */
   probed = { ms: Number.NEGATIVE_INFINITY, lastIndex: 0, commit: 0 };
-  /** In probe: paused because the peer has all entries; new entries resume it. */
+  /** In the probe state: true if sending is paused because the peer has all entries. New entries end the pause. */
   isCaughtUp = false;
-  /** In probe: the current message was rejected; duplicate replies are ignored. */
+  /** In the probe state: true if the peer has rejected the current message, so that duplicates of the rejection are ignored. */
   isRejected = false;
-  /** Consecutive rejections of acknowledged entries, see {@link Progress.lostData}. */
+  /** How many times in a row the peer has rejected entries that it had acknowledged; see {@link Progress.lostData}. */
   lossRejections = 0;
 
   constructor(next: number, nowMs: number) {
@@ -85,13 +96,13 @@ export class Progress {
     this.progressMs = nowMs;
   }
 
-  /** In probe: pauses until there are new entries or the next heartbeat reply. */
+  /** In the probe state: pauses sending until there are new entries, or until the next heartbeat reply. */
   pause(): void {
     this.paused = true;
     this.isCaughtUp = true;
   }
 
-  /** In probe: resumes. */
+  /** In the probe state: allows the next message to be sent. */
   resume(): void {
     this.paused = false;
     this.isCaughtUp = false;
@@ -120,7 +131,7 @@ export class Progress {
     this.inflight.push(last);
   }
 
-  /** Records that data is moving between the leader and the peer, which is slow but not stalled. */
+  /** Records that data is flowing between the leader and the peer, so that a slow transfer does not count as a stall. */
   moved(nowMs: number): void {
     this.progressMs = nowMs;
     this.awaitedMs = Math.max(this.awaitedMs, nowMs);
@@ -142,8 +153,8 @@ export class Progress {
 }
 
 /**
- * Counts consecutive checks at which a peer with a damaged log had all entries up to the end of the leader's log at the
- * previous check. The leader checks once per election timeout; only a reply since the last check counts.
+ * Counts for how many checks in a row a peer with a damaged log has kept up with the leader. The leader checks once per election
+ * timeout. The peer has kept up if, since the previous check, it has reported all entries that the leader had at that check.
  */
 export class CatchUpCounter {
   checks = 0;

@@ -146,8 +146,8 @@ export class RaftLog {
 
   /** Resets to an empty log after a snapshot. */
   resetTo(position: LogPosition): void {
-    // A write of the hard state may be in progress, but not one of entries: they would count as durable after the
-    // reset.
+    // No write of entries may be in progress, because its entries would count as durable after the reset. A write of only the
+    // hard state is fine.
     invariant(
       this.#writes.every((write) => write.last === 0),
       "log reset during a write of entries",

@@ -28,8 +28,8 @@ export interface Ready {
   /** Peers that need a snapshot; report the result with {@link RaftCore.snapshotSent}. */
   readonly snapshots: readonly NodeId[];
   /**
-   * The log has all entries again that it may have acknowledged: call `LogStore.markRepaired`, then {@link
-   * RaftCore.repaired}.
+   * True when a damaged log again contains all entries that this node may have acknowledged. Call `LogStore.markRepaired`, and
+   * then {@link RaftCore.repaired}.
    */
   readonly markRepaired: boolean;
   /** True if role, term, leader, or membership changed since the last Ready. */

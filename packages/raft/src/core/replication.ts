@@ -45,8 +45,8 @@ export function onAppend(s: CoreState, from: NodeId, request: AppendRequest): vo
   if (fresh >= 0) appendEntries(s, entries.slice(fresh));
   const { commit } = s;
   advanceCommit(s, Math.min(request.commit, last));
-  // Only a new commit index for entries of this leader, which were acknowledged when they arrived. If that reply was lost, the
-  // leader sends the entries again.
+  // A message that only announces a new commit index for this leader's entries needs no reply. The entries were acknowledged when
+  // they arrived, and if that reply was lost, the leader sends them again.
   const isNotice = entries.length === 0 && prev.term === s.term && s.commit > commit && s.repair === null;
   if (!isNotice) replyAppend(s, from, last, request.commit);
 }
@@ -79,8 +79,8 @@ export function onHeartbeat(s: CoreState, from: NodeId, heartbeat: Heartbeat): v
   onLeaderContact(s, from);
   s.knownCommit = Math.max(s.knownCommit, heartbeat.leaderCommit);
   if (!s.installing) {
-    // With a damaged log, the leader may still send a commit index of lost entries. With an intact log, this means that
-    // the data directory is an old copy. The node has then lost votes as well, and can only return as a new member.
+    // A commit index beyond the end of the log is expected if the log is damaged. If the log is intact, the data directory must
+    // be an old copy. The node has then lost its votes as well, and can only return as a new member.
     if (heartbeat.commit > s.log.lastIndex && s.repair === null) {
       const reason = `this node has acknowledged log entry ${heartbeat.commit}, but its log ends at ${s.log.lastIndex}`;
       throw new DisterError("DISTER_ERR_OUTDATED", { reason });
@@ -141,7 +141,7 @@ export function probeIdlePeers(s: CoreState): void {
 function sendAppend(s: CoreState, to: NodeId, progress: Progress): boolean {
   const prevIndex = progress.next - 1;
   const prevTerm = s.log.termAt(prevIndex);
-  // Only a new commit index alone gets no reply.
+  // Start waiting for a reply, unless the peer has all entries: a message that only announces a commit index gets no reply.
   if (progress.match < s.log.lastIndex) progress.awaitedMs = Math.min(progress.awaitedMs, s.nowMs);
   if (prevTerm === undefined || prevIndex < s.log.base.index) {
     progress.becomeSnapshot();
@@ -149,8 +149,8 @@ function sendAppend(s: CoreState, to: NodeId, progress: Progress): boolean {
     return false;
   }
   const next = s.log.slice(progress.next, s.log.lastIndex, s.options.appendBytesMax);
-  // A probe is repeated with every heartbeat, and copies of a large entry would fill a slow link for minutes.
-  // A peer with a damaged log gets nothing but probes.
+  // A probe leaves out a large entry. Probes are repeated with every heartbeat, and the copies would fill a slow link for
+  // minutes. A peer with a damaged log is the exception, because it receives entries only through probes.
   const isLarge = (next[0]?.payload.length ?? 0) > LIMITS.appendBytesMax;
   const entries = isLarge && progress.state === "probe" && !progress.damaged ? [] : next;
   s.send(to, {
@@ -204,7 +204,7 @@ function onRejected(s: CoreState, progress: Progress, reply: AppendReply): void 
   const agreed = s.log.lastIndexOfTermAtMost(reply.hint.index, reply.hint.term);
   progress.awaitedMs = s.nowMs;
   progress.becomeProbe(s.nowMs);
-  // If the base conflicts, no entry in the log can match, and the peer needs a snapshot.
+  // If even the base of the leader's log conflicts, no entry can match, and the peer needs a snapshot.
   const conflicts = agreed.term > reply.hint.term;
   progress.next = Math.max(progress.match + 1, conflicts ? agreed.index : agreed.index + 1);
   s.replicate = true;
@@ -243,7 +243,7 @@ export function onHeartbeatReply(s: CoreState, from: NodeId, reply: HeartbeatRep
     progress.becomeProbe(s.nowMs);
   }
   s.replicate = true;
-  // A reply to a round that has not started must not confirm it.
+  // Ignore a round number that this leader has not started yet.
   if (reply.round <= s.readRound) progress.readRound = Math.max(progress.readRound, reply.round);
   finishReadRounds(s);
 }

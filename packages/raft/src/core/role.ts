@@ -65,7 +65,7 @@ export function canCampaign(s: CoreState): boolean {
   return s.configurations.isVoterUnlessCommitted(s.id, s.commit);
 }
 
-/** Returns true while a former leader that could not commit leaves the election to the others. It still votes. */
+/** Returns true while this node does not campaign, because it recently stepped down as a stalled leader. It still votes. */
 export function isBackingOff(s: CoreState): boolean {
   return s.nowMs < s.stalls.backOffUntilMs && s.otherVoters.length > 0;
 }

@@ -42,8 +42,12 @@ interface HeldMessages {
 }
 
 /**
- * The complete state of a core, with the operations that all its parts share. The parts (election, replication, reads,
- * comparison) are functions of this state.
+ * The complete state of a Raft core, with the operations that all parts of the core share. The parts (election, replication,
+ * reads, comparison) are functions that work on this state.
+ *
+ * A node starts as a `follower`. It becomes a `preCandidate` when it asks for pre-votes, a `candidate` when a majority grants
+ * them, and the `leader` when it wins the election. A higher term makes it a follower again. `applied <= applying <= commit`
+ * always holds, and `term` never decreases. A message that depends on a write is held back until that write is durable.
  */
 export class CoreState {
   readonly id: NodeId;
@@ -53,8 +57,12 @@ export class CoreState {
   readonly configurations: Configurations;
 
   term: number;
-  /** Term at the start of the current period, see `isTermPlausible`. */
+  /**
+   * This node's term at the start of the current period, and when that period began. `isTermPlausible` limits the rise from
+   * there.
+   */
   termRise: { from: number; sinceMs: number };
+  /** The node that this node voted for in the current term; null if it has not voted. */
   vote: NodeId | null;
   commit: number;
   /** Highest commit index that a leader has sent. It can be beyond the log of this node. */
@@ -81,10 +89,12 @@ export class CoreState {
    * The candidate of the last comparison did not win: the next timeout starts an election without another comparison.
    */
   compareFailed = false;
+  /** The replies in the current election or pre-vote: true if the voter granted its vote. */
   votes = new Map<NodeId, boolean>();
-  /** After a leadership that could not commit: how many in a row ended so, and the time until which others go first. */
+  /** How many times in a row this node has stepped down as a stalled leader, and the time until which it does not campaign. */
   stalls = { count: 0, backOffUntilMs: Number.NEGATIVE_INFINITY };
 
+  /** The comparison round in progress; null if there is none. */
   comparison: {
     round: number;
     startedMs: number;
@@ -98,7 +108,9 @@ export class CoreState {
   /** Result of the last round, for status output only. */
   lastComparison: ComparisonResult | null = null;
   measureDeadlineMs = Number.POSITIVE_INFINITY;
+  /** Number of voters that replied in this node's last comparison round. */
   scoreCount = 0;
+  /** Sum of the response times in this node's last comparison round, in microseconds. */
   score = 0;
 
   /** A snapshot is being received: this node neither campaigns nor appends. */
@@ -108,17 +120,22 @@ export class CoreState {
 
   // Leader state.
   progress = new Map<NodeId, Progress>();
+  /** Index of the empty entry that this leader appended at the start of its term. */
   termStart = 0;
   heartbeatDeadlineMs = Number.POSITIVE_INFINITY;
+  /** When the leader next checks that it is still in contact with a majority. */
   quorumDeadlineMs = Number.POSITIVE_INFINITY;
   readonly uncommitted = new ByteWindow();
+  /** The leadership transfer in progress; null if there is none. */
   transfer: { to: NodeId; deadlineMs: number } | null = null;
 
-  // Reads: rounds of the leader, requests of a follower.
+  // Linearizable reads.
   readRound = 0;
   /** Unconfirmed rounds, oldest first. */
   readRounds: { round: number; index: number; reads: { from: NodeId; id: number }[] }[] = [];
+  /** On the leader: the reads that wait for the next round to start. */
   readsWaiting: { from: NodeId; id: number }[] = [];
+  /** On a follower: the ids of the reads for which it has asked the leader and has no reply yet. */
   readsAsked = new Set<number>();
 
   // Output for the next Ready.
@@ -126,17 +143,26 @@ export class CoreState {
   readsDone: ReadState[] = [];
   snapshotsWanted: NodeId[] = [];
   stateChanged = true;
+  /** True if the next Ready should send the peers the entries that they lack. */
   replicate = false;
   markRepairedPending = false;
   hardStateChanged = false;
-  /** The commit index is written even without entries, see {@link CoreState.commitWriteMs}. */
+  /**
+   * True if the commit index should be written now, even though there are no entries to write; see
+   * {@link CoreState.commitWriteMs}.
+   */
   commitWriteWanted = false;
   #writtenCommit: number;
   #lastWriteMs: number;
+  /** Messages that wait for the changes made so far, and are not assigned to a write yet. */
   #afterNextWrite: Envelope[] = [];
+  /** Messages that wait for a write in progress, oldest write first. */
   #heldBack: HeldMessages[] = [];
+  /** Sequence number of the newest write. */
   #writeSeq = 0;
+  /** Sequence number of the newest durable write. */
   #storedSeq = 0;
+  /** Sequence number of the newest write that changed the term or the vote. */
   #hardStateSeq = 0;
   /** Start times of the writes in progress, oldest first. */
   readonly #writeStartsMs: number[] = [];
@@ -217,8 +243,8 @@ export class CoreState {
   }
 
   /**
-   * Time at which the commit index gets a write of its own; infinity if it needs none. It is part of every write, so that a
-   * restarted node applies what it had applied before, without a leader.
+   * When the commit index is due to be written without any entries; infinity if no such write is needed. Normally, it is saved
+   * with the next write of entries. It is saved so that a restarted node can apply the same entries again without a leader.
    */
   get commitWriteMs(): number {
     const isNeeded = this.commit > this.#writtenCommit && !this.commitWriteWanted && !this.installing;
@@ -245,7 +271,10 @@ export class CoreState {
     return this.hardStateChanged || this.commitWriteWanted || this.log.hasPending || this.#afterNextWrite.length > 0;
   }
 
-  /** Marks a write as durable and releases the messages that depend on it. Returns those to this node. */
+  /**
+   * Marks a write as durable, and releases the messages that waited for it. Returns the released messages that are addressed to
+   * this node.
+   */
   writeStored(seq: number): Envelope[] {
     this.log.stored(seq);
     this.#storedSeq = seq;
@@ -257,7 +286,10 @@ export class CoreState {
     return own;
   }
 
-  /** Adds messages to the outbox. Returns those to this node, which the core handles itself. */
+  /**
+   * Adds messages to the outbox, except for messages addressed to this node. Those are returned, and the core handles them
+   * itself.
+   */
   #release(envelopes: readonly Envelope[]): Envelope[] {
     const own: Envelope[] = [];
     for (const envelope of envelopes) {

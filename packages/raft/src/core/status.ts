@@ -41,9 +41,9 @@ export interface CoreStatus {
   readonly comparison: ComparisonResult | null;
   /** Milliseconds since the last message from the leader; 0 on the leader, null without a leader. */
   readonly leaderSilentMs: number | null;
-  /** Milliseconds for which the oldest write of the log has been in progress; 0 without one. */
+  /** For how many milliseconds the oldest unfinished log write has been running; 0 if no write is in progress. */
   readonly writingMs: number;
-  /** Empty except on the leader. */
+  /** The replication progress of each peer. The list is empty unless this node is the leader. */
   readonly progress: readonly PeerProgress[];
   readonly transferring: boolean;
   /** The log of this node is damaged: the node does not vote until a leader has repaired it. */
@@ -79,7 +79,7 @@ export function statusOf(s: CoreState, nowMs: number): CoreStatus {
   };
 }
 
-/** After a closed connection the silence of the leader counts from the last role change. */
+/** Returns the milliseconds since the leader's last message. If the connection has closed, they count from the last role change. */
 function leaderSilentMs(s: CoreState, nowMs: number): number {
   return nowMs - (Number.isFinite(s.leaderContactMs) ? s.leaderContactMs : s.roleSinceMs);
 }

@@ -23,7 +23,7 @@ import type { State } from "./state.ts";
 import { assertStateVersion } from "./state-version.ts";
 
 export interface Applied {
-  /** One per entry; undefined for entries without a command. */
+  /** The outcome of each entry, in order; undefined for an entry that is not a command. */
   readonly outcomes: (CommandOutcome | undefined)[];
   readonly events: ChangeEvent[];
 }
@@ -67,7 +67,7 @@ export function decodeEntry(entry: LogEntry): DecodedEntry {
   return { entry, membership };
 }
 
-/** Applies a command unless its request id has an outcome already. */
+/** Applies a command. If its request id was seen before, returns the stored outcome instead. */
 function applyCommand(state: State, stamped: StampedCommand, events: ChangeEvent[]): CommandOutcome {
   const { command, wallMs, authorization } = stamped;
   const { requests, appliedLogId: logId } = state;
@@ -87,7 +87,7 @@ function applyCommand(state: State, stamped: StampedCommand, events: ChangeEvent
     caller = authorization && authorizedCaller(state, authorization, wallMs);
     requests.assertAcceptable(request);
     const returnsRecords = definition.returnsRecords?.(command) ?? false;
-    // An owner without room must be able to delete and release.
+    // Commands that only delete or release skip the check for room, so that an owner whose share is full can still free space.
     const needsRoom = returnsRecords || commandGrowth(command) !== "nothing";
     requests.makeRoom(caller, !needsRoom);
     if (needsRoom) requests.assertRoom(request, caller, returnsRecords);

@@ -3,7 +3,7 @@ import type { ChangeEvent, Logger, LogId } from "@dister/types";
 /** Notifies listeners of changes. */
 export class ChangeFeed {
   readonly #logger: Logger;
-  /** Replaced and never modified, so that a delivery needs no copy. */
+  /** This array is replaced and never modified, so that it can be iterated during a delivery without a copy. */
   #listeners: readonly { readonly notify: (event: ChangeEvent) => void; isRemoved: boolean }[] = [];
   readonly #pending: ChangeEvent[] = [];
   #delivering = false;
@@ -36,7 +36,10 @@ export class ChangeFeed {
     }
   }
 
-  /** Notifies the listeners. If one applies entries, their events wait until all have received the current ones. */
+  /**
+   * Delivers events to the listeners. If a listener applies further entries, the new events wait until every listener has
+   * received the current events.
+   */
   publish(events: readonly ChangeEvent[]): void {
     if (this.#listeners.length === 0) return;
     for (const event of events) this.#pending.push(event);
@@ -44,7 +47,8 @@ export class ChangeFeed {
     this.#delivering = true;
     for (let at = 0; at < this.#pending.length; at++) {
       const event = this.#pending[at]!;
-      // Skip new listeners, which have already read the change, and removed ones.
+      // Listeners that were removed during this event are skipped. So are listeners added during it, which have already read the
+      // change.
       for (const { notify, isRemoved } of this.#listeners) if (!isRemoved) this.#guard(notify, event, event.logId);
     }
     this.#pending.length = 0;

@@ -22,7 +22,7 @@ export const COMMANDS: CommandDefinitions<Command["type"], State> = {
   ...MACHINE_COMMANDS,
   ...ACCESS_COMMANDS,
   ...OWNER_COMMANDS,
-  // Changes nothing: `StateDigests` reacts to it.
+  // This command changes no state. It only makes `StateDigests` compute a digest.
   digest: { tag: 19, since: 1, codec: struct({}), grows: "nothing", apply: () => 0 },
 };
 
@@ -57,7 +57,7 @@ export function changesAccess({ type }: Command): boolean {
   return type in ACCESS_COMMANDS;
 }
 
-/** Returns the memory that a command can increase. */
+/** Returns which kind of memory a command can use more of: that for keys, that for services, or none. */
 export function commandGrowth(command: Command): Growth {
   const { grows } = definitionOf(command);
   return typeof grows === "function" ? grows(command) : grows;
@@ -85,9 +85,9 @@ export function encodeCommand(stamped: StampedCommand): Uint8Array {
 }
 
 /**
- * Decodes the payload of a command entry. Strict: each command has exactly one encoding.
- * @throws DisterError `DISTER_ERR_COMMAND` for an unknown version or type, an exceeded limit, and missing or extra
- *   bytes. A command of a newer release never gets here: it follows the entry that raises the state version.
+ * Decodes the payload of a command entry. Decoding is strict: each command has exactly one encoding.
+ * @throws DisterError `DISTER_ERR_COMMAND` for an unknown version or type, an exceeded limit, and missing or extra bytes.
+ * Commands of a newer release never get here, because the node stops at the earlier entry that raises the state version.
  */
 export function decodeCommand(payload: Uint8Array): StampedCommand {
   try {

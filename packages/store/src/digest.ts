@@ -6,18 +6,18 @@ import type { Table } from "./core/table.ts";
 import type { State } from "./state.ts";
 import { TABLES } from "./tables.ts";
 
-/** Version of the digest; increases when equal states get a different one. */
+/** Version of the digest algorithm. Increase it whenever the same state would get a different digest. */
 const VERSION = 6;
 /** Minimum number of entries between two digests. */
 const ENTRIES_MIN = 256;
-/** Entries per record between two digests, so that the cost per entry is constant. */
+/** For each record in the state, this many entries pass between two digests. That keeps the cost of digests per entry constant. */
 const ENTRIES_PER_RECORD = 4;
-/** Bytes of the state that are read per entry. */
+/** For each this many bytes of state, at least one entry passes between two digests. */
 const BYTES_PER_ENTRY = 256;
-/** Enough for members that are some seconds behind. */
+/** How many digests are kept. It is enough to compare with members that are some seconds behind. */
 const KEPT = 64;
 
-/** Digests that are computed one at a time. */
+/** A sequence of digests, of which only one is computed at a time. */
 interface Series {
   kept: readonly StateDigest[];
   isRunning: boolean;
@@ -29,9 +29,12 @@ interface Series {
  */
 export class StateDigests {
   readonly #scheduler: Scheduler;
-  /** Those that are due after a number of entries. */
+  /** The digests that are computed automatically, after a number of entries. */
   readonly #regular: Series = { kept: [], isRunning: false };
-  /** Those of the command `digest`, which always cover all tables. Frequent regular ones must not displace them. */
+  /**
+   * The digests that the command `digest` has requested, which always cover all tables. They are kept separately, so that
+   * frequent regular digests do not displace them.
+   */
   readonly #requested: Series = { kept: [], isRunning: false };
 
   constructor(scheduler: Scheduler) {
@@ -43,7 +46,10 @@ export class StateDigests {
     return [...this.#regular.kept, ...this.#requested.kept].sort((a, b) => a.index - b.index);
   }
 
-  /** Starts a digest if one is requested or due after an entry. A digest that takes too long replaces the next one. */
+  /**
+   * Call this after each applied entry. It starts a digest if one is requested or due, unless the previous digest is still being
+   * computed.
+   */
   applied(state: State, isRequested: boolean): void {
     const { index } = state.applied;
     if (isRequested) return void this.#compute(this.#requested, state, TABLES);
@@ -51,7 +57,8 @@ export class StateDigests {
     const entriesFor = (table: Table<State>) => (table.weight?.(state) ?? table.count(state)) * ENTRIES_PER_RECORD;
     const entries = TABLES.reduce((sum, table) => sum + (table.isHistory ? 0 : entriesFor(table)), 0);
     if (!isDue(index, Math.max(entries, state.ledger.total.bytes / BYTES_PER_ENTRY))) return;
-    // A history that grows with every entry would postpone all digests if it counted like the other tables.
+    // History tables are included only when their own interval is due. They grow with every entry, and would otherwise postpone
+    // all digests.
     const tables = TABLES.filter((table) => !table.isHistory || isDue(index, entriesFor(table)));
     void this.#compute(this.#regular, state, tables);
   }

@@ -31,7 +31,7 @@ import { rangeOf } from "./keys/key-range.ts";
 import type { State } from "./state.ts";
 import { applyTxn } from "./txn/apply-txn.ts";
 
-/** The methods of a store that read. */
+/** The read-only part of a store: the base class of `Store` that implements `StateReader`. */
 export class StoreReader implements StateReader {
   protected state: State;
   protected isClosed = false;
@@ -204,7 +204,7 @@ export class StoreReader implements StateReader {
     return this.feed.listenReset(listener);
   }
 
-  /** The history starts at the earliest with the last restored snapshot. */
+  /** Returns the changes after a log id. The history never reaches back before the last restored snapshot. */
   changesSince(logId: LogId, limit: number, hasKey?: (key: string) => boolean): Changes {
     return this.state.history.since(logId, limit, hasKey);
   }

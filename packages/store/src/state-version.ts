@@ -1,14 +1,15 @@
 import { assertNotNewer, type Membership, stateVersionOf } from "@dister/types";
 
 /**
- * Newest state version that this release supports. It increases with the first change after a release of a command, a table,
- * or a rule of `apply`. The active version of a cluster is `Membership.stateVersion`.
+ * The newest state version that this release supports. Increase it once per release in which a command, a table, or a rule of
+ * `apply` changes. The version that a cluster currently uses is `Membership.stateVersion`.
  * @see docs/formats/versions.md
  */
 export const STATE_VERSION = 2;
 
 /**
- * Refuses data with the membership of a newer state version, before any of its commands or rows is read.
+ * Throws if a membership has a newer state version than this release supports. Call it before reading any commands or rows of the
+ * same data.
  * @throws DisterError `DISTER_ERR_NEWER`.
  */
 export function assertStateVersion(what: string, membership: Membership | undefined): void {

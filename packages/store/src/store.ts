@@ -52,8 +52,8 @@ export interface StoreOptions {
   /** With `:memory:`: initial state from {@link Store.image}; default: empty. */
   readonly image?: Uint8Array;
   /**
-   * With `:memory:`: size of snapshot chunks, 64 bytes to `LIMITS.snapshotChunkBytes` (default). Must be equal on all
-   * nodes of a cluster, because their snapshots of one position are equal chunk by chunk.
+   * With `:memory:`: the size of snapshot chunks, from 64 bytes to `LIMITS.snapshotChunkBytes` (the default). All nodes of a
+   * cluster must use the same size, so that their snapshots of the same position consist of identical chunks.
    */
   readonly chunkBytes?: number;
 }
@@ -77,27 +77,33 @@ export async function openStore(given: { components: StoreComponents; options: S
 }
 
 /**
- * The state machine of a node. Entries are applied in memory only; `checkpoint` writes the changed rows to SQLite. After
- * a crash, the log applies the entries since the last checkpoint again. Created by {@link openStore}.
+ * The state machine of a node, created by {@link openStore}. Entries are applied in memory only, and `checkpoint` writes the
+ * changed rows to SQLite. After a crash, the entries since the last checkpoint are applied again from the log.
+ *
+ * A store is running, stopped, or closed. A failure to apply or to save stops it for good: it accepts no more entries, but still
+ * serves reads. It is closed by `close`, or when a failure leaves the state or the file unusable; reads of keys then throw too.
+ * `durable` is never ahead of `applied`, and only one operation uses the database at a time.
  */
 export class Store extends StoreReader implements StateMachine<CommandOutcome> {
   readonly #logger: Logger;
   readonly #scheduler: Scheduler;
   readonly #options: StoreOptions;
+  /** The snapshots that are still being read. */
   readonly #snapshots = new Set<SnapshotSource>();
   #persister: Persister;
-  /** Ends with the last work on the database, see {@link Store.#serialize}. */
+  /** Resolves when all queued work on the database has ended; see {@link Store.#serialize}. */
   #lastWork: Promise<unknown> = Promise.resolve();
   #durable: LogPosition;
+  /** The receiver of the newest incoming snapshot. */
   #sink: StoreSnapshotSink<State> | undefined;
   readonly #incoming: IncomingChunks;
   #outgoing: OutgoingSnapshotFile | undefined;
   /** The outgoing snapshot that is being built; concurrent requests wait for it. */
   #building: Promise<OutgoingSnapshotFile> | undefined;
   #restoring: Promise<unknown> = Promise.resolve();
-  /** Reason why the store accepts no more entries. */
+  /** The error that is thrown once the store accepts no more entries; undefined while it is running. */
   #stopped: Error | undefined;
-  /** True after a bug has left a part of an entry in the state, which must not be saved. */
+  /** True if a bug has left an entry half applied. The state must then never be saved. */
   #isDamaged = false;
   /** True from the detection of damage in the file until it is replaced. */
   #isFileDamaged = false;
@@ -128,7 +134,7 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
     this.#outgoing = await OutgoingSnapshotFile.adopt(this.#options.path, this.state.applied);
   }
 
-  /** Changes whenever the store has replaced the database file; undefined while it does so. */
+  /** A counter that increases whenever the store has replaced the database file. It is undefined during the replacement. */
   get fileNumber(): number | undefined {
     return this.#fileNumber;
   }
@@ -150,8 +156,10 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
   }
 
   /**
-   * Applies entries in memory, in the turn of the call; they are durable after the next checkpoint. Every failure is final.
-   * @throws DisterError `DISTER_ERR_ENTRY` and `DISTER_ERR_NEWER`, which change nothing; `DISTER_ERR_STOPPED` after a failure or after `close`.
+   * Applies entries in memory, without yielding to the event loop. They are durable after the next checkpoint. Any failure stops
+   * the store for good.
+   * @throws DisterError `DISTER_ERR_ENTRY` and `DISTER_ERR_NEWER`, which change nothing; `DISTER_ERR_STOPPED` after a failure or
+   * after `close`.
    */
   async apply(entries: readonly LogEntry[]): Promise<readonly (CommandOutcome | undefined)[]> {
     this.#assertRunning();
@@ -163,7 +171,7 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
       this.feed.publish(events);
       return outcomes;
     } catch (error) {
-      // Other errors are bugs, and the state can have a part of the entries.
+      // Any other error is a bug, and may have left the entries partly applied.
       if (!isDisterError(error, "DISTER_ERR_ENTRY") && !isDisterError(error, "DISTER_ERR_NEWER")) {
         this.#isDamaged = true;
         this.isClosed = true;
@@ -173,9 +181,9 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
   }
 
   /**
-   * Moves the state to the index at which a new cluster starts, see `startIndex`; durable after the next checkpoint. Modify
-   * indexes and fencing tokens become those of this index, the history starts there, and leases can no longer be renewed.
-   * Only for a store that no node uses.
+   * Moves the state to the log index at which a new cluster starts; see `startIndex`. All modify indexes and fencing tokens are
+   * set to this index, the history starts there, and existing leases can no longer be renewed. The change is durable after the
+   * next checkpoint. Call it only while no node uses the store.
    */
   renumber(index: number): void {
     this.#assertRunning();
@@ -184,10 +192,10 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
   }
 
   /**
-   * Writes all changes to the database and syncs it. While another process reads the database, a complete sync is
-   * impossible and the durable position does not change. After damage or a purge, the database is written again from memory.
-   * @throws DisterError `DISTER_ERR_DISK_FULL`, `DISTER_ERR_DISK`, `DISTER_ERR_STORE`; final, because a second sync can
-   *   report success for lost data.
+   * Writes all changes to the database and syncs it. While another process reads the database, a complete sync is impossible and
+   * the durable position does not change. After damage or a purge, the database is written again from memory.
+   * @throws DisterError `DISTER_ERR_DISK_FULL`, `DISTER_ERR_DISK`, `DISTER_ERR_STORE`. The store then stops for good, because a
+   * second sync could report success for data that was lost.
    */
   async checkpoint(): Promise<LogPosition> {
     await this.#persist();
@@ -196,8 +204,9 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
   }
 
   /**
-   * Reads the complete database in another thread, and writes it again from memory if it is damaged. Only the start reads it
-   * otherwise, when the copy in memory is gone. Checkpoints wait meanwhile. Failures are logged, and the next call tries again.
+   * Verifies the whole database in another thread, and rewrites it from memory if it is damaged. Without this, damage would be
+   * found only at the next start, when the copy in memory is gone. Checkpoints wait meanwhile. Failures are logged, and the next
+   * call tries again.
    */
   scrub(): Promise<void> {
     return this.#serialize(async () => {
@@ -229,7 +238,7 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
       await this.#repairing(async () => {
         const position = this.state.applied;
         if (this.#durable.index === position.index) return;
-        // `image` must not see a part of a checkpoint.
+        // Write an in-memory database without yielding, so that `image` never sees a half-written checkpoint.
         const scheduler = this.#options.path === MEMORY_PATH ? undefined : this.#scheduler;
         await writeChanges(this.state, { tables: TABLES, persister: this.#persister, scheduler });
         if (!(await this.#persister.commit())) return;
@@ -241,7 +250,9 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
     }
   }
 
-  /** Runs work on the database. If that finds damage, or earlier work has, writes a new database instead. */
+  /**
+   * Runs work on the database. If the work finds damage, or damage was found earlier, rewrites the database from memory instead.
+   */
   async #repairing(work: () => Promise<void>): Promise<void> {
     const { path } = this.#options;
     try {
@@ -256,7 +267,10 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
     this.#logger.warn("database written again from memory", { path, index: this.#durable.index });
   }
 
-  /** Any writer can ask for a purge, and a failed rewrite stops the store. Without room, a later checkpoint tries again. */
+  /**
+   * Rewrites the database after a purge, but only if the disk has room; otherwise a later checkpoint tries again. A failed
+   * rewrite stops the store, and any writer could cause that by asking for a purge.
+   */
   async #rewriteIfRoom(): Promise<void> {
     const { path } = this.#options;
     if (await hasRoomForRewrite(path)) await this.#rewrite();
@@ -284,7 +298,7 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
     this.#durable = position;
   }
 
-  /** Returns a snapshot of the current state. `close` and a restore end it with an error for its reader. */
+  /** Returns a snapshot of the current state. If the store is closed or restored meanwhile, reading the snapshot fails. */
   async snapshot(onTaken?: () => void): Promise<SnapshotSource> {
     const source = this.#source();
     onTaken?.();
@@ -309,7 +323,7 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
     this.discardOutgoing();
     const source = this.#source();
     try {
-      // The snapshot is only used after a restart if the database has its position.
+      // Save the state first, because after a restart the snapshot is kept only if the database has reached its position.
       await this.#persist();
       await this.#outgoing?.settled();
       const built = await OutgoingSnapshotFile.build(this.#options.path, source);
@@ -395,14 +409,14 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
     this.feed.reset(state.appliedLogId);
   }
 
-  /** Continues with a new database, which `filled` has written. A failure is final. */
+  /** Switches to the new database that `filled` has written at the path `from`. A failure closes the store for good. */
   async #replaceFile(from: string, filled: Persister): Promise<void> {
     const { path } = this.#options;
     const number = this.#fileNumber!;
     this.#fileNumber = undefined;
     try {
       await this.#persister.close();
-      // SQLite can leave the write-ahead log of a damaged database, and of a database that another process has open.
+      // Remove the old write-ahead log, which SQLite can leave behind if the database is damaged or another process has it open.
       if (this.#isFileDamaged || from === rewrittenPath(path)) await removeSideFiles(path);
       if (path !== MEMORY_PATH) await replaceDatabase(path, from);
       this.#persister = path === MEMORY_PATH ? filled : new FilePersister({ path, digest: filled.digest });

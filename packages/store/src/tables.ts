@@ -17,7 +17,7 @@ const TABLES_BY_PART: Readonly<Record<Exclude<keyof State, keyof StateHead>, rea
   // Derived from all rows.
   ledger: [],
   leases: [LEASE_TABLE],
-  // Has no effect between two commands.
+  // Not saved, because it matters only while a command is being applied.
   vacatedLeases: [],
   locks: [LOCK_TABLE],
   keys: [KEY_TABLE],

@@ -15,7 +15,10 @@ import { NAME } from "../core/fields.ts";
 import { invitedName, type NamesState, nameConflict } from "./node-names.ts";
 import { ACCESS_TABLE, type AccessState, AUTHORITY, getAccess, ROLE, setAccess, TOKEN, TOKEN_ID } from "./table.ts";
 
-/** Whoever has a reusable invitation must not be able to use up the room for the tokens of administrators. */
+/**
+ * Joins through a reusable invitation can fill only this much of the access table, so that room remains for administrators'
+ * tokens.
+ */
 const REUSABLE_BYTES_MAX = 0.75 * LIMITS.accessBytesMax;
 
 export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], NamesState> = {
@@ -102,7 +105,8 @@ export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], NamesSta
 };
 
 /**
- * Verifies that the decision of the node that allowed a command still holds at its place in the log.
+ * Checks that a command is still authorized when it is applied: its token must still be valid, and the access rules must not have
+ * changed since a node allowed the command.
  * @returns the name of the token, or `ANONYMOUS`; undefined while the cluster has no tokens.
  * @throws Rejection `DISTER_ERR_TOKEN`, `DISTER_ERR_RULES_CHANGED`.
  */
@@ -133,7 +137,8 @@ function assertUsable(access: Access, isOn: boolean): void {
     const missing = roles.find((role) => !access.roles.has(role));
     if (missing !== undefined) throw conflict(`token '${name}' requires the role '${missing}' to exist`);
   }
-  // A token with an expiry does not count, because no command could prevent its end. This also keeps access control on.
+  // At least one admin token must never expire, because an expiry needs no command and so could not be refused. This rule also
+  // keeps access control from being turned off.
   if (isOn && !tokens.some((token) => token.expiresMs === 0 && rulesOf(token, access).includes("admin"))) {
     throw conflict("one token must keep the right admin and never expire");
   }

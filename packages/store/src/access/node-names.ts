@@ -1,4 +1,4 @@
-// Decides whether a new node can have a name.
+// Decides whether a name is available for a new node.
 
 import { CATALOG_META, isExpired } from "@dister/model";
 import { type Machine, nodeTokenName, type ServiceInstance, type Token } from "@dister/types";
@@ -11,12 +11,12 @@ export interface NamesState extends AccessState {
   readonly services: { find(matches: (instance: ServiceInstance) => boolean): readonly unknown[] };
 }
 
-/** The one name for which an invitation is valid; undefined if the machine chooses its name. */
+/** Returns the node name to which an invitation is restricted, or undefined if the joining machine can choose its own name. */
 export function invitedName({ invitation }: Token): string | undefined {
   return invitation?.reusable ? undefined : invitation?.name;
 }
 
-/** Returns why the node of an invitation cannot have a name, or undefined if it can. */
+/** Returns the reason why the node that joins with this invitation cannot use `name`, or undefined if the name is available. */
 export function nameConflict(name: string, invitation: Token, context: ApplyContext<NamesState>): string | undefined {
   const { state, wallMs } = context;
   const tokens = [...getAccess(state).tokens.values()];

@@ -17,7 +17,7 @@ import type { LedgerState } from "../core/ledger.ts";
 import type { RowMap } from "../core/row-map.ts";
 import { defineTable, type Table } from "../core/table.ts";
 
-/** The part of the state with tokens, roles, and the CA: one row, from the first change on. */
+/** The part of the state that stores the tokens, the roles, and the CA. They all share one row, which the first change creates. */
 export interface AccessState extends LedgerState {
   readonly access: RowMap<typeof ONLY_ROW, Access>;
 }
@@ -27,7 +27,7 @@ const ONLY_ROW = 0;
 export const TOKEN_ID_BYTES = 16;
 export const TOKEN_ID: Codec<string> = text(1, TOKEN_ID_BYTES);
 
-/** A right, and a prefix whose UTF-16 units have at most three bytes each. */
+/** A list of access rules. Each rule is a right and a prefix, and each UTF-16 unit of the prefix takes at most three bytes. */
 const RULES = list(text(1, 3 * LIMITS.keyBytesMax) as Codec<Rule>, LIMITS.rulesMax);
 
 const SHARE = optional(struct<Partial<Amounts>>(byResource(() => optional(uint()))));
@@ -90,7 +90,7 @@ export function setAccess(state: AccessState, access: Access): void {
   state.ledger.setShares(access);
 }
 
-/** A map whose values contain their keys. */
+/** Returns a codec for a map that stores only the values, because `keyOf` can compute each key from its value. */
 function valuesBy<T>(codec: Codec<T>, keyOf: (value: T) => string): Codec<ReadonlyMap<string, T>> {
   return convert(list(codec, LIMITS.accessBytesMax), {
     pack: (map) => [...map.values()],

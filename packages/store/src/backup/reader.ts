@@ -13,13 +13,16 @@ type BackupPart =
 const LENGTH_BYTES = 4;
 
 /**
- * Parses a backup incrementally, for any division of the file into chunks. Verifies the head, the lengths, the counts
- * in the end, and the checksum of the file; the content of the chunks is verified by the snapshot reader.
+ * Parses a backup file that arrives in pieces of any size. Verifies the head, the lengths, the counts in the end marker, and the
+ * checksum of the file. The snapshot reader verifies the content of the chunks.
  */
 export class BackupReader {
   readonly #hash = createHash("sha256");
+  /** What is expected next: the head, then chunks up to the end marker, and then nothing more (`over`). */
   #stage: BackupPart["type"] | "over" = "head";
+  /** The bytes that were received but are not parsed yet. */
   #rest: Buffer = Buffer.alloc(0);
+  /** Number of bytes parsed so far. */
   #offset = 0;
   #chunks = 0;
 

@@ -2,8 +2,8 @@ import { DisterError, type LogId, logIdIndex, logIdOf } from "@dister/types";
 import { rangeOf } from "../keys/key-range.ts";
 import type { State } from "../state.ts";
 
-// A cluster that is made of old data cannot know the numbers that were given after that data: by the old cluster, or by another
-// restore of the same or any other backup. All of them share only the wall clock, so the first index comes from it.
+// A cluster that starts from old data must use log indexes above all that were used since: by the old cluster, or by clusters
+// restored from this or any other backup. These clusters share only the wall clock, so the first index is derived from it.
 //
 //   index │                 ·  the clock: one index per millisecond
 //         │           ·  ┌──── third cluster
@@ -12,19 +12,22 @@ import type { State } from "../state.ts";
 //         └─────────────────── time
 
 const EPOCH_MS = Date.UTC(2025, 0, 1);
-/** Added if the data is ahead of the clock, which then limits nothing. */
+/** Added to the start index if the data is ahead of the clock, because the clock is then no upper bound for earlier indexes. */
 const MARGIN = 1e9;
-/** Reached by the clock in 2050. It leaves 10^11 entries up to `LIMITS.indexMax`, where log ids reach 2^53. */
+/**
+ * The highest start index, which the clock reaches in 2050. It leaves 10^11 entries up to `LIMITS.indexMax`, where log ids reach
+ * 2^53.
+ */
 const START_INDEX_MAX = 8e11;
 
-/** What is known about the numbers of earlier clusters. Times are those of wall clocks, in milliseconds since 1970. */
+/** What is known about the log indexes that earlier clusters have used. Times are wall-clock milliseconds since 1970. */
 export interface OldNumbers {
-  /** Last log index of the data. */
+  /** Last log index of the old data from which the new cluster starts. */
   readonly index: number;
-  /** When the data was current. */
+  /** When the old data was current, for example the time of the backup. */
   readonly dataMs: number;
   readonly nowMs: number;
-  /** A log id that the operator has seen. */
+  /** A log id that the operator has seen in the old cluster. The new cluster starts above it. */
   readonly above?: LogId | undefined;
 }
 
@@ -38,7 +41,7 @@ export function startIndex({ index, dataMs, nowMs, above }: OldNumbers): number 
   const margin = lead > 0 || dataMs > nowMs ? MARGIN : 0;
   const byClock = Math.ceil(Math.max(dataMs, nowMs) - EPOCH_MS + lead + margin);
   const known = Math.max(index, logIdIndex(above ?? 0)) + 1;
-  // The operator's number replaces that of a clock that is far ahead.
+  // If the clock is too far ahead to give a usable index, rely on the log id that the operator has given.
   const start = byClock > START_INDEX_MAX && above !== undefined ? known : Math.max(known, byClock);
   if (start <= START_INDEX_MAX) return start;
   const [now, data] = [nowMs, dataMs].map((ms) => new Date(ms).toISOString());
@@ -50,8 +53,8 @@ export function startIndex({ index, dataMs, nowMs, above }: OldNumbers): number 
 }
 
 /**
- * Moves a state to a later log index, as if one entry there had written all of it again. The old cluster can have shown higher
- * numbers for any record, so none keeps its own.
+ * Moves a state to a later log index, as if one entry at that index had rewritten every record. No record keeps its old index,
+ * because clients may have seen a higher one for that record in the old cluster.
  */
 export function renumber(state: State, index: number): void {
   const { keys, services, machines, leases, locks } = state;
@@ -67,8 +70,8 @@ export function renumber(state: State, index: number): void {
     services.setInstance({ ...stored, instance: { ...stored.instance, definedIndex: index } });
   }
   for (const machine of machines.values()) machines.replace(machine.name, { ...machine, modifyIndex: index });
-  // A holder in the data can have lost its lock since, so its token must fence nothing, and its lease must end.
-  // It can also have renewed the lease, which therefore gets its full TTL.
+  // A lock holder in the old data may have lost its lock since. So its fencing token is made obsolete, and its lease can no
+  // longer be renewed. The holder may also have renewed the lease since, so the lease gets its full TTL once more.
   for (const { endsAtMs: _endsAtMs, ...lease } of [...leases.values()])
     leases.set(lease.id, { ...lease, isInherited: true });
   locks.replaceTokens(logId);

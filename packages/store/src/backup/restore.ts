@@ -14,7 +14,7 @@ export interface VerifiedBackup {
   readonly head: BackupHead;
   /** Size of the file. */
   readonly bytes: number;
-  /** SHA-256 of the file without its last bytes, which contain it, in hexadecimal. */
+  /** SHA-256 of the file in hexadecimal. It covers everything except the last bytes, in which this hash is stored. */
   readonly sha256: string;
 }
 
@@ -26,11 +26,12 @@ export interface BackupTarget {
 type ChunkWriter = Pick<SnapshotSink, "write">;
 
 /**
- * Restores a complete backup into a state machine; the state is in use when the promise resolves.
- * @param file - in parts of any size.
- * @param secrets - one of them decrypts the secrets of checks; without any, encrypted secrets are removed.
- * @throws DisterError `DISTER_ERR_SNAPSHOT` with position and reason, `DISTER_ERR_CONFIG` for a wrong secret; the
- *   target is then unchanged. Errors of the target.
+ * Restores a complete backup into a state machine. The restored state is in use when the promise resolves.
+ * @param file - the bytes of the backup, in pieces of any size.
+ * @param secrets - the cluster secrets to try for decrypting the passwords of checks. If the list is empty, those passwords are
+ * removed.
+ * @throws DisterError `DISTER_ERR_SNAPSHOT` with position and reason, or `DISTER_ERR_CONFIG` for a wrong secret; the target is
+ * then unchanged. Errors of the target are passed on.
  */
 export async function restoreBackup(
   file: AsyncIterable<Uint8Array>,
@@ -105,7 +106,7 @@ async function readParts(
   return { head: head!, bytes: end!.bytes, sha256: end!.sha256 };
 }
 
-/** Adds the position in the file, which a chunk does not have. */
+/** Rethrows an error about a damaged chunk, with the chunk's byte offset in the backup file added. */
 function atByte(error: unknown, offset: number): never {
   if (!isDisterError(error, "DISTER_ERR_SNAPSHOT")) throw error;
   const reason = `damaged at byte ${offset}: ${String(error.details["reason"])}`;

@@ -7,19 +7,21 @@ import { INSTANCE_TABLE, type InstanceRow } from "../services/table.ts";
 import { snapshotError } from "../snapshot/chunks.ts";
 import { SnapshotRewriter } from "../snapshot/rewriter.ts";
 
-/** Converts the definition of an instance from a snapshot. */
+/** Transforms the JSON definition of an instance in a snapshot, for example to remove or encrypt its secrets. */
 export type RewriteDefinition = (definition: string, service: string) => string;
 
 const CIPHER = "aes-256-gcm";
 const KEY_BYTES = 32;
 const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
-/** 32 MiB and about 200 ms per guess: an attacker with a backup can test secrets offline. */
+/** Parameters that make each guess cost 32 MiB and about 200 ms, because an attacker with a backup can test secrets offline. */
 const SCRYPT = Object.freeze({ N: 2 ** 15, r: 8, p: 3, maxmem: 64 * 1024 * 1024 });
 
 const deriveKey = promisify<string, Uint8Array, number, object, Buffer>(scrypt);
 
-/** Rewrites the only rows of a snapshot that can have secrets. */
+/**
+ * Returns a rewriter that applies `rewrite` to each instance in a snapshot. Only the rows of instances contain secrets of checks.
+ */
 export function secretsRewriter(rewrite: RewriteDefinition): SnapshotRewriter<InstanceRow> {
   return new SnapshotRewriter(INSTANCE_TABLE, (row) => ({ ...row, definition: rewrite(row.definition, row.service) }));
 }
@@ -28,7 +30,8 @@ export function secretsRewriter(rewrite: RewriteDefinition): SnapshotRewriter<In
 export const omitSecrets: RewriteDefinition = (definition) => replaceFields(parseDefinition(definition), withoutSecret);
 
 /**
- * Encrypts the secrets of one backup, instance by instance in order, see docs/formats/backup.md, "Secrets".
+ * Returns a function that encrypts the secrets of each instance of one backup. Call it for the instances in order; see
+ * docs/formats/backup.md, "Secrets".
  * @param salt - 16 random bytes, unique to this backup.
  */
 export async function secretsEncryption(secret: string, salt: Uint8Array): Promise<RewriteDefinition> {
@@ -49,9 +52,9 @@ export async function secretsEncryption(secret: string, salt: Uint8Array): Promi
 }
 
 /**
- * Reverses {@link secretsEncryption}, in the same order. Throws `DISTER_ERR_CONFIG` for a wrong secret, or if the
- * definition was changed after the encryption.
- * @param candidates - tried in order; none: removes the secrets.
+ * Returns a function that reverses {@link secretsEncryption}; call it for the instances in the same order. It throws
+ * `DISTER_ERR_CONFIG` for a wrong secret, or if the definition was changed after the encryption.
+ * @param candidates - the cluster secrets to try, in order. If the list is empty, the encrypted secrets are removed.
  */
 export async function secretsDecryption(candidates: readonly string[], salt: Uint8Array): Promise<RewriteDefinition> {
   const keys = await Promise.all(candidates.map((secret) => deriveKey(secret, salt, KEY_BYTES, SCRYPT)));
@@ -93,7 +96,10 @@ function decrypt(parts: {
   throw new DisterError("DISTER_ERR_CONFIG", { key: "Secret", got, allowed });
 }
 
-/** Binds secrets to the target that receives them. */
+/**
+ * Returns the additional authenticated data of the cipher. It ties the secrets to their instance, so that editing a backup cannot
+ * redirect them to another address.
+ */
 function authenticated(service: string, definition: string): Buffer {
   return Buffer.from(`${service}/${definition}`);
 }
@@ -104,13 +110,18 @@ function nonceOf(count: number): Buffer {
   return nonce;
 }
 
-/** Removes a field, or the query of a URL. */
+/**
+ * Returns the value of a field without its secret: a URL loses its query, and a field that is entirely secret becomes undefined.
+ */
 function withoutSecret(field: string, value: unknown): unknown {
   const parts = splitSecret(field, value);
   return parts === undefined ? value : parts.start.slice(0, -1) || undefined;
 }
 
-/** Replaces fields of an instance and its checks; undefined removes a field. */
+/**
+ * Passes each field of an instance and of its checks through `replace`, and returns JSON. A result of undefined removes the
+ * field.
+ */
 function replaceFields(definition: object, replace: (field: string, value: unknown) => unknown): string {
   const replaced = (fields: object): object =>
     Object.fromEntries(

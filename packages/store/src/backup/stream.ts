@@ -6,7 +6,7 @@ import { omitSecrets, type RewriteDefinition, secretsEncryption, secretsRewriter
 
 const LENGTH_BYTES = 4;
 
-/** Facts from the caller for the head of a backup; the snapshot provides the others. */
+/** The fields of a backup's head that the caller supplies. The other fields come from the snapshot. */
 export type BackupFacts = Omit<BackupHead, "index" | "term" | "membership">;
 
 /**

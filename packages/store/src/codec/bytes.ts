@@ -1,6 +1,6 @@
 import { isUtf8 } from "node:buffer";
 
-/** Invalid bytes; callers convert it to the error of their format. */
+/** Thrown when bytes cannot be decoded. Callers convert it to the error of their own format. */
 export class BytesError extends Error {}
 
 /** A value that a format does not allow, whether it is written or read. */
@@ -21,7 +21,7 @@ export class InvalidValue extends BytesError {
     return this.#path.replace(/^\./, "") || "value";
   }
 
-  /** Adds the step from the enclosing value to the start of the path. */
+  /** Prepends a step, such as `.key` or `[0]`, to the path of the invalid field. */
   within(step: string): this {
     this.#path = step + this.#path;
     this.message = `invalid ${this.field}: got ${this.got}, expected ${this.allowed}`;
@@ -43,7 +43,7 @@ export class ByteWriter {
     this.#bytes[this.#length++] = value;
   }
 
-  /** An integer from 0 to 2^53 - 1: seven bits per byte, lowest first. */
+  /** Writes an integer from 0 to 2^53 - 1, with seven bits per byte, lowest bits first. */
   varint(value: number): void {
     this.#reserve(VARINT_BYTES_MAX);
     let rest = value;
@@ -59,7 +59,7 @@ export class ByteWriter {
     this.#bytes[this.#length++] = rest;
   }
 
-  /** An integer of a fixed size, big-endian. */
+  /** Writes an integer in a fixed number of bytes, big-endian. */
   fixed(value: number, bytes: number): void {
     this.#reserve(bytes);
     this.#length = this.#bytes.writeUIntBE(value, this.#length, bytes);
@@ -77,7 +77,7 @@ export class ByteWriter {
     this.#length += value.length;
   }
 
-  /** Returns the output. That of a grown buffer is copied, so that it does not retain the unused half. */
+  /** Returns the written bytes. If the buffer has grown, they are copied, so that the unused part of the buffer can be freed. */
   finish(): Buffer {
     const output = this.#bytes.subarray(0, this.#length);
     return this.#bytes.length > FIRST_CAPACITY ? Buffer.from(output) : output;

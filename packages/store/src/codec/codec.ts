@@ -6,7 +6,7 @@ import { ByteReader, ByteWriter, InvalidValue } from "./bytes.ts";
  * @see docs/formats/command.md, "Primitives"
  */
 export interface Codec<T> {
-  /** Describes the bytes and their limits, so that a test finds every change of a format. */
+  /** A description of the encoding and its limits. A test compares it to detect any change of a format. */
   readonly layout: string;
   /** @throws InvalidValue */
   write(out: ByteWriter, value: T): void;
@@ -40,7 +40,7 @@ export function uint(max: number = Number.MAX_SAFE_INTEGER): Codec<number> {
   };
 }
 
-/** Milliseconds with a fixed size, so that they can be replaced in place. */
+/** A time in milliseconds. Its encoding has a fixed size, so that it can be overwritten in place. */
 export const time: Codec<number> = {
   layout: `fixed(${TIME_BYTES})`,
   write: (out, value) => out.fixed(checkInteger(value, 2 ** (8 * TIME_BYTES) - 1), TIME_BYTES),
@@ -65,14 +65,14 @@ export function text(bytesMin: number, bytesMax: number): Codec<string> {
   };
 }
 
-/** Text that is not empty and has a limit in UTF-16 units, each of which has at most three bytes in UTF-8. */
+/** Non-empty text of at most `charsMax` UTF-16 units. Each unit takes at most three bytes in UTF-8. */
 export function chars(charsMax: number): Codec<string> {
   return refine(text(1, 3 * charsMax), ({ length }) => {
     if (length > charsMax) throw new InvalidValue(`${length} characters`, `1 to ${charsMax} characters`);
   });
 }
 
-/** One of a few values, encoded as its position: new ones must be appended. */
+/** One value out of a fixed list, encoded as its position in the list. New values must therefore be added at the end. */
 export function choice<const T>(values: readonly T[]): Codec<T> {
   const position = uint(values.length - 1);
   return {
@@ -88,7 +88,7 @@ export function choice<const T>(values: readonly T[]): Codec<T> {
 
 export const flag: Codec<boolean> = choice([false, true]);
 
-/** The only value of a type. It has no bytes: as an optional field, its presence is all that is encoded. */
+/** A codec for a type with a single value. It writes no bytes, so for an optional field only the presence is encoded. */
 export function constant<const T>(only: T): Codec<T> {
   return {
     layout: `constant(${String(only)})`,
@@ -100,7 +100,7 @@ export function constant<const T>(only: T): Codec<T> {
 }
 
 /**
- * Adds a rule to both directions of a codec.
+ * Adds a check that runs whenever the codec writes or reads a value.
  * @param check - throws `InvalidValue`.
  */
 export function refine<T>(codec: Codec<T>, check: (value: NoInfer<T>) => void): Codec<T> {
@@ -119,8 +119,8 @@ export function refine<T>(codec: Codec<T>, check: (value: NoInfer<T>) => void): 
 }
 
 /**
- * Encodes values in another form.
- * @param conversion - `pack` must throw `InvalidValue` for everything that `unpack` would not return.
+ * Returns a codec that converts each value with `pack` before writing it, and with `unpack` after reading it.
+ * @param conversion - `pack` must throw `InvalidValue` for every value that `unpack` could not reproduce.
  */
 export function convert<T, Packed>(
   codec: Codec<Packed>,

@@ -12,10 +12,10 @@ export type Fields<T> = {
   readonly [Name in keyof T]-?: undefined extends T[Name] ? Optional<Exclude<T[Name], undefined>> : Codec<T[Name]>;
 };
 
-/** The fields of the member of a union with this `type`. */
+/** The fields, other than `type`, of the member of the union `T` whose `type` is `Type`. */
 export type Variant<T, Type> = Omit<Extract<T, { readonly type: Type }>, "type">;
 
-/** Limit of the bit operations of JavaScript. */
+/** A struct can have at most this many optional fields, because their presence bits must fit JavaScript's bit operations. */
 const OPTIONAL_FIELDS_MAX = 30;
 
 export function optional<T>(codec: Codec<T>): Optional<T> {
@@ -23,8 +23,8 @@ export function optional<T>(codec: Codec<T>): Optional<T> {
 }
 
 /**
- * An object: its fields in order, and before them, if some are optional, a number with a bit for each of those that is present.
- * Other fields of a value are ignored.
+ * Encodes an object as its fields in order. If any fields are optional, a bit mask comes first and says which of them are
+ * present. Properties that have no codec are ignored.
  */
 export function struct<T extends object>(codecs: NoInfer<Fields<T>>): Codec<T> {
   let optionalCount = 0;
@@ -63,7 +63,7 @@ export function struct<T extends object>(codecs: NoInfer<Fields<T>>): Codec<T> {
   };
 }
 
-/** The number of elements, then each of them. */
+/** Encodes a list as the number of elements, followed by the elements. */
 export function list<T>(element: Codec<T>, countMax: number): Codec<readonly T[]> {
   const checkCount = (count: number): number => {
     if (count <= countMax) return count;
@@ -93,7 +93,7 @@ export function list<T>(element: Codec<T>, countMax: number): Codec<readonly T[]
   };
 }
 
-/** An entry of a map. */
+/** Encodes an entry of a map as the key, followed by the value. */
 export function pair<Key, Value>(key: Codec<Key>, value: Codec<Value>): Codec<readonly [Key, Value]> {
   return {
     layout: `pair(${key.layout}, ${value.layout})`,
@@ -120,7 +120,7 @@ export function pair<Key, Value>(key: Codec<Key>, value: Codec<Value>): Codec<re
   };
 }
 
-/** A flag that is set unless the value is null, then the value. */
+/** Encodes a value that can be null as a flag, followed by the value if it is not null. */
 export function nullable<T>(codec: Codec<T>): Codec<T | null> {
   return {
     layout: `nullable ${codec.layout}`,
@@ -132,7 +132,7 @@ export function nullable<T>(codec: Codec<T>): Codec<T | null> {
   };
 }
 
-/** Objects that differ by `type`: the tag of the type, then its other fields. */
+/** Encodes a union of objects that differ by `type`, as the tag of the type, followed by the other fields. */
 export function union<T extends { readonly type: string }>(
   variants: { readonly [Type in T["type"]]: { readonly tag: number; readonly codec: Codec<Variant<T, Type>> } },
 ): Codec<T> {

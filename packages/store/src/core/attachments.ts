@@ -1,11 +1,11 @@
 import type { LeaseId } from "@dister/types";
 
-/** Names of keys, locks, or services by the lease or the agent on which they depend. */
+/** An index from a holder (a lease or an agent) to the names of the keys, locks, or instances that depend on it. */
 export class Attachments<Holder = LeaseId> {
   readonly #names = new Map<Holder, Set<string>>();
   readonly #vacated: Set<Holder> | undefined;
 
-  /** @param vacated - receives each holder that loses its last name. */
+  /** @param vacated - a set to which a holder is added when its last name is removed. */
   constructor(vacated?: Set<Holder>) {
     this.#vacated = vacated;
   }
@@ -27,7 +27,7 @@ export class Attachments<Holder = LeaseId> {
     return this.#names.get(holder)?.size ?? 0;
   }
 
-  /** Unordered. */
+  /** Returns the names that depend on a holder, in no defined order. */
   of(holder: Holder): string[] {
     return [...(this.#names.get(holder) ?? [])];
   }

@@ -4,30 +4,33 @@ import type { Variant } from "../codec/composite.ts";
 import type { StateHead } from "./state-head.ts";
 
 /**
- * The decision of the state machine against a command: an outcome like any other, equal on every node. It must be thrown
- * before the first change. Every other error of `apply` is a bug, and stops the node.
+ * Thrown when the state machine refuses a command. A rejection is a normal outcome, and is the same on every node. It must be
+ * thrown before the command changes anything. Any other error from `apply` is a bug, and stops the node.
  */
 export class Rejection extends DisterError {}
 
 /** What a command can read and change. @typeParam S - the part of the state that its feature uses. */
 export interface ApplyContext<S> {
-  /** Position and log time are those of the command. */
+  /** The state to change. Its log position and log time are already set to those of the command. */
   readonly state: S & StateHead;
   /** The command appends an event for each change. */
   readonly events: ChangeEvent[];
   /** Wall clock of the leader, in milliseconds since 1970. */
   readonly wallMs: number;
-  /** Name of the token of the command, or `ANONYMOUS`; undefined in a cluster without tokens, and for its own commands. */
+  /**
+   * Name of the token that sent the command, or `ANONYMOUS`. It is undefined if the cluster has no tokens, or sent the command
+   * itself.
+   */
   readonly caller: string | undefined;
 }
 
-/** The number of changed records, or a longer result. */
+/** What applying a command returns: either just the number of changed records, or an outcome with further fields. */
 export type ApplyResult = number | Omit<CommandOutcome, "logId" | "error">;
 
-/** The memory that a command can increase. A leader does not propose it while that memory is full. */
+/** The kind of memory that a command can use more of. A leader does not propose the command while that memory is full. */
 export type Growth = "keys" | "services" | "nothing";
 
-/** Everything about one type of command. */
+/** Defines one type of command: how it is encoded, when it can be proposed, and how it is applied. */
 export interface CommandDefinition<C, S> {
   /** Identifies the type in the log; never reused. */
   readonly tag: number;
@@ -38,14 +41,14 @@ export interface CommandDefinition<C, S> {
   /** Whether the outcome can have `records`, which are retained with its request id; default: never. */
   returnsRecords?(command: C): boolean;
   /**
-   * Changes the state. Depends only on its arguments: not on clocks, random numbers, the node, or the division into batches.
-   * A rule that changes after a release depends on `stateVersionOf(state.membership)`.
+   * Applies the command to the state. The result must depend only on the arguments: not on clocks, random numbers, the node, or
+   * how entries are batched. A rule that differs between releases must be selected by `stateVersionOf(state.membership)`.
    * @throws Rejection
    */
   apply(command: C, context: ApplyContext<S>): ApplyResult;
 }
 
-/** A definition for each of these types of commands. */
+/** Maps each command type in `Type` to its definition. */
 export type CommandDefinitions<Type extends Command["type"], S> = {
   readonly [T in Type]: CommandDefinition<Variant<Command, T>, S>;
 };

@@ -3,7 +3,7 @@ import { BytesError } from "../codec/bytes.ts";
 import { type Codec, chars, text } from "../codec/codec.ts";
 import type { Fields } from "../codec/composite.ts";
 
-// The fields that commands and rows of several features have.
+// Codecs for fields that several features use in their commands and rows.
 
 /** A key, or the name of a lock. */
 export const KEY: Codec<string> = text(1, LIMITS.keyBytesMax);
@@ -16,7 +16,7 @@ export const INSTANCE_ID: Codec<string> = chars(LIMITS.instanceIdCharsMax);
 
 export const INSTANCE_NAME: Fields<InstanceName> = { service: NAME, id: INSTANCE_ID };
 
-/** The part of the state that features use whose records can depend on a lease. */
+/** Read access to the leases, for features whose records can depend on a lease. */
 export interface LeaseIds {
   readonly leases: { has(id: LeaseId): boolean; get(id: LeaseId): Lease | undefined };
 }

@@ -11,24 +11,31 @@ import {
 } from "@dister/types";
 import { busy, Rejection } from "./command.ts";
 
-/** Name of a token; undefined for what was written while the cluster had none, or by the cluster itself. */
+/**
+ * The name of the token that owns a record. It is undefined for records that the cluster wrote itself, or that were written while
+ * it had no tokens.
+ */
 export type Owner = string | undefined;
 
 export interface LedgerState {
   readonly ledger: Ledger;
 }
 
-/** Receives changes of use: the ledger, or a {@link Demand}. */
+/** Anything that adds up changes in resource usage: the ledger, or a {@link Demand}. */
 export type Tally = Pick<Ledger, "add">;
 
 const NOTHING: Amounts = byResource(() => 0);
 const DEFAULT_SHARE: Amounts = byResource((resource) => RESOURCES[resource].share);
 const TOTALS: Amounts = byResource((resource) => RESOURCES[resource].total);
 
-/** What each owner uses of the state. It is derived from the rows: each table reports those that it adds or removes. */
+/**
+ * Tracks how much of each resource each owner uses. The numbers are not saved. They are derived from the rows, because each table
+ * reports the rows that it adds or removes.
+ */
 export class Ledger {
   readonly #used = new Map<Owner, Record<Resource, number>>();
   readonly #total = { ...NOTHING };
+  /** The configured shares that replace the default share, by owner. */
   #overrides: ReadonlyMap<string, Partial<Amounts>> = new Map();
 
   get total(): Amounts {
@@ -54,7 +61,7 @@ export class Ledger {
     return [...this.#used.keys()];
   }
 
-  /** Takes the shares from new tokens and roles. */
+  /** Updates the owners' shares after tokens or roles have changed. */
   setShares(access: Access): void {
     this.#overrides = sharesByOwner(access);
   }
@@ -73,8 +80,9 @@ export class Ledger {
   }
 
   /**
-   * @param caller - can fill only the first half of another owner's share, so that it cannot stop that owner.
-   * @throws Rejection `DISTER_ERR_SHARE`; `DISTER_ERR_BUSY` at the total of all owners.
+   * Throws if `amount` more of a resource would exceed the owner's share, or the total for all owners.
+   * @param caller - who writes. Another caller can fill only half of the owner's share, so that it cannot block the owner.
+   * @throws Rejection `DISTER_ERR_SHARE` for the share, `DISTER_ERR_BUSY` for the total.
    */
   assertRoom(owner: Owner, resource: Resource, amount: number, caller: Owner = owner): void {
     const { what, total } = RESOURCES[resource];
@@ -88,16 +96,16 @@ export class Ledger {
   }
 
   /**
-   * Returns the owner that must lose its oldest records of a resource after a write: the writer while it is above its share, then
-   * the largest owner while all together are above the total.
-   * @returns null for none.
+   * Returns the owner whose oldest records of a resource must be evicted after a write. That is the writer if it exceeds its
+   * share, and otherwise the largest owner if all owners together exceed the total.
+   * @returns null if nothing needs to be evicted.
    */
   excessive(writer: Owner, resource: Resource): Owner | null {
     if (this.used(writer)[resource] > this.share(writer, resource)) return writer;
     return this.#total[resource] > TOTALS[resource] ? this.largest(resource) : null;
   }
 
-  /** The owner that uses most of a resource, of which something must be in use. */
+  /** Returns the owner that uses the most of a resource. Call it only while the resource is in use. */
   largest(resource: Resource): Owner {
     return this.owners().reduce((largest, owner) => {
       const order =
@@ -107,7 +115,9 @@ export class Ledger {
   }
 }
 
-/** What a command is going to add and remove, so that it can be rejected before its first change. */
+/**
+ * Adds up the resources that a command is going to use and free, so that the command can be rejected before it changes anything.
+ */
 export class Demand {
   readonly #parts: { readonly owner: Owner; readonly resource: Resource; amount: number }[] = [];
 
@@ -117,7 +127,10 @@ export class Demand {
     else part.amount += amount;
   }
 
-  /** What a caller takes over from records without an owner needs no room. @throws Rejection as {@link Ledger.assertRoom}. */
+  /**
+   * Throws if the demand exceeds a share. Taking over records that had no owner needs no room.
+   * @throws Rejection as {@link Ledger.assertRoom}.
+   */
   assertRoom({ state, caller }: { readonly state: LedgerState; readonly caller: Owner }): void {
     for (const { owner, resource, amount } of this.#parts) {
       const takenOver = Math.max(0, -(this.#part(undefined, resource)?.amount ?? 0));
@@ -130,12 +143,12 @@ export class Demand {
   }
 }
 
-/** Memory of a text: one character that is not ASCII can double it. */
+/** Estimates the memory of a string in bytes. A single non-ASCII character can make every character take two bytes. */
 export function textBytes(text: string): number {
   return text.length * (Buffer.byteLength(text) === text.length ? 1 : 2);
 }
 
-/** Memory of the value and the message of a record. */
+/** Estimates the memory of a record's value and message, in bytes. */
 export function contentBytes(record: KvRecord | null): number {
   return record === null ? 0 : textBytes(record.value) + messageBytes(record.message);
 }

@@ -1,18 +1,18 @@
 import { mapLazily } from "@dister/model";
-/** Primary key of a row; rows are sorted by it, text by its UTF-8 bytes. */
+/** Primary key of a row. Rows are sorted by this key, and text keys are compared by their UTF-8 bytes. */
 export type RowKey = string | number;
 
 /** The rows of a table in memory. Later changes do not affect what the methods return. */
 export interface Rows<Row> {
   readonly size: number;
-  /** All rows, in any order. */
+  /** Returns all rows, in any order. */
   frozen(): Iterable<Row>;
-  /** Returns what a database lacks that has the changes of all earlier calls; undefined: the row is deleted. */
+  /** Returns the rows that changed since the previous call, for the next checkpoint. An undefined row means that it was deleted. */
   takeChanges(): Iterable<readonly [RowKey, Row | undefined]>;
 }
 
 interface Change<Row> {
-  /** Undefined: deleted. */
+  /** The new row, or undefined if the row was deleted. */
   row: Row | undefined;
   /** Whether the database has a row with this key. */
   readonly isSaved: boolean;
@@ -35,7 +35,7 @@ export class RowMap<Key extends RowKey, Row> implements Rows<Row> {
     return this.#rows.has(key);
   }
 
-  /** In the order of insertion. */
+  /** Returns the rows in the order of insertion. */
   values(): Iterable<Row> {
     return this.#rows.values();
   }

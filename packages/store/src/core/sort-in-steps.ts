@@ -1,7 +1,7 @@
 import { compareText } from "@dister/model";
 import type { RowKey } from "./row-map.ts";
 
-/** Rows that are sorted at once, in about a millisecond. */
+/** How many rows are sorted in one step, which takes about a millisecond. */
 const RUN_LENGTH = 1_024;
 
 interface Keyed<Row> {
@@ -10,8 +10,8 @@ interface Keyed<Row> {
 }
 
 /**
- * Sorts rows by their keys, which are all numbers or all texts. Every step is short: the iteration yields undefined until
- * the first row is known. Sorting a million rows at once would block the event loop for seconds.
+ * Sorts rows by their keys, which must be all numbers or all strings. The work is split into short steps, because sorting a
+ * million rows at once would block the event loop for seconds. Until the first row is known, each step yields undefined.
  */
 export function* sortInSteps<Row>(rows: Iterable<Row>, keyOf: (row: Row) => RowKey): Generator<Keyed<Row> | undefined> {
   const runs: Keyed<Row>[][] = [[]];

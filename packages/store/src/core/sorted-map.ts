@@ -10,7 +10,7 @@ export class SortedMap<Value extends { readonly name: string }> {
     return this.#byName.size;
   }
 
-  /** For checkpoints and digests. */
+  /** The values as table rows, which checkpoints and digests read. */
   get rows(): Rows<Value> {
     return this.#byName;
   }
@@ -30,7 +30,7 @@ export class SortedMap<Value extends { readonly name: string }> {
     this.#byName.delete(name);
   }
 
-  /** Later changes do not affect the result. */
+  /** Returns the values sorted by name. Later changes do not affect the result. */
   values(): Value[] {
     return this.#sorted.values();
   }

@@ -31,7 +31,7 @@ export const STATE_HEAD: Codec<StateHead> = struct<StateHead>({
   membership: optional(MEMBERSHIP),
 });
 
-/** The payload of the log entry of a membership, as text. */
+/** Returns a membership as JSON text, exactly as it is stored in the payload of its log entry. */
 export function membershipJson(membership: Membership): string {
   return Buffer.from(encodeMembership(membership)).toString();
 }

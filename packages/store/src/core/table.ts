@@ -11,7 +11,7 @@ export const ROW_BYTES_MAX: number = 32 * 1024 * 1024;
 
 export type Cell = Uint8Array | string;
 
-/** A row for a table of the database, as plain data that can be sent to a worker thread; null deletes it. */
+/** A change to one row of a database table, as plain data that can be sent to a worker thread. A null cell deletes the row. */
 export type RowChange = readonly [sqlTable: string, key: RowKey, cell: Cell | null];
 
 /**
@@ -20,52 +20,61 @@ export type RowChange = readonly [sqlTable: string, key: RowKey, cell: Cell | nu
  */
 export type ReadRows = (sqlTable: string) => Generator<readonly [key: RowKey, cell: Cell]>;
 
-/** What every kind of state declares. @typeParam S - the part of the state that it uses. */
+/** The properties that every table declares. @typeParam S - the part of the state that the table uses. */
 interface TableBasics<S, Row> {
-  /** For the database and for messages. */
+  /** The table's name in the database and in error messages. */
   readonly name: string;
   /** Identifies its rows in snapshots: 2 to 254, never reused. */
   readonly tag: number;
   readonly codec: Codec<Row>;
   /**
-   * Adds a saved row to a state that has the rows of all preceding tables.
-   * @throws BytesError if it contradicts them.
+   * Adds a saved row to the state. The rows of all preceding tables are already restored.
+   * @throws BytesError if the row contradicts them.
    */
   restore(state: S, row: Row): void;
   /** Runs after the last row of all tables is restored. @throws BytesError */
   restored?(state: S): void;
-  /** Whether a snapshot of this position can have the row; default: true. */
+  /**
+   * Returns false if a snapshot taken at this position cannot contain the row, for example because the row is newer. By default,
+   * every row is accepted.
+   */
   isPlausible?(row: Row, snapshot: { readonly position: LogPosition; readonly logTimeMs: number }): boolean;
   /** Number of records that a digest has to read; default: the number of rows. */
   weight?(state: S): number;
   /** True if every write can add a row. While such a table is large, only some digests include it. */
   readonly isHistory?: true;
-  /** True if most rows are hardly longer than their keys, so that an index of the keys would add half of their size. */
+  /**
+   * True if most rows are hardly longer than their keys. The table is then stored without a separate index, which would add half
+   * to its size.
+   */
   readonly hasSmallRows?: true;
 }
 
-/** A kind of state with one row in the database for each row in memory. */
+/** Defines a table that stores one row in the database for each row in memory. */
 export interface TableDefinition<S, Row> extends TableBasics<S, Row> {
   readonly keyOf: (row: Row) => RowKey;
   readonly rows: (state: S) => Rows<Row>;
 }
 
 /**
- * A kind of state as checkpoints, loading, snapshots, and digests use it; see {@link defineTable}. Later changes of the state do
- * not affect what its methods return.
+ * The interface through which checkpoints, loading, snapshots, and digests access one kind of state; see {@link defineTable}.
+ * Later changes of the state do not affect what its methods have returned.
  */
 export interface Table<S, Row = unknown> extends TableBasics<S, Row> {
   readonly sqlTables: readonly string[];
   count(state: S): number;
-  /** Returns what a database lacks that has the changes of all earlier calls. */
+  /** Returns the rows that changed since the previous call, for the next checkpoint. */
   takeChanges(state: S): Iterable<RowChange>;
-  /** Returns the rows for an empty database. */
+  /** Returns all rows, for writing a new database. */
   allRows(state: S): Iterable<RowChange>;
   /** Fills a new state from the database. @throws BytesError */
   load(state: S, read: ReadRows): void;
-  /** Iterates over the encoded rows, in the same order on every member. Undefined is no row: it lets the caller pause. */
+  /**
+   * Iterates over the encoded rows, in the same order on every member. It may also yield undefined, which only lets the caller
+   * pause.
+   */
   sorted(state: S): Iterable<Uint8Array | undefined>;
-  /** Iterates over numbers whose sum depends only on the rows. Each takes little time to compute. */
+  /** Iterates over checksums whose sum depends only on the content of the table. Each checksum is quick to compute. */
   checksums(state: S): Iterable<number>;
 }
 

@@ -2,19 +2,25 @@ import { type ChangeEvent, type Changes, LIMITS, type LogId } from "@dister/type
 import { contentBytes, textBytes } from "../core/ledger.ts";
 import { gapsFor, isDeletion, withoutDeletedValue } from "./deletions.ts";
 
-/** Size of a part of the history. A row for each event would double the cost of a checkpoint. */
+/** Events are saved in database rows ("parts") of about this size. One row per event would double the cost of a checkpoint. */
 const PART_BYTES = 128 * 1024;
-/** Memory of the event of a key or a lock with its records, and of a claim, besides their texts. */
+/** Estimated memory of a key or lock event with its records, and of one claim of a lock. Strings are counted separately. */
 const EVENT_BYTES = 400;
 const CLAIM_BYTES = 100;
-/** Memory of an object or a text without its content, and of a field or an element. */
+/** Estimated memory overhead of an object or a string, and of one field or array element. */
 const HEAD_BYTES = 24;
 const FIELD_BYTES = 8;
-/** Memory of an entry of `meta` besides its texts: its name is not shared with other objects. */
+/**
+ * Estimated memory overhead of one entry of `meta`. It is higher than for a field, because other objects do not share the entry's
+ * name.
+ */
 const META_ENTRY_BYTES = 60;
-/** Deletions that exceed their room shrink to this size, so that the next ones do not cause the same work again. */
+/**
+ * When deletion events exceed their budget, they are reduced to this size, so that the next deletions do not trigger the same
+ * work again.
+ */
 const SHRUNK_BYTES = 0.75 * LIMITS.changesRetainedBytesMax;
-/** The size up to which new deletions take the room of older ones. */
+/** The deletions of a new entry are kept in preference to older deletions, as long as they are no larger than this. */
 const BURST_BYTES = 0.5 * LIMITS.changesRetainedBytesMax;
 
 interface Room {
@@ -22,17 +28,29 @@ interface Room {
   bytes: number;
 }
 
-/** The newest events, limited by number and size. Deletions have a room of their own, so that they displace no other events. */
+/**
+ * The most recent change events, from which watches resume. The history is limited by the number and the size of its events.
+ * Deletions have a separate budget (a `Room`), so that a mass deletion does not displace other events.
+ *
+ * Events are in log order, and the events of one log entry are dropped together. The history covers every change after `oldest`
+ * up to `newest`, but large deletions may be replaced by `gap` events, and purged values are erased.
+ */
 export class ChangeHistory {
-  /** The database has at most this many parts. It never shrinks, because a restart may divide the same events into fewer parts. */
+  /**
+   * An upper bound for the number of parts in the database. It never decreases, because after a restart the same events may be
+   * divided into fewer parts.
+   */
   savedPartCount = 0;
-  /** True from the command `kvPurge` until the database is replaced, because its free space may still contain erased values. */
+  /**
+   * True from a `kvPurge` command until the database file is replaced. Until then, the free space of the file may still contain
+   * the erased values.
+   */
   needsNewDatabase = false;
   /** The keys that the current batch of entries has purged, each with the log id of its last purge. */
   readonly #purges = new Map<string, { readonly logId: LogId; readonly exists: boolean }>();
-  /** Oldest first, starting at `#first`; complete after `#oldest` up to `#newest`. */
+  /** The events, oldest first. The slots before `#first` are unused. */
   readonly #events: (ChangeEvent | undefined)[] = [];
-  /** Size of each event. */
+  /** The estimated memory of each event in `#events`, in bytes. */
   readonly #sizes: number[] = [];
   #first = 0;
   #oldest: LogId = 0;
@@ -53,7 +71,8 @@ export class ChangeHistory {
   /** Adds all events up to `throughLogId`, in log order. */
   add(events: readonly ChangeEvent[], throughLogId: LogId, stateVersion = Number.POSITIVE_INFINITY): void {
     for (const event of events) this.#push(event);
-    // A release with state version 1 can still open the database, and would overlook a gap.
+    // Use a separate budget for deletions only from state version 2. Before that, an older release can still open the database,
+    // and it would ignore `gap` events.
     const hasTwoRooms = stateVersion >= 2;
     if (hasTwoRooms) while (this.#deletions.bytes > LIMITS.changesRetainedBytesMax) this.#shrinkDeletions();
     this.#newest = throughLogId;
@@ -61,7 +80,7 @@ export class ChangeHistory {
     if (this.#purges.size > 0) this.#erasePurged();
   }
 
-  /** Erases the values of a key that were overwritten or deleted up to this log id. The next {@link add} does that for all keys. */
+  /** Marks the values of a key that were overwritten or deleted up to this log id for erasure. The next {@link add} erases them. */
   purge(key: string, logId: LogId, exists: boolean): void {
     this.#purges.set(key, { logId, exists });
   }
@@ -95,7 +114,7 @@ export class ChangeHistory {
     const start = this.#firstAfter(logId);
     let end = events.length;
     if (end - start > limit) {
-      // Up to the entry that exceeds the limit, but at least one entry.
+      // Stop before the log entry that would exceed the limit, but return at least one whole entry.
       end = this.#firstAfter(Math.max(events[start]!.logId, events[start + limit]!.logId - 1));
     }
     const throughLogId = end < events.length ? events[end - 1]!.logId : Math.max(logId, this.#newest);
@@ -107,14 +126,18 @@ export class ChangeHistory {
     return { compacted: false, events: found, throughLogId };
   }
 
-  /** The events stay, without their values, so that only the watches that need these values have to start again. */
+  /**
+   * Erases purged values from the events. The events themselves stay, so that only watches that need the values have to start
+   * again.
+   */
   #erasePurged(): void {
     // The newest event of a key contains its current value. The records of all events before it are earlier values.
     const seen = new Set<string>();
     for (let at = this.#events.length - 1; at >= this.#first; at--) {
       const event = this.#events[at]!;
       if (event.type !== "kv" || event.logId > (this.#purges.get(event.key)?.logId ?? 0)) continue;
-      // The deletion of a key can be in a gap, so its newest event does not show whether it exists.
+      // Ask the purge whether the key exists. The newest event does not tell, because a later deletion may have been replaced by
+      // a gap.
       if (event.record !== null && (seen.has(event.key) || !this.#purges.get(event.key)!.exists)) {
         this.#events[at] = { ...event, record: null, previous: null, erased: "record" };
       } else if (event.previous !== null) this.#events[at] = { ...event, previous: null, erased: "previous" };
@@ -126,7 +149,10 @@ export class ChangeHistory {
     this.#purges.clear();
   }
 
-  /** The entries that have deleted most lose the deleted values, or become gaps if that saves too little. */
+  /**
+   * Shrinks the deletion events to fit their budget, starting with the log entries that deleted the most. Their events lose the
+   * deleted values, or are replaced by gaps if that saves too little.
+   */
   #shrinkDeletions(): void {
     const all = this.#events
       .slice(this.#first)
@@ -134,7 +160,7 @@ export class ChangeHistory {
     const deletions = all.filter(({ event }) => isDeletion(event));
     const entries = [...Map.groupBy(deletions, ({ event }) => event.logId)].map(([logId, sized]) => {
       const bytes = sized.reduce((sum, one) => sum + one.bytes, 0);
-      // No watch has had the chance to read a new entry, so it comes last.
+      // A new entry is shrunk last, because no watch has had a chance to read it.
       return { sized, bytes, rank: logId > this.#newest && bytes <= BURST_BYTES ? 0 : bytes };
     });
     const replacements = new Map<ChangeEvent, ChangeEvent | undefined>();
@@ -175,7 +201,10 @@ export class ChangeHistory {
     this.#events[this.#first++] = undefined;
   }
 
-  /** Removes the oldest entries. @param deletions - those that count toward the limits of the other events. */
+  /**
+   * Drops the events of the oldest log entries until the history is within its limits.
+   * @param deletions - the deletion events that count toward the same limits as the other events.
+   */
   #compact(deletions: Room): void {
     const events = this.#events;
     while (
@@ -205,9 +234,12 @@ export class ChangeHistory {
   }
 }
 
-/** Counts the records that an event shares with others or with the state: a checkpoint writes them, and a restart copies them. */
+/**
+ * Estimates the memory of an event. Records that it shares with other events or with the state count in full, because a
+ * checkpoint writes them again, and a restart loads them as copies.
+ */
 function eventBytes(event: ChangeEvent): number {
-  // A lock can have a thousand claims in each of a thousand events, so their texts are not read.
+  // Estimate strings by their length, without scanning them: a lock can have a thousand claims in each of a thousand events.
   if (event.type === "lock" && event.lock !== null) {
     return event.lock.claims.reduce(
       (sum, { value }) => sum + CLAIM_BYTES + 2 * value.length,
@@ -219,7 +251,7 @@ function eventBytes(event: ChangeEvent): number {
   return EVENT_BYTES + 3 * textBytes(key) + contentBytes(record) + contentBytes(previous);
 }
 
-/** Memory of plain data. */
+/** Estimates the memory of a JSON-like value, in bytes. */
 function bytesIn(value: unknown, isMeta = false): number {
   if (typeof value === "string") return HEAD_BYTES + textBytes(value);
   if (typeof value !== "object" || value === null) return 0;

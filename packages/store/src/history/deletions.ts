@@ -25,7 +25,10 @@ export function withoutDeletedValue(event: ChangeEvent): ChangeEvent {
   return event.type === "kv" ? { ...event, previous: null, erased: "previous" } : event;
 }
 
-/** The gaps that stand for the deletions of one entry. Leases need none, because no watch follows them. */
+/**
+ * Returns the `gap` events that replace the deletion events of one log entry. Deleted leases need no gap, because leases cannot
+ * be watched.
+ */
 export function gapsFor(deletions: readonly ChangeEvent[]): ChangeGap[] {
   const named = deletions.filter((event) => "key" in event || "name" in event);
   return [...Map.groupBy(named, ({ type }) => type)].map(([of, events]) => {
@@ -34,7 +37,10 @@ export function gapsFor(deletions: readonly ChangeEvent[]): ChangeGap[] {
   });
 }
 
-/** Divides sorted names where neighbors have least in common, so that a prefix between two deleted ones is in no range. */
+/**
+ * Groups sorted names into ranges. It splits where neighboring names have the shortest common prefix, so that an untouched prefix
+ * between two deleted prefixes falls into no range.
+ */
 function rangesOf(names: readonly string[]): ChangeGap["ranges"] {
   const shared = names.map((name, at) => sharedLength(name, names[at - 1] ?? ""));
   const starts = [...names.keys()]

@@ -15,8 +15,9 @@ const NAME = "history";
 const OLDEST_KEY = -1;
 
 /**
- * The only table that is in the database alone. Snapshots and digests have none of its rows: members start their histories at
- * different snapshots, and a backup must not have the secrets of checks in its events.
+ * The table of the change history. Unlike all other tables, it is saved only in the database, and is left out of snapshots and
+ * digests. Members start their histories at different snapshots, and a backup must not contain the secrets of checks that appear
+ * in events.
  */
 export const HISTORY_TABLE: Table<HistoryState & StateHead, true> = {
   name: NAME,
@@ -26,7 +27,7 @@ export const HISTORY_TABLE: Table<HistoryState & StateHead, true> = {
   count: () => 0,
   sorted: () => [],
   checksums: () => [],
-  // Checkpoints are usually further apart than the history is long, so each writes all of it.
+  // Each checkpoint rewrites the whole history, because it has usually been replaced completely since the previous checkpoint.
   takeChanges({ history }) {
     const [parts, oldCount] = [history.parts(), history.savedPartCount];
     history.savedPartCount = Math.max(oldCount, parts.length);

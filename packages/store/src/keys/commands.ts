@@ -6,7 +6,7 @@ import { KEY } from "../core/fields.ts";
 import { Demand } from "../core/ledger.ts";
 import { deleteKeys, demandKey, type KeysState, purgeKey, putKey } from "./key-changes.ts";
 
-/** 0, -1, 1, -2, … are written as 0, 1, 2, 3, … */
+/** A signed integer in zigzag encoding: 0, -1, 1, -2, … are written as 0, 1, 2, 3, … */
 const STEP = convert(uint(2e15), {
   pack: (by: number) => (Number.isInteger(by) ? Math.abs(2 * by) - Number(by < 0) : Number.NaN),
   unpack: (packed) => (packed % 2 === 0 ? packed / 2 : -(packed + 1) / 2),
@@ -64,7 +64,11 @@ export const KEY_COMMANDS: CommandDefinitions<KeyCommand["type"], KeysState> = {
   },
 };
 
-/** @param pairs - with distinct keys. @throws Rejection `DISTER_ERR_SHARE`. */
+/**
+ * Throws if writing these keys would exceed a share.
+ * @param pairs - keys and values; no key may occur twice.
+ * @throws Rejection `DISTER_ERR_SHARE`.
+ */
 function assertRoom(context: ApplyContext<KeysState>, pairs: readonly (readonly [string, string])[]): void {
   const { state, caller } = context;
   if (caller === undefined) return;

@@ -4,7 +4,7 @@ import { type Codec, constant, refine, text, uint } from "../codec/codec.ts";
 import { type Fields, optional, struct } from "../codec/composite.ts";
 import { KEY, NAME } from "../core/fields.ts";
 
-/** The optional fields of a key that its writer determines, and that a rewrite of the key can keep. */
+/** The optional fields of a key that the writer chooses, and that can be carried over when the key is written again. */
 export type GivenAttributes = Omit<PutOperation, "type" | "key" | "value" | "message">;
 
 /** All optional fields of a key. */
@@ -53,7 +53,7 @@ export function hasAttributes(attributes: KeyAttributes): boolean {
   return (lease ?? encoding ?? flags ?? lockIndex ?? owner ?? author ?? message ?? autoPurge) !== undefined;
 }
 
-/** Limits a value by its own bytes, not by those of its base64 text. @throws InvalidValue */
+/** Checks the size of a value. For a base64 value, the decoded bytes count. @throws InvalidValue */
 export function checkValueSize({ value, encoding }: Pick<PutOperation, "value" | "encoding">): void {
   const bytes = Buffer.byteLength(value, encoding);
   if (bytes <= LIMITS.valueBytesMax) return;

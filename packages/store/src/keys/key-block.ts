@@ -16,35 +16,47 @@ const MODIFY_INDEX_AT = 12;
 const VERSION_AT = 18;
 const HEAD_BYTES = 24;
 const NUMBER_BYTES = 6;
-/** VALUE LENGTH of a record whose value is large. */
+/** The marker in the VALUE LENGTH field for a large value, which is stored outside of the block. */
 const LARGE = 0xffff;
 
-/** A longer value is large: it is not in the bytes of its block, so that neither reads nor writes of other keys copy it. */
+/**
+ * Values longer than this are "large". They are stored outside of the block's buffer, so that reads and writes of other keys do
+ * not copy them.
+ */
 export const SMALL_VALUE_BYTES_MAX = 512;
 /** A block of this size fits into one page of the database. */
 const BLOCK_BYTES_MAX = 3_968;
 const CAPACITY_STEP = 512;
-/** Memory of a key besides its texts: head and attributes, and its block if deletions have left only a few keys in it. */
+/** Estimated memory overhead of a key: its head, its attributes, and its part of a block that deletions have left almost empty. */
 const KEY_BYTES = 250;
 const NO_ATTRIBUTES = new Uint8Array(0);
 
-/** What a key counts towards the share of its owner. Other attributes do not change it, so that every writer can replace a value. */
+/**
+ * Returns the bytes that a key counts toward its owner's share. Only the key, value, and message matter, so that replacing a
+ * value costs the same for every writer.
+ */
 export function keyBytes({ key, value, message }: Pick<KvRecord, "key" | "value" | "message">): number {
   const valueBytes = Buffer.byteLength(value);
   const bytes = valueBytes > SMALL_VALUE_BYTES_MAX ? textBytes(value) : valueBytes;
   return KEY_BYTES + Buffer.byteLength(key) + bytes + messageBytes(message);
 }
 
-/** Sorted records in one buffer, which has the same bytes in memory and in the database. */
+/**
+ * A run of key records, sorted by key and packed into one buffer. The same bytes are stored as one row of the database. Large
+ * values are kept beside the buffer.
+ */
 export class KeyBlock {
-  /** No key of this block is lower, and every key of the preceding blocks is. */
+  /** The lower bound of the block. All its keys are at or above this key, and all keys of earlier blocks are below it. */
   readonly from: string;
-  /** For the owner of the block: when it was last changed. */
+  /**
+   * The generation of the key table in which this block was last changed. The table uses it to copy shared blocks before a
+   * change.
+   */
   generation = 0;
   #bytes: Buffer;
-  /** Start of each record, and the end of the last. */
+  /** The byte offset of each record, followed by the end of the last record. */
   readonly #offsets: number[];
-  /** By position; undefined until the first large value. */
+  /** The large values, indexed by the position of their record; undefined until the block gets its first large value. */
   #largeValues: (string | undefined)[] | undefined;
 
   /** Takes ownership of the bytes. @throws BytesError if the last record is incomplete. */
@@ -71,7 +83,7 @@ export class KeyBlock {
     return this.byteLength > BLOCK_BYTES_MAX;
   }
 
-  /** Returns the position of a key; for a missing one, `~position` of the next key. */
+  /** Returns the position of a key. If the key is missing, returns `~position`, where `position` is the place to insert it. */
   find(key: string): number {
     let low = 0;
     let high = this.count;
@@ -177,7 +189,7 @@ export class KeyBlock {
 
   /** The position that divides the bytes of a full block most evenly. */
   get middle(): number {
-    // The first record can be more than half of the block.
+    // Return at least 1, because the first record alone can fill more than half of the block.
     return Math.max(
       1,
       this.#offsets.findLastIndex((offset) => offset <= this.byteLength / 2),
@@ -206,7 +218,7 @@ export class KeyBlock {
     const old = this.#bytes;
     const needed = this.byteLength + end - oldEnd;
     if (needed > old.length || (end < oldEnd && needed < old.length - 2 * CAPACITY_STEP)) {
-      // Not from the pool of Node.js, where one block would retain the memory of others.
+      // Avoid the buffer pool of Node.js, where one live block would keep the memory of other blocks from being freed.
       this.#bytes = Buffer.allocUnsafeSlow(Math.ceil(needed / CAPACITY_STEP) * CAPACITY_STEP);
       old.copy(this.#bytes, 0, 0, Math.min(end, oldEnd));
     }
@@ -214,7 +226,7 @@ export class KeyBlock {
     for (let next = position + 1; next < offsets.length; next++) offsets[next]! += end - oldEnd;
   }
 
-  /** Compares a key with that of a record, which is only decoded for keys that are not ASCII. */
+  /** Compares `key` with the key of the record at `position`. The stored key is decoded only if `key` is not ASCII. */
   #compare(key: string, position: number): number {
     const bytes = this.#bytes;
     const at = this.#offsets[position]!;
@@ -245,7 +257,7 @@ function lengthAt(bytes: Buffer, at: number): number {
   return (bytes[at]! << 8) | bytes[at + 1]!;
 }
 
-/** Bytes of the value in the record that starts at `at`. */
+/** Returns how many bytes the value of the record at offset `at` takes in the block; 0 for a large value. */
 function smallLengthOf(bytes: Buffer, at: number): number {
   const length = lengthAt(bytes, at + VALUE_LENGTH_AT);
   return length === LARGE ? 0 : length;

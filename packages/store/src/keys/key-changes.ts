@@ -12,7 +12,7 @@ export interface KeysState extends LedgerState {
   readonly keys: KeyTable;
   readonly versions: KeyVersions;
   readonly leasedKeys: Attachments;
-  /** The other parts of the state that contain values of keys, as far as a purge needs them. */
+  /** `history` and `requests` also contain values of keys. Only the members that a purge needs are declared here. */
   readonly history: { needsNewDatabase: boolean; purge(key: string, logId: LogId, exists: boolean): void };
   readonly requests: { eraseResults(key: string): void };
 }
@@ -20,9 +20,9 @@ export interface KeysState extends LedgerState {
 type Context = ApplyContext<KeysState>;
 
 /**
- * Writes a key with exactly the given attributes. Its author is the caller. Its owner is the first caller that wrote it since
- * it was created, so that a key from the time without tokens gets one too.
- * @param message - apart from the attributes, so that a record that is written again does not keep its own.
+ * Writes a key with exactly the given attributes. The caller becomes the key's author. An existing owner is kept; a key without
+ * an owner, such as one written before the cluster had tokens, gets the caller as its owner.
+ * @param message - passed separately from the attributes, so that writing an existing record again does not keep its old message.
  */
 export function putKey(
   context: Context,
@@ -55,7 +55,10 @@ export function putKey(
 /** The fields of a key on which shares and leases depend. */
 export type PlannedKey = Pick<KvRecord, "key" | "value" | "lease" | "owner" | "message">;
 
-/** Adds the replacement of a key to a demand; undefined stands for a missing key. */
+/**
+ * Adds to `demand` the change in bytes when `next` replaces `previous`. Either is undefined if the key does not exist at that
+ * point.
+ */
 export function demandKey(demand: Demand, previous: PlannedKey | undefined, next: PlannedKey | undefined): void {
   if (previous !== undefined) demand.add(previous.owner, "bytes", -keyBytes(previous));
   if (next !== undefined) demand.add(next.owner, "bytes", keyBytes(next));
@@ -92,7 +95,7 @@ export function purgeKey({ state }: Context, key: string): number {
   return state.versions.removeAll(key);
 }
 
-/** Turns a record into an earlier version. */
+/** Moves a record that is being replaced or deleted to the key's earlier versions, and detaches it from its lease. */
 function retire({ state, wallMs }: Context, record: KvRecord): void {
   state.ledger.add(record.owner, "bytes", -keyBytes(record));
   state.versions.add(record, state.applied.index, wallMs, stateVersionOf(state.membership));

@@ -3,18 +3,20 @@ import { BytesError } from "../codec/bytes.ts";
 import { bytesIn, type ReadRows, type RowChange } from "../core/table.ts";
 import { KeyBlock } from "./key-block.ts";
 
-// In the database, keys are whole blocks and their large values: docs/formats/database.md.
+// The database stores keys as whole blocks, and their large values in a second table. See docs/formats/database.md.
 export const BLOCK_TABLE = "key_block";
 export const LARGE_VALUE_TABLE = "large_value";
 
-/** A block without its large values, which can be a hundred megabytes. */
+/**
+ * A block as it is read from the database. Its large values are read separately, because they can add up to a hundred megabytes.
+ */
 export interface SavedBlock {
   readonly block: KeyBlock;
-  /** Must be called for each of them, in order. */
+  /** Reads the next large value. It must be called once for each large value of the block, in order. */
   readonly readLargeValue: (key: string) => string;
 }
 
-/** @param blocks - an empty one is deleted. @param largeValues - null: deleted. */
+/** Returns the row changes that save changed blocks and large values. An empty block or a null value deletes its row. */
 export function* blockChanges(
   blocks: ReadonlyMap<string, KeyBlock>,
   largeValues: ReadonlyMap<string, string | null>,
@@ -53,8 +55,8 @@ export function* blockRows(blocks: readonly KeyBlock[]): Generator<RowChange> {
 }
 
 /**
- * As `Table.checksums`. The checksums continue from block to block, because the division into blocks differs between
- * members; the zeros before the result let the caller pause.
+ * Implements `Table.checksums` for keys. One running checksum covers all blocks, because members divide the same keys into
+ * different blocks. The zeros that are yielded before the result only let the caller pause.
  */
 export function* blockChecksums(blocks: readonly KeyBlock[]): Generator<number> {
   let [ofRecords, ofLargeValues] = [0, 0];

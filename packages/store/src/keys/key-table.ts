@@ -8,19 +8,24 @@ import { KeyView } from "./key-view.ts";
 import { Listings } from "./listings.ts";
 
 /**
- * All keys, sorted by their UTF-8 bytes. They are in blocks outside of the heap, which the garbage collector does not visit,
- * and which a checkpoint writes and a restart reads without decoding them. The first block starts at the empty key, and is
- * the only one that can be empty.
+ * Stores all keys, sorted by their UTF-8 bytes, in blocks outside of the JavaScript heap. The garbage collector does not visit
+ * the blocks, and checkpoints and restarts copy them without decoding them.
+ *
+ * The first block starts at the empty key, and is the only block that can be empty. A block that a reader may hold is never
+ * modified: it is copied first.
  */
 export class KeyTable extends KeyView {
   readonly #listings = new Listings();
-  /** Rows that the database lacks; an empty block or null: deleted. */
+  /** The blocks that changed since the last checkpoint, by their lower bound. An empty block means that its row is deleted. */
   #changedBlocks = new Map<string, KeyBlock>();
+  /** The large values that changed since the last checkpoint, by key. Null means that the value is deleted. */
   #changedValues = new Map<string, string | null>();
-  /** Increases whenever blocks are passed to a reader. Those of earlier generations are copied before a change. */
+  /** Increases whenever blocks are handed to a reader. A block of an earlier generation is copied before it is changed. */
   #generation = 1;
   #size = 0;
-  /** Key of the last write if it was new; otherwise empty. */
+  /**
+   * The key of the last write, if that write created the key; otherwise empty. It is used to detect keys that are added in order.
+   */
   #added = "";
 
   constructor() {
@@ -47,7 +52,7 @@ export class KeyTable extends KeyView {
   /** Divides a full block after a write at this position. */
   #divide(at: number, position: number): void {
     const block = this.blocks[at]!;
-    // Keys that are added in order fill their blocks.
+    // If keys are being added in order, split at the new key instead of in the middle, so that the lower block stays full.
     const isInOrder = position > block.middle && block.key(position - 1) === this.#added;
     const cut = isInOrder ? position : block.middle;
     const upper = block.slice(cut, block.count, isInOrder);
@@ -68,7 +73,7 @@ export class KeyTable extends KeyView {
     this.bounds.splice(at, 1);
   }
 
-  /** Returns what a database lacks that has the changes of all earlier calls. Later changes do not affect the result. */
+  /** Returns the rows that changed since the previous call, for the next checkpoint. Later changes do not affect the result. */
   takeChanges(): Generator<RowChange> {
     const changes = blockChanges(this.#changedBlocks, this.#changedValues);
     this.#changedBlocks = new Map();
@@ -84,7 +89,10 @@ export class KeyTable extends KeyView {
     return new KeyView(this.blocks.slice(start, end), this.bounds.slice(start, end));
   }
 
-  /** As {@link frozen}, for readers outside of the store, see {@link Listings}. */
+  /**
+   * Like {@link frozen}, but for readers outside of the store. The view expires if too much changes meanwhile; see
+   * {@link Listings}.
+   */
   listing(range: KeyRange): Pick<KeyView, "kvPage"> {
     const generation = this.#generation;
     return this.#listings.add(this.frozen(range), generation);

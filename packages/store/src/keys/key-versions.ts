@@ -9,27 +9,28 @@ export interface SavedVersion extends Pick<KeyVersion, "untilIndex" | "untilMs">
 
 interface Version extends SavedVersion {
   readonly bytes: number;
-  /** Its neighbors among the versions of its owner. */
+  /** Links to the previous and the next version in the list of all versions of the same owner. */
   older: Version | undefined;
   newer: Version | undefined;
 }
 
-/** The versions of one owner. */
+/** All versions of one owner, as a linked list from the oldest to the newest. */
 interface Chain {
   oldest: Version | undefined;
   newest: Version | undefined;
-  /** Those whose keys do not exist, in no defined order, and their size. */
+  /** The versions whose keys are deleted, in no defined order. `deletedBytes` is their total size. */
   readonly deleted: Set<Version>;
   deletedBytes: number;
 }
 
 const LIMITED = ["versions", "versionBytes"] as const;
-/** While deleted keys have more than this part of the versions of an owner, they displace only each other. */
+/** If more than this fraction of an owner's versions belongs to deleted keys, versions of deleted keys are evicted first. */
 const DELETED_PART = 1 / 4;
 
 /**
- * The newest earlier versions of the keys. A key that is written often displaces its own versions first, so that those of
- * configuration remain, and then those of its owner.
+ * Stores the recent earlier versions of all keys, with a limit per key and a limit per owner. A key that is written often first
+ * evicts its own old versions, so that the versions of rarely changed keys, such as configuration, survive. Beyond that, the
+ * owner's oldest versions are evicted.
  */
 export class KeyVersions {
   readonly #byKey = new RowMap<string, readonly Version[]>();
@@ -79,8 +80,9 @@ export class KeyVersions {
   }
 
   /**
-   * Removes all versions of an owner that its oldest entry replaced, because a restart loses their order.
-   * @returns their number.
+   * Removes an owner's oldest version, together with all its other versions that the same log entry replaced. They go together
+   * because a restart loses the order among them.
+   * @returns the number of removed versions.
    */
   removeOldest(owner: Owner): number {
     const chain = this.#byOwner.get(owner);
@@ -103,7 +105,7 @@ export class KeyVersions {
     this.#byKey.set(versions[0]!.record.key, versions.map(newVersion));
   }
 
-  /** Completes a saved state. */
+  /** Builds the owners' lists after all saved versions were added with `restore`. */
   restored(isDeleted: (key: string) => boolean): void {
     const all = this.#byKey.frozen().flat();
     for (const version of all.sort((a, b) => a.untilIndex - b.untilIndex)) {
@@ -113,8 +115,9 @@ export class KeyVersions {
   }
 
   /**
-   * Removes the versions of the largest deletions of an owner, at least half of them all, so that it is rarely needed.
-   * @returns false, and removes nothing, if deleted keys are within their part.
+   * Removes at least half of an owner's versions of deleted keys, starting with the log entries that deleted the most. Removing
+   * so many at once makes this work rare.
+   * @returns false, and removes nothing, if these versions do not exceed `DELETED_PART`.
    */
   #halveDeleted(owner: Owner, resource: (typeof LIMITED)[number]): boolean {
     const chain = this.#byOwner.get(owner)!;
@@ -173,7 +176,7 @@ export class KeyVersions {
     if (newer === undefined) chain.newest = older;
     else newer.older = older;
     if (chain.oldest === undefined) this.#byOwner.delete(owner);
-    // A checkpoint can still hold this version, and must not retain all later ones through it.
+    // Clear the links, because a checkpoint may still hold this version, and would keep all linked versions in memory.
     version.older = undefined;
     version.newer = undefined;
     this.#ledger.add(owner, "versions", -1);

@@ -6,11 +6,14 @@ import { type KeyRange, rangeOf } from "./key-range.ts";
 
 /** Reads keys from consecutive blocks. */
 export class KeyView implements Pick<StateReader, "kvPage"> {
-  /** In order; at least one. */
+  /** The blocks, sorted by key. There is always at least one. */
   readonly blocks: KeyBlock[];
-  /** `from` of each block, so that a search does not visit the blocks. */
+  /** The lower bound (`from`) of each block, copied here so that a search need not touch the blocks. */
   protected readonly bounds: string[];
-  /** Result of the last search: a put reads its key first, and large writes are often sorted. */
+  /**
+   * The index of the block that the last search found. It is tried first, because a put reads its key before writing, and large
+   * writes are often sorted.
+   */
   #recent = 0;
 
   constructor(blocks: KeyBlock[], bounds: string[]) {
@@ -39,7 +42,7 @@ export class KeyView implements Pick<StateReader, "kvPage"> {
     return keys;
   }
 
-  /** Counts the keys of a range, but only until there are more than `enough`. */
+  /** Counts the keys in a range. Stops early, and returns `enough + 1`, if there are more than `enough`. */
   count(range: KeyRange, enough: number): number {
     let count = 0;
     for (const { start, end } of this.#parts(range)) {

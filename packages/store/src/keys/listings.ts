@@ -2,7 +2,12 @@ import { DisterError, LIMITS, type StateReader } from "@dister/types";
 
 type Listing = Pick<StateReader, "kvPage">;
 
-/** Limits the memory of frozen keys whose readers are slow or never finish. */
+/**
+ * Limits the memory that listings (frozen views of the keys) hold when their readers are slow or never finish.
+ *
+ * A listing starts in `#newer`. Each time `LIMITS.listingReplacedBytesMax` bytes of keys have been replaced, the listings in
+ * `#older` are dropped, and `#newer` becomes `#older`. Reading a dropped listing throws `DISTER_ERR_BUSY`.
+ */
 export class Listings {
   #newer = new WeakMap<Listing, Listing>();
   #older = new WeakMap<Listing, Listing>();
@@ -10,8 +15,9 @@ export class Listings {
   #newestGeneration = 0;
 
   /**
-   * Returns a handle that refers to the keys only through this object, which can therefore release them.
-   * @param generation - of their newest blocks.
+   * Registers a listing, and returns a handle for reading it. The handle does not reference the keys directly, so they can be
+   * released.
+   * @param generation - the generation of the newest blocks in the listing.
    */
   add(keys: Listing, generation: number): Listing {
     this.#newestGeneration = Math.max(this.#newestGeneration, generation);
@@ -21,8 +27,8 @@ export class Listings {
   }
 
   /**
-   * Counts bytes that the state does not need any more, but a listing may.
-   * @param generation - of a block; no listing has one that is newer than all listings.
+   * Counts bytes that the state has replaced, but that a listing may still hold.
+   * @param generation - the generation of the replaced block. A block that is newer than all listings does not count.
    */
   replaced(bytes: number, generation = 0): void {
     if (generation > this.#newestGeneration) return;

@@ -13,7 +13,10 @@ import { rangeOf } from "./key-range.ts";
 import { BLOCK_TABLE, blockChecksums, blockRows, LARGE_VALUE_TABLE, savedBlocks } from "./key-rows.ts";
 import type { SavedVersion } from "./key-versions.ts";
 
-/** The only table whose rows in the database are not those of a snapshot: it saves whole blocks. */
+/**
+ * The table of the keys. Unlike other tables, it has different rows in the two formats: a snapshot has one row per key, and the
+ * database has one row per block of keys.
+ */
 export const KEY_TABLE: Table<KeysState & LeaseIds, KvRecord> = {
   name: "kv",
   tag: 2,
@@ -45,7 +48,7 @@ export const KEY_TABLE: Table<KeysState & LeaseIds, KvRecord> = {
 
 const VERSION = struct<SavedVersion>({ record: KV_RECORD, untilIndex: uint(), untilMs: uint() });
 
-/** A row has the earlier versions of one key, oldest first. */
+/** The table of earlier versions. Each row contains the versions of one key, oldest first. */
 export const VERSION_TABLE: Table<KeysState, readonly SavedVersion[]> = defineTable({
   name: "version",
   tag: 8,

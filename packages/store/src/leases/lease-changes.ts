@@ -13,17 +13,17 @@ import type { Locks } from "./locks.ts";
 export interface LeasesState extends KeysState, ServicesState {
   readonly leases: RowMap<LeaseId, Lease>;
   readonly locks: Locks;
-  /** The leases that can have become unused during the current command. */
+  /** The leases that may have become unused during the current command. `endUnusedLeases` checks them afterward. */
   readonly vacatedLeases: Set<LeaseId>;
 }
 
 type Context = ApplyContext<LeasesState>;
 
-/** Memory of a lease, and of each instance on which it depends, besides their names. */
+/** Estimated memory of a lease, and of each instance on which it depends. Their names are counted separately. */
 const LEASE_BYTES = 400;
 const DEPENDENCY_BYTES = 150;
 
-/** Adds or removes what a lease counts towards the share of its owner. */
+/** Adds a lease to its owner's usage (`sign` 1), or subtracts it (`sign` -1). */
 export function countLease(tally: Tally, { owner, name = "", instances = [] }: Omit<Lease, "id">, sign: 1 | -1): void {
   let bytes = LEASE_BYTES + textBytes(name);
   for (const { service, id, check = "" } of instances) bytes += DEPENDENCY_BYTES + textBytes(service + id + check);
@@ -41,14 +41,14 @@ export function addLease({ state, events, caller }: Context, options: Omit<Lease
   events.push({ type: "lease", logId: id, id, lease });
 }
 
-/** Gives each lease with a TTL a deadline, unless it has one. @returns their number. */
+/** Sets a deadline for each lease that has a TTL but no deadline yet. @returns the number of these leases. */
 export function startLeaseTimers({ state }: Context): number {
   const renewed = [...state.leases.values()].filter(({ ttlMs, endsAtMs }) => ttlMs > 0 && endsAtMs === undefined);
   for (const lease of renewed) state.leases.set(lease.id, withDeadline(lease, state.logTimeMs));
   return renewed.length;
 }
 
-/** @returns the number of leases that had a deadline. */
+/** Renews leases by removing their deadlines. @returns the number of leases that had a deadline. */
 export function renewLeases({ state }: Context, ids: readonly LeaseId[]): number {
   const leases = [...new Set(ids)]
     .flatMap((id) => state.leases.get(id) ?? [])
@@ -61,7 +61,10 @@ function withDeadline(lease: Lease, logTimeMs: number): Lease {
   return lease.ttlMs === 0 ? lease : { ...lease, endsAtMs: logTimeMs + lease.ttlMs };
 }
 
-/** Ends distinct leases with their keys, claims, and instances. The machine of an agent's lease is then away. */
+/**
+ * Ends leases, together with their keys, lock claims, and instances. If a lease belongs to an agent, the agent's machine is
+ * marked as away. No lease may be listed twice.
+ */
 export function endLeases(context: Context, leases: readonly Lease[], isExpiry: boolean): void {
   const { state, events } = context;
   for (const lease of leases) releaseKeysAndLocks(context, lease, isExpiry);
@@ -114,7 +117,7 @@ export function endUnusedLeases(context: Context): void {
   vacatedLeases.clear();
 }
 
-/** @param lock - null if nothing is left of it. */
+/** Emits the event for a changed lock. @param lock - null if the lock no longer exists. */
 export function lockChanged({ state, events }: Context, name: string, lock: Lock | null): void {
   events.push({ type: "lock", logId: state.appliedLogId, name, lock });
 }

@@ -17,10 +17,10 @@ import type { StateHead } from "../core/state-head.ts";
 /** Log id and log time of the entry that changes a lock. */
 type Timestamp = Pick<StateHead, "appliedLogId" | "logTimeMs">;
 
-/** Memory of a claim and of its lock, besides their texts. */
+/** Estimated memory of a claim together with its lock. The name and the value are counted separately. */
 const CLAIM_BYTES = 500;
 
-/** Adds or removes what a claim counts towards the share of the owner of its lease. */
+/** Adds a claim to the usage of its lease's owner (`sign` 1), or subtracts it (`sign` -1). */
 export function countClaim(
   tally: Tally,
   owner: Owner,
@@ -31,10 +31,15 @@ export function countClaim(
   tally.add(owner, "bytes", sign * (CLAIM_BYTES + textBytes(name) + textBytes(value)));
 }
 
-/** All locks that are held, claimed, or delayed. */
+/**
+ * Stores all locks. A lock has a queue of claims, at most one per lease, in the order in which they were made. Only the first
+ * claim can hold the lock, and it then has a fencing token above 0. During a delay, the lock is not granted to a new holder. A
+ * lock without claims and without a delay is removed.
+ */
 export class Locks {
   readonly #byName = new SortedMap<Lock>();
   readonly #ofLease: Attachments;
+  /** The names of the locks that have a delay. */
   readonly #delayed = new Set<string>();
   readonly #ledger: Tally;
   readonly #leases: { get(id: LeaseId): Lease | undefined };
@@ -77,7 +82,7 @@ export class Locks {
     return [...this.#delayed].filter((name) => this.#byName.get(name)!.delayOwner === owner);
   }
 
-  /** @throws Rejection `DISTER_ERR_BUSY` for another claim beyond the limit of a lock. */
+  /** @throws Rejection `DISTER_ERR_BUSY` if the lock already has the maximum number of claims. */
   assertRoom(name: string): void {
     const isFull = (this.get(name)?.claims.length ?? 0) >= LIMITS.claimsPerLockMax;
     if (isFull) throw busy(`the number of claims for lock '${name}'`, LIMITS.claimsPerLockMax);
@@ -104,9 +109,9 @@ export class Locks {
   }
 
   /**
-   * Removes the claim of a lease, and grants the lock to the next one unless it is delayed.
-   * @param isForced - by an expiry or an operator: starts the delay if the lease held the lock.
-   * @returns the lock, null if nothing is left of it; undefined without such a claim.
+   * Removes the claim of a lease, and grants the lock to the next claim unless the lock is delayed.
+   * @param isForced - true if an expiry or an operator removes the claim. If the claim held the lock, its delay then starts.
+   * @returns the changed lock; null if the lock no longer exists; undefined if the lease had no claim.
    */
   release(name: string, lease: LeaseId, now: Timestamp, isForced = false): Lock | null | undefined {
     const lock = this.get(name);
@@ -119,7 +124,7 @@ export class Locks {
     return this.#put(granted(isDelayed ? delayed(rest, now.logTimeMs + claim.delayMs, owner) : rest, now));
   }
 
-  /** Grants a lock to no further claim before a log time; a holder keeps it. */
+  /** Keeps a lock from being granted to a new holder before the log time `untilMs`. A current holder keeps the lock. */
   delay(name: string, untilMs: number, owner: Owner): Lock {
     const lock = this.get(name) ?? { name, claims: [], delayedUntilMs: 0 };
     return this.#put(untilMs > lock.delayedUntilMs ? delayed(lock, untilMs, owner) : lock)!;
@@ -130,7 +135,7 @@ export class Locks {
     return this.#put(granted({ ...this.get(name)!, delayedUntilMs: 0 }, now));
   }
 
-  /** Gives every holder another fencing token. */
+  /** Replaces the fencing token of every lock holder with `token`. */
   replaceTokens(token: LogId): void {
     for (const lock of this.values()) {
       this.#put({ ...lock, claims: lock.claims.map((claim) => (claim.token > 0 ? { ...claim, token } : claim)) });
@@ -145,7 +150,7 @@ export class Locks {
 
   #put(lock: Lock): Lock | null {
     const { name, claims, delayedUntilMs } = lock;
-    // A delay outlives its lease, and would otherwise count towards no share.
+    // A delay counts as a claim of its owner. It outlives its lease, and would otherwise count toward nobody's share.
     if (this.#delayed.has(name)) countClaim(this.#ledger, this.get(name)!.delayOwner, { name, value: "" }, -1);
     if (delayedUntilMs > 0) countClaim(this.#ledger, lock.delayOwner, { name, value: "" }, 1);
     if (delayedUntilMs > 0) this.#delayed.add(name);

@@ -13,11 +13,11 @@ import { assertLeaseRestored, INSTANCE_ID, INSTANCE_NAME, KEY, NAME } from "../c
 import { defineTable, type Table } from "../core/table.ts";
 import { countLease, type LeasesState } from "./lease-changes.ts";
 
-/** The name of a lease and those of its instances together. */
+/** Maximum total bytes of a lease's name and the names of the instances on which the lease depends. */
 export const LEASE_BYTES_MAX: number = 16 * 1024;
 
 export const LEASE_OPTIONS: Fields<Omit<LeaseOptions, "agent" | "needsAgent">> = {
-  // A session of Consul lasts twice its TTL.
+  // The limit is doubled because a Consul session lasts twice its TTL.
   ttlMs: uint(2 * LIMITS.leaseTtlMsMax),
   name: optional(text(0, LEASE_BYTES_MAX)),
   keepsKeys: optional(constant(true)),
@@ -34,7 +34,7 @@ export const AGENT_OPTIONS: Fields<Pick<LeaseOptions, "agent" | "needsAgent">> =
   needsAgent: optional(constant(true)),
 };
 
-/** What the claimant of a lock determines. */
+/** The fields of a claim that are chosen by the caller who asks for the lock. */
 export const CLAIM_OPTIONS: Fields<Omit<LockClaim, "token">> = {
   lease: uint(),
   value: text(0, LIMITS.lockValueBytesMax),
@@ -67,7 +67,8 @@ export const LOCK_TABLE: Table<LeasesState, Lock> = defineTable({
   tag: 7,
   codec: struct<Lock>({
     name: KEY,
-    // The limit of claims is checked before a transaction, which can then add one for each of its operations.
+    // Allow more than the limit of claims: it is checked before a transaction, and each operation of the transaction can then add
+    // a claim.
     claims: list(
       struct<LockClaim>({ ...CLAIM_OPTIONS, token: uint() }),
       LIMITS.claimsPerLockMax + LIMITS.keysPerWriteMax,

@@ -34,7 +34,7 @@ export const MACHINE_COMMANDS: CommandDefinitions<MachineCommand["type"], Leases
       ...{ isMember: flag, isCopy: flag, knownAddress: optional(ADDRESS) },
       ...{ leaseMs: uint(LIMITS.leaseTtlMsMax), keepsAddress: flag },
     }),
-    // An agent must be able to return to a cluster whose memory is full.
+    // A join is allowed even when the cluster's memory is full, because an agent must always be able to return.
     grows: "nothing",
     apply: join,
   },
@@ -93,7 +93,7 @@ function join(command: Join, context: Context): number {
   const machine = {
     ...{ ...kept, name, address, agent, place, ...(caller && { owner: caller }) },
     ...(command.keepsAddress && formerAddress && { formerAddress }),
-    // A member gets its aliases when it is drained.
+    // A member keeps its stored aliases, which are set by the command that drains it.
     aliases: isMember ? kept.aliases : command.aliases,
     lease: keepsLease ? oldLease.id : state.appliedLogId,
   };
@@ -101,7 +101,7 @@ function join(command: Join, context: Context): number {
   if (!keepsLease) countLease(demand, lease, 1);
   demand.assertRoom(context);
 
-  // The move comes first, because it can be rejected.
+  // Move the instances before any other change, because the move can be rejected.
   if (old?.agent === agent) moveInstances(context, command, formerAddress ?? address);
   else if (old?.agent !== undefined) deleteInstances(context, state.services.ofAgent(old.agent));
   if (!keepsLease) addLease(context, lease);
@@ -111,7 +111,7 @@ function join(command: Join, context: Context): number {
   return 1;
 }
 
-/** Gives the new address of a machine to the instances of its agent that have the old one. */
+/** Updates the instances of an agent that still use the machine's old address (`from`) to its new address. */
 function moveInstances(context: Context, { agent, address, keepsAddress }: Join, from: string): void {
   if (address === from) return;
   const { services } = context.state;
@@ -138,7 +138,7 @@ function set({ name, address, meta }: Omit<MachineSetCommand, "type">, context: 
   const old = state.machines.get(name);
   const base = old ?? { ...NEW_MACHINE, name, ...(caller && { owner: caller }) };
   const machine = { ...base, meta, address: old?.agent === undefined ? address : old.address };
-  // A client node receives all machines in one reply, so together they have the limit of one service.
+  // All machines together are limited to the size of one service, because a client node receives them in a single reply.
   const addedBytes = machineBytes(machine) - (old === undefined ? 0 : machineBytes(old));
   const [bytes, allowed] = [state.machines.bytes + addedBytes, LIMITS.serviceBytesMax];
   if (addedBytes > 0 && bytes > allowed)

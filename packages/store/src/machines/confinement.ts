@@ -1,4 +1,5 @@
-// Limits the token of a node to its own machine and instances, whatever rules it has. Every API writes through these commands.
+// Restricts a node's token to changing that node's own machine and instances, whatever the token's rules allow. The check is made
+// on commands, so it covers every API.
 
 import { isDeepStrictEqual } from "node:util";
 import { CATALOG_META, isOfAgent, NODE_CHECKS_SERVICE, nodeInstanceId, nodeOfToken } from "@dister/model";
@@ -37,7 +38,7 @@ function foreignTargets(state: State, node: string, command: Command): string[] 
     const staysOwn = given === undefined || (isOfAgent(given, machine) && namesOnly(node, service, given));
     return wasOwn && staysOwn ? [] : [`the instance ${id} of ${service}`];
   };
-  // A service belongs to the node that has created it, until it has an instance elsewhere.
+  // A node owns a service that it has created, as long as all instances of the service run on that node.
   const wholeService = (name: string): string[] => {
     const stored = state.services.get(name);
     const isOwn =
@@ -69,7 +70,10 @@ function foreignTargets(state: State, node: string, command: Command): string[] 
   }
 }
 
-/** False if an instance would appear on another node of Consul's catalog, or take an id that another agent will need. */
+/**
+ * Returns true if an instance refers to no other node. It must not appear under another node in Consul's catalog, or take an id
+ * that another agent will need.
+ */
 function namesOnly(node: string, service: string, { id, meta }: InstanceConfig): boolean {
   if (service === NODE_CHECKS_SERVICE && id !== nodeInstanceId(node)) return false;
   return [meta?.[CATALOG_META.node] ?? node, ...id.split("@").slice(1)].every((name) => name.toLowerCase() === node);
@@ -77,7 +81,7 @@ function namesOnly(node: string, service: string, { id, meta }: InstanceConfig):
 
 function changesSettings(state: State, { name, node: _instances, type, ...settings }: ServiceConfig): boolean {
   const stored = state.services.get(name)?.record;
-  // The first type of a service affects no instance that exists.
+  // Setting the type of a service that had none does not count as a change, because it affects no existing instance.
   if (type !== undefined && type !== (stored?.type ?? type)) return true;
   return Object.entries(settings).some(
     ([key, value]) => !isDeepStrictEqual(value, stored?.[key as keyof typeof settings]),

@@ -5,7 +5,7 @@ import { assertLeaseRestored, NAME } from "../core/fields.ts";
 import { defineTable, type Table } from "../core/table.ts";
 import type { ServicesState } from "../services/services.ts";
 
-// The API limits these texts in characters, of which each has at most three bytes.
+// The API limits these strings in characters, and each character takes at most three bytes.
 export const ADDRESS: Codec<string> = text(0, 3 * 255);
 export const REASON: Codec<string> = text(0, 3 * LIMITS.reportOutputCharsMax);
 export const META: Codec<Machine["meta"]> = convert(list(pair(text(1, 3 * 128), text(0, 3 * 1_024)), 1_024), {

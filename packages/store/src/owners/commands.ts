@@ -12,12 +12,17 @@ import { deleteInstances, deleteServices } from "../services/apply-services.ts";
 type OwnersState = LeasesState & { readonly requests: RequestIds };
 type Context = ApplyContext<OwnersState>;
 
-/** Records that one command removes, unless a single lease, entry, or second has more. */
+/**
+ * How many records one `ownerEnd` command removes. It removes more only if they must go together, such as the keys of one lease.
+ */
 const STEP_RECORDS = 1_000;
-/** Fewer, because each machine takes its instances with it. */
+/** How many machines one command removes. The number is low, because each machine's instances are removed with it. */
 const STEP_MACHINES = 20;
 
-/** Each removes some records of an owner, and returns 0 if none was left. Later steps remove what earlier ones leave behind. */
+/**
+ * The steps that remove an owner's records. Each step removes one batch, and returns 0 if it found nothing. The order matters,
+ * because a step can leave records behind that a later step removes.
+ */
 const STEPS = [
   endSomeLeases,
   endSomeDelays,
@@ -78,7 +83,7 @@ function deleteSomeMachines(context: Context, owner: string): number {
   return own.slice(0, STEP_MACHINES).reduce((count, machine) => count + deleteMachine(context, machine), 0);
 }
 
-/** A service remains while it has instances of others. */
+/** Deletes a batch of the owner's empty services. A service stays while it contains instances of other owners. */
 function deleteSomeServices(context: Context, owner: string): number {
   const empty = context.state.services
     .values()
@@ -95,7 +100,10 @@ function forgetSomeVersions({ state }: Context, owner: string): number {
   return count;
 }
 
-/** The last ones do not count, because a caller that ends its own name adds one with each command. */
+/**
+ * Forgets a batch of the owner's request ids. Returns 0 once none are left, even if it removed some: an owner that ends itself
+ * adds a request id with each command, and would otherwise never finish.
+ */
 function forgetSomeRequests({ state }: Context, owner: string): number {
   let count = 0;
   while (state.ledger.used(owner).requestBytes > 0) {

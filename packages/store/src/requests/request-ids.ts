@@ -4,16 +4,19 @@ import { busy, Rejection } from "../core/command.ts";
 import { contentBytes, type Ledger, type Owner, textBytes } from "../core/ledger.ts";
 import { RowMap, type Rows } from "../core/row-map.ts";
 
-/** The retained outcomes of a session. A request id without a number has the number 0 in a session of its own. */
+/**
+ * The stored outcomes of one client session, whose requests are numbered. A request id without a number is stored as number 0 in
+ * a session of its own.
+ */
 export interface Session {
   readonly id: string;
-  /** Name of the token of its requests, whose id is a part of `id`; absent without one. */
+  /** Name of the token that sent the requests; absent if there was no token. The token's id is a part of `id`. */
   readonly owner?: string | undefined;
   /** Log time of its last command. */
   readonly timeMs: number;
   /** Requests with lower numbers are finished, and their outcomes are not retained. */
   readonly openFrom: number;
-  /** By number, in log order. */
+  /** The outcomes by request number, in log order. */
   readonly outcomes: ReadonlyMap<number, CommandOutcome>;
 }
 
@@ -21,39 +24,46 @@ interface MutableSession extends Session {
   timeMs: number;
   openFrom: number;
   readonly outcomes: Map<number, CommandOutcome>;
-  /** What its outcomes count towards the share of its owner. */
+  /** The bytes that the session's outcomes count toward its owner's share. */
   outcomeBytes: number;
-  /** When it was created or copied, see `RequestIds.#generation`. */
+  /** The generation in which this object was created or copied; see `RequestIds.#generation`. */
   readonly generation: number;
 }
 
-/** Sessions expire together with all others of the same second. */
+/** Sessions are grouped by the second of their last command, and each group expires together. */
 const SECOND_MS = 1_000;
-/** Rejections that are not stored in the state, but retained by this node. */
+/** How many refusals a node remembers locally. Refusals are not stored in the replicated state. */
 const UNSTORED_MAX = 1_000;
-/** Memory of a session, of an outcome, and of a record or an error in it, besides their texts. */
+/** Estimated memory of a session, of an outcome, and of a record or an error in an outcome. Strings are counted separately. */
 const SESSION_BYTES = 300;
 const OUTCOME_BYTES = 80;
 const RECORD_BYTES = 200;
-/** Sessions are forgotten early only this far above a share, so that the refusal of new ids protects the retained ones. */
+/**
+ * Sessions are evicted early only when their owner uses this multiple of its share. Below that, new request ids are refused
+ * instead, which protects the stored outcomes.
+ */
 const EVICTION_FACTOR = 1.2;
-/** The end of the reserve above a share, and above the total, which is for commands that delete and release. */
+/** Commands that delete or release are accepted up to this multiple of a share, and of the total for all owners. */
 const RESERVE_FACTOR = 1.4;
 const ERASED = { code: "DISTER_ERR_ERASED", message: new Rejection("DISTER_ERR_ERASED").message, details: {} } as const;
 const NEW_SESSION: Pick<Session, "openFrom" | "outcomes"> = { openFrom: 1, outcomes: new Map() };
 
 /**
- * The outcomes that repeated requests get. A session expires when `LIMITS.requestIdRetentionMs` and up to a second have
- * passed since its last command, depending only on log time, or earlier if its owner has too many.
+ * Stores the outcomes of recent requests, so that a retried request gets its first outcome and is not applied again.
+ *
+ * Outcomes are grouped into sessions. An outcome is dropped when its client confirms it. A session expires
+ * `LIMITS.requestIdRetentionMs` (plus up to a second) of log time after its last command, or earlier if its owner has too many
+ * sessions. A session that a reader may hold is never modified: it is copied first.
  */
 export class RequestIds implements Rows<Session> {
   readonly #sessions = new RowMap<string, MutableSession>();
-  /** Increases whenever sessions are passed to a reader. Those of earlier generations are copied before a change. */
+  /** Increases whenever sessions are handed to a reader. A session of an earlier generation is copied before it is changed. */
   #generation = 0;
   /** The sessions of each owner by the second of their last command. */
   readonly #byOwner = new Map<Owner, Map<number, Set<MutableSession>>>();
+  /** The current log time, in whole seconds. */
   #second = 0;
-  /** The newest refusals. They are no part of the state, because refused requests are not remembered. */
+  /** The most recent refusals, by request id. They are local to this node, because the state does not record refused requests. */
   readonly #refusals = new Map<string, CommandOutcome>();
   /** For each key, the outcomes that contain a record of it. A purge would take too long to search all sessions. */
   readonly #byKey = new Map<string, Map<CommandOutcome, Pick<RequestIdParts, "session" | "number">>>();
@@ -82,7 +92,7 @@ export class RequestIds implements Rows<Session> {
     return this.#sessions.get(session)?.outcomes.get(number);
   }
 
-  /** Returns the last refusal of a request by this node, if it is one of the newest. */
+  /** Returns the outcome with which a request was last refused, if this node still remembers it. */
   refusal(requestId: string): CommandOutcome | undefined {
     return this.#refusals.size === 0 ? undefined : this.#refusals.get(requestId);
   }
@@ -111,8 +121,9 @@ export class RequestIds implements Rows<Session> {
   }
 
   /**
-   * Forgets the oldest sessions of an owner far above its share, except for those whose requests can still be retried.
-   * If these are too many, it rejects the new request. A share below the default does not limit them.
+   * Evicts the oldest sessions of an owner that is far above its share, except for recent sessions, whose requests may still be
+   * retried. If the recent sessions alone are too large, it rejects the new request. For that decision, a share below the default
+   * counts as the default.
    * @throws Rejection `DISTER_ERR_SHARE`, `DISTER_ERR_BUSY`.
    */
   makeRoom(owner: Owner, canUseReserve: boolean): void {
@@ -120,7 +131,7 @@ export class RequestIds implements Rows<Session> {
     const isAbove = (bytes: number): boolean => this.#ledger.used(owner).requestBytes > bytes;
     const recentFrom = this.#second - LIMITS.requestIdRetentionMsMin / SECOND_MS;
     while (isAbove(EVICTION_FACTOR * share) && this.#oldestSecond(owner) < recentFrom) this.removeOldest(owner);
-    // The cluster itself is no owner, and must be able to end leases.
+    // Never refuse the cluster's own commands, which have no owner: it must always be able to end leases.
     if (canUseReserve && owner === undefined) return;
     if (isAbove((canUseReserve ? RESERVE_FACTOR : EVICTION_FACTOR) * Math.max(share, LIMITS.ownerRequestBytesMax))) {
       this.#ledger.assertRoom(owner, "requestBytes", OUTCOME_BYTES);
@@ -128,8 +139,9 @@ export class RequestIds implements Rows<Session> {
   }
 
   /**
-   * Rejects a request without room for its outcome: an id without a number, which is retained for the full time, or one that
-   * returns records. The lowest open one of a session always passes, so that the client can confirm the others.
+   * Rejects a request if there is no room to store its outcome. Only two kinds of requests are checked: ids without a number,
+   * which are kept for the full retention time, and requests that return records. The lowest open request of a session always
+   * passes, so that the client can go on to confirm the others.
    * @throws Rejection `DISTER_ERR_SHARE`, `DISTER_ERR_BUSY`.
    */
   assertRoom({ session: id, number, openFrom }: RequestIdParts, owner: Owner, returnsRecords: boolean): void {
@@ -142,7 +154,7 @@ export class RequestIds implements Rows<Session> {
   /** Remembers the outcome of a new request, and forgets those that its client has confirmed. */
   add(request: RequestIdParts, outcome: CommandOutcome, { timeMs, owner }: Pick<Session, "timeMs" | "owner">): void {
     const { session: id, number, openFrom } = request;
-    // First, because the caller must be able to read the new outcome.
+    // Evict before adding, so that the new outcome is not evicted before its caller has read it.
     while (this.#ledger.total.requestBytes > RESERVE_FACTOR * LIMITS.requestBytesMax) {
       this.removeOldest(this.#ledger.largest("requestBytes"));
     }
@@ -164,7 +176,7 @@ export class RequestIds implements Rows<Session> {
     }
   }
 
-  /** Adds a session that is new, or of a saved state. */
+  /** Adds a session, which is either new or loaded from a saved state. */
   restore(session: Session): MutableSession {
     this.#ledger.add(session.owner, "requestBytes", sessionBytes(session.id));
     const copy = this.#copy(session, 0);
@@ -172,7 +184,7 @@ export class RequestIds implements Rows<Session> {
     return copy;
   }
 
-  /** Sets the log time of a saved state, which has no expired sessions. */
+  /** Sets the current log time after a saved state was loaded. Such a state contains no expired sessions. */
   startAt(logTimeMs: number): void {
     this.#second = Math.floor(logTimeMs / SECOND_MS);
   }
@@ -190,8 +202,9 @@ export class RequestIds implements Rows<Session> {
   }
 
   /**
-   * Removes the sessions of an owner that have its oldest second, because a restart loses their order.
-   * @returns their number.
+   * Removes all sessions of an owner that were last used in its oldest second. They go together because a restart loses the order
+   * among them.
+   * @returns the number of removed sessions.
    */
   removeOldest(owner: Owner): number {
     return this.#byOwner.has(owner) ? this.#remove(owner, this.#oldestSecond(owner)) : 0;
@@ -202,7 +215,7 @@ export class RequestIds implements Rows<Session> {
     const { outcomes } = session;
     const confirmed = openFrom - session.openFrom;
     if (confirmed <= 0) return;
-    // Numbers may skip a long range, so go through the shorter list.
+    // Request numbers can jump far ahead, so iterate over the stored outcomes or over the number range, whichever is shorter.
     if (confirmed > outcomes.size) {
       for (const number of outcomes.keys()) if (number > 0 && number < openFrom) this.#forget(session, number);
     } else for (let number = session.openFrom; number < openFrom; number++) this.#forget(session, number);
@@ -262,7 +275,7 @@ export class RequestIds implements Rows<Session> {
     return this.#copy(session, session.outcomeBytes);
   }
 
-  /** Stores a copy that can be changed until the next reader gets it. */
+  /** Stores and returns a copy of a session. The copy can be modified until sessions are next handed to a reader. */
   #copy({ id, owner, timeMs, openFrom, outcomes }: Session, outcomeBytes: number): MutableSession {
     const generation = this.#generation;
     const session = { id, owner, timeMs, openFrom, outcomes: new Map(outcomes), outcomeBytes, generation };
@@ -302,7 +315,7 @@ function sessionBytes(id: string): number {
 }
 
 function outcomeBytes({ error, records = [] }: CommandOutcome): number {
-  // The details repeat a part of the message.
+  // The message counts twice, because the error's details repeat a part of it.
   let bytes = OUTCOME_BYTES + (error === undefined ? 0 : RECORD_BYTES + 2 * textBytes(error.message));
   for (const record of records)
     bytes += record === null ? 8 : RECORD_BYTES + textBytes(record.key) + contentBytes(record);

@@ -11,7 +11,7 @@ import type { RequestIds, Session } from "./request-ids.ts";
 
 type OutcomeError = NonNullable<CommandOutcome["error"]>;
 
-/** Stored UTF-16 units of each text of a rejection, which can contain long names. */
+/** Each string of a stored rejection is cut to this many UTF-16 units, because it can contain long names. */
 const ERROR_TEXT_CHARS_MAX = 300;
 
 const TEXT = text(0, ROW_BYTES_MAX);
@@ -34,7 +34,7 @@ export const REQUEST_TABLE: Table<StateHead & { readonly requests: RequestIds },
     owner: optional(NAME),
     timeMs: uint(),
     openFrom: uint(),
-    // One more for the number 0, because a request id without a number can be the name of a session.
+    // The limit allows one extra outcome, for number 0: a request id without a number can equal the name of a session.
     outcomes: convert<Session["outcomes"], readonly (readonly [number, CommandOutcome])[]>(
       list(pair(uint(), OUTCOME), LIMITS.requestsOpenMax + 1),
       { pack: (outcomes) => [...outcomes], unpack: (pairs) => new Map(pairs) },
@@ -49,7 +49,7 @@ export const REQUEST_TABLE: Table<StateHead & { readonly requests: RequestIds },
   hasSmallRows: true,
 });
 
-/** Returns a rejection as it is stored and repeated. */
+/** Converts a rejection to the form that is stored and returned to retries, with long strings cut. */
 export function outcomeError({ code, message, details }: Rejection): OutcomeError {
   const entries = Object.entries(details).map(([name, value]) => [
     name,
@@ -58,7 +58,7 @@ export function outcomeError({ code, message, details }: Rejection): OutcomeErro
   return { code, message: cut(message), details: Object.fromEntries(entries) };
 }
 
-/** The cut can divide a surrogate pair, which no codec accepts. */
+/** Shortens a string, and repairs a surrogate pair that the cut has split, because no codec would accept it. */
 function cut(text: string): string {
   return text.slice(0, ERROR_TEXT_CHARS_MAX).toWellFormed();
 }

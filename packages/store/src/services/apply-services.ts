@@ -23,7 +23,11 @@ export function deleteServices(context: Context, names: readonly string[]): numb
   return existing.length;
 }
 
-/** @param leaseEnd - how their leases have ended, if that is the cause. Some instances then become absent instead. */
+/**
+ * Deletes instances.
+ * @param leaseEnd - given if the cause is that their leases have ended. Installed instances, and those that become a last resort,
+ * then stay listed as absent.
+ */
 export function deleteInstances(
   context: Context,
   instances: readonly InstanceName[],
@@ -48,10 +52,13 @@ export function deleteInstances(
   return changed;
 }
 
-/** Returns what remains of an instance after its lease: nothing, unless it is installed or becomes a last resort. */
+/**
+ * Returns the absent instance that remains when its lease ends. Returns undefined, to delete it, unless the instance is installed
+ * or becomes a last resort.
+ */
 function afterLease(context: Context, service: ServiceRecord, old: ServiceInstance, isExpiry: boolean) {
   const absent = onItsMachine(context, service, asAbsent(old, causeOf(context)));
-  // A process that has drained itself is meant to end.
+  // An instance that has drained itself was about to stop anyway, so the expiry of its lease does not make it a last resort.
   const isSilence = isExpiry && old.operatorMode === undefined;
   const next = isSilence ? afterSilence(context, service, old, absent) : withoutLastResort(absent);
   return next.expired && next.lastResortUntilMs === undefined ? undefined : next;
@@ -62,7 +69,8 @@ export function setModes(context: Context, changes: readonly ModeChange[]): numb
   if (missing) throw new Rejection("DISTER_ERR_INSTANCE_NOT_FOUND", { name: missing.service, id: missing.id });
   const cause = causeOf(context);
   return changeInstances(context, changes, (instance, service, change) => {
-    // A process can drain itself after its lease has expired. An expired instance keeps its time, after which it is removed.
+    // A drain can arrive after the process's lease has expired, and then ends its use as a last resort. An expired instance keeps
+    // its `lastResortUntilMs`, because that is when it is removed.
     const isLateDrain =
       change.lease !== undefined && change.mode !== "active" && isAbsent(instance) && isLastResort(instance);
     if (isLateDrain) return instance.expired ? { ...instance, mode: "draining" } : withoutLastResort(instance);
@@ -78,7 +86,7 @@ export function setStatuses(context: Context, changes: readonly StatusChange[]):
   const changed = changeInstances(context, changes, (old, service, change) =>
     afterResult(context, service, old, change),
   );
-  // Log time has advanced for all services.
+  // This command has advanced the log time, which can also end time limits in services that it does not mention.
   if (changes.length === 0) forgetInstances(context);
   for (const name of services.protectedNames()) {
     if (evaluateProtection(services.get(name)!, cause, []).protectedMs === 0) new ServiceEdit(context, name).finish();
@@ -107,7 +115,7 @@ export function changeInstances<Change extends InstanceName>(
   return changed;
 }
 
-/** Removes the instances that have been critical for too long, and ends the last resorts whose time is over. */
+/** Removes the instances that have been critical for too long, and ends the last-resort status of instances whose time is over. */
 function forgetInstances(context: Context): void {
   const { services, logTimeMs } = context.state;
   const isOver = (instance: ServiceInstance): boolean => isLastResortOver(instance, logTimeMs);

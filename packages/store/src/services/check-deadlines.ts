@@ -1,4 +1,4 @@
-// The deadlines of `ttl` checks are in no reply, so a change of one has no event and wakes no watch.
+// Manages the deadlines of `ttl` checks. The API never shows these deadlines, so changing one emits no event and wakes no watch.
 
 import { isAbsent } from "@dister/model";
 import { checksOf, type ServiceInstance, type StatusChange } from "@dister/types";
@@ -6,7 +6,7 @@ import { withoutDeadline } from "./instance-changes.ts";
 import type { Context } from "./service-edit.ts";
 import type { Services } from "./services.ts";
 
-/** Gives each `ttl` check that is not critical a deadline, unless it has one. @returns their number. */
+/** Sets a deadline for each `ttl` check that is not critical and has no deadline yet. @returns the number of these checks. */
 export function startCheckTimers({ state: { services, logTimeMs } }: Context): number {
   let started = 0;
   for (const { record, instances } of services.values()) {
@@ -18,7 +18,8 @@ export function startCheckTimers({ state: { services, logTimeMs } }: Context): n
         const { type, ttl } = definitions[at] ?? {};
         if (type !== "ttl" || check.status === "critical" || check.endsAtMs !== undefined) return check;
         started++;
-        // Definitions are not validated while they are applied, but the row must be encodable.
+        // Treat an invalid `ttl` as 0. Definitions are not validated when they are applied, and the deadline must still be
+        // encodable.
         return { ...check, endsAtMs: logTimeMs + (/^\d{1,15}$/.test(ttl ?? "") ? Number(ttl) : 0) };
       });
       replace(services, record.name, { ...instance, checkStates });

@@ -24,7 +24,7 @@ import { CHECK_OUTPUT } from "./table.ts";
 /** Instances in one command: enough for the results of one round of checks of the largest service. */
 const INSTANCES_MAX = LIMITS.serviceNodesMax;
 
-/** The size of a definition is limited by that of its command. */
+/** The JSON definition of an instance. It has no size limit of its own, because the size of the command is limited. */
 const DEFINITION = convert<InstanceConfig, string>(text(0, Number.MAX_SAFE_INTEGER), {
   pack(instance) {
     const json = JSON.stringify(instance);
@@ -60,7 +60,10 @@ const STATUS_CHANGE = refine(
 
 const MODE_CHANGE = struct<ModeChange>({ ...INSTANCE_NAME, mode: choice(INSTANCE_MODES), lease: optional(uint()) });
 
-/** A member of state version 1 would remove an installed instance with its lease, and would give a local one to every caller. */
+/**
+ * Returns the state version that a registration needs. Installed and local instances need version 2: with version 1, a member
+ * would remove an installed instance when its lease ends, and would offer a local instance to every caller.
+ */
 function registrationVersion({ services }: { readonly services: readonly ServiceConfig[] }): number {
   const isNew = ({ installed, local }: InstanceConfig): boolean => installed !== undefined || local !== undefined;
   return services.some(({ node }) => node.some(isNew)) ? 2 : 1;

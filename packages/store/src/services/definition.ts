@@ -34,7 +34,10 @@ export const SETTINGS: Fields<ServiceSettings> = {
   forget: NUMBER_TEXT,
 };
 
-/** An instance as it was registered, in JSON, so that a new field of a check needs no new format. */
+/**
+ * Returns the definition of an instance as JSON: its registered fields, without its state. With JSON, a new field of a check
+ * needs no new format.
+ */
 export function stringifyDefinition(instance: ServiceInstance): string {
   const definition: Record<string, unknown> = Object.create(null);
   for (const field of Object.keys(instance) as (keyof ServiceInstance)[]) {
@@ -64,7 +67,7 @@ function isDefinition(read: unknown): read is InstanceConfig {
   if (!isRecord(read) || (read["status"] !== 0 && read["status"] !== 1)) return false;
   const { id, tags, meta, checks = [], draining = true } = read;
   if (draining !== true) return false;
-  // The names of the state of an instance are reserved.
+  // A definition must not use the field names that are reserved for the state of an instance.
   const isText = (field: string): boolean => typeof read[field] === "string" && !STATE_FIELDS.has(field);
   if (!isId(id) || !Object.keys(read).every((field) => OTHER_THAN_TEXT.has(field) || isText(field))) return false;
   if (tags !== undefined && !(Array.isArray(tags) && tags.every((tag) => typeof tag === "string"))) return false;

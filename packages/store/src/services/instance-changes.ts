@@ -15,7 +15,7 @@ import {
 } from "@dister/types";
 import { Rejection } from "../core/command.ts";
 
-/** The entry that causes a change. */
+/** The log entry that causes a change: its index, its times, and its caller. */
 export interface Cause {
   readonly index: number;
   /** Log time. */
@@ -35,8 +35,8 @@ export interface InstanceContext {
 }
 
 /**
- * Returns an instance after its registration. The state of its id, and of the ids of its checks, remains valid until the new
- * checks have results.
+ * Returns an instance as it is after a registration. If it replaces an instance with the same id, the old status and the results
+ * of checks with the same ids are kept until the new checks have results.
  */
 export function registered(
   { draining, ...config }: InstanceConfig,
@@ -64,14 +64,14 @@ export function registered(
     ...writersAfter(old?.expired ? undefined : old, cause),
   };
   if (isAbsent(config)) return asAbsent(instance, wasAbsent ? { ...cause, wallMs: old.sinceMs } : cause);
-  // An instance that registers again gets the time to pass its checks.
+  // If a critical instance registers again, restart its `forget` period, so that it has time to pass its checks.
   const restartsForget = keepsStatus && old.status === 0 && (config.forget ?? settings.forget) !== undefined;
   return withDerivedStatus(restartsForget ? { ...instance, statusChangedAtMs: cause.timeMs } : instance, cause);
 }
 
 /**
- * Returns an instance without its lease, the drain of that lease, and the results of its checks. The mode that an
- * operator has set remains.
+ * Returns the instance as absent: without its lease, without a drain that the lease holder has set, and without check results. A
+ * mode that an operator has set remains.
  */
 export function asAbsent(old: ServiceInstance, { index, wallMs }: Cause): ServiceInstance {
   const {
@@ -110,7 +110,10 @@ export function withResult(old: ServiceInstance, change: StatusChange, cause: Ca
   return change.reachable && next.failedAtMs > 0 ? { ...next, failedAtMs: 0, retained: false } : next;
 }
 
-/** Returns an instance after its agent has gone or returned. It then needs new results of the checks that the agent runs. */
+/**
+ * Returns an instance as it is after its agent has gone away or returned. The results of the checks that the agent runs are reset
+ * to unknown.
+ */
 export function withAway(
   old: ServiceInstance,
   isAway: boolean,
@@ -120,13 +123,13 @@ export function withAway(
   const checks = checksOf(settings, old);
   const checkStates = old.checkStates.map((check, at) => (checks[at]!.type === "ttl" ? check : unknownCheck(check.id)));
   if (isAway) return withDerivedStatus({ ...old, checkStates, away: true }, cause);
-  // Its checks get the whole time of `forget` to pass again.
+  // The agent is back. Restart the `forget` period, so that the checks have the full time to pass again.
   const { away: _away, ...next } = { ...old, checkStates, statusChangedAtMs: cause.timeMs };
   const hasNeverHadResult = checkStates.every(({ status }, at) => checks[at]!.type === "ttl" && status === "unknown");
   return hasNeverHadResult ? asUnchecked(next) : withDerivedStatus(next, cause);
 }
 
-/** Returns an instance with or without the drain of its machine; the same object if nothing changes. */
+/** Returns an instance as it is after its machine was drained, or made active again; the same object if nothing changes. */
 export function withMachineDrain(old: ServiceInstance, isDrained: boolean): ServiceInstance {
   if (isDrained)
     return old.mode === "active" ? { ...old, mode: "draining", machineDrained: true, retained: false } : old;
@@ -144,7 +147,10 @@ function asUnchecked({ warning: _warning, ...instance }: ServiceInstance): Servi
   return { ...instance, ...unchecked(instance) };
 }
 
-/** Returns an instance in a new mode, without the drain of its machine; the same object if nothing changes. */
+/**
+ * Returns an instance as it is after a change of its mode; the same object if nothing changes. The change clears the mark that
+ * the instance is drained because of its machine.
+ */
 export function withMode(old: ServiceInstance, { mode, lease }: ModeChange, { caller }: Cause): ServiceInstance {
   if (lease !== undefined && old.lease !== String(lease)) return old;
   const { author: _author, operatorMode, ...rest } = withMachineDrain(old, false);
@@ -154,7 +160,10 @@ export function withMode(old: ServiceInstance, { mode, lease }: ModeChange, { ca
   return { ...rest, ...next, ...(caller && { author: caller }) };
 }
 
-/** Combines the mode that an operator has set with a drain by the holder of the lease. Protection only retains active instances. */
+/**
+ * Returns the mode fields of an instance, from the mode that an operator has set and whether the lease holder has drained it. An
+ * instance that is not active loses `retained`, because protection keeps only active instances in use.
+ */
 function modes(operatorMode: InstanceMode, isDrained: boolean) {
   const mode = operatorMode === "active" && isDrained ? "draining" : operatorMode;
   return { mode, ...(isDrained && { operatorMode }), ...(mode !== "active" && { retained: false }) } as const;
@@ -177,7 +186,10 @@ function withCheck(instance: ServiceInstance, old: CheckState, next: CheckState)
   return { ...instance, checkStates: instance.checkStates.map((check) => (check.id === old.id ? next : check)) };
 }
 
-/** Gives an instance the worst status of its checks. While that is unknown, it keeps the one that it has. */
+/**
+ * Sets the status of an instance to the worst status of its checks. If the worst status is unknown, the instance keeps its
+ * current status.
+ */
 function withDerivedStatus(instance: ServiceInstance, cause: Cause): ServiceInstance {
   const worst = instance.away ? "critical" : worstStatus(instance.checkStates);
   if (worst === "unknown") return instance;
@@ -211,8 +223,9 @@ function unknownCheck(id: string): CheckState {
 }
 
 /**
- * Replaces the stars of a registered reply with the stored secret, but only if the secret has the same audience.
- * @throws Rejection `DISTER_ERR_INVALID` for a redacted secret without a stored one.
+ * Replaces redacted secrets in a registration with the stored secrets, so that a definition read from the API can be registered
+ * again. A stored secret is used only if it would still be sent to the same recipient.
+ * @throws Rejection `DISTER_ERR_INVALID` if there is no such stored secret.
  */
 export function withSecrets(given: InstanceConfig, { settings, old, oldType }: InstanceContext): InstanceConfig {
   const parts = [given, ...(given.checks ?? [])];
@@ -241,7 +254,10 @@ export function withSecrets(given: InstanceConfig, { settings, old, oldType }: I
   return { ...given, checks: given.checks.map((check, at) => ({ ...check, ...secrets[at] })) };
 }
 
-/** A stored login must not authorize a request that its author has not written. */
+/**
+ * Returns true unless a check sets a different request body than the stored check. Otherwise, a caller could use stored
+ * credentials to send a request of its own choosing.
+ */
 function hasNoOtherBody({ body }: Check, stored: Check): boolean {
   return body === undefined || body === REDACTED || body === stored.body;
 }

@@ -1,4 +1,4 @@
-// Changes the record of a machine, and its instances with it.
+// Functions that change the record of a machine, and update the machine's instances to match.
 
 import { isMachineForgotten } from "@dister/model";
 import type { InstanceName, LeaseId, Machine } from "@dister/types";
@@ -26,7 +26,10 @@ export function endAgentLeases(context: Context, leases: readonly LeaseId[]): vo
   );
 }
 
-/** Updates the instances of agents that have gone or returned. Those that are already silent get a new time as the last resort. */
+/**
+ * Updates the instances of agents that have gone away or returned. For instances that are already a last resort, the time limit
+ * starts again.
+ */
 export function updatePresence(context: Context, agents: readonly string[]): void {
   const names = agents.flatMap((agent) => context.state.services.ofAgent(agent));
   changeInstances(context, names, (old, settings) => {
@@ -45,7 +48,8 @@ export function removeMachine(context: Context, { name, agent, mode }: Machine):
   if (agent !== undefined) deleteInstances(context, context.state.services.ofAgent(agent));
   putMachine(context, name, null);
   if (mode === "active") return;
-  // A machine that has left must not get requests again, so its drain becomes that of each instance.
+  // Keep the instances of a removed machine drained, by making the drain their own. A machine that has left must not get requests
+  // again.
   changeInstances(context, withWrongDrain(context), ({ machineDrained: _drained, ...instance }) => instance);
 }
 
@@ -54,7 +58,10 @@ export function removeForgottenMachines(context: Context): void {
   for (const machine of machines.values()) if (isMachineForgotten(machine, logTimeMs)) removeMachine(context, machine);
 }
 
-/** Runs when state version 2 begins. Release 0.1.0 stored machines as a service; their agents are away until they join again. */
+/**
+ * Migrates the state when state version 2 begins. Deletes the service in which release 0.1.0 stored machines. Their agents count
+ * as away until they join again.
+ */
 export function startMachines(context: Context): void {
   deleteServices(context, ["consul.nodes"]);
   const names = context.state.services.find(({ agent }) => agent !== undefined);

@@ -3,23 +3,23 @@ import type { LeaseId, Machine, ServiceNode } from "@dister/types";
 import { type Tally, textBytes } from "../core/ledger.ts";
 import { RowMap, type Rows } from "../core/row-map.ts";
 
-/** Memory of a machine without metadata, and of each entry of its metadata besides the texts. */
+/** Estimated memory of a machine without metadata, and the overhead of each metadata entry. */
 const MACHINE_BYTES = 700;
 const META_BYTES = 64;
 
-/** What a machine counts towards the share of its owner. */
+/** Returns the bytes that a machine counts toward its owner's share. */
 export function machineBytes({ meta }: Pick<Machine, "meta">): number {
   return Object.entries(meta).reduce((sum, [name, value]) => sum + META_BYTES + textBytes(name + value), MACHINE_BYTES);
 }
 
-/** All machines. */
+/** Stores all machines, indexed by name (ignoring case), by agent, and by lease. */
 export class Machines {
-  /** The sum of {@link machineBytes}. */
+  /** The sum of {@link machineBytes} over all machines. */
   bytes = 0;
   readonly #byName = new RowMap<string, Machine>();
   readonly #byAgent = new Map<string, Machine>();
   readonly #byLease = new Map<LeaseId, Machine>();
-  /** The number of drained machines with each of the `machineKeys`. */
+  /** For each key from `machineKeys`, how many drained machines have that key. */
   readonly #drained = new Map<string, number>();
   readonly #ledger: Tally;
   #sorted: readonly Machine[] | undefined;
@@ -48,7 +48,7 @@ export class Machines {
     return this.#byLease.get(lease);
   }
 
-  /** Sorted by name; the same list until a machine changes. */
+  /** Returns the machines sorted by name. The same array is returned until a machine changes. */
   values(): readonly Machine[] {
     this.#sorted ??= [...this.#byName.values()].sort((a, b) => compareText(a.name, b.name));
     return this.#sorted;
@@ -59,7 +59,7 @@ export class Machines {
     return this.#drained.size > 0 && this.#drained.has(machineKeyOf(instance));
   }
 
-  /** @param machine - null removes it. */
+  /** Adds or replaces the machine with this name, or removes it if `machine` is null. */
   replace(name: string, machine: Machine | null): void {
     const old = this.get(name);
     this.#sorted = undefined;

@@ -3,19 +3,19 @@ import type { ServiceInstance, ServiceRecord } from "@dister/types";
 import type { Cause } from "./instance-changes.ts";
 import type { StoredService } from "./stored-service.ts";
 
-/** The protection of a service, and the instances that change with it. */
+/** The result of evaluating the protection of a service: its new protection times, and the instances that must be updated. */
 export interface ProtectionState extends Pick<ServiceRecord, "protectedMs" | "protectedSinceMs"> {
   readonly changed: readonly ServiceInstance[];
 }
 
 /**
- * Starts, continues, or ends the protection of a service after a change or the passage of time. During protection,
- * instances that became critical remain in use (`retained`). Depends only on the service and log time.
+ * Starts, continues, or ends the protection of a service, after a change or after time has passed. During protection, instances
+ * that became critical remain in use (`retained`). The result depends only on the service and the log time.
  *
- * Protection starts when more than the configured percentage of the instances in use became critical within the window:
- * such a mass failure is more often a failure of the network or the observer than of the instances. It ends when no
- * more than this percentage is missing, or after the time limit if checks demonstrably reach their targets: then
- * critical instances are critical.
+ * Protection starts when more than the configured percentage of the instances in use became critical within the window. Such a
+ * mass failure is more often caused by the network or the observer than by the instances. Protection ends when no more than that
+ * percentage is failing. It also ends after its time limit if some instances pass, which shows that the checks work and the
+ * failures are real.
  * @param touched - the instances that changed since the last evaluation; undefined after a change of the settings.
  */
 export function evaluateProtection(
@@ -43,7 +43,10 @@ export function evaluateProtection(
   };
 }
 
-/** Resets the failures of a protected service: otherwise protection would restart right after the time limit. */
+/**
+ * Returns the state without protection. If the service was protected, its recorded failures are cleared, or else protection would
+ * start again right after its time limit.
+ */
 function ended(service: StoredService): ProtectionState {
   const changed =
     service.record.protectedMs === 0 ? [] : service.failed.map((one) => ({ ...one, failedAtMs: 0, retained: false }));

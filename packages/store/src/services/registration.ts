@@ -14,7 +14,7 @@ import { countInstance, countService } from "./services.ts";
 import { afterRegistration, onItsMachine } from "./silence.ts";
 import type { StoredService } from "./stored-service.ts";
 
-/** Registers or replaces complete services; the last one of a name counts. @returns their number. */
+/** Registers or replaces complete services. If a name occurs twice, the last definition wins. @returns the number of services. */
 export function setServices(context: Context, services: readonly ServiceConfig[]): number {
   const last = new Map(services.map((service) => [service.name, service]));
   register(context, last.values(), { replacesAll: true });
@@ -32,7 +32,7 @@ function assertReplaceable({ state }: Context, { name, node }: ServiceConfig, if
   for (const { id, lease, draining } of node) {
     const old = state.services.instance({ service: name, id });
     if (old === undefined || isAbsent(old) || old.lease === lease || old.lease === String(ifLease)) continue;
-    // Its process is ending, or can no longer renew its lease.
+    // The old instance can be replaced if it has drained itself and is ending, or if its lease can no longer be renewed.
     if ((old.operatorMode !== undefined && !draining) || state.leases.get(Number(old.lease))?.isInherited) continue;
     throw new Rejection("DISTER_ERR_CONFLICT", { reason: `another registration has taken instance ${id} of ${name}` });
   }
@@ -53,16 +53,23 @@ function register(context: Context, services: Iterable<ServiceConfig>, options: 
   for (const registration of byName.values()) registration.store();
 }
 
-/** What one command registers for one service, before it is stored. */
+/**
+ * The pending changes that one command makes to one service. They are collected with `add` and checked, and the state changes
+ * only in `store`.
+ */
 class Registration {
   readonly #context: Context;
+  /** The service before this command; undefined if it is new. */
   readonly #old: StoredService | undefined;
-  /** The service if its settings and its other instances remain. */
+  /** The existing service, if the command adds to it; undefined if the command replaces the whole service or creates it. */
   readonly #base: StoredService | undefined;
+  /** The instances that the command registers, by id. */
   readonly #instances = new Map<string, { readonly instance: ServiceInstance; readonly bytes: number }>();
   #settings: ServiceSettings;
   #nextPosition: number;
+  /** The number of instances that the service will have. */
   #count: number;
+  /** The total size of the definitions that the service will have. */
   #bytes: number;
 
   constructor(context: Context, name: string, { replacesAll }: { replacesAll: boolean }) {
@@ -75,7 +82,11 @@ class Registration {
     this.#bytes = this.#base?.bytes ?? 0;
   }
 
-  /** @throws Rejection for another type, a redacted secret without a stored one, and too many or too large instances. */
+  /**
+   * Adds settings and instances to the registration.
+   * @throws Rejection if the type of the service would change, if a redacted secret has no stored value, or if the instances are
+   * too many or too large.
+   */
   add({ node, ...given }: ServiceConfig): void {
     const { name, type = this.#settings.type } = given;
     if (type !== this.#settings.type && this.#usesType()) {
@@ -90,7 +101,7 @@ class Registration {
       const position = replaced?.instance.position ?? this.#nextPosition++;
       const context = { settings, position, old, oldType };
       const definition = withSecrets(config, context);
-      // As long as the definition in its row.
+      // This equals the length of the definition as it is stored in the instance's row.
       const bytes = Buffer.byteLength(JSON.stringify({ ...definition, draining: undefined }));
       const instance = afterRegistration(this.#context, settings, context.old, registered(definition, context, cause));
       this.#instances.set(config.id, { instance: onItsMachine(this.#context, settings, instance), bytes });
@@ -109,7 +120,7 @@ class Registration {
     }
   }
 
-  /** Adds what {@link store} is going to add and remove. */
+  /** Adds to `demand` the resources that {@link store} is going to use and free. */
   count(demand: Demand): void {
     const { services } = this.#context.state;
     const old = this.#old;
@@ -144,7 +155,7 @@ class Registration {
     edit.finish();
   }
 
-  /** The instance whose place a new definition takes. */
+  /** Returns the instance that a new definition with this id replaces: one from earlier in this command, or else the stored one. */
   #replaced(id: string): { readonly instance: ServiceInstance; readonly bytes: number } | undefined {
     const instance = this.#base?.instances.get(id);
     const { services } = this.#context.state;
@@ -157,7 +168,10 @@ class Registration {
     return ids.some((id) => this.#replaced(id)!.instance.checks === undefined);
   }
 
-  /** Restored secrets and separately added instances can make a service larger than any command. */
+  /**
+   * Checks the number and the size of the instances. The limit of a command is not enough, because restored secrets and instances
+   * from earlier commands add to the size.
+   */
   #assertLimits(): void {
     const field = `service ${this.#settings.name}`;
     if (this.#count > LIMITS.serviceNodesMax) {

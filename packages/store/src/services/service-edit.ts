@@ -7,7 +7,10 @@ import type { ServicesState } from "./services.ts";
 
 export type Context = ApplyContext<ServicesState>;
 
-/** The changes of one service by one command. Each changes the state at once; `finish` or `remove` emits one event for all. */
+/**
+ * Collects the changes that one command makes to one service. Each method changes the state immediately. At the end, call
+ * `finish` or `remove`, which emits a single event for all changes.
+ */
 export class ServiceEdit {
   readonly #context: Context;
   readonly #name: string;
@@ -23,7 +26,7 @@ export class ServiceEdit {
     this.#previous = context.state.services.get(name)?.record ?? null;
   }
 
-  /** @param bytes - size of the definition, if that is new. */
+  /** Adds or replaces an instance. @param bytes - the size of its definition; omit it if the definition has not changed. */
   setInstance(instance: ServiceInstance, bytes?: number): void {
     const { services } = this.#context.state;
     const service = this.#name;
@@ -36,7 +39,7 @@ export class ServiceEdit {
     this.#context.state.services.deleteInstance({ service: this.#name, id });
   }
 
-  /** Evaluates the protection of the changed service. */
+  /** Completes the edit: updates the service's record and protection, and emits the event. */
   finish(fields: Partial<ServiceRecord> = {}): void {
     const { services, applied } = this.#context.state;
     const service = services.get(this.#name)!;
@@ -78,7 +81,10 @@ export function causeOf({ state, wallMs, caller }: Context): Cause {
   return { index: state.applied.index, timeMs: state.logTimeMs, wallMs, caller };
 }
 
-/** The order of the changes themselves depends on when a node loaded its state. */
+/**
+ * Sorts the changes of an event by position, with deletions last. Unsorted, their order would depend on when a node loaded its
+ * state.
+ */
 function compareChanges(a: InstanceChange, b: InstanceChange): number {
   const byKind = Number(a.instance === null) - Number(b.instance === null);
   return byKind || (a.instance ?? a.previous)!.position - (b.instance ?? b.previous)!.position;

@@ -15,27 +15,33 @@ import { SortedMap } from "../core/sorted-map.ts";
 import type { Machines } from "./machines.ts";
 import { StoredService } from "./stored-service.ts";
 
-/** Memory of the objects of an instance per byte of its definition. */
+/** An instance takes about this many bytes of memory for each byte of its JSON definition. */
 const DEFINITION_FACTOR = 4;
 /** Memory of a service without instances. */
 const SERVICE_BYTES = 1_024;
-/** Memory of the state of an instance, and of that of each of its checks with a short output. */
+/** Estimated memory of the state of an instance, and of the state of one check with a short output. */
 const INSTANCE_BYTES = 400;
 const CHECK_BYTES = 400;
 
-/** Adds or removes what a service without its instances counts towards the share of its owner. */
+/** Adds a service, without its instances, to its owner's usage (`sign` 1), or subtracts it (`sign` -1). */
 export function countService(tally: Tally, { owner }: Writers, sign: 1 | -1): void {
   tally.add(owner, "bytes", sign * SERVICE_BYTES);
 }
 
-/** Adds or removes what an instance counts towards the share of its owner. Results of checks do not change it. */
+/**
+ * Adds an instance to its owner's usage (`sign` 1), or subtracts it (`sign` -1). The amount does not depend on the results of
+ * checks.
+ */
 export function countInstance(tally: Tally, { instance, bytes }: Omit<StoredInstance, "service">, sign: 1 | -1): void {
   const stateBytes = INSTANCE_BYTES + instance.checkStates.length * CHECK_BYTES;
   tally.add(instance.owner, "bytes", sign * (stateBytes + bytes * DEFINITION_FACTOR));
   if (!instance.expired) tally.add(instance.owner, "probes", sign * probesPerMinute(instance));
 }
 
-/** Without `checks`, an instance has one of the type of its service, and only the type `ttl` has that field. */
+/**
+ * Returns how many probes per minute an instance causes. An instance without `checks` has a single check of its service's type,
+ * which is a `ttl` check, and needs no probes, if the field `ttl` is set.
+ */
 function probesPerMinute({ checks, ttl, interval }: ServiceInstance): number {
   const perMinute = (intervalMs = interval): number =>
     Math.ceil(60_000 / Math.max(Number(intervalMs) || 0, LIMITS.checkIntervalMsMin));
@@ -52,11 +58,14 @@ export interface ServicesState extends LeaseIds, LedgerState {
 export interface StoredInstance {
   readonly service: string;
   readonly instance: ServiceInstance;
-  /** Size of its definition. */
+  /** Size of the instance's JSON definition, in bytes. */
   readonly bytes: number;
 }
 
-/** All services and instances. */
+/**
+ * Stores all services and their instances, with indexes of the instances by lease and by agent. Every instance belongs to a
+ * stored service, and every change is reported to the ledger.
+ */
 export class Services {
   readonly #records = new SortedMap<ServiceRecord>();
   readonly #instances = new RowMap<string, StoredInstance>();
@@ -92,12 +101,12 @@ export class Services {
     return this.#instances.get(instanceKey(name))?.bytes ?? 0;
   }
 
-  /** Sorted by name. */
+  /** Returns all services, sorted by name. */
   values(): StoredService[] {
     return this.#records.values().map(({ name }) => this.get(name)!);
   }
 
-  /** Sorted. */
+  /** Returns the names of the services that are currently protected, sorted. */
   protectedNames(): string[] {
     return [...this.#protected].sort(compareText);
   }
@@ -107,7 +116,7 @@ export class Services {
     return this.#ofLease.of(lease).map((key) => nameOf(this.#instances.get(key)!));
   }
 
-  /** Sorted. */
+  /** Returns the instances of an agent, sorted. */
   ofAgent(agent: string): InstanceName[] {
     return this.#ofAgent
       .of(agent)
@@ -147,7 +156,7 @@ export class Services {
     for (const byName of [this.#byName, this.#records, this.#protected]) byName.delete(name);
   }
 
-  /** Its service must exist. */
+  /** Adds or replaces an instance. Its service must already exist. */
   setInstance(stored: StoredInstance): void {
     this.#replace({ service: stored.service, id: stored.instance.id }, stored);
   }

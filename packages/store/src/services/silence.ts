@@ -1,7 +1,7 @@
-// What happens to an instance when the cluster stops hearing of it: the lease of its agent ends, its own lease expires, or a `ttl`
-// check gets no report. Each of these can be the fault of the agent or the network alone, and they come and go in any order.
-// One rule covers them all (docs/reference/agents.md): an instance that was in use when it fell silent is the last resort of its
-// service, until it passes again, until it is seen to fail, or until its time is over.
+// Decides what happens to an instance that falls silent: its agent's lease ends, its own lease expires, or a `ttl` check gets no
+// report. In each case only the agent or the network may be at fault, and these events can come and go in any order. One rule
+// covers them all (docs/reference/agents.md): an instance that was in use when it fell silent becomes a last resort of its
+// service. It stays one until it passes again, until it is seen to fail, or until a time limit is over.
 
 import { isAbsent, isHealthy } from "@dister/model";
 import { checksOf, type ServiceInstance, type ServiceSettings, type StatusChange, stateVersionOf } from "@dister/types";
@@ -10,18 +10,24 @@ import { type Context, causeOf } from "./service-edit.ts";
 
 /** How long an instance remains the last resort. After that, its address may have another use. */
 const LAST_RESORT_MS = Object.freeze({
-  /** Longer than most network outages and reboots. */
+  /** If the instance's agent is away. This is longer than most network outages and reboots. */
   agentAway: 600_000,
-  /** Time for a program to notice that its agent is back. */
+  /** If the instance's agent is present. This gives a program time to notice that its agent is back. */
   agentPresent: 30_000,
-  /** Longer than the restart of a member. */
+  /** If the instance has no agent. This is longer than the restart of a member. */
   noAgent: 120_000,
 });
 
-/** A lease of up to this length shows that the process of an instance is running, even while its agent is away. */
+/**
+ * If an instance has its own lease with at most this TTL, the lease proves that its process is running, even while its agent is
+ * away.
+ */
 const VOUCHING_LEASE_MS_MAX = 60_000;
 
-/** Returns an instance with the mode of its machine and the presence of its agent; the same object if it already has both. */
+/**
+ * Returns an instance updated to match its machine: whether the machine is drained, and whether its agent is away. Returns the
+ * same object if nothing changes.
+ */
 export function onItsMachine(context: Context, settings: ServiceSettings, old: ServiceInstance): ServiceInstance {
   const instance = withMachineDrain(old, context.state.machines.drains(old));
   const isAway = lacksAgent(context, instance);
@@ -39,7 +45,8 @@ export function afterResult(
   const next = withResult(old, change, causeOf(context));
   if (next === old) return old;
   if (change.status !== "critical") return next.status === 1 ? withoutLastResort(next) : next;
-  // Without an agent or a lease, a `ttl` check is the only way in which an instance is meant to end.
+  // A missed `ttl` report counts as silence only if the instance has an agent or a lease. Without either, a missed report is the
+  // normal way for the instance to end.
   const isMissingReport =
     !change.reachable &&
     (old.agent ?? old.lease) !== undefined &&
@@ -47,7 +54,10 @@ export function afterResult(
   return isMissingReport ? afterSilence(context, settings, old, next) : withoutLastResort(next);
 }
 
-/** Returns `next`, which has replaced `old`. At the same address, it remains the last resort until its checks have results. */
+/**
+ * Returns the newly registered instance `next`, which replaces `old`. If `old` was a last resort at the same address, `next`
+ * remains one until its checks have results.
+ */
 export function afterRegistration(
   context: Context,
   settings: ServiceSettings,
@@ -60,7 +70,10 @@ export function afterRegistration(
   return { ...next, lastResortUntilMs: old.lastResortUntilMs };
 }
 
-/** Returns `next`, the state of `old` after a silence has begun or ended, with a new time as the last resort if the rule applies. */
+/**
+ * Call this when an instance falls silent or is heard from again, and so changes from `old` to `next`. Returns `next` with a new
+ * last-resort deadline if it is not passing now, but was healthy or a last resort before.
+ */
 export function afterSilence(
   context: Context,
   { protect }: ServiceSettings,
@@ -69,7 +82,7 @@ export function afterSilence(
 ): ServiceInstance {
   const mayBeFine = isHealthy(old) || old.lastResortUntilMs !== undefined;
   if (next.status === 1 || !mayBeFine || !hasMachines(context)) return withoutLastResort(next);
-  // An expired instance is stored only until its time is over, so it must keep that time.
+  // With protection off, no new deadline is set. An existing deadline stays, because an expired instance is removed at that time.
   if (protect === "off") return next;
   return { ...next, lastResortUntilMs: context.state.logTimeMs + lastResortMs(context, next) };
 }
@@ -84,7 +97,8 @@ function lastResortMs({ state }: Context, { agent }: ServiceInstance): number {
   if (agent === undefined) return LAST_RESORT_MS.noAgent;
   const lease = state.machines.ofAgent(agent)?.lease;
   if (lease === undefined) return LAST_RESORT_MS.agentAway;
-  // The agent may already be cut off. Its lease then ends within twice its TTL, even if the leader changes.
+  // Allow twice the TTL of the agent's lease. The agent may already be cut off, and its lease then ends within that time, even if
+  // the leader changes.
   return Math.min(Math.max(LAST_RESORT_MS.agentPresent, 2 * state.leases.get(lease)!.ttlMs), LAST_RESORT_MS.agentAway);
 }
 

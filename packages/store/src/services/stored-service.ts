@@ -1,16 +1,21 @@
 import { compareText, isAbsent, isHealthy, ServiceState, SortedList } from "@dister/model";
 import type { ServiceInstance } from "@dister/types";
 
-/** A service with its instances, and the sums that let a change of one instance ignore the others. */
+/**
+ * A service with its instances. It keeps running totals, so that a change of one instance does not require a scan of the others.
+ */
 export class StoredService extends ServiceState {
   /** Size of the definitions of all instances. */
   bytes = 0;
-  /** Sorted for counting: the active instances last, by the time of their failure. */
+  /**
+   * The failed instances. Active instances come last, sorted by the time of their failure, so that recent failures are quick to
+   * count.
+   */
   readonly #failed = new SortedList<ServiceInstance>((a, b) => countedMs(a) - countedMs(b) || compareText(a.id, b.id));
   #passingCount = 0;
   #presentCount = 0;
 
-  /** The instances with a `failedAtMs`, which are all that a protection can retain. */
+  /** The instances that have a `failedAtMs`. Protection can keep only these instances in use. */
   get failed(): ServiceInstance[] {
     return this.#failed.values();
   }

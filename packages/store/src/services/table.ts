@@ -22,7 +22,7 @@ import type { ServicesState } from "./services.ts";
 type InstanceStatus = Pick<ServiceInstance, "status" | (typeof INSTANCE_STATE_FIELDS)[number]>;
 
 export interface InstanceRow extends InstanceName {
-  /** As text, because a backup replaces its secrets. */
+  /** The definition as JSON text, so that a backup can replace the secrets in it. */
   readonly definition: string;
   readonly state: InstanceStatus;
 }
@@ -99,7 +99,8 @@ export const INSTANCE_TABLE: Table<ServicesState, InstanceRow> = defineTable<Ser
 function restoreInstance(state: ServicesState, row: InstanceRow): void {
   const record = state.services.get(row.service)?.record;
   if (record === undefined) throw new BytesError("an instance has no service");
-  // A backup of 0.1.0 has this additional check in the instances of an agent that was down.
+  // Drop the check "agent lease", which release 0.1.0 added to the instances of an agent that was down, and which its backups
+  // contain.
   const checkStates = row.state.checkStates.filter(({ id }) => id !== "agent lease");
   const instance: ServiceInstance = { ...parseDefinition(row.definition), ...row.state, checkStates };
   if (instance.id !== row.id) throw new BytesError("instance has a different id");

@@ -103,7 +103,7 @@ export class ChunkFile implements ChunkList {
   close(): void {
     if (this.#closed) return;
     this.#closed = true;
-    // Closing waits for pending operations, and later ones fail. The result is irrelevant.
+    // Closing waits for pending operations, and makes later operations fail. An error while closing does not matter.
     this.#handle.close().catch(() => undefined);
   }
 
@@ -111,7 +111,7 @@ export class ChunkFile implements ChunkList {
     if (this.#removed) return;
     this.#removed = true;
     this.close();
-    // After a failure, the next snapshot or start removes the file.
+    // If the removal fails, the next snapshot or the next start removes the file.
     this.#pendingWrite = this.settled().then(() => removeFile(this.#path).catch(() => undefined));
   }
 
@@ -129,7 +129,7 @@ export class ChunkFile implements ChunkList {
     const block = Buffer.allocUnsafeSlow(BLOCK_BYTES);
     const bytes = await this.#readBlock(block, BLOCK_BYTES * (at + 1));
     if (bytes < CHUNK_HEAD_BYTES) throw snapshotError(`missing chunk ${at} in ${this.#path}`);
-    // A short last chunk can be followed by the rest of a longer, older one.
+    // Cut the block to the chunk's length, because a short last chunk can be followed by leftovers of an older, longer chunk.
     const chunk = block.subarray(0, Math.min(bytes, CHUNK_HEAD_BYTES + block.readUInt32BE(0)));
     bodyOfChunk(chunk, at);
     return chunk;

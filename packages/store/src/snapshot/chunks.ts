@@ -73,7 +73,9 @@ export class ChunkCutter {
     this.#hashed = CHUNK_HEAD_BYTES;
   }
 
-  /** Hashes large blocks, which is much cheaper than single records. */
+  /**
+   * Hashes the bytes of the current chunk that are not hashed yet. Hashing in large blocks is much cheaper than record by record.
+   */
   #hashRest(): void {
     this.#hash.update(this.#chunk.subarray(this.#hashed, this.#length));
     this.#hashed = this.#length;

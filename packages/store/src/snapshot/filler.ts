@@ -10,10 +10,10 @@ import { schemaSql } from "../sqlite/schema.ts";
 import type { ChunkList, SnapshotMeta } from "./chunk-list.ts";
 import { SnapshotReader } from "./reader.ts";
 
-/** Chunks between background syncs, which keep the final sync short. */
+/** The new database is synced after this many chunks, which keeps the final sync short. */
 const CHUNKS_PER_SYNC = 64;
 
-/** The state of a filled database. A database in a file is closed and durable. */
+/** A state restored from a snapshot, with its new database. If the database is a file, it is already closed and durable. */
 export interface RestoredState<S> {
   readonly persister: Persister;
   readonly state: S;
@@ -88,7 +88,7 @@ export class SnapshotFiller<S extends StateHead> {
   }
 
   async discard(): Promise<void> {
-    // The caller reports the failure that came first.
+    // Ignore errors from closing, because the caller reports the earlier failure that led here.
     await this.#persister?.close().catch(() => undefined);
     await removeDatabase(this.#path);
   }

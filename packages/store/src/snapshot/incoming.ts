@@ -73,7 +73,10 @@ export class IncomingChunks {
   }
 }
 
-/** Without a digest, equal positions do not prove equal chunks. */
+/**
+ * Returns true if the stored chunks belong to the wanted snapshot. That needs a digest, because equal positions do not prove
+ * equal chunks.
+ */
 function isResumable(stored: SnapshotMeta, wanted: SnapshotMeta): boolean {
   return wanted.content !== undefined && encode(SNAPSHOT_META, stored).equals(encode(SNAPSHOT_META, wanted));
 }

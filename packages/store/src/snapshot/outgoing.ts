@@ -13,7 +13,7 @@ import { type ChunkList, MemoryChunks, type SnapshotMeta } from "./chunk-list.ts
 import { snapshotError } from "./chunks.ts";
 
 /**
- * A snapshot that is ready to send. It is in a file, so that a slow receiver does not retain an old state in memory.
+ * A snapshot that is ready to send. It is written to a file first, so that a slow receiver does not keep an old state in memory.
  */
 export class OutgoingSnapshotFile implements OutgoingSnapshot {
   readonly position: LogPosition;

@@ -21,10 +21,10 @@ export class SnapshotReader<S> {
   readonly #meta: SnapshotMeta;
   readonly #splitter = new RecordSplitter();
   readonly #hash = createHash("sha256");
-  /** Number of rows so far, by the position of their table. */
+  /** The number of rows read so far for each table, in the order of `#tables`. */
   readonly #counts: number[];
   #header: SnapshotHeader | undefined;
-  /** Position of the table of the last row. */
+  /** The index in `#tables` of the table to which the last row belonged. */
   #current = 0;
   #isComplete = false;
 

@@ -12,9 +12,9 @@ import { bodyOfChunk } from "./chunks.ts";
 // +------------+--------------------+-----------------------+
 const RECORD_HEAD_BYTES = 5;
 
-/** The first record. All records between it and the end are rows, with the tags of their tables. */
+/** The tag of the first record, the header. All records between the header and the end are rows, tagged with their table. */
 export const HEADER_TAG = 1;
-/** The last record: SHA-256 of the stream before it. */
+/** The tag of the last record, which contains the SHA-256 of the stream before it. */
 export const END_TAG = 255;
 
 export const SNAPSHOT_VERSION = 7;

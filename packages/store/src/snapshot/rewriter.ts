@@ -20,7 +20,7 @@ export class SnapshotRewriter<Row> {
   }
 
   /**
-   * Returns the chunks that this one completes.
+   * Takes the next input chunk, and returns the output chunks that are now complete.
    * @throws DisterError `DISTER_ERR_SNAPSHOT`, and the errors of `rewrite`; the rewriter is then unusable.
    */
   write(chunk: Uint8Array): Uint8Array[] {

@@ -6,19 +6,23 @@ import type { ChunkList } from "./chunk-list.ts";
 import { bodyOfChunk, snapshotError } from "./chunks.ts";
 import { type FillerOptions, type RestoredState, SnapshotFiller } from "./filler.ts";
 
-/** Parameters from the store of a sink. */
+/** What the store passes to a sink that it creates. */
 interface SinkOptions<S> extends FillerOptions<S> {
   readonly path: string;
-  /** Destination of the chunks; existing ones count as received. */
+  /** Where received chunks are stored. Chunks that are already in the list count as received. */
   readonly chunks: ChunkList;
   /** Replaces the current database with the new one. */
   readonly use: (restored: RestoredState<S>) => Promise<void>;
 }
 
-/** Receives a snapshot: first all chunks, then builds a new database next to the current one. */
+/**
+ * Receives a snapshot. It first stores all chunks, and `commit` then builds a new database next to the current one. The sink is
+ * active until it is committed, aborted, or suspended, or until a step fails. After that, `write` and `commit` throw.
+ */
 export class StoreSnapshotSink<S extends StateHead> implements SnapshotSink {
   readonly #options: SinkOptions<S>;
   readonly #incoming: string;
+  /** The error that later calls throw; undefined while the sink is active. */
   #ended: Error | undefined;
 
   constructor(options: SinkOptions<S>) {
@@ -71,7 +75,7 @@ export class StoreSnapshotSink<S extends StateHead> implements SnapshotSink {
     if (this.#ended !== undefined) throw this.#ended;
   }
 
-  /** The first failure is final: later chunks cannot repair the stream. */
+  /** Runs one operation of the sink. Any failure ends the sink, because later chunks cannot repair the stream. */
   async #step(run: () => Promise<void>): Promise<void> {
     this.#assertActive();
     try {
@@ -87,7 +91,7 @@ export class StoreSnapshotSink<S extends StateHead> implements SnapshotSink {
   }
 }
 
-/** Attributes rows that the database rejects to the snapshot, not to the store. */
+/** Reports damage in the new database as an error of the snapshot, because the store's own database is intact. */
 function sinkError(error: unknown): Error {
   const refused = isDisterError(error, "DISTER_ERR_DAMAGED");
   return refused ? snapshotError(String(error.details["reason"])) : (error as Error);

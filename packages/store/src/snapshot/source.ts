@@ -15,13 +15,16 @@ interface SourceOptions<S> {
 /** Records with one tag, as `Table.sorted` returns them. */
 type Section = readonly [tag: number, bodies: Iterable<Uint8Array | undefined>];
 
-/** A snapshot of the state in memory at its creation. It does not use the database, which can be damaged or blocked. */
+/**
+ * A snapshot of the in-memory state as it was when this object was created. It does not read the database, which may be damaged
+ * or blocked.
+ */
 export class StoreSnapshotSource<S extends StateHead> implements SnapshotSource {
   readonly position: LogPosition;
   readonly membership: Membership;
   readonly chunks: AsyncIterable<Uint8Array>;
   readonly #options: SourceOptions<S>;
-  /** Those that are not read yet. They retain the rows that the state has replaced since. */
+  /** The sections that are not read yet. They keep old rows in memory, even if the state has replaced those rows since. */
   #sections: Section[];
   #closed = false;
   #digest: string | undefined;

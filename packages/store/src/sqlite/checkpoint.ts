@@ -5,14 +5,14 @@ import type { RowChange, Table } from "../core/table.ts";
 import type { Persister } from "./persister.ts";
 import { HEAD_TABLE } from "./schema.ts";
 
-/** Size of the batches in which rows are passed to the writer, which limits its memory and the time to copy one. */
+/** Rows are passed to the writer in batches of this size. That limits the writer's memory, and the time to copy one batch. */
 const BATCH_BYTES = 256 * 1024;
 
 /**
- * Adds the head and the changed rows of a state to the transaction of a persister. Each row is written once, however often it
- * has changed. The changes are those at the time of the call: the state can change while they are written.
- * @param parts.isNew - the database is empty, and gets all rows.
- * @param parts.scheduler - undefined: never waits for a later turn of the event loop.
+ * Writes the head and the changed rows of a state into the persister's open transaction. Each row is written once, however often
+ * it has changed. The changes are captured at the time of the call, so the state can keep changing while they are written.
+ * @param parts.isNew - true if the database is empty, so that all rows are written.
+ * @param parts.scheduler - if undefined, the work is not divided into turns of the event loop.
  */
 export async function writeChanges<S extends StateHead>(
   state: S,

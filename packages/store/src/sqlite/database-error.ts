@@ -2,10 +2,13 @@ import { DisterError, isDisterError } from "@dister/types";
 import { BytesError } from "../codec/bytes.ts";
 import { damage } from "./row-reader.ts";
 
-/** The statements are fixed, so a missing table or a violated constraint is damage, too. */
+/**
+ * The SQLite error codes that mean a damaged database. They include a missing table and a violated constraint, because our fixed
+ * statements cannot cause those in an intact file.
+ */
 const DAMAGE_CODES = /^SQLITE_(CORRUPT|NOTADB|ERROR|CONSTRAINT|IOERR_CORRUPTFS|IOERR_SHORT_READ)/;
 
-/** Converts errors of SQLite to errors of the catalog; returns others unchanged. */
+/** Converts an error of SQLite to a `DisterError`, and returns other errors unchanged. */
 export function databaseError(error: unknown, path: string): unknown {
   if (isDisterError(error) || !(error instanceof Error)) return error;
   const { code } = error as { code?: string };

@@ -9,7 +9,7 @@ export const FILE_MODE = 0o600;
 /** Additional files of a SQLite database. */
 const SIDE_FILES = ["-wal", "-shm", "-journal"];
 
-/** Database file for a snapshot before it replaces the current database. */
+/** Returns the path of the database that is built from a received snapshot, and then replaces the current database. */
 export function incomingPath(path: string): string {
   return path === MEMORY_PATH ? MEMORY_PATH : `${path}.incoming`;
 }
@@ -24,12 +24,15 @@ export function outgoingPath(path: string): string {
   return `${path}.outgoing`;
 }
 
-/** Database file that is written from memory before it replaces a damaged one. */
+/** Returns the path of the database that is written from memory, and then replaces the current database. */
 export function rewrittenPath(path: string): string {
   return `${path}.new`;
 }
 
-/** Whether the disk has three times the size of a database free: for a new copy, for its write-ahead log, and as a reserve. */
+/**
+ * Returns true if the free disk space is over three times the size of the database: enough for a new copy, its write-ahead log,
+ * and a reserve.
+ */
 export async function hasRoomForRewrite(path: string): Promise<boolean> {
   const [{ size }, { bavail, bsize }] = await guarded("read", path, () => Promise.all([stat(path), statfs(path)]));
   return bavail * bsize > 3 * size;
@@ -60,7 +63,7 @@ export async function removeDatabase(path: string): Promise<void> {
   await removeSideFiles(path);
 }
 
-/** Removes the files next to a database, and with them its newest transactions. */
+/** Removes the side files of a database. This discards the newest transactions, which exist only in the write-ahead log. */
 export async function removeSideFiles(path: string): Promise<void> {
   for (const suffix of SIDE_FILES) await removeFile(`${path}${suffix}`);
 }
@@ -71,7 +74,8 @@ export function removeFile(path: string): Promise<void> {
 }
 
 /**
- * Renames a closed database to `<path>.damaged`, in the place of an earlier one. The next store at the path is empty.
+ * Renames a closed database to `<path>.damaged`, replacing any earlier file of that name. A store that is then opened at `path`
+ * starts empty.
  * @returns the new path.
  * @throws DisterError `DISTER_ERR_DISK`.
  */
@@ -79,7 +83,8 @@ export async function moveDatabaseAside(path: string): Promise<string> {
   const aside = `${path}.damaged`;
   await removeDatabase(aside);
   await guarded("rename", path, async () => {
-    // The database goes last: a write-ahead log without it would be replayed into the next one.
+    // Rename the database file last. If a crash left its write-ahead log behind alone, that log would be replayed into the next
+    // database.
     for (const suffix of [...SIDE_FILES, ""]) {
       if (await exists(`${path}${suffix}`)) await rename(`${path}${suffix}`, `${aside}${suffix}`);
       await sync(dirname(path));
@@ -130,7 +135,7 @@ async function sync(path: string): Promise<void> {
   }
 }
 
-/** Converts the errors of file operations to errors of the catalog. */
+/** Runs a file operation, and converts its errors to `DISTER_ERR_DISK` or `DISTER_ERR_DISK_FULL`. */
 export async function guarded<T>(operation: string, path: string, run: () => Promise<T>): Promise<T> {
   try {
     return await run();

@@ -12,8 +12,8 @@ export const MEMORY_PATH = ":memory:";
 /** Size to which the write-ahead log is truncated after a large checkpoint has made it larger. */
 const WAL_BYTES_KEPT = 16 * 1024 * 1024;
 /**
- * Only another process can hold a lock, such as an operator's sqlite3 shell: a lock in this process would never be
- * released.
+ * How long to wait for a locked database. Waiting helps only if another process holds the lock, such as an operator's sqlite3
+ * shell.
  */
 const BUSY_TIMEOUT_MS = 500;
 
@@ -34,7 +34,7 @@ export function openForWriting(path: string, image?: Uint8Array): Database {
   return open(() => new BetterSqlite3(from, image === undefined ? options : {}), COMMON);
 }
 
-/** Enables the write-ahead log: checkpoints are synced, commits are not. */
+/** Enables the write-ahead log. A commit is then not synced to disk until `checkpointWal` runs. */
 export function useWriteAheadLog(db: Database): void {
   db.pragma("journal_mode = WAL");
   db.pragma("synchronous = NORMAL");

@@ -32,7 +32,7 @@ function makeEmptyFile(path: string): void {
     closeSync(openSync(path, "wx", FILE_MODE));
   } catch (error) {
     if (codeOf(error) !== "EEXIST") throw error;
-    // Content is left over from an older kind of lock, which stored its process id. A locked file is empty.
+    // Empty the file if an older kind of lock has left its process id in it. A file that is currently locked is always empty.
     if (statSync(path).size > 0) truncateSync(path);
   }
 }
@@ -43,7 +43,10 @@ function lockedBy(path: string, pid: number): DisterError {
   return new DisterError("DISTER_ERR_LOCKED", { path, pid }, { message });
 }
 
-/** Returns the process that holds a lock, from the list of Linux; 0 for another container and on other systems. */
+/**
+ * Returns the id of the process that holds the lock, from Linux's `/proc/locks`. Returns 0 if the process is in another
+ * container, and on other systems.
+ */
 function holderOf(path: string): number {
   try {
     const inode = statSync(path).ino;

@@ -32,11 +32,12 @@ export function load<S extends StateHead>(
     withRowErrors(() => {
       for (const [, cell] of read(HEAD_TABLE)) Object.assign(state, decode(STATE_HEAD, bytesIn(cell)));
       assertStateVersion(path, state.membership);
-      // An earlier release has fewer tables. The digest still finds a lost one.
+      // Create missing tables, because a database of an earlier release has fewer. The digest still detects a table that was
+      // lost.
       db!.exec(tables.map(tableSql).join(";"));
       for (const table of tables) table.load(state, read);
       for (const table of tables) table.restored?.(state);
-      // The database already has the rows that were just added.
+      // Discard the changes that loading has recorded, because the database already contains these rows.
       for (const table of tables) table.takeChanges(state);
     });
     if (path === MEMORY_PATH) return new MemoryPersister(db, digest);

@@ -4,7 +4,7 @@ import type { PersistOptions, PersistReply, PersistRequest } from "./persister.t
 import { verifyDatabase } from "./row-reader.ts";
 import { type Committed, RowWriter } from "./row-writer.ts";
 
-// Writes the database of a `FilePersister`. Without dependencies on other packages, the sources run as they are.
+// The worker thread that writes the database for a `FilePersister`. It imports no other packages, so that it can run unbuilt.
 
 const { path, schemaSql, digest: initialDigest } = workerData as PersistOptions;
 const isFilling = schemaSql !== undefined;
@@ -17,7 +17,7 @@ function open(): { readonly db: Database; readonly writer: RowWriter } {
   return { db, writer: new RowWriter(db, digest) };
 }
 
-/** Uses a new connection, because the cache of the writer would hide damage. */
+/** Verifies the database through a new connection, because the writer's page cache would hide damage on disk. */
 function verify(): void {
   const db = openForWriting(path);
   try {
@@ -54,7 +54,7 @@ parentPort!.on("message", (message: PersistRequest) => {
     const { code = "", message: text } = error as Error & { code?: string };
     reply = { code, message: text };
   }
-  // Rows are written half of the time, so that the node and its log have the other half of the machine and the disk.
+  // Delay the reply for as long as the write took. This leaves half of the CPU and disk time to the node and its log.
   if (Array.isArray(message) && !isFilling)
     setTimeout(() => parentPort!.postMessage(reply), performance.now() - startMs);
   else parentPort!.postMessage(reply);

@@ -7,7 +7,7 @@ import { type Committed, RowWriter } from "./row-writer.ts";
 
 /** Writes changed rows to the database; one call at a time. */
 export interface Persister {
-  /** That of the last commit. */
+  /** The digest of the database as of the last commit. */
   readonly digest: FileDigest;
   /** Adds changes to the transaction; resolves when they are written. */
   write(changes: RowChange[]): Promise<void>;
@@ -70,9 +70,12 @@ export type PersistReply =
 
 export interface PersistOptions {
   readonly path: string;
-  /** That of the checkpoint in the file. */
+  /** The digest of the checkpoint that the file contains. */
   readonly digest: FileDigest;
-  /** For a new database, which is discarded after a failure: it is written at full speed, without journal and syncs. */
+  /**
+   * If given, the worker creates a new database with this schema. It writes at full speed, without a journal or syncs, because
+   * the file is discarded after a failure.
+   */
   readonly schemaSql?: string;
 }
 
@@ -132,7 +135,7 @@ export class FilePersister implements Persister {
     });
     worker.on("error", (error: Error) => this.#pending?.reject(error));
     worker.on("exit", () => {
-      // Requests to an ended thread would wait forever.
+      // Forget the worker, so that the next request starts a new one. A request to an ended thread would wait forever.
       this.#worker = undefined;
       this.#pending?.reject(new Error("the thread that writes the database has ended"));
     });

@@ -5,12 +5,13 @@ import type { Database } from "./database.ts";
 
 // This module runs in a worker thread too: it must not import code of other packages.
 
-/** Has one row, the {@link FileDigest} as JSON. */
+/** The table whose only row contains the {@link FileDigest} as JSON. */
 export const DIGEST_TABLE = "digest";
 
 /**
- * For each table of a checkpoint, the sum of the checksums of its rows modulo 2^32; absent is 0. It finds rows that are intact
- * but old, missing, or surplus, as after a write that the disk has lost. Updating it costs only the changed rows.
+ * For each table of a checkpoint, the sum of its rows' checksums modulo 2^32; a missing table counts as 0. The digest detects
+ * rows that are intact but outdated, missing, or surplus, as after a write that the disk has lost. Updating it requires only the
+ * changed rows.
  */
 export type FileDigest = Readonly<Record<string, number>>;
 
@@ -18,7 +19,7 @@ export function rowChecksum(key: RowKey, cell: Cell): number {
   return crc32(cell, crc32(`${key}\0`));
 }
 
-/** Reads the tables of a connection, which is busy until the end of each iteration, and verifies them. */
+/** Returns a function that reads a table and verifies it against the digest. The connection is busy until each iteration ends. */
 export function rowReader(db: Database, digest: FileDigest): ReadRows {
   return function* (sqlTable) {
     const sum = yield* checkedRows(db, sqlTable);
@@ -26,7 +27,7 @@ export function rowReader(db: Database, digest: FileDigest): ReadRows {
   };
 }
 
-/** Empty before the first checkpoint. */
+/** Reads the digest that is stored in the database. It is empty before the first checkpoint. */
 export function readDigest(db: Database): FileDigest {
   const [row] = checkedRows(db, DIGEST_TABLE);
   return row === undefined ? {} : JSON.parse(String(row[1]));

@@ -8,7 +8,10 @@ type Statements = Record<"get" | "put" | "delete", Statement<unknown[]>>;
 
 export interface Committed {
   readonly digest: FileDigest;
-  /** False if another process prevents a complete sync by reading: the transaction can be lost in a power loss. */
+  /**
+   * False if the sync was incomplete, because another process is reading the database. A power loss can then undo the
+   * transaction.
+   */
   readonly isDurable: boolean;
 }
 
@@ -18,15 +21,18 @@ export class RowWriter {
   readonly #statements = new Map<string, Statements>();
   readonly #digest: Record<string, number>;
 
-  /** @param digest - that of the last checkpoint. Not read from the file, which can have gone back to an earlier one. */
+  /**
+   * @param digest - the digest of the last checkpoint. It is not read from the file, which may have fallen back to an earlier
+   * checkpoint.
+   */
   constructor(db: Database, digest: FileDigest) {
     this.#digest = { ...digest };
     this.#db = db;
   }
 
-  /** Adds changes to the transaction, at most one for each row, and reverts it after a failure. */
+  /** Adds changes to the transaction, at most one for each row. A failure rolls back the whole transaction. */
   write(changes: RowChange[]): void {
-    // In order, so that rows of the same page are written together.
+    // Sort by table and key, so that rows of the same page are written together.
     changes.sort(([a, x], [b, y]) => (a === b ? (x < y ? -1 : 1) : a < b ? -1 : 1));
     try {
       if (!this.#db.inTransaction) this.#db.exec("BEGIN IMMEDIATE");
@@ -54,7 +60,7 @@ export class RowWriter {
   #prepared(table: string): Statements {
     const statements = this.#statements.get(table) ?? {
       get: this.#db.prepare(`SELECT checksum FROM "${table}" WHERE key = ?`).pluck(),
-      // An update keeps the row in its page.
+      // Update an existing row instead of replacing it, so that the row stays in its page.
       put: this.#db.prepare(
         `INSERT INTO "${table}" VALUES (?, ?, ?) ON CONFLICT DO UPDATE SET cell = excluded.cell, checksum = excluded.checksum`,
       ),

@@ -3,17 +3,20 @@ import type { Table } from "../core/table.ts";
 import type { Database } from "./database.ts";
 import { DIGEST_TABLE } from "./row-reader.ts";
 
-/** Version of what all tables share, and of the head. The state version covers the other tables and their rows. */
+/**
+ * Version of the database format: the layout that all tables share, and the head row. The state version covers the other tables
+ * and their rows.
+ */
 const FORMAT_VERSION = 9;
 
 /** "dist" in ASCII: identifies databases of dister, also for file(1). */
 const APPLICATION_ID = 0x64697374;
 
-/** Has one row, the `StateHead`. */
+/** The table whose only row contains the `StateHead`. */
 export const HEAD_TABLE = "head";
 
-// All tables have the same columns. Text is compared by its UTF-8 bytes. `checksum` is that of the other columns: a flipped
-// bit must not become an answer.
+// All tables have the same columns. Text keys are compared by their UTF-8 bytes. `checksum` covers the other two columns, so that
+// a flipped bit is detected and never served to a client.
 const COLUMNS = "key ANY NOT NULL PRIMARY KEY, cell ANY NOT NULL, checksum INTEGER NOT NULL";
 
 type SqlTables = Pick<Table<never>, "sqlTables" | "hasSmallRows">;

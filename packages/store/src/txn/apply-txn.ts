@@ -40,12 +40,15 @@ function isTrue(state: State, { field, name, is, to, encoding }: Comparison): bo
   const record = state.keys.get(name);
   if (record === undefined) return is === "!=";
   const expected = Buffer.from(String(to), encoding);
-  // One byte more than expected determines the order, so a large value is not decoded for a small comparison.
+  // Decode only the start of the stored value: one byte more than the expected value is enough to decide the order.
   const start = record.value.slice(0, 4 * Math.ceil((expected.length + 1) / 3));
   return holds(Buffer.compare(Buffer.from(start, record.encoding), expected), is);
 }
 
-/** @param query.expected - counting stops above it. */
+/**
+ * Returns the current value of a numeric field that a transaction compares.
+ * @param query.expected - the number to compare with. Counting keys stops as soon as the count exceeds it.
+ */
 function numberOf(
   { keys, locks, logTimeMs }: State,
   { field, name, expected }: { field: Exclude<Comparison["field"], "value">; name: string; expected: number },

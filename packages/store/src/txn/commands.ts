@@ -58,7 +58,7 @@ const OPERATIONS = list(
   LIMITS.keysPerWriteMax,
 );
 
-/** Only `leaseAdd` creates leases that never expire. */
+/** The TTL of a lease that a transaction creates. It cannot be 0, because only `leaseAdd` can create a lease that never expires. */
 const TTL = refine(uint(LIMITS.leaseTtlMsMax), (ttlMs) => {
   if (ttlMs === 0) throw new InvalidValue("0", `an integer from 1 to ${LIMITS.leaseTtlMsMax}`);
 });
@@ -68,7 +68,7 @@ export const TXN_COMMANDS: CommandDefinitions<"txn", LeasesState> = {
     tag: 9,
     since: (command) => (command.then.some(hasAutoPurge) || command.else.some(hasAutoPurge) ? 2 : 1),
     codec: struct({
-      // A conditional write has two for each key, and its fence.
+      // A conditional write needs up to two comparisons for each key, and one for its fencing token.
       compare: list(COMPARISON, 2 * LIMITS.keysPerWriteMax + 1),
       then: OPERATIONS,
       else: OPERATIONS,

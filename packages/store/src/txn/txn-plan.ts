@@ -13,16 +13,17 @@ export class TxnPlan {
   readonly #context: Context;
   readonly #ttlMs: number | undefined;
   readonly #demand = new Demand();
-  /** The keys after the operations so far; undefined: deleted. */
+  /** The keys that the operations checked so far would change, with their new content; undefined for a deleted key. */
   readonly #keys = new Map<string, PlannedKey | undefined>();
-  /** Number of keys of the leases that have gained or lost one. */
+  /** How many keys each lease would have, for the leases that gain or lose keys. */
   readonly #keyCounts = new Map<LeaseId, number>();
   /** The leases with a claim in this transaction. */
   readonly #claimants = new Set<LeaseId>();
+  /** How many more keys `deletePrefix` operations can delete in this transaction. */
   #deletable: number = LIMITS.keysPerWriteMax;
   #readBytes = 0;
 
-  /** @param ttlMs - of the new lease; undefined without one. */
+  /** @param ttlMs - the TTL of the lease that the transaction creates; undefined if it creates none. */
   constructor(context: Context, ttlMs: number | undefined) {
     this.#context = context;
     this.#ttlMs = ttlMs;
@@ -36,7 +37,8 @@ export class TxnPlan {
       countLease(this.#demand, { ttlMs: this.#ttlMs, ...(caller && { owner: caller }) }, 1);
     for (const [id, count] of this.#keyCounts) {
       if (count > LIMITS.leaseKeysMax) throw busy("the number of keys of a lease", LIMITS.leaseKeysMax);
-      // A key that is written again with a TTL exchanges its lease for the new one, and needs no room.
+      // An implicit lease that loses its last key ends, so subtract it. Rewriting a key with a TTL then needs no room for its new
+      // lease.
       const lease = state.leases.get(id);
       const others = state.locks.countOfLease(id) + state.services.countOfLease(id);
       if (lease?.isImplicit && count + others === 0 && !this.#claimants.has(id)) countLease(this.#demand, lease, -1);

@@ -1,13 +1,16 @@
 import type { RecordHeader } from "../format/record.ts";
 import type { RecordWindow } from "../format/record-window.ts";
 
-/** A position in the chain of a file: the end offset of a record and the CRC of that record. */
+/**
+ * A position in a file's chain of records, in which each record repeats the CRC of the one before. It consists of the end offset
+ * of a record and the CRC of that record.
+ */
 export interface ChainPoint {
   readonly offset: number;
   readonly crc: number;
 }
 
-/** Where a chain ends, and why. */
+/** Where a scan of the record chain stopped, and why. */
 export interface ChainStop extends ChainPoint {
   readonly reason: "end" | "zero" | "damaged" | "unchained";
   /** Header of the damaged or unchained record, if it is readable. */
@@ -15,8 +18,9 @@ export interface ChainStop extends ChainPoint {
 }
 
 /**
- * Follows the chain from a trusted point and visits each record that is intact, at its own offset, and chained.
- * @param visit - gets the header, the payload, and the end offset of the record; returns true to end the scan there.
+ * Reads records from a trusted point on, as long as each record is intact, lies at the offset in its header, and repeats the CRC
+ * of the previous record.
+ * @param visit - gets the header, the payload, and the end offset of each record; returns true to end the scan there.
  */
 export function scanChain(
   window: RecordWindow,

@@ -28,8 +28,9 @@ export interface BeginningFault {
 }
 
 /**
- * Finds the first record of a file.
- * @param likely - expected entries per file; if the file has another number, the record is searched for.
+ * Finds the first record of a file, or returns why it is unusable.
+ * @param likely - the expected number of entries per file, which determines the record's offset. If the record is not there,
+ * other offsets are searched.
  */
 export function findBeginning(window: RecordWindow, likely: number): FileBeginning | BeginningFault {
   const found = beginningAt(window, dataOffsetOf(likely));
@@ -42,7 +43,7 @@ export function findBeginning(window: RecordWindow, likely: number): FileBeginni
   return found;
 }
 
-/** @throws DisterError `DISTER_ERR_LOG_CORRUPT` if there is none. */
+/** Like `findBeginning`, but throws if the first record is unusable. @throws DisterError `DISTER_ERR_LOG_CORRUPT`. */
 export function readBeginning(window: RecordWindow, likely: number): FileBeginning {
   const found = findBeginning(window, likely);
   if ("reason" in found) throw corruptAt(window.path, found.offset, found.reason);
@@ -71,14 +72,14 @@ function beginningAt(window: RecordWindow, offset: number): FileBeginning | Begi
 /** The result of reading the records of one file. */
 export interface FileContents {
   readonly stop: ChainStop;
-  /** The correct items for the entries from `baseIndex` to `lastIndex`. */
+  /** The index items for the entries from `baseIndex` to `lastIndex`, rebuilt from the records. */
   readonly items: Uint8Array;
   readonly lastIndex: number;
   readonly terms: TermRuns;
   readonly hardState: HardState;
   /** Highest index that a record proves to have been durable or committed, and that was not replaced later. */
   readonly knownIndex: number;
-  /** True if the last record truncates the log to this file: later files are leftovers. */
+  /** True if the last record is a truncation record. The log then ends in this file, and any later files are obsolete. */
   readonly endsInTruncation: boolean;
 }
 
@@ -98,6 +99,7 @@ export function readContents(window: RecordWindow, beginning: FileBeginning, end
   return contents.result(stop);
 }
 
+/** Replays the records of one file in order, to find its entries, their terms, and the last hard state. */
 class ContentsReader {
   readonly #path: string;
   readonly #header: FileHeader;
@@ -156,7 +158,7 @@ class ContentsReader {
     if (index === this.#lastIndex) return;
     this.#terms.truncateFrom(index + 1);
     this.#lastIndex = index;
-    // Evidence about replaced entries proves nothing about the new ones.
+    // That the replaced entries were durable proves nothing about the entries that replace them.
     this.#knownIndex = Math.min(this.#knownIndex, index);
   }
 
@@ -185,7 +187,7 @@ export function readItems(window: RecordWindow, file: { readonly entriesPerFile:
   return area.subarray(0, end);
 }
 
-/** The item of one slot on disk. */
+/** Reads the index item in the given slot of a file; undefined if the slot is unused. */
 export function itemOnDisk(window: RecordWindow, slot: number): Item | undefined {
   const at = window.reach(slot * ITEM_BYTES, ITEM_BYTES);
   return unpackItem(window.view, at);

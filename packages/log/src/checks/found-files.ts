@@ -67,8 +67,9 @@ function checkIdentity(found: LogIdentity, expected: LogIdentity): void {
 }
 
 /**
- * The current files of the log. A reset makes its new file durable before it removes the old ones, so files of an older
- * generation are leftovers. An unreadable file belongs to the log if it comes after the first file.
+ * Returns the files that make up the current log. A reset starts a new generation, and makes its new file durable before it
+ * removes the old files, so files of an older generation are obsolete. An unreadable file counts as current if it comes after the
+ * first file.
  * @throws DisterError `DISTER_ERR_LOG_CORRUPT` if the first file is unreadable.
  */
 export function newestGeneration(found: readonly FoundFile[]): [first: IntactFile, ...rest: FoundFile[]] {

@@ -13,17 +13,17 @@ export interface DamagedPlace {
 
 /** How a file is connected to the next one. */
 export type Link =
-  /** The next file continues it. The items are rebuilt if those on disk do not lead to the last entry. */
+  /** The next file continues this file. `rebuiltItems` is set if the index items had to be rebuilt from the records. */
   | { readonly kind: "next"; readonly rebuiltItems: Uint8Array | undefined }
-  /** It ends with a truncation: later files are leftovers. */
+  /** This file ends with a truncation record, so all later files are obsolete. */
   | { readonly kind: "truncated"; readonly rebuiltItems: Uint8Array | undefined }
-  /** It or the next file is damaged. Its chain should end at `cutEnd`, or earlier at the damage. */
+  /** This file or the next one is damaged. This file should be cut at `cutEnd`, or at the damage if that comes earlier. */
   | { readonly kind: "damage"; readonly place: DamagedPlace; readonly cutEnd: number | undefined };
 
 /**
- * Checks that the next file continues a file: the last entry, the records from there to the end that the next file expects,
- * and the CRC at that end.
- * @param isFullScan - reads the file from its start instead of from its last item.
+ * Checks that `next` continues `file`. It verifies the last entry of `file`, the records from there to the end offset that `next`
+ * has recorded, and the CRC at that end.
+ * @param isFullScan - reads all records of `file`, instead of starting at its last entry.
  * @throws DisterError `DISTER_ERR_LOG_CORRUPT` if a file is missing between the two.
  */
 export function checkLink(window: RecordWindow, file: IntactFile, next: FoundFile, isFullScan: boolean): Link {
@@ -54,7 +54,7 @@ export function checkLink(window: RecordWindow, file: IntactFile, next: FoundFil
   return { kind: isTruncated ? "truncated" : "next", rebuiltItems };
 }
 
-/** @throws DisterError `DISTER_ERR_LOG_CORRUPT` if a file is missing between two files of which the second is readable. */
+/** @throws DisterError `DISTER_ERR_LOG_CORRUPT` if the header of `next` shows that a file is missing between `file` and `next`. */
 export function assertNoGap(file: FoundFile, next: IntactFile): void {
   const { header } = next.beginning;
   const isFar = isIntact(file) && next.baseIndex - file.baseIndex > file.beginning.header.entriesPerFile;
@@ -63,14 +63,18 @@ export function assertNoGap(file: FoundFile, next: IntactFile): void {
   throw corruptAt(next.path, header.dataOffset, reason);
 }
 
-/** An unreadable next file does not reveal the end of this one, so this one is read up to its end. */
+/**
+ * Checks the link to a next file whose header is unreadable. Only that header records where `file` ends, so all of `file` is
+ * read.
+ */
 function checkUnreadable(window: RecordWindow, file: IntactFile, next: UnreadableFile): Link {
   const { stop, lastIndex, endsInTruncation, items } = readContents(window, file.beginning);
   const isAtEnd = stop.reason === "zero" && nonZeroEnd(window, stop.offset) === stop.offset;
-  // Obsolete files start at a higher index than the replacement, which may start a new file as well if this one is full.
+  // If the next file starts right after the last entry, it continues the truncated log. An obsolete file would start at a higher
+  // index.
   const isReplacement = lastIndex === next.baseIndex - 1;
   if (isAtEnd && endsInTruncation && !isReplacement) return { kind: "truncated", rebuiltItems: items };
-  // Items without entries: a part of the file has turned to zeros.
+  // If there are more index items than entries, a part of the file has turned to zeros.
   if (!isAtEnd || readItems(window, file.beginning.header).length > items.length) {
     const place = { path: file.path, offset: stop.offset, reason: "the file ends before the next one begins" };
     return { kind: "damage", place, cutEnd: stop.offset };
@@ -82,7 +86,10 @@ function checkUnreadable(window: RecordWindow, file: IntactFile, next: Unreadabl
   return { kind: "damage", place: { path: next.path, offset, reason }, cutEnd: stop.offset };
 }
 
-/** CRC of the last record before the next file, found through the item of the last entry; undefined if that fails. */
+/**
+ * Returns the CRC of the last record before `next`, using the index item of the last entry to skip ahead. Returns undefined if
+ * that fails.
+ */
 function crcByItem(window: RecordWindow, file: IntactFile, next: IntactFile): number | undefined {
   const end = next.beginning.header.previousEnd;
   const index = next.baseIndex - 1;

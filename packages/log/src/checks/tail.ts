@@ -4,7 +4,7 @@ import { decodeHeader, RECORD_HEADER_BYTES, RECORD_MAGIC, type RecordHeader } fr
 import { isZero, nonZeroEnd, type RecordWindow } from "../format/record-window.ts";
 import type { ChainStop } from "./chain-scan.ts";
 
-/** Facts about the last file at the end of its chain. */
+/** What is known about the last log file after its chain of records has been read to the end. */
 export interface TailFacts {
   readonly window: RecordWindow;
   readonly stop: ChainStop;
@@ -23,13 +23,13 @@ export interface TailFacts {
   readonly hasFailedRead: boolean;
 }
 
-/** The end of a log. Appends may continue once the bytes after it are cleared, unless there is damage. */
+/** What follows the last valid record of a log. Unless it is damage, appending can continue once those bytes are zeroed. */
 export interface Tail {
-  /** End of the last byte after the chain that is not zero; the end of the chain if there is none. */
+  /** The offset after the last non-zero byte that follows the chain; the end of the chain if only zeros follow. */
   readonly dirtyEnd: number;
-  /** Bytes of a torn last batch, according to its records and items. */
+  /** Size of a last batch that a crash left half written, estimated from its records and index items; 0 if there is none. */
   readonly tornBytes: number;
-  /** Why a crash cannot have caused this end; undefined if it can. */
+  /** The reason why this must be damage, and not the result of a crash; undefined if a crash can explain it. */
   readonly damage: string | undefined;
 }
 
@@ -56,7 +56,7 @@ export function inspectTail(facts: TailFacts): Tail {
   return { dirtyEnd, tornBytes: tornEnd - stop.offset, damage };
 }
 
-/** An item that leads to or beyond the end of the chain. */
+/** An index item that points at or beyond the end of the chain, and so claims that its entry was written there. */
 interface Claim {
   readonly index: number;
   readonly item: Item;
@@ -66,14 +66,14 @@ interface Claim {
 interface BytesAfterTail {
   readonly dirtyEnd: number;
   readonly claims: readonly Claim[];
-  /** Claims of entries that are missing in the chain. */
+  /** The claims whose entries are not in the chain. */
   readonly lost: readonly Claim[];
-  /** The item that leads exactly to the end of the chain. */
+  /** The index item that points exactly at the end of the chain, if any. */
   readonly here: Item | undefined;
   readonly committed: Claim | undefined;
 }
 
-/** Why a crash cannot have caused the end of the chain. */
+/** Returns the reason why the end of the chain must be damage, or undefined if a crash can explain it. */
 function damageOf(facts: TailFacts, after: BytesAfterTail): string | undefined {
   const { window, stop, initialEnd, knownIndex } = facts;
   const { dirtyEnd, claims, lost, here, committed } = after;
@@ -85,18 +85,20 @@ function damageOf(facts: TailFacts, after: BytesAfterTail): string | undefined {
   }
   const acknowledged = lost.find(({ index }) => index <= knownIndex);
   if (acknowledged !== undefined) return `entry ${acknowledged.index} was acknowledged, but is missing`;
-  // A torn batch never has items of entries that were committed before.
+  // A torn batch never writes index items for entries that were already committed.
   if (committed !== undefined) return `entry ${committed.index} was committed, but is missing`;
   const lostBytes = lost.reduce((bytes, { item }) => bytes + item.length, 0);
   if (lost.length > LIMITS.appendEntriesMax && lostBytes > BATCH_BYTES_MAX) {
     return `${lost.length} entries are missing, more than one batch can have`;
   }
-  // Also checks replaced entries: if their replacements are lost, the chain ends with the old entries.
+  // Any claim counts here, even for an entry that the chain contains: if a replacement is lost, the chain ends with the old
+  // entry.
   if (facts.hasFailedRead && (dirtyEnd > stop.offset || claims.length > 0)) {
     return "a read has detected damage in a durable record";
   }
   if (stop.reason === "unchained") {
-    // No write leaves an unchained record here. If an item leads here, the record that it names has been lost.
+    // An unchained record is never the result of a torn write. If an index item points here, the record that belongs here was
+    // lost.
     return here === undefined ? undefined : "an unchained record is in the place of another one";
   }
   if (stop.reason !== "damaged") return undefined;
@@ -106,7 +108,10 @@ function damageOf(facts: TailFacts, after: BytesAfterTail): string | undefined {
   return "the last record has a wrong checksum, but no lost sector";
 }
 
-/** Why the data after a torn record is not the rest of its batch: each header must be intact or touch a lost sector. */
+/**
+ * Checks that the data after a torn record can be the rest of the same batch: each header must be intact or touch a lost sector.
+ * Returns the reason if it cannot, and otherwise undefined.
+ */
 function brokenRecordAfter(window: RecordWindow, { offset, header }: ChainStop, dirtyEnd: number): string | undefined {
   let [at, torn] = [offset, header];
   while (torn !== undefined) {
@@ -122,7 +127,7 @@ function brokenRecordAfter(window: RecordWindow, { offset, header }: ChainStop, 
   return undefined;
 }
 
-/** Items that lead to or beyond the end of the chain. */
+/** Returns the index items that point at or beyond the end of the chain. */
 function claimsAfter({ items, baseIndex, stop }: TailFacts): Claim[] {
   const view = viewOf(items);
   const claims: Claim[] = [];
@@ -137,11 +142,11 @@ const MAGIC_BYTES = Buffer.alloc(4);
 MAGIC_BYTES.writeUInt32BE(RECORD_MAGIC);
 /** Disks write sectors of this size atomically; larger sectors consist of these. */
 const SECTOR_BYTES = 512;
-/** Largest batch of steps for one file. Up to about this size, the cost of a sync is constant. */
+/** Maximum bytes that are combined into one write and sync. Up to about this size, the cost of a sync is constant. */
 export const BATCH_BYTES_MAX = 1024 * 1024;
 const PIECE_BYTES = 1024 * 1024;
 
-/** All intact headers between two offsets that are at their own offset, regardless of their payloads. */
+/** Searches a byte range for intact record headers that lie at the offset they record. Their payloads are not checked. */
 export function* headersBetween(window: RecordWindow, from: number, to: number): Generator<RecordHeader> {
   for (let offset = from; offset < to; offset += PIECE_BYTES) {
     const wanted = Math.min(PIECE_BYTES, to - offset);
@@ -156,8 +161,8 @@ export function* headersBetween(window: RecordWindow, from: number, to: number):
 }
 
 /**
- * True if some sector of a record is zero from the start of the record on. This includes later bytes in the same sector, which
- * would be lost as well.
+ * Returns true if a sector that the record touches reads as zeros, as it does when a crash has lost that sector. The first sector
+ * is checked from the start of the record, and the last sector up to its own end, because later bytes in it would be lost too.
  */
 function hasLostSector(window: RecordWindow, offset: number, length: number): boolean {
   const end = offset + length;

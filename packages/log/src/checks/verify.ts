@@ -11,13 +11,13 @@ const ITEMS_AT_ONCE = 1024;
 
 /** Result of verifying a part of a complete file. */
 export type PieceCheck =
-  /** Every entry below `next` is intact. If items on disk are wrong, the rebuilt ones are included. */
+  /** Every entry below `next` is intact. If index items on disk are wrong, the result includes the rebuilt items. */
   | { readonly next: number; readonly rebuiltItems?: Uint8Array; readonly itemsWrong?: number }
   | { readonly damage: string };
 
 /**
- * Verifies checksums, chain, and items of about `bytesMax` bytes of entries, from entry `from` on. If an item is wrong, it reads
- * the complete file, because records take precedence over items.
+ * Verifies the checksums, the chain, and the index items of about `bytesMax` bytes of entries, starting at entry `from`. If an
+ * item is wrong, it reads the whole file, because the records are authoritative and items can be rebuilt from them.
  */
 export function checkPiece(handle: FileHandle, file: LogFile, from: number, bytesMax: number): PieceCheck {
   try {
@@ -38,7 +38,10 @@ class PieceReader {
     this.#file = file;
   }
 
-  /** Undefined if the items contradict the records, so that the range of the piece is unknown. */
+  /**
+   * Verifies one piece of the file. Returns undefined if the index items contradict the records, so that the whole file must be
+   * checked.
+   */
   check(from: number, bytesMax: number): PieceCheck | undefined {
     const file = this.#file;
     const window = new RecordWindow(this.#handle, Math.min(WINDOW_BYTES_MAX, Math.max(4096, bytesMax)));
@@ -48,7 +51,7 @@ class PieceReader {
     const stop = scanChain(window, start, (header, _payload, end) => {
       if (isEntryKind(header.kind)) seen.set(header.index, header);
       if (end === file.writtenEnd) return true;
-      // A piece ends with a current entry: the item of a replaced one leads elsewhere.
+      // End the piece only at an entry that is still current. The index item of a replaced entry points to another record.
       return end - start.offset >= bytesMax && header.index >= from && this.#item(header.index)?.start === header.start;
     });
     const isAtEnd = stop.offset === file.writtenEnd;
@@ -61,7 +64,10 @@ class PieceReader {
     return next > from ? { next } : undefined;
   }
 
-  /** Position of the record before an entry, so that the link between the two is verified as well. */
+  /**
+   * Returns where to start scanning for entry `from`: at the previous entry, so that the link between the two is verified as
+   * well.
+   */
   #startOf(window: RecordWindow, from: number): ChainPoint | undefined {
     if (from === this.#file.baseIndex) return readBeginning(window, this.#file.header.entriesPerFile).point;
     const item = this.#item(from - 1);
@@ -72,7 +78,7 @@ class PieceReader {
     return { offset: item.start, crc: found.header.previousCrc };
   }
 
-  /** True if the item of an entry leads to its last record, which may be after this piece. */
+  /** Returns true if the index item of an entry points to this record, or to a replacement after the current piece. */
   #agrees({ index, start, r, payloadLength }: RecordHeader, stopOffset: number, isAtEnd: boolean): boolean {
     if (index > this.#file.lastIndex) return true;
     const item = this.#item(index);
@@ -93,7 +99,7 @@ class PieceReader {
   }
 }
 
-/** Why the end of a chain is damage. */
+/** Returns a description of the damage if a scan stopped at a bad record, or if the last CRC of the file has changed. */
 function stopDamage(file: LogFile, stop: ChainStop): string | undefined {
   if (stop.reason !== "end") return `at byte ${stop.offset}: a record is damaged or missing`;
   if (stop.offset === file.writtenEnd && stop.crc !== file.chain) return "its last record has changed";

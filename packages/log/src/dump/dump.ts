@@ -18,11 +18,14 @@ export interface DumpedRecord {
   readonly term: number;
   readonly r: number;
   readonly crcOk: boolean;
-  /** True if it has the CRC of the previous record. */
+  /** True if the record repeats the CRC of the previous record, and lies at the offset in its header. */
   readonly chainOk: boolean;
-  /** For entries: `yes`, `replaced` by a later entry, or `no` if the item is wrong; `-` for other records. */
+  /**
+   * Whether the entry's index item points to this record: `yes`, `no`, or `replaced` if a later record has replaced the entry. It
+   * is `-` for records that are not entries.
+   */
   readonly item: "yes" | "replaced" | "no" | "-";
-  /** Of a hard state or a truncation. */
+  /** The hard state in the payload; only set for hard state and truncation records. */
   readonly hardState?: { readonly term: number; readonly vote: string | null; readonly commit: number };
 }
 
@@ -129,7 +132,7 @@ function problemsAfter(window: RecordWindow, end: number): string[] {
   return problems;
 }
 
-/** Compares the items with the records: an item leads to the last record of its index. */
+/** Compares the index items with the records. Each item must point to the last record that was written for its index. */
 function checkItems(
   window: RecordWindow,
   { baseIndex, entriesPerFile }: FileHeader,

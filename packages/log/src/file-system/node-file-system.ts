@@ -41,7 +41,7 @@ const [openAsync, writeAsync, truncateAsync, fdatasyncAsync] = [
   promisify(fdatasync),
 ];
 
-/** Runs in the thread pool of Node.js, except for the durable writers. */
+/** The asynchronous file operations. They run in the thread pool of Node.js, except that each durable writer has its own thread. */
 const BACKGROUND: BackgroundFiles = {
   open: (path, mode) =>
     attemptAsync("open", path, async () => new NodeFileHandle(path, await openAsync(path, FLAGS[mode], FILE_MODE))),
@@ -165,7 +165,7 @@ class NodeFileHandle implements FileHandle {
         }
       }),
     );
-    // After a failure, the caller may close the file.
+    // Wait for all writes even if one fails, because the caller may then close the file.
     for (const result of await Promise.allSettled(writes)) if (result.status === "rejected") throw result.reason;
   }
 

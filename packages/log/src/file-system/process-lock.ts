@@ -25,7 +25,10 @@ export function takeLock(path: string): () => void {
   }
 }
 
-/** Removes the lock of a dead process. A second lock file prevents the removal of a new lock. */
+/**
+ * Removes the lock file of a dead process. A second lock file guards this step, so that two processes cannot both take over, one
+ * removing the other's new lock.
+ */
 function removeStale(path: string, own: string, seen: string): void {
   refuseIfHeld(path, seen);
   const guard = `${path}.takeover`;

@@ -2,14 +2,20 @@ import { getSystemErrorName } from "node:util";
 import { Worker } from "node:worker_threads";
 import { type FilePart, invariant } from "@dister/types";
 
-/** Slots of the shared numbers. `started` and `ended` count the jobs; `errno` is 0 after a success. */
+/**
+ * Positions in the array of integers that is shared with the thread. `started` and `ended` count the jobs; `errno` is 0 after a
+ * success.
+ */
 const SLOT = { started: 0, ended: 1, descriptor: 2, partCount: 3, errno: 4 } as const;
 /** The shared bytes start with the position and the length of each part, followed by the parts. */
 const PART_HEADER_BYTES = 16;
-/** Far above the largest batch. Only the bytes that a batch has needed are memory. */
+/**
+ * Upper limit of the shared buffer, far above the largest batch. The buffer grows on demand, so only what batches have needed
+ * uses memory.
+ */
 const SHARED_BYTES_MAX = 64 * 1024 * 1024;
 
-/** As text, because a file of its own would have to accompany every bundle. */
+/** The source code of the thread. It is a string, because a separate file would have to be shipped with every bundle. */
 const PROGRAM = `
 const { fdatasyncSync, writeSync } = process.getBuiltinModule("node:fs");
 const { slots, shared } = process.getBuiltinModule("node:worker_threads").workerData;
@@ -35,8 +41,9 @@ for (let job = 0; ; ) {
 }`;
 
 /**
- * A thread that writes parts of a file and syncs it. The thread pool of Node.js needs a job for each system call, and its round
- * trips cost as much CPU time as the calls; so do messages to a worker, hence the shared memory.
+ * A thread that writes parts of a file and then syncs the file, one job at a time. The thread pool of Node.js would need a round
+ * trip for each system call, which costs as much CPU time as the call itself. Messages to a worker cost as much, so jobs are
+ * passed in shared memory.
  */
 export class WriteThread {
   readonly #slots = new Int32Array(new SharedArrayBuffer(Object.keys(SLOT).length * Int32Array.BYTES_PER_ELEMENT));
@@ -47,7 +54,7 @@ export class WriteThread {
 
   constructor() {
     this.#worker = new Worker(PROGRAM, {
-      // Without the options and the preloaded modules of the process.
+      // Start the thread without the command-line options and the preloaded modules of this process.
       ...{ eval: true, execArgv: [], env: {} },
       workerData: { slots: this.#slots, shared: this.#shared },
       resourceLimits: { maxYoungGenerationSizeMb: 1 },
@@ -73,7 +80,7 @@ export class WriteThread {
     this.#worker.ref();
     const job = Atomics.add(slots, SLOT.started, 1);
     Atomics.notify(slots, SLOT.started);
-    // A late notice of the previous job can end a wait.
+    // Wait in a loop, because a late notification for the previous job can end a wait early.
     while (Atomics.load(slots, SLOT.ended) === job && this.#failure === undefined) {
       await Atomics.waitAsync(slots, SLOT.ended, job).value;
     }

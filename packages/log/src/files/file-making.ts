@@ -66,7 +66,7 @@ export async function createFile(context: LogContext, file: LogFile, beginning: 
     await handle.datasync();
   } catch (error) {
     file.close();
-    // After another failure, the next start removes it.
+    // If this removal fails too, the next start removes the draft.
     await background.remove(draft).catch(() => undefined);
     throw error;
   }

@@ -2,7 +2,7 @@ import type { FileSystem, Logger } from "@dister/types";
 import type { LogIdentity } from "../format/file-header.ts";
 import type { LogTuning } from "./options.ts";
 
-/** Shared by all parts of one open log. */
+/** The dependencies and settings that all parts of one open log share. */
 export interface LogContext {
   readonly fileSystem: FileSystem;
   readonly logger: Logger;

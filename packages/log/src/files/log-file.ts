@@ -5,11 +5,14 @@ import type { TermRuns } from "../format/term-runs.ts";
 
 /** Zeros are written in pieces of this size, so that no single write delays a batch for long. */
 const PIECE_BYTES = 1024 * 1024;
-/** Bytes of items that are zeroed at once. */
+/** The index area is filled with zeros in pieces of this many bytes. */
 const ITEMS_PIECE_BYTES = 256 * 1024;
 const ZEROS = new Uint8Array(PIECE_BYTES);
 
-/** How far a file must have zeros or content: in the data area and in the index area, in bytes. */
+/**
+ * The byte offsets up to which a file must be allocated, with content or zeros: `end` in the data area, and `itemsEnd` in the
+ * index area.
+ */
 export interface Space {
   readonly end: number;
   readonly itemsEnd: number;
@@ -30,7 +33,9 @@ export class LogFile {
   path: string;
   /** Index of the last entry; `baseIndex - 1` for none. */
   lastIndex: number;
+  /** The offset at which the next record will be planned, after all pending writes. */
   end: number;
+  /** The offset up to which records have been written to the file. */
   writtenEnd: number;
   /** CRC of the last written record. */
   chain = 0;
@@ -38,11 +43,11 @@ export class LogFile {
   filledEnd = 0;
   /** The index area has zeros from the last item to here, in bytes. */
   itemsFilled = 0;
-  /** Undefined until the first use, in an older file. */
+  /** The terms of the file's entries. For an older file, they are undefined until they are first needed. */
   terms: TermRuns | undefined;
   /** Items rebuilt from the records because those on disk are damaged. */
   rebuiltItems: Uint8Array | undefined;
-  /** Number of pending writes: the file stays open. */
+  /** Number of pending writes to this file. The file is kept open while this is above 0. */
   pins = 0;
   #handle: FileHandle | undefined;
   #writable = false;
@@ -86,7 +91,10 @@ export class LogFile {
     this.#writable = false;
   }
 
-  /** Sets the zeroed ranges of an existing file: it has only zeros after its end and its last item. */
+  /**
+   * Initializes `itemsFilled` and `filledEnd` for an existing file of this size, which has only zeros after its last record and
+   * item.
+   */
   measure(size: number): void {
     const items = (this.lastIndex - this.baseIndex + 1) * ITEM_BYTES;
     this.itemsFilled = Math.min(Math.ceil(items / 4096) * 4096, this.header.dataOffset);
@@ -103,7 +111,7 @@ export class LogFile {
     while (this.lacks(space)) await this.fillPiece(fileSystem, space);
   }
 
-  /** The space that reaches `end`, and some items ahead. */
+  /** Returns the space to preallocate: the data area up to `end`, and the index area somewhat beyond the last item. */
   spaceAhead(end: number): Space {
     return { end, itemsEnd: (this.lastIndex - this.baseIndex + 1) * ITEM_BYTES + ITEMS_PIECE_BYTES / 2 };
   }

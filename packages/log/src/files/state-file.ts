@@ -51,7 +51,7 @@ export class StateFile {
     return this.#values;
   }
 
-  /** True if both slots are intact and consecutive, so that no newer one can be lost. */
+  /** True if both slots are intact and have consecutive sequence numbers, which proves that no newer write was lost. */
   get isComplete(): boolean {
     return this.#isComplete;
   }
@@ -82,7 +82,7 @@ export class StateFile {
     await this.#handle!.datasync();
   }
 
-  /** Returns the next slot, and counts it as written. */
+  /** Encodes the values for the next slot, and advances to the other slot. The caller must write the returned part. */
   #advance(values: StateValues): FilePart {
     invariant(this.#handle !== undefined, "the state has been stored before");
     const position = STATE_SLOT_OFFSETS[this.#nextSlot];
@@ -101,7 +101,7 @@ export class StateFile {
       this.#create(values);
       return;
     }
-    // The other slot may not be durable yet. It must be before this one is overwritten.
+    // Sync first: the newer slot must be durable before the older slot is overwritten.
     this.datasyncNow();
     for (const _ of STATE_SLOT_OFFSETS) {
       this.write(values);

@@ -5,7 +5,7 @@ import { planFile } from "./file-making.ts";
 import type { LogContext } from "./log-context.ts";
 import type { LogFile } from "./log-file.ts";
 
-/** The promise of a step. */
+/** The functions that settle the promise of the caller who waits for a step. */
 export interface Waiter {
   resolve(): void;
   reject(error: Error): void;
@@ -15,17 +15,17 @@ interface StepBase {
   readonly file: LogFile;
   /** Last index of the log after this step. */
   readonly lastIndex: number;
-  /** Lowest entry of this step; entries from here on are not on disk until it is done. */
+  /** The lowest index that this step writes. Entries from this index on are not on disk until the step is done. */
   readonly lowestIndex: number;
   waiter?: Waiter;
 }
 
-/** Entries, a hard state, or both at the end of a file. Consecutive steps for one file share a sync. */
+/** Appends entries, a hard state, or both to a file. Consecutive steps for the same file share one sync. */
 export interface RecordsStep extends StepBase {
   readonly kind: "records";
   readonly entries: readonly LogEntry[];
   readonly hardState: HardState | undefined;
-  /** Items above the new last index and up to this one are cleared: their entries are replaced. */
+  /** If the step replaces a longer tail of the log, the index items after the new last index are cleared up to this index. */
   readonly zeroTo: number;
   readonly bytes: number;
 }
@@ -37,7 +37,7 @@ export interface CreateStep extends StepBase {
   readonly hardState: HardState;
 }
 
-/** Returns to an older file, voids everything above `cutTo` there, and removes the later files. */
+/** Truncates the log back into an older file: discards the entries above `cutTo` in that file, and removes all later files. */
 export interface TruncateStep extends StepBase {
   readonly kind: "truncate";
   readonly removed: readonly LogFile[];
@@ -59,7 +59,7 @@ export interface ResetStep extends StepBase {
   readonly hardState: HardState;
 }
 
-/** Removes the damage mark. `file` is the active one. */
+/** Clears the mark that the log is damaged. `file` is the active file. */
 export interface MarkRepairedStep extends StepBase {
   readonly kind: "markRepaired";
 }
@@ -156,14 +156,15 @@ class Planner {
     const { header } = this.#tail;
     const slot = index - header.baseIndex;
     if (slot >= header.entriesPerFile) return true;
-    // The first replacement goes into the same file as the replaced entries, so that the chain of the file voids them.
+    // Keep the first replacing entry in the file of the entries that it replaces, so that reading that file shows them as
+    // replaced.
     if (this.#zeroTo >= index) return false;
-    // A file without entries is not closed: the next file would have the same name.
+    // Never leave a file without entries, because the next file would get the same name.
     return slot > 0 && this.#end + bytes - header.dataOffset > this.#context.tuning.fileBytesMax;
   }
 
   #addRecords(entries: readonly LogEntry[], partStart: number, hardState: HardState | undefined): void {
-    // An empty write keeps its place in the order, because its promise resolves after the previous ones.
+    // Even an empty write gets a step, because its promise must resolve after those of the earlier writes.
     const isEmpty = entries.length === 0 && hardState === undefined;
     if (isEmpty && this.#steps.length > 0) return;
     this.#steps.push({

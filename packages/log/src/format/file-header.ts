@@ -39,9 +39,9 @@ export interface FileHeader extends LogIdentity {
   readonly entriesPerFile: number;
   /** Start of the data area. */
   readonly dataOffset: number;
-  /** Index of the entry of slot 0. */
+  /** Log index of the first entry in this file, whose index item is in slot 0. */
   readonly baseIndex: number;
-  /** Term of the entry before slot 0. */
+  /** Term of the entry that precedes the first entry in this file. */
   readonly baseTerm: number;
   /** Incremented by each reset of the log: files of an older generation are leftovers. */
   readonly generation: number;
@@ -51,7 +51,10 @@ export interface FileHeader extends LogIdentity {
   readonly previousEnd: number;
 }
 
-/** Start of the data area: the size of the index area, rounded up to full pages so that they share no sector. */
+/**
+ * Returns the offset of the data area. That is the size of the index area, rounded up to full pages so that the two areas share
+ * no sector.
+ */
 export function dataOffsetOf(entriesPerFile: number): number {
   return Math.ceil((entriesPerFile * ITEM_BYTES) / ALIGNMENT) * ALIGNMENT;
 }
@@ -122,7 +125,7 @@ export function baseIndexOf(name: string): number | undefined {
   return match === null ? undefined : Number(match[1]);
 }
 
-/** The second copy of the hard state, and its name until it is complete. */
+/** The name of the file with the second copy of the hard state, and its temporary name while it is being created. */
 export const STATE_NAME = "state";
 export const STATE_DRAFT_NAME = "state.new";
 

@@ -53,8 +53,9 @@ export function sameHardState(a: HardState, b: HardState): boolean {
 }
 
 /**
- * The later of two hard states, with the higher commit of both: a term never decreases, and a node votes once per term.
- * @returns undefined if they contradict each other: two votes in one term.
+ * Returns the later of two hard states, with the higher of their commit indexes. A higher term is later, and within one term, a
+ * state with a vote is later.
+ * @returns undefined if the states contradict each other, with two different votes in one term.
  */
 export function laterHardState(a: HardState, b: HardState): HardState | undefined {
   const commit = Math.max(a.commit, b.commit);

@@ -19,7 +19,10 @@ export const ITEM_LENGTH_MAX = 2 ** 23 - 1;
 
 const START_LOW = 2 ** 25;
 
-/** Position of the record of one entry. All zeros mean "unused": no record starts at offset 0. */
+/**
+ * An index item, which locates the record of one entry in its file. All zeros mean "unused", because no record starts at offset
+ * 0.
+ */
 export interface Item {
   /** The entry's random number. */
   readonly r: number;

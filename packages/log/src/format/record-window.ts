@@ -2,7 +2,7 @@ import type { FileHandle } from "@dister/types";
 import { ITEM_LENGTH_MAX, viewOf } from "./item.ts";
 import { decodeHeader, payloadAgrees, RECORD_HEADER_BYTES, type RecordHeader } from "./record.ts";
 
-/** What is at an offset. */
+/** The result of trying to read a record at an offset of a file. */
 export type Found =
   /** An intact record that belongs to this offset. */
   | { readonly state: "record"; readonly header: RecordHeader; readonly payload: Uint8Array; readonly end: number }
@@ -10,7 +10,7 @@ export type Found =
   | { readonly state: "zero" }
   /** A wrong checksum. The header is set if its own checksum is correct. */
   | { readonly state: "damaged"; readonly header: RecordHeader | undefined }
-  /** An intact record that belongs to another offset. */
+  /** An intact record whose header says that it was written at a different offset. */
   | { readonly state: "misplaced"; readonly header: RecordHeader };
 
 const WINDOW_BYTES = 1024 * 1024;
@@ -53,7 +53,7 @@ export class RecordWindow {
     return 0;
   }
 
-  /** A view of the bytes, which stays valid. */
+  /** Returns a view of a range of the file. The view stays valid after later reads. */
   slice(offset: number, length: number): Buffer {
     const at = this.reach(offset, length);
     return this.bytes.subarray(at, at + length);
@@ -85,7 +85,7 @@ export function isZero(bytes: Buffer, from: number, to: number): boolean {
   return true;
 }
 
-/** End of the last byte between `from` and the end of the file that is not zero; `from` if there is none. */
+/** Returns the offset after the last non-zero byte of the file, searching from `from` on. Returns `from` if only zeros follow. */
 export function nonZeroEnd(window: RecordWindow, from: number): number {
   const size = window.size();
   let end = from;

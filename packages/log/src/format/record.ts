@@ -26,7 +26,9 @@ const TWO_32 = 2 ** 32;
 export const RECORD_KIND = Object.freeze({
   ...ENTRY_KIND,
   hardState: 16,
-  /** Voids every entry above its index, also in later files. Its payload is the hard state at that time. */
+  /**
+   * Discards every entry above the record's index, including entries in later files. The payload is the hard state at that time.
+   */
   truncation: 17,
   /** First record of a file. */
   fileHeader: 18,
@@ -37,19 +39,19 @@ const KIND_NAMES = new Map<number, string>(Object.entries(RECORD_KIND).map(([nam
 
 export interface RecordHeader {
   readonly kind: RecordKind;
-  /** Random number of an entry, as in its item; 0 otherwise. */
+  /** For an entry, the random part of its log id, which its index item repeats. It is 0 in other records. */
   readonly r: number;
   readonly payloadLength: number;
   /** CRC of the previous record in the file, which forms the chain. */
   readonly previousCrc: number;
-  /** Index of an entry; in other records, that of the last entry before. */
+  /** For an entry, its log index. For other records, the index of the last entry before them. */
   readonly index: number;
   readonly term: number;
   /** Offset of this record in its file. */
   readonly start: number;
-  /** Start of the batch of this record: everything before it was durable when the record was written. */
+  /** The offset at which this record's batch starts. Everything before that offset was durable when the record was written. */
   readonly syncedEnd: number;
-  /** Highest index that was durable then and is not replaced by this batch. */
+  /** The highest log index that was durable when this record was written, and that its batch does not replace. */
   readonly syncedIndex: number;
   readonly crc: number;
 }

@@ -32,9 +32,12 @@ export const STATE_SLOT_OFFSETS = [0, 4096] as const;
 
 /** Values of the file `state`. */
 export interface StateValues {
-  /** Its commit covers only entries that were durable when it was written, so it proves that they existed. */
+  /**
+   * The second copy of the hard state. Its commit index covers only entries that were already durable, so it proves that they
+   * existed.
+   */
   readonly hardState: HardState;
-  /** `{0, 0}` while the log is intact. */
+  /** The highest position that a damaged log may have lost; `{0, 0}` while the log is intact. */
   readonly repairPoint: LogPosition;
   /**
    * Base index of the first file in which a read has detected damage, 0 for none: the next start reads it and all later files
@@ -47,13 +50,13 @@ export interface StateValues {
 
 export const NO_CUT: StateValues["cut"] = Object.freeze({ baseIndex: 0, end: 0 });
 
-/** One slot. The slot with the higher sequence is valid. */
+/** One of the two slots of the file `state`. The slot with the higher `sequence` is the current one. */
 export interface StateSlot extends StateValues {
   readonly sequence: number;
   readonly nodeId: NodeId;
 }
 
-/** Default values with a hard state. */
+/** Returns the state values of an undamaged log with this hard state. */
 export function plainValues(hardState: HardState): StateValues {
   return { hardState, repairPoint: LOG_START, damagedFile: 0, cut: NO_CUT };
 }

@@ -17,7 +17,7 @@ export interface LogDamage {
   readonly lastFile: IntactFile;
   readonly truncatedEnd: number;
   readonly lastIndex: number;
-  /** Highest index with any trace: no higher one was acknowledged. */
+  /** The highest index of which the files show any trace. No higher index can have been acknowledged. */
   readonly highestIndex: number;
   /** Files that will be changed or removed. */
   readonly changed: readonly string[];
@@ -33,8 +33,8 @@ interface TruncationPoint {
 }
 
 /**
- * Finds where to truncate a damaged log and which removed entries may have been acknowledged. Changes nothing.
- * @param current - the files of the log; the damage is after `cutEnd` of the file at `at`, or before that.
+ * Finds where to truncate a damaged log, and which of the removed entries may have been acknowledged. Changes nothing.
+ * @param current - the files of the log. `found.at` is the position in this list of the file to cut, at or before `found.cutEnd`.
  * @throws DisterError `DISTER_ERR_LOG_CORRUPT` if the last acknowledged entry cannot be determined.
  */
 export function describeDamage(
@@ -54,7 +54,10 @@ export function describeDamage(
   return { place, lastFile, truncatedEnd: contents.stop.offset, lastIndex: contents.lastIndex, highestIndex, changed };
 }
 
-/** A file with damaged first records is removed completely: the log then ends with the previous file. */
+/**
+ * Finds the last good record. If the first records of a file are damaged, that whole file is dropped, and the log ends in the
+ * previous file.
+ */
 function findTruncationPoint(
   { fileSystem }: LogContext,
   current: readonly FoundFile[],
@@ -80,8 +83,9 @@ function findTruncationPoint(
 }
 
 /**
- * The highest index that the newest file may have had: the last one in its records after the damage, plus those that its items
- * add, plus as many as fit into the remaining bytes. Never below the truncation point.
+ * Returns an upper bound for the last index that the newest file contained. It takes the last index in the intact record headers
+ * after the damage, adds the entries that index items list beyond that, and then as many as could fit into the remaining non-zero
+ * bytes. The result is never below the truncation point.
  */
 function highestTrace(
   context: LogContext,
@@ -113,8 +117,9 @@ function highestTrace(
 }
 
 /**
- * The entries per file of a file. If its header is unreadable, it was created with the current option or like the previous file.
- * @throws DisterError `DISTER_ERR_LOG_CORRUPT` if these differ.
+ * Returns how many entries a file has room for. If its header is unreadable, the file was created either with the current option
+ * or with the value of the previous file, so the two must be equal.
+ * @throws DisterError `DISTER_ERR_LOG_CORRUPT` if they differ.
  */
 function entriesPerFileOf({ tuning }: LogContext, file: FoundFile, before: FoundFile): number {
   if (isIntact(file)) return file.beginning.header.entriesPerFile;
@@ -130,13 +135,16 @@ interface FileRange {
   readonly dataOffset: number;
 }
 
-/** An index with a trace in a file, and the end of the records up to it. */
+/** A log index for which a file contains evidence, and the offset at which the records up to that index end. */
 interface Trace {
   readonly index: number;
   readonly end: number;
 }
 
-/** The highest possible number of records after an offset, each of which may have lost its item and its header. */
+/**
+ * Returns how many records could fit into the non-zero bytes after an offset. Any of them may have lost both its index item and
+ * its header.
+ */
 function spaceAfter(handle: FileHandle, offset: number): number {
   return Math.ceil((nonZeroEnd(new RecordWindow(handle), offset) - offset) / RECORD_HEADER_BYTES);
 }
@@ -147,7 +155,10 @@ function readAllItems(handle: FileHandle, range: FileRange): Uint8Array | undefi
   return readItems(new RecordWindow(handle), range);
 }
 
-/** Index of the last valid item: its record is in the data area and within the largest possible file size. */
+/**
+ * Returns the log index of the last plausible item, which points into the data area and not beyond the largest possible file
+ * size.
+ */
 function lastItem(items: Uint8Array, range: FileRange, endMax: number): number | undefined {
   const view = viewOf(items);
   for (let at = items.length - ITEM_BYTES; at >= 0; at -= ITEM_BYTES) {
@@ -159,8 +170,8 @@ function lastItem(items: Uint8Array, range: FileRange, endMax: number): number |
 }
 
 /**
- * Extends a trace by the items after it, if their records follow each other without a gap, except for hard states, which have
- * no items. Returns the trace unchanged if they do not.
+ * Advances a trace over the index items that follow it. Their records must be adjacent, apart from hard state records, which have
+ * no items. If they are not, the trace is returned unchanged.
  */
 function itemsAfter(items: Uint8Array, range: FileRange, trace: Trace): Trace {
   const view = viewOf(items);
@@ -176,14 +187,17 @@ function itemsAfter(items: Uint8Array, range: FileRange, trace: Trace): Trace {
   return { index, end };
 }
 
-/** Last index and end according to the intact headers, in file order: later ones replace earlier ones. */
+/**
+ * Scans the intact record headers from an offset on, and returns the last log index and the end offset that they show. A later
+ * record replaces an earlier one.
+ */
 function lastRecorded(handle: FileHandle, from: number, range: FileRange): Trace | undefined {
   const inner = new RecordWindow(handle);
   let last: number | undefined;
   let end = from;
   let skipTo = from;
   for (const header of headersBetween(new RecordWindow(handle), from, handle.size())) {
-    // An intact payload is client data: a header inside it proves nothing.
+    // Skip anything inside an intact payload. It is client data, which can look like a header.
     if (header.start < skipTo) continue;
     const isIntactRecord = inner.recordAt(header.start).state === "record";
     if (isIntactRecord) skipTo = header.start + RECORD_HEADER_BYTES + header.payloadLength;

@@ -15,14 +15,14 @@ import type { RecordWindow } from "../format/record-window.ts";
 import type { StateValues } from "../format/state-slot.ts";
 import { describeDamage, type LogDamage } from "./damage.ts";
 
-/** An intact file of a log and, if its items are wrong, their replacement. */
+/** An intact file of a log, with rebuilt index items if the items on disk could not be used. */
 export interface LinkedFile extends IntactFile {
   readonly rebuiltItems: Uint8Array | undefined;
 }
 
 /** A log without damage, possibly with a torn last batch. */
 export interface IntactLog {
-  /** Oldest first, at least one. */
+  /** The files of the log, oldest first. There is always at least one. */
   readonly linked: readonly LinkedFile[];
   /** Files to remove, in this order. */
   readonly leftovers: readonly string[];
@@ -71,7 +71,7 @@ export function inspectLog(
   return { linked, leftovers: [...removed, ...older].map(({ path }) => path), contents, tail, items };
 }
 
-/** Undefined if there is no next file. */
+/** Checks how `next` continues `file`. Returns undefined if there is no next file. */
 function linkBetween(
   { fileSystem }: LogContext,
   file: IntactFile,
@@ -98,7 +98,8 @@ function inspectLast(
   const initialEnd = header.dataOffset + firstRecordsBytes(header);
   // The commit in the state file proves that these entries were durable when it was written.
   const commit = known?.hardState.commit ?? 0;
-  // Evidence up to the repair point is about lost entries, and a crash may tear their replacements.
+  // Ignore evidence about indexes up to the repair point. It refers to the lost entries, and a crash may have torn their
+  // replacements.
   const isAfterRepairPoint = (index: number): boolean => index > (known?.repairPoint.index ?? 0);
   const knownIndex = Math.max(0, ...[contents.knownIndex, commit].filter(isAfterRepairPoint));
   const committedIndex = Math.max(0, ...[contents.hardState.commit, commit].filter(isAfterRepairPoint));

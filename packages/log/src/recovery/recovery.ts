@@ -33,9 +33,10 @@ export interface RecoveredLog {
 }
 
 /**
- * Recovers the log of a folder, or creates one. Every step can be repeated after a crash: a partial removal leaves leftovers
- * that the next start recognizes by the same rules, or that the state file lists.
- * @throws DisterError `DISTER_ERR_LOG_CORRUPT`: nothing was changed. `DISTER_ERR_IDENTITY` for the log of another node.
+ * Recovers the log in a folder, or creates a new log. Recovery can be repeated after a crash at any step: the next start finds
+ * the remaining obsolete files by the same rules, or in the state file.
+ * @throws DisterError `DISTER_ERR_LOG_CORRUPT`, in which case nothing was changed; `DISTER_ERR_IDENTITY` for the log of another
+ * node.
  */
 export async function recoverLog(context: LogContext): Promise<RecoveredLog> {
   // The previous process may have ended between a write and its sync. What it wrote must be durable before any decision or
@@ -68,7 +69,10 @@ function removeUnfinished({ fileSystem, directory, logger }: LogContext): void {
   if (names.length > 0) fileSystem.syncDirectory(directory);
 }
 
-/** Only the state file has the damage mark. Without it, a backup of a damaged file must not be ignored. */
+/**
+ * Throws if the state file is unreadable while a backup of a damaged log file exists. Only the state file records that the log is
+ * damaged, so the log could otherwise be mistaken for a complete one.
+ */
 function assertDamageMark({ fileSystem, directory }: LogContext, state: StateFile): void {
   if (state.values !== undefined) return;
   const backup = fileSystem.list(directory).find(isBackup);
@@ -156,19 +160,24 @@ async function beginLog(context: LogContext, state: StateFile): Promise<Recovere
   };
 }
 
-/** The later hard state of log and state file: a crash between their syncs leaves one of them outdated. */
+/**
+ * Returns the later of the hard states in the log and in the state file. A crash between their syncs leaves one of them outdated.
+ */
 function mergedHardState(state: StateFile, last: LinkedFile, { hardState, stop }: FileContents): HardState {
   if (state.values === undefined) return hardState;
   const merged = laterHardState(hardState, state.values.hardState);
-  // If the state file is newer, the last records are missing. They may have included the entries up to its commit, and the log may
-  // have older entries in their place again.
+  // If the state file is newer, the last records of the log are missing, so use the log's commit index. The state file's commit
+  // index may cover entries that were lost, and in whose place the log has older entries again.
   if (merged !== undefined) return isCovered(hardState, merged) ? merged : { ...merged, commit: hardState.commit };
   const votes = `${hardState.vote} and ${state.values.hardState.vote}`;
   const reason = `two votes in term ${hardState.term}: ${votes}, here and in ${state.path}`;
   throw corruptAt(last.path, stop.offset, reason);
 }
 
-/** Updates the state file to the recovered hard state. A file that was recorded as damaged is verified or truncated by now. */
+/**
+ * Writes the recovered hard state to the state file, and clears its note of a damaged file, which has by now been verified or
+ * truncated.
+ */
 function reconcileState(
   state: StateFile,
   { hardState, isHardStateMissing }: Pick<RecoveredLog, "hardState" | "isHardStateMissing">,
@@ -176,19 +185,23 @@ function reconcileState(
 ): void {
   const target: HardState = { ...hardState, commit: Math.min(hardState.commit, lastIndex) };
   const before = state.values;
-  // Once the log has its hard state again, nothing else shows that the commit in the state file is invalid.
+  // Always write if the log lacks the hard state. Once the log has it again, nothing would show that the state file's commit
+  // index is invalid.
   const isSettled = !isHardStateMissing && before?.damagedFile === 0 && isCovered(before.hardState, target);
   if (state.isComplete && isSettled) return;
   const values: StateValues = { ...(before ?? plainValues(target)), hardState: target, damagedFile: 0, cut: NO_CUT };
   state.storeNow(values);
 }
 
-/** Ignores the commit, which is only a hint and may be older. */
+/** Returns true if two hard states have the same term and vote. The commit index is only a hint, and may differ. */
 function isCovered(stored: HardState, target: HardState): boolean {
   return stored.term === target.term && stored.vote === target.vote;
 }
 
-/** Removes files one by one, so that a crash leaves no gap: after a truncation the newest first. */
+/**
+ * Removes obsolete files one by one, in the given order (newest first after a truncation), so that a crash leaves no gap between
+ * files.
+ */
 function removeLeftovers({ fileSystem, directory, logger }: LogContext, leftovers: readonly string[]): void {
   for (const path of leftovers) {
     logger.info("removing an obsolete log file", { path });
@@ -212,7 +225,10 @@ async function repairLastFile(
   return fix?.rebuilt ?? 0;
 }
 
-/** The range of the index area with wrong or leftover items. */
+/**
+ * Returns the range of the index area that contains wrong or surplus items, with its correct bytes; undefined if all items are
+ * correct.
+ */
 function itemsToRepair(
   onDisk: Uint8Array,
   correct: Uint8Array,

@@ -10,18 +10,17 @@ import { NO_CUT } from "../format/state-slot.ts";
 import type { LogDamage } from "./damage.ts";
 
 /**
- * Marks a damaged log and truncates it before the damage, in steps that are durable one after the other:
+ * Marks a log as damaged, and truncates it before the damage. Each step is durable before the next begins:
  *
- * 1. the mark: from now on the node neither votes nor campaigns;
- * 2. a backup of every file that will be changed;
- * 3. the planned truncation: from now on a start first completes it, so that a partly cleared file is never mistaken for new
- *    damage and its backup is never overwritten;
- * 4. the truncation, and the removal of its plan.
+ * 1. Mark the log as damaged. From now on, the node neither votes nor campaigns.
+ * 2. Back up every file that will change.
+ * 3. Record the planned truncation. From now on, a start first completes it, so that a partly cleared file is never mistaken for
+ *    new damage, and its backup is never overwritten.
+ * 4. Truncate, and remove the record of the plan.
  *
  * @returns a description for the operator.
  * @throws DisterError `DISTER_ERR_LOG_CORRUPT` if the hard state may be lost too, or if the number of acknowledged entries is
- *   unknown: nothing is changed then.
- *   `DISTER_ERR_DISK_FULL` if there is no space for the backups: only the mark is set then.
+ * unknown; nothing is changed then. `DISTER_ERR_DISK_FULL` if there is no space for the backups; only the mark is set then.
  */
 export function truncateDamage(context: LogContext, state: StateFile, damage: LogDamage): string {
   const { path, offset, reason } = damage.place;
@@ -47,7 +46,7 @@ export function truncateDamage(context: LogContext, state: StateFile, damage: Lo
 }
 
 /**
- * Executes the truncation in the state file. Repeating it after a crash has the same result.
+ * Carries out the truncation that is recorded in the state file, if any. Repeating it after a crash has the same result.
  * @returns a description for the operator; undefined if there was nothing to do.
  */
 export function finishTruncation(context: LogContext, state: StateFile): string | undefined {
@@ -76,7 +75,8 @@ function clearAfter(handle: FileHandle, end: number, likely: number): void {
       throw corruptAt(handle.path, stop.offset, "a record before the truncation point is damaged");
     const itemsEnd = readItems(window, beginning.header).length;
     const dirtyEnd = nonZeroEnd(window, end);
-    // Removed records may have replaced entries before the truncation point. Their items would look like damage again.
+    // Restore the index items of the remaining entries. Some may point to replacements that are being removed, which would look
+    // like new damage.
     if (!window.slice(0, items.length).equals(items)) handle.writeAt([items], 0);
     clear(handle, items.length, itemsEnd);
     clear(handle, end, dirtyEnd);

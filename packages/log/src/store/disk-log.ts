@@ -29,12 +29,15 @@ import { LogWriter } from "./log-writer.ts";
 /** Error codes for too many open files, in this process or in the system. */
 const OUT_OF_DESCRIPTORS = new Set(["EMFILE", "ENFILE"]);
 
-/** Limits the entries that a read copies beyond its size limit. */
+/** A read copies this many entries from the cache at a time, which limits the wasted work when it reaches its size limit. */
 const CACHED_AT_ONCE = 256;
 
 /**
- * A log on disk. Appended entries are visible at once, in memory; the writer makes them durable in order.
- * Created by {@link openLog}.
+ * The Raft log on disk, created by {@link openLog}. Appended entries are visible at once, from memory, and the writer makes them
+ * durable in order.
+ *
+ * A log is open, failed, or closed. It fails for good when a write or sync fails, and all reads and writes then throw. There is
+ * always at least one file, and entries that are not durable yet are always in the cache.
  */
 export class DiskLog implements LogStore {
   readonly recovery: LogRecovery;
@@ -42,6 +45,7 @@ export class DiskLog implements LogStore {
   readonly #writer: LogWriter;
   readonly #state: StateFile;
   readonly #unlock: () => void;
+  /** The files of the log, oldest first, including files that are planned but not created yet. */
   #files: LogFile[];
   #lastIndex: number;
   #hardState: HardState;
@@ -132,7 +136,7 @@ export class DiskLog implements LogStore {
     const file = index > this.#lastIndex ? undefined : this.#fileOf(index);
     if (file === undefined || !this.#isComplete(file)) return { damaged: false, next: this.#lastIndex + 1 };
     const { logger, fileSystem } = this.#context;
-    // Uses its own handle: the handles of readers stay open.
+    // Open a separate handle, so that closing it does not affect the handle that reads use.
     const handle = this.#withDescriptors(() => fileSystem.open(file.path, "read"));
     try {
       const found = checkPiece(handle, file, index, bytesMax);
@@ -263,13 +267,16 @@ export class DiskLog implements LogStore {
     };
   }
 
-  /** Measures an older file that a plan reopens for writing, while it still has its old end. */
+  /**
+   * If a plan truncates back into an older file, determines how far that file is allocated. This must happen before the plan
+   * changes its end.
+   */
   #measure({ steps: [step] }: WritePlan): void {
     if (step?.kind !== "truncate" || step.file.filledEnd > 0) return;
     step.file.measure(this.#withDescriptors(() => step.file.readable(this.#context.fileSystem)).size());
   }
 
-  /** Makes a write visible. */
+  /** Applies a write to the in-memory view of the log, so that reads see it before it is durable. */
   #publish({ entries, hardState }: LogWrite, plan: WritePlan): void {
     const first = entries[0]?.index;
     if (first !== undefined && first <= this.#lastIndex) {
@@ -296,7 +303,7 @@ export class DiskLog implements LogStore {
     return this.#files[this.#files.findLastIndex((file) => file.baseIndex <= index)]!;
   }
 
-  /** Terms of the entries of a file; in an older file a binary search finds them. */
+  /** Returns the terms of a file's entries. For an older file, they are found by a binary search on first use. */
   #termsOf(file: LogFile): TermRuns {
     file.terms ??= runsBetween(file.baseIndex, file.lastIndex, (index) => {
       return this.#readFrom(file, { from: index, to: index, bytesMax: 0 })[0]!.term;
@@ -337,7 +344,7 @@ export class DiskLog implements LogStore {
     }
   }
 
-  /** Closes idle files after an error for missing descriptors, and throws any other. */
+  /** Closes idle files if the error means that no file descriptors are left. Rethrows any other error. */
   #freeDescriptors(error: unknown): void {
     if (!isDisterError(error, "DISTER_ERR_DISK") || !OUT_OF_DESCRIPTORS.has(String(error.details["reason"])))
       throw error;

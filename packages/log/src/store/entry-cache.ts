@@ -2,7 +2,10 @@ import { invariant, type LogEntry } from "@dister/types";
 
 /** Overhead of an entry: its objects, and the unused parts of the buffers that its payload retains. */
 const ENTRY_COST_BYTES = 1_024;
-/** More small entries would outlive two runs of the garbage collector, which costs more than reading a few again. */
+/**
+ * Maximum number of cached entries. With more, small entries would survive two garbage collections, which costs more than
+ * rereading a few.
+ */
 const ENTRIES_MAX = 1_024;
 
 /** The newest entries of the log, without a gap, up to its last index. */

@@ -5,11 +5,14 @@ import { ITEM_BYTES, type Item, unpackItem, viewOf } from "../format/item.ts";
 import { isEntryKind, RECORD_HEADER_BYTES, type RecordHeader } from "../format/record.ts";
 import { RecordWindow } from "../format/record-window.ts";
 
-/** Items per read. */
+/** How many index items are read from disk at a time. */
 const ITEMS_AT_ONCE = 1024;
 const WINDOW_BYTES_MAX = 1024 * 1024;
 
-/** A range of entries in one file, both ends included, limited by payload bytes, but at least one entry. */
+/**
+ * A range of entries to read from one file, including both ends. The result stops at `bytesMax` of payload, but has at least one
+ * entry.
+ */
 export interface EntryRange {
   readonly from: number;
   readonly to: number;
@@ -17,9 +20,9 @@ export interface EntryRange {
 }
 
 /**
- * Reads entries through the items and verifies every record. If an item does not lead to its record, the items are rebuilt
- * in memory from the chain of the file.
- * @param isComplete - the file gets no more writes, so rebuilt items stay valid.
+ * Reads entries by looking up their index items, and verifies every record. If an item does not point to its record, the items
+ * are rebuilt in memory from the file's records.
+ * @param isComplete - true if the file gets no more writes, so that rebuilt items can be kept.
  * @throws DisterError `DISTER_ERR_LOG_CORRUPT`.
  */
 export function readEntries(handle: FileHandle, file: LogFile, range: EntryRange, isComplete: boolean): LogEntry[] {
@@ -33,7 +36,7 @@ export function readEntries(handle: FileHandle, file: LogFile, range: EntryRange
   throw corruptAt(file.path, itemOffset(file, again), `entry ${again} is unreadable`);
 }
 
-/** The entries, or the index of the first one with a wrong item. */
+/** Returns the entries, or the log index of the first entry whose index item does not point to a valid record. */
 function tryToRead(
   handle: FileHandle,
   file: LogFile,

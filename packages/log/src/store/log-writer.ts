@@ -35,8 +35,11 @@ interface WriterOwner {
 }
 
 /**
- * Executes planned steps in order, with one sync in flight: steps that arrive meanwhile form the next batch. The first failed
- * write or sync stops it for good. It never waits for the disk on the event loop, except to record damage.
+ * Executes planned write steps in order, with at most one sync in progress. Steps that arrive meanwhile form the next batch.
+ *
+ * The writer is idle, running (`#running`), or failed (`#failure`). It runs until its queue is empty and the active file is
+ * preallocated. The first failed write or sync stops it for good, and rejects all waiting steps. It never blocks the event loop
+ * on the disk, except to record damage.
  */
 export class LogWriter {
   readonly #context: LogContext;
@@ -44,14 +47,21 @@ export class LogWriter {
   readonly #owner: WriterOwner;
   readonly #durable: DurableWriter;
   #queue: Step[] = [];
+  /** The steps of the batch that is being written. */
   #current: readonly Step[] = [];
   #running: Promise<void> | undefined;
   #failure: Error | undefined;
+  /** The last index of the log that is durable. */
   #syncedIndex: number;
+  /** The file to which records are appended. */
   #active: LogFile;
+  /** True while preallocation of the active file is under way. */
   #isFilling = true;
+  /** True if preallocation is suspended, because the disk is full or the writer is closing. */
   #isFull = false;
+  /** The files of steps that were rejected after a failure. `close` closes them. */
   #abandoned: LogFile[] = [];
+  /** The buffer into which batches are encoded, reused from batch to batch. */
   #slab = new Uint8Array(0);
 
   /** @param at - the active file, the state file, and the last index, which is durable. */
@@ -111,8 +121,9 @@ export class LogWriter {
   }
 
   /**
-   * Records a damaged file: the next start reads it and all later files completely. Durable on return, because the node can
-   * stop at once, unless another write of the state file has to end first.
+   * Records in the state file that a log file is damaged, so that the next start reads it and all later files completely. The
+   * note is written synchronously, because the node may stop at once. If another write of the state file is in progress, the note
+   * follows it.
    */
   noteDamage(file: LogFile): void {
     const { pendingWrite } = this.#state;
@@ -136,7 +147,7 @@ export class LogWriter {
     this.#current = [];
     this.#queue = [];
     for (const step of pending) {
-      // A sync of these files may be in flight: close() closes them.
+      // Leave these files open until close(), because a sync of them may still be running.
       this.#abandoned.push(step.file, ...("removed" in step ? step.removed : []));
       step.waiter?.reject(this.#failure);
     }
@@ -198,7 +209,7 @@ export class LogWriter {
     }
   }
 
-  /** Writes both slots, so that the mark does not return with the loss of one. */
+  /** Clears the damage mark in both slots of the state file, so that the mark cannot come back if one slot is lost. */
   async #markRepaired(): Promise<void> {
     for (const _ of STATE_SLOT_OFFSETS) await this.#state.store({ ...this.#state.values!, repairPoint: LOG_START });
   }
@@ -208,7 +219,7 @@ export class LogWriter {
     await this.#lowerCommit(lastIndex);
     await this.#createFile(file, { hardState, previousCrc: 0, syncedIndex: lastIndex });
     this.#activate(file);
-    // The new file has replaced an old one of the same name.
+    // Skip an old file that had the same name, because the new file has already replaced it.
     await this.#remove(removed.filter((old) => old.path !== file.path));
   }
 
@@ -233,7 +244,8 @@ export class LogWriter {
     const { parts, crc } = encodeBatch(file, { steps, syncedIndex: this.#syncedIndex, slab });
     const hardState = steps.findLast((step) => step.hardState !== undefined)?.hardState;
     const { term, vote } = this.#state.values!.hardState;
-    // The commit alone is a hint, which is not worth a second sync.
+    // Copy the hard state to the state file only if the term or the vote has changed. The commit index is only a hint, and not
+    // worth a second sync.
     const isCopied = hardState !== undefined && (hardState.term !== term || hardState.vote !== vote);
     const written = this.#durable.write(handle, parts);
     if (!isCopied) await written;
@@ -251,7 +263,7 @@ export class LogWriter {
     return this.#state.store({ ...this.#state.values!, hardState: { ...hardState, commit } });
   }
 
-  /** A reset removes committed entries on purpose. */
+  /** Lowers the commit index in the state file before a reset, so that the removed entries are not mistaken for lost ones. */
   async #lowerCommit(index: number): Promise<void> {
     const { hardState } = this.#state.values!;
     if (hardState.commit > index) await this.#writeCopy(hardState, index);
@@ -315,7 +327,7 @@ export class LogWriter {
     await handle.datasync();
     file.writtenEnd += bytes.length;
     file.chain = crc;
-    // The later files were the log until here.
+    // Remove the later files only now. Until the truncation record was durable, they were still a part of the log.
     await this.#remove(removed.toReversed());
     this.#activate(file);
   }
@@ -337,7 +349,10 @@ export class LogWriter {
     this.#isFull = false;
   }
 
-  /** Preallocation starts when less than half of it is left, and continues until it is complete. */
+  /**
+   * Returns the space to preallocate in the active file, or undefined if none is due. Preallocation starts when less than half of
+   * `preallocateBytes` is left, and continues until all of it is available again.
+   */
   #lackingSpace(): Space | undefined {
     const { fileBytesMax, preallocateBytes } = this.#context.tuning;
     const file = this.#active;
@@ -404,7 +419,7 @@ async function bothDone(...operations: readonly Promise<void>[]): Promise<void> 
   for (const result of await Promise.allSettled(operations)) if (result.status === "rejected") throw result.reason;
 }
 
-/** First and last index whose items are written; the first is infinite if there is none. */
+/** Returns the first and the last log index whose index items these steps write. The first is infinity if they write none. */
 function rangeOf(steps: readonly RecordsStep[]): [lowest: number, highest: number] {
   let [lowest, highest] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
   for (const { lowestIndex, lastIndex, zeroTo, entries } of steps) {

@@ -16,8 +16,8 @@ export interface LogOptions extends Partial<LogTuning> {
   /** Folder for this log only; created if it is missing. */
   readonly directory: string;
   /**
-   * Written into every file and compared at the next start: the node id and the group must be equal, and the cluster id if both
-   * have one. The cluster id may be added later.
+   * The node that owns the log. It is written into every file, and checked at the next start: the node id and the group must
+   * match, and so must the cluster id, unless either side has none yet.
    */
   readonly identity: LogIdentity;
 }

@@ -67,7 +67,7 @@ export class FrameDecoder {
     }
   }
 
-  /** Bytes that are not decoded yet, without those of a split frame. */
+  /** The bytes of the current chunk that are not decoded yet. This excludes bytes that were already copied into a split frame. */
   get rest(): Uint8Array {
     return this.#chunk.subarray(this.#offset);
   }

@@ -39,12 +39,12 @@ export class MessageReader {
     return high * U32_SIZE + this.u32();
   }
 
-  /** A term, at most `LIMITS.termMax`. */
+  /** Reads a Raft term, and rejects one above `LIMITS.termMax`. */
   term(): number {
     return this.#atMost(LIMITS.termMax, "term");
   }
 
-  /** The index of a log entry, at most `LIMITS.indexMax`. */
+  /** Reads a log index, and rejects one above `LIMITS.indexMax`. */
   index(): number {
     return this.#atMost(LIMITS.indexMax, "index");
   }
@@ -55,7 +55,7 @@ export class MessageReader {
     return value;
   }
 
-  /** A view of the next bytes. */
+  /** Reads the next `count` bytes, as a view without a copy. */
   raw(count: number): Uint8Array {
     const at = this.#take(count);
     return new Uint8Array(this.#bytes.buffer, this.#bytes.byteOffset + at, count);

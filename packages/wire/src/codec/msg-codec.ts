@@ -4,7 +4,7 @@ import { badMessage, MessageWriter } from "./message-writer.ts";
 import { packNodeInfo, readNodeInfo, writeNodeInfo } from "./node-info-codec.ts";
 
 /**
- * Encodes a message in the format of the original system: head, node info, length of the body, body.
+ * Encodes a `Msg` as its head, the node info, the length of the body, and the body.
  * @throws DisterError `DISTER_ERR_MESSAGE` if a field is out of range.
  */
 export function encodeMsg(msg: Msg): Uint8Array {

@@ -25,12 +25,12 @@ export const CREDENTIAL = Object.freeze({ none: 0, server: 1, client: 2 } as con
 export type Credential = keyof typeof CREDENTIAL;
 const CREDENTIALS = Object.keys(CREDENTIAL) as Credential[];
 
-/** First frame of each side. */
+/** The first frame that each side sends in a handshake. */
 export interface Preface {
   readonly versionMin: number;
   readonly versionMax: number;
   readonly purpose: Purpose;
-  /** With a secret, the sender requires a proof from the peer. */
+  /** Which secret the sender uses. Unless it is `none`, the peer must prove that it knows the secret. */
   readonly credential: Credential;
   readonly nonce: Uint8Array;
 }
@@ -66,10 +66,13 @@ export function commonVersion(one: Preface, other: Preface): number | undefined 
   return newest >= Math.max(one.versionMin, other.versionMin) ? newest : undefined;
 }
 
-/** Each role has its own label, so that a proof cannot be reflected to its sender. */
+/**
+ * The side of a handshake that makes a proof. Each side signs a different label, so that a proof cannot be sent back to its
+ * author.
+ */
 export type ProofRole = "dialer" | "listener";
 
-/** Shared data of both sides that every proof covers. */
+/** The data of one handshake that both sides know, and that every proof of the secret signs. */
 export interface Transcript {
   /** Both prefaces, as sent. */
   readonly dialer: Uint8Array;
@@ -100,7 +103,7 @@ export class Secret {
     return proof.length === PROOF_BYTES && timingSafeEqual(proof, this.prove(role, transcript));
   }
 
-  /** Appends an authentication code to a hello, which a relay of proofs cannot compute. */
+  /** Appends an authentication code to a hello, so that an attacker who only relays the proofs cannot forge the hello. */
   seal(hello: Uint8Array, role: ProofRole, transcript: Transcript): Uint8Array {
     return Buffer.concat([hello, this.#code(`dister hello 1 ${role}\n`, transcript, hello)]);
   }

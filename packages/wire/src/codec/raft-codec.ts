@@ -39,7 +39,7 @@ const NUMBER_BYTES = 8;
 const ENTRY_HEAD_BYTES = 15;
 const APPEND_HEAD_BYTES = HEAD_BYTES + 3 * NUMBER_BYTES + 4;
 
-/** Count of numbers after the head, for every type of fixed size. */
+/** For each message type of fixed size, how many 8-byte numbers follow the head. */
 const NUMBERS: Record<Exclude<RaftMessageType, "append">, number> = {
   vote: 2,
   voteReply: 1,

@@ -7,7 +7,7 @@ import type { Connection } from "./connection.ts";
 /** Estimated memory of a running call, without its body. */
 const CALL_BYTES = 2 * 1024;
 
-/** The calls of one connection. */
+/** The state of the incoming calls on one connection: how many are running, and a signal that aborts when it closes. */
 interface Caller {
   running: number;
   readonly closed: AbortSignal;

@@ -11,7 +11,7 @@ interface OpenCall {
   reject(error: DisterError): void;
 }
 
-/** Open calls to one peer. */
+/** Tracks the calls that this node has sent to one peer, until their replies arrive or they time out. */
 export class Calls {
   readonly #peer: NodeId;
   readonly #clock: Clock;

@@ -10,7 +10,10 @@ export const HANDSHAKE_FRAME_BYTES_MAX = 4 * 1024;
 const KEEP_ALIVE_MS = 5_000;
 /** Frames below this total size are copied into one buffer, which is cheaper than a vectored write. */
 const JOIN_BYTES_MAX = 64 * 1024;
-/** After frames of this total size, reading continues in the next turn of the event loop. Node.js would read 2 MiB. */
+/**
+ * After handling this many bytes of frames, a connection yields to the event loop. Node.js would otherwise read up to 2 MiB in
+ * one turn.
+ */
 const TURN_BYTES = 32 * 1024;
 
 interface Reader {
@@ -19,8 +22,11 @@ interface Reader {
 }
 
 /**
- * Sends and receives frames over one socket. Frames sent in the same turn of the event loop share one write. Received
- * frames are read one by one with {@link read}, which applies backpressure, or passed to the handler of {@link listen}.
+ * Sends and receives frames over one socket. Frames sent in the same turn of the event loop share one write. Received frames are
+ * read one by one with {@link read}, which applies backpressure, or passed to the handler of {@link listen}.
+ *
+ * A connection is open, finishing (sending its last frames), or closed, and never reopens. It has at most one consumer at a time:
+ * a pending `read` or the handler. Without a consumer, or while suspended, it stops reading from the socket.
  */
 export class Connection {
   readonly #socket: Socket;
@@ -34,8 +40,11 @@ export class Connection {
   #onPartialFrame: ((frameNumber: number) => void) | undefined;
   #onGrowth: (() => void) | undefined;
   #isSuspended = false;
+  /** Estimated memory of the running calls that arrived on this connection. */
   #callBytes = 0;
+  /** Number of frames received so far. */
   #frameCount = 0;
+  /** Bytes passed to the handler since the connection last yielded to the event loop. */
   #handledBytes = 0;
   #closed: string | undefined;
   #finishing = false;
@@ -112,7 +121,7 @@ export class Connection {
     this.#onGrowth = listener;
   }
 
-  /** Counts the memory of a call that starts, or with a negative number, of one that has ended. */
+  /** Adds the memory of a call to {@link heldBytes} when the call starts. Pass a negative number when it ends. */
   addCallBytes(bytes: number): void {
     this.#callBytes += bytes;
     if (bytes > 0) this.#grown();

@@ -70,7 +70,7 @@ function connected(
     });
     socket.once(encrypted ? "secureConnect" : "connect", resolve);
     connection.onClose((reason) => {
-      // The TCP connection was open, so this is a failed TLS handshake, which is worth a warning.
+      // If TCP had connected, the TLS handshake has failed. Report that as a handshake error, which is logged as a warning.
       if (reached && encrypted) reject(new DisterError("DISTER_ERR_HANDSHAKE", { peer, reason: withoutTls(reason) }));
       else reject(new DisterError("DISTER_ERR_PEER_UNREACHABLE", { peer, reason, sent: false }));
     });

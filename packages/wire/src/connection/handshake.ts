@@ -40,13 +40,13 @@ export interface HandshakeSide {
   readonly group: string;
   readonly secrets: Secrets;
   readonly tls: PeerTls | undefined;
-  /** Called for every handshake. */
+  /** Returns this node's current info. It is called for every handshake. */
   readonly self: () => NodeInfo;
 }
 
 /**
- * Secrets of a node. A client node has only the client secret. A server with a secret accepts client nodes only if it
- * has both. A node dials with the first secret of a list and accepts all of them.
+ * The shared secrets of a node. A client node has only the client secret. A server that has a server secret accepts client nodes
+ * only if it also has the client secret. In each list, the first secret is used for dialing, and all are accepted.
  */
 export interface Secrets {
   readonly server: readonly Secret[];
@@ -59,7 +59,10 @@ export interface Secrets {
  */
 export interface HandshakeResult {
   readonly purpose: Purpose;
-  /** Node info of the peer; an empty `ip`, and that of a client node, is replaced by the address of the connection. */
+  /**
+   * The node info that the peer has sent. If its `ip` is empty, or the peer is a client node, `ip` is the address that the
+   * connection comes from.
+   */
   readonly info: NodeInfo;
   readonly observedAddress: ObservedAddress;
 }
@@ -72,8 +75,8 @@ export const CLOSED =
   "it closed the connection: different group or secret, TLS or certificate not accepted, or not a node";
 
 /**
- * True for refusals that are normal: nodes of other groups share the network, and a list of peers can be the same on
- * every node and so contain the node itself.
+ * Returns true for refusals that need no warning: the peer belongs to another group on the same network, or it is this node
+ * itself, as happens when all nodes use the same list of peers.
  */
 export function isOrdinary(reason: string): boolean {
   return reason === OTHER_GROUP || reason === ITSELF;
@@ -260,14 +263,15 @@ async function readHello(
   if (hello === undefined) throw refused(peer, "its hello is not authenticated with the secret");
   const { head, info, body } = decodeMsg(hello);
   if (head !== (role === "dialer" ? MSG_HEAD.raftHi : MSG_HEAD.raftHi2)) throw badHello(`the head ${head}`);
-  // No node dials the address of a client node, but the audit trail records it.
+  // Use the observed address for a client node, not the one it claims. No node dials that address, but the audit trail records
+  // it.
   const observedAddress = { host: connection.remoteAddress, named: info.ip !== "" && info.role !== ROLE.client };
   return { info: observedAddress.named ? info : { ...info, ip: observedAddress.host }, observedAddress, body };
 }
 
 /**
- * Returns the node id that the dialer expects. It is optional only for the purpose `hello`: any other connection that
- * is relayed to a different node is refused.
+ * Returns the id of the node that the dialer expects to reach. Only a `hello` connection can omit it, so that any other
+ * connection is refused if it is relayed to a different node.
  */
 function readExpectedId(body: Uint8Array, purpose: Purpose): NodeId | undefined {
   if (body.length === 0 && purpose === "hello") return undefined;
@@ -297,7 +301,7 @@ interface Bounds {
   readonly withinMs?: number | undefined;
 }
 
-/** Runs a handshake within its timeout and converts every failure to one kind of error. */
+/** Runs a handshake within its timeout. Any failure closes the connection, and is reported as `DISTER_ERR_HANDSHAKE`. */
 async function bounded(bounds: Bounds, run: () => Promise<HandshakeResult>): Promise<HandshakeResult> {
   const { connection, side, peer, withinMs = LIMITS.handshakeTimeoutMs } = bounds;
   const timer = side.clock.setTimer(withinMs, () => connection.close("the handshake took too long"));

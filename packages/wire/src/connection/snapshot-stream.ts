@@ -57,7 +57,7 @@ export async function sendSnapshotOver(
   const answer = answerOf(connection, clock, () => {
     answered = true;
   });
-  // If streaming fails first, its error is thrown, and this one must not count as unhandled.
+  // Mark a rejection of `answer` as handled. If sending fails first, that error is thrown instead, and nobody awaits `answer`.
   answer.catch(() => {});
   let [bytes, crc] = [0, 0];
   for await (const chunk of chunksFrom(first)) {
@@ -65,8 +65,8 @@ export async function sendSnapshotOver(
     bytes += chunk.length;
     crc = crc32(chunk, crc);
     await send(FRAME_KIND.snapshotChunk, chunk);
-    // If the kernel accepts every chunk immediately, nothing above waits for the event loop, and a long snapshot from a
-    // fast source would delay heartbeats.
+    // Yield to the event loop. If the kernel accepts every chunk at once, nothing above does, and a long snapshot would delay
+    // heartbeats.
     await nextTurn();
     if (answered) return answer;
   }
@@ -111,7 +111,7 @@ export async function receiveSnapshotFrom(
   connection.listen(() => {});
 }
 
-/** Sends pings, because the installation of a large snapshot takes a while. */
+/** Sends pings until `end` is called, so that the sender does not time out while a large snapshot is being installed. */
 function startKeepAlive(connection: Connection, clock: Clock): { end(): void } {
   let timer: Timer;
   const schedule = (): void => {

@@ -2,11 +2,14 @@ import { isIPv6 } from "node:net";
 
 /** Connection limits of a port. */
 export interface AdmissionLimits {
-  /** Total. */
+  /** Maximum number of connections in total. */
   readonly connectionsMax: number;
-  /** Per IPv4 address or IPv6 /64 network, because one IPv6 host can have any number of addresses. */
+  /**
+   * Maximum number of connections per IPv4 address or IPv6 /64 network. One IPv6 host can use any number of addresses in its
+   * network.
+   */
   readonly perAddressMax: number;
-  /** Total of connections whose handshake is not complete. */
+  /** Maximum number of connections whose handshake is not complete. */
   readonly pendingMax: number;
 }
 
@@ -18,13 +21,14 @@ export type AdmissionResult<T> =
 interface Source<T> {
   readonly key: string;
   count: number;
-  /** In order of arrival. */
+  /** The connections from this source whose handshake is not complete, in order of arrival. */
   readonly pending: Set<T>;
 }
 
 /**
- * Decides which connections a port keeps. Connections with a complete handshake are never evicted. Among the others,
- * the source with the most pending connections loses its oldest, so that idle connections do not block other sources.
+ * Decides which incoming connections a port keeps. A connection is pending until its handshake is complete, and only pending
+ * connections are ever evicted. When the port is full, the address with the most pending connections loses its oldest one, so
+ * that idle connections from one address cannot block other addresses.
  */
 export class Admission<T extends object> {
   readonly #limits: AdmissionLimits;
@@ -93,7 +97,7 @@ function oldest<T>(source: Source<T>): T | undefined {
   return first;
 }
 
-/** Key of a source: an IPv4 address, or the first 64 bits of an IPv6 address. */
+/** Returns the key under which an address is counted: the whole IPv4 address, or the first 64 bits of an IPv6 address. */
 export function sourceOf(address: string): string {
   const plain = address.replace(/^::ffff:(?=\d+\.)/, "").replace(/%.*$/, "");
   if (!isIPv6(plain)) return plain;

@@ -2,19 +2,25 @@ import { LIMITS, type Logger } from "@dister/types";
 import type { Frame } from "../codec/frame.ts";
 import type { Connection } from "../connection/connection.ts";
 
-/** Frames that the connections share in one turn of the event loop; each gets at least one. */
+/**
+ * How many frames all client connections together can have handled in one turn of the event loop. Each connection gets at least
+ * one.
+ */
 const TURN_FRAMES = 128;
 
 /**
- * The connections of client nodes. Their credential is the weakest, so they share one budget of memory and one of time,
- * and leave the rest to the members.
+ * Limits the resources that connections from client nodes use. Client nodes are the least trusted peers, so they all share one
+ * budget for memory and one for processing time, which leaves the rest to the members.
  */
 export class ClientConnections {
   readonly #logger: Logger;
-  /** Held bytes at the last measurement. They only decrease between two. */
+  /**
+   * The memory that each connection held when it was last measured. Any growth triggers a new measurement, so this is an upper
+   * bound.
+   */
   readonly #bytes = new Map<Connection, number>();
   #bytesTotal = 0;
-  /** Frames handled in this turn. */
+  /** How many frames each connection has had handled in this turn of the event loop. */
   #frames = new Map<Connection, number>();
   /** Number of connections with frames in the turn before. */
   #activeBefore = 0;

@@ -7,13 +7,13 @@ import type { HandshakeResult, HandshakeSide } from "../connection/handshake.ts"
 /** Range of the reconnect back-off, in milliseconds. It starts short, because a restarted process is back quickly. */
 const BACK_OFF_MS_MIN = 20;
 const BACK_OFF_MS_MAX = 1_000;
-/** Time after which an open connection resets the back-off, in milliseconds. */
+/** If a connection stays open for this many milliseconds, the reconnect back-off is reset. */
 const STABLE_MS = 1_000;
 /** Ping interval, in milliseconds. The kernel can take minutes to detect a lost connection, pings take seconds. */
 const PING_MS = 1_000;
 /** Unanswered pings after which {@link PeerLink.reconnectIfSilent} replaces the connection. */
 const SILENT_PINGS = 2;
-/** Size of the queue while connecting, in bytes. */
+/** Maximum bytes of frames that are queued while the link is still connecting. */
 const EARLY_BYTES_MAX = 4 * 1024 * 1024;
 
 /** Events of a link. */
@@ -36,18 +36,30 @@ export interface PeerLinkOptions {
   readonly pingBytes?: number;
 }
 
-/** An outgoing connection to a peer that reconnects with back-off until it is closed. */
+/**
+ * An outgoing connection to a peer that reconnects until it is closed. The link is in one of four states:
+ *
+ * - `dialing`: it is connecting. Frames are queued, and dropped if the attempt fails.
+ * - `up`: the handshake is complete. Frames are sent, and pings detect a dead connection.
+ * - `waiting`: it waits for the back-off delay after a failure. Frames are dropped.
+ * - `closed`: it never dials again, and emits no more events.
+ */
 export class PeerLink {
   readonly #options: PeerLinkOptions;
+  /** The callers of `settled` that wait for the link to be up or closed. */
   readonly #waiting = new Set<() => void>();
   #state: "dialing" | "up" | "waiting" | "closed" = "waiting";
   #connection: Connection | undefined;
+  /** The frames that were sent while dialing, and wait for the handshake. */
   #early: Uint8Array[] = [];
   #earlyBytes = 0;
   #backOffMs = BACK_OFF_MS_MIN;
   #upSince = 0;
+  /** Number of pings sent since the last received frame. */
   #unanswered = 0;
+  /** The timer of the next ping while up, or of the next attempt while waiting. */
   #timer: Timer | undefined;
+  /** The last handshake error, so that the same refusal is logged as a warning only once. */
   #lastRefusal: string | undefined;
 
   constructor(options: PeerLinkOptions) {
@@ -84,8 +96,8 @@ export class PeerLink {
   }
 
   /**
-   * Replaces the connection if it is silent. The peer is reachable again over another connection, but this one would
-   * wait for the next TCP retransmission, which can take minutes.
+   * Reconnects if recent pings went unanswered. Call it when another connection shows that the peer is reachable again, because
+   * this connection could otherwise wait minutes for its next TCP retransmission.
    */
   reconnectIfSilent(): void {
     if (this.#state === "up" && this.#unanswered >= SILENT_PINGS) this.#connection?.close("the peer was unreachable");

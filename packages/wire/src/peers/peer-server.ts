@@ -44,7 +44,10 @@ export class PeerServer {
   #port = 0;
   readonly #incoming = new Set<IncomingConnection>();
   readonly #admission: Admission<IncomingConnection>;
-  /** After their handshakes, client nodes have as much room again, so that they take none from members. */
+  /**
+   * Client nodes are counted here once their handshake is complete. With this separate limit of the same size, they take no room
+   * from members.
+   */
   readonly #clientAdmission: Admission<IncomingConnection>;
   readonly #acceptor: TlsAcceptor | undefined;
   readonly #refusals = new Refusals();
@@ -130,7 +133,10 @@ export class PeerServer {
     );
   }
 
-  /** Closes a connection for which there is no room. */
+  /**
+   * Returns true if there is room for a new connection, evicting a pending one if necessary. Otherwise, closes the new
+   * connection.
+   */
   #admit(arrival: IncomingConnection, admission: Admission<IncomingConnection>): boolean {
     const result = admission.admit(arrival, arrival.address);
     if (result.admitted) result.evicted?.close("its handshake was not complete, and the port is full");

@@ -9,8 +9,9 @@ import { PeerLink } from "./peer-link.ts";
 const RAFT_UNANSWERED_MAX = 5;
 const REPL_UNANSWERED_MAX = 15;
 /**
- * Above the usual packet size. A path that drops large packets then fails at once and for all peers of the faulty node, not at
- * the first large write and only for its sender. Client nodes send empty pings, because there can be thousands of them.
+ * The size of pings on the repl connection, which exceeds the usual packet size. A network path that drops large packets is then
+ * detected at once, by all peers of the faulty node, and not only by the first node that sends a large write. Client nodes send
+ * empty pings, because there can be thousands of them.
  */
 const REPL_PING_BYTES = 2_048;
 
@@ -21,13 +22,14 @@ export interface PeerEvents {
   down(): void;
   /** The peer is receiving a large frame. */
   progress(): void;
-  /** False while the events have no receiver. */
+  /** Returns true once a receiver for these events is registered. */
   bound(): boolean;
 }
 
 /**
- * One peer with the two connections that this node dials: raft for small and urgent messages, repl for log entries and
- * calls. The peer is up while the raft connection is open and {@link verify} is not pending.
+ * One peer, with the two connections that this node dials to it: `raft` for small and urgent messages, and `repl` for log entries
+ * and calls. The peer is up while the raft connection is open, except between a call of {@link verify} and the reply to its ping.
+ * The events `up` and `down` always alternate, starting with `up`.
  */
 export class Peer {
   readonly id: NodeId;
@@ -88,7 +90,7 @@ export class Peer {
     return host === address.host && ports.raft === address.ports.raft && ports.repl === address.ports.repl;
   }
 
-  /** Emits a pending `up` event. */
+  /** Emits the `up` event if the peer is up, the event is still outstanding, and a receiver is registered. */
   announce(): void {
     if (!this.#up || this.#announced || !this.#events.bound()) return;
     this.#announced = true;
@@ -101,7 +103,7 @@ export class Peer {
     this.repl.reconnectNow();
   }
 
-  /** Marks the peer as down until it replies to a ping, because its own connection to this node closed. */
+  /** Marks the peer as down until it answers a ping. Call it when the connection that the peer dialed to this node has closed. */
   verify(): void {
     if (!this.#up) return;
     this.#markDown();

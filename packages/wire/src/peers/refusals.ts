@@ -2,7 +2,7 @@
 const REPEAT_MS = 600_000;
 /** Limit of remembered addresses. More of them indicate a port scan, and the oldest is dropped. */
 const ADDRESSES_MAX = 256;
-/** Logged reasons per address within that time, so that one address cannot fill the log. */
+/** Maximum number of different reasons that are logged per address within `REPEAT_MS`, so that one address cannot fill the log. */
 const REASONS_MAX = 8;
 
 interface LoggedRefusals {

@@ -39,7 +39,7 @@ import { Refusals } from "./refusals.ts";
 /** Runtime dependencies of {@link TcpPeers}. */
 export interface TcpPeersComponents {
   readonly clock: Clock;
-  /** Its `bytes` are the nonces of handshakes, which must be unpredictable in production. */
+  /** The source of the nonces for handshakes. In production, its `bytes` must be unpredictable. */
   readonly rng: Rng;
   readonly logger: Logger;
 }
@@ -58,9 +58,8 @@ export interface TcpPeersOptions {
    */
   readonly secret?: string | Uint8Array | readonly string[] | undefined;
   /**
-   * Shared secret of the client nodes, and the only one that a client node has. A peer that proves it gets the rights
-   * of a client, see {@link HandshakeResult}. A server with a `secret` accepts client nodes only if it has this one
-   * too.
+   * Shared secret of the client nodes, which have no other secret. A peer that proves it gets only the rights of a client node;
+   * see {@link HandshakeResult}. A server with a `secret` accepts client nodes only if it also has `clientSecret`.
    */
   readonly clientSecret?: TcpPeersOptions["secret"];
   /** Certificates for both ports. With them, all connections use TLS, and plain ones are rejected. */
@@ -78,10 +77,14 @@ export interface TcpPeersOptions {
  * interactive use.
  */
 const CONNECT_WAIT_MS = 500;
-/** Time after which an incomplete frame is reported, and between two reports, in milliseconds. */
+/** While a large frame is arriving, progress is reported at this interval, in milliseconds. */
 const PROGRESS_MS = 200;
 
-/** TCP connections with all peers: the Raft transport and the calls between nodes. */
+/**
+ * Manages the TCP connections to all peers, and implements both the Raft transport and the calls between nodes. This node sends
+ * its messages and calls over connections that it dials, and receives those of its peers over connections that it accepts. After
+ * `close`, no peers can be added.
+ */
 export class TcpPeers implements Transport, PeerRpc {
   readonly #side: HandshakeSide;
   readonly #onInfo: (info: NodeInfo, observedAddress: ObservedAddress) => void;
@@ -91,6 +94,7 @@ export class TcpPeers implements Transport, PeerRpc {
   readonly #clients: ClientConnections;
   /** Accepted connections of servers and monitors, by purpose and peer; a newer one replaces the older one. */
   readonly #accepted = new Map<string, Connection>();
+  /** The connections of outgoing snapshot transfers, each with its receiver. */
   readonly #snapshots = new Map<Connection, NodeId>();
   #servers: { raft: PeerServer; repl: PeerServer } | undefined;
   #receiver: TransportReceiver | undefined;
@@ -185,7 +189,7 @@ export class TcpPeers implements Transport, PeerRpc {
         });
       }
     }
-    // Raft has collected the messages of a turn already, and its peers should receive them before it writes its own log.
+    // Flush now. Raft has already batched the messages, and the peers should get them before this node writes its own log.
     peer.raft.connection?.flush();
     peer.repl.connection?.flush();
   }
@@ -221,7 +225,7 @@ export class TcpPeers implements Transport, PeerRpc {
     const { connection } = peer.repl;
     if (connection === undefined) throw unreachable(to, "there is no connection", false);
     const leftMs = timeoutMs - (clock.nowMs() - start);
-    // The process was suspended meanwhile. Nothing was sent, so a retry is safe.
+    // The timeout can be used up here if the process was suspended. Nothing was sent, so a retry is safe.
     if (leftMs <= 0) throw unreachable(to, "the timeout expired before the connection was open", false);
     return peer.calls.start(connection, { method, body }, { leftMs, timeoutMs });
   }
@@ -290,7 +294,7 @@ export class TcpPeers implements Transport, PeerRpc {
       if (!reason.startsWith("bad ") || purpose === "snapshot") return;
       this.#side.logger.warn("connection closed after invalid input", { peer: info.id, purpose, reason });
     });
-    // A client node can claim any id, so its connection affects nothing that is stored under an id.
+    // A client node can claim any id, so its connection must not affect anything that is tracked by node id.
     if (isClient) {
       if (purpose === "repl") this.#reportProgress(connection);
       if (purpose === "snapshot") connection.close("a client node cannot send snapshots");
@@ -315,7 +319,10 @@ export class TcpPeers implements Transport, PeerRpc {
     connection.listen((frame) => this.#frame(connection, purpose, info, frame));
   }
 
-  /** On a slow link, one frame can take longer than Raft and the pings wait. Only its receiver detects that it moves. */
+  /**
+   * Tells the sender, and calls `onProgress`, while a large frame is still arriving. On a slow link, one frame can outlast the
+   * timeouts of Raft and of the pings, and only the receiver can see that data is flowing.
+   */
   #reportProgress(connection: Connection, onProgress?: () => void): void {
     const { clock } = this.#side;
     let last = { frame: -1, atMs: 0 };

@@ -36,7 +36,7 @@ function unquoted(text: string): string | undefined {
 /**
  * Checks that a certificate with a verified chain belongs to a node of the group.
  * @param names - its subject alternative names as Node.js formats them; undefined if it has none.
- * @returns the problem, in words that follow "a certificate that"; undefined if there is none.
+ * @returns the problem, as a phrase that completes "a certificate that …"; undefined if there is none.
  */
 export function groupProblem(names: string | undefined, group: string): string | undefined {
   const read = altNames(names ?? "");

@@ -7,7 +7,7 @@ import type { TlsCredentials } from "./tls-credentials.ts";
 export interface PeerTls {
   /** Called for every connection, so new certificates need no restart. */
   readonly credentials: () => TlsCredentials;
-  /** Requires the dialed host among the names of the certificate, in addition to the group. */
+  /** If true, the peer's certificate must name the dialed host, and not only the group. */
   readonly strictHosts: boolean;
 }
 
@@ -39,7 +39,8 @@ export function connectTls(address: { readonly host: string; readonly port: numb
 function serverProblem(host: string, certificate: PeerCertificate, { tls, group }: TlsSide): Error | undefined {
   const problem = groupProblem(certificate.subjectaltname, group);
   if (problem !== undefined) return new Error(`its certificate ${problem}`);
-  // Nodes connect to servers only, so a stolen client certificate cannot impersonate one.
+  // Refuse the certificate of a client node. Nodes dial only servers, and a stolen client certificate must not pass for a
+  // server's.
   if (isClientCertificate(certificate.subjectaltname, group)) return new Error("its certificate is for a client node");
   if (!tls.strictHosts || checkServerIdentity(host, certificate) === undefined) return undefined;
   return new Error(`its certificate does not name ${host}, and Tls.strictHosts is set`);

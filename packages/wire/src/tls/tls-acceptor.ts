@@ -14,15 +14,18 @@ interface Pending {
 const DISCONNECTED = "it closed the connection during the TLS handshake";
 
 /**
- * Performs the TLS handshake of accepted connections. Node.js verifies the chain of a client certificate only in a TLS
- * server, so this class has a server that listens on no port and gets the sockets.
+ * Performs the TLS handshake for accepted sockets. Node.js verifies the chain of a client certificate only inside a TLS server,
+ * so this class passes the sockets to a server that listens on no port.
  */
 export class TlsAcceptor {
   readonly #side: TlsSide;
   readonly #server: Server;
-  /** By address and port of the peer, because Node.js returns another socket than the one it was given. */
+  /**
+   * The handshakes in progress, by address and port of the peer. Node.js returns a new TLS socket, so the original socket cannot
+   * be the key.
+   */
   readonly #pending = new Map<string, Pending>();
-  /** The same by the socket that Node.js returns, as soon as it exists. */
+  /** The same handshakes, by their TLS socket, once that socket is known. */
   readonly #pendingOf = new WeakMap<TLSSocket, Pending>();
   #credentials: TlsCredentials;
 
@@ -60,7 +63,7 @@ export class TlsAcceptor {
       socket.once("close", () => {
         if (this.#pending.get(key) !== pending) return;
         this.#pending.delete(key);
-        // The reason, if there is one, arrives in the same turn of the event loop.
+        // Wait one turn of the event loop, so that a more specific error can reject the promise first.
         setImmediate(() => pending.reject(new Error(DISCONNECTED)));
       });
       this.#server.emit("connection", socket);

@@ -28,11 +28,12 @@ const SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
 const CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
 
 /**
- * Credentials that a node presents to peers and verifies them with. Only complete and valid credentials exist: what
- * every other node would reject fails here, where the operator sees it. They do not expose the key.
+ * The credentials that a node presents to its peers, and with which it verifies them. They are validated on creation, so a
+ * certificate that other nodes would reject fails here, where the operator sees the error. Printing the object does not reveal
+ * the key.
  */
 export class TlsCredentials {
-  /** For incoming and outgoing connections. */
+  /** The TLS context for both incoming and outgoing connections. */
   readonly context: SecureContext;
   /** End of validity of the node's certificate, in milliseconds since 1970. */
   readonly validToMs: number;
@@ -75,7 +76,7 @@ export class TlsCredentials {
     return new TlsCredentials(options, Date.parse(certificate.validTo));
   }
 
-  /** For a `tls.Server`, which does not accept a context. */
+  /** The same credentials as options for a `tls.Server`, which does not accept a context. */
   get serverOptions(): SecureContextOptions {
     return this.#options;
   }
@@ -106,7 +107,8 @@ function checkTime(certificate: X509Certificate, wallMs: number): void {
   const now = "one that is valid now";
   if (Date.parse(validTo) <= wallMs) throw invalid("Tls.cert", `a certificate that expired on ${validTo}`, now);
   if (Date.parse(validFrom) <= wallMs) return;
-  // The code is OpenSSL's. It can be temporary, because the clock may be wrong for a while after boot.
+  // Use OpenSSL's error code, so that callers can recognize this case. It may be temporary, because the clock can be wrong after
+  // boot.
   const cause = Object.assign(new Error("not valid yet"), { code: "CERT_NOT_YET_VALID" });
   throw invalid("Tls.cert", `a certificate that is valid from ${validFrom} on`, now, cause);
 }
@@ -126,7 +128,8 @@ function checkChain(own: X509Certificate, between: readonly X509Certificate[], c
 }
 
 function checkPurpose(certificate: X509Certificate): void {
-  // Absent means any purpose. A node is both server and client.
+  // A certificate without a key usage is valid for any purpose. Otherwise it needs both, because a node acts as TLS server and
+  // client.
   const purposes: readonly string[] | undefined = certificate.keyUsage;
   if (purposes === undefined || (purposes.includes(SERVER_AUTH) && purposes.includes(CLIENT_AUTH))) return;
   throw invalid("Tls.cert", "a certificate for one side only", "one whose extended key usage is server and client");

@@ -4,7 +4,10 @@ import type { Command, Option } from "commander";
 export const SHELLS = ["bash", "zsh", "fish"] as const;
 export type Shell = (typeof SHELLS)[number];
 
-/** Each script passes the line up to the cursor to `dister completion`. Without a match, it completes the names of files. */
+/**
+ * The completion script for each shell. It passes the line up to the cursor to `dister completion`, and falls back to file names
+ * if nothing matches.
+ */
 export const SCRIPTS: Readonly<Record<Shell, string>> = {
   bash: `_dister() {
   local word
@@ -27,16 +30,16 @@ end
 complete -c dister -f -a '(__dister_complete)'`,
 };
 
-/** A word that can follow. */
+/** A suggestion for the next word of a command line. */
 export interface Word {
   readonly text: string;
   readonly description?: string;
 }
 
-/** Names that a node has. */
+/** The kinds of names that are completed by asking a node. */
 type NameKind = "key" | "service" | "lock";
 
-/** What can stand at the end of a line. */
+/** The possible completions at the end of a command line. */
 export interface Completion {
   /** The incomplete last word. */
   readonly start: string;
@@ -46,7 +49,7 @@ export interface Completion {
   readonly api: readonly string[];
 }
 
-/** The kind of an argument or option by its name, or by the first command and its name. */
+/** Says which kind of name an argument or option takes. The key is its name, or the top-level command followed by its name. */
 const KINDS: Readonly<Record<string, NameKind>> = {
   key: "key",
   prefix: "key",
@@ -99,7 +102,7 @@ export function completeLine(program: Command, line: string): Completion {
   return { start, api, words, names: target && (KINDS[`${group} ${target.name()}`] ?? KINDS[target.name()]) };
 }
 
-/** Returns the names with a prefix; keys only up to the next `/`. */
+/** Asks a node for the names that start with a prefix. Keys are completed only up to the next `/`. */
 export async function namesOf(client: Client, kind: NameKind, prefix: string): Promise<Word[]> {
   if (kind === "key") {
     const { items, folders = [] } = await client.kv.page(prefix, { separator: "/", consistency: "local" });
@@ -109,9 +112,9 @@ export async function namesOf(client: Client, kind: NameKind, prefix: string): P
   return named.map(({ name }) => ({ text: name }));
 }
 
-/** One line for each word that fits, as the script of the shell expects it. */
+/** Formats the words that start with `start`, one per line, as the completion script of the shell expects them. */
 export function completionText(shell: Shell, start: string, words: readonly Word[]): string {
-  // Bash replaces only the part after these characters, and inserts a word as it is.
+  // Bash replaces only the text after the last `:` or `=`, and does not escape the word that it inserts.
   const kept = Math.max(start.lastIndexOf(":"), start.lastIndexOf("=")) + 1;
   const lineOf = ({ text, description }: Word): string => {
     if (shell === "bash") return text.slice(kept).replace(/[^\p{L}\p{N}_/.,:=+%-]/gu, "\\$&");
@@ -123,7 +126,7 @@ export function completionText(shell: Shell, start: string, words: readonly Word
     .join("");
 }
 
-/** The words of a line without their quotes; the last one is empty after a space. */
+/** Splits a command line into words, and removes their quotes. If the line ends with a space, the last word is empty. */
 function splitLine(line: string): string[] {
   const words = [""];
   for (const [part, single, double, escaped] of line.trimStart().matchAll(/'([^']*)'?|"([^"]*)"?|\\(.)|\s+|./gsu)) {

@@ -26,13 +26,13 @@ import { addUp } from "./up/commands.ts";
 import { VERSION } from "./version.ts";
 import { addWatch } from "./watch/commands.ts";
 
-/** 24 days: a timer holds 31 bits. */
+/** The longest `--timeout` is 24 days, because the delay of a timer must fit into 31 bits. */
 const TIMEOUT_MS_MAX = 2_073_600_000;
 
-/** A shell blocks while it waits for names. */
+/** The time limit for asking a node for names to complete. It is short, because the shell blocks meanwhile. */
 const COMPLETION_MS = 1_000;
 
-/** Other names of subcommands, in every group. */
+/** Aliases that these subcommands get in every command group. */
 const SYNONYMS: Readonly<Record<string, readonly string[]>> = { ls: ["list"], rm: ["delete", "remove"] };
 
 /** Builds the command line. `prepare` runs before the commands are added, because they inherit its settings. */
@@ -140,7 +140,7 @@ function addHelp(program: Command): void {
     });
 }
 
-/** Adds the commands of the system of 2018 with their arguments: lists are comma-separated. */
+/** Adds the legacy commands of the original system of 2018. They keep their old arguments, in which lists are comma-separated. */
 function addOriginal(program: Command, session: Session): void {
   const add = (example: string, description: string): Command => {
     const [name = ""] = example.split(" ");

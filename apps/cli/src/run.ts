@@ -95,7 +95,7 @@ export async function run(argv: readonly string[], io: Io, options: RunOptions =
     await program.parseAsync(argv, { from: "user" });
     return exitCode;
   } catch (error) {
-    // Parsing may have stopped before the option.
+    // Look for `--json` directly in the arguments, because parsing may have failed before it reached that option.
     const json = argv.slice(0, endOfOptions(argv)).includes("--json");
     if (error instanceof CommanderError && error.exitCode === 0) {
       showReply(io, json, { data: written.trimEnd(), text: written.trimEnd() });

@@ -3,7 +3,7 @@ import type { Reply } from "../terminal/output.ts";
 import { simpleTable } from "../terminal/table.ts";
 import { timeText } from "../terminal/units.ts";
 
-/** The table has the newest record last, next to the prompt. */
+/** Lists the audit records of a server. The table shows the newest record last, so that it is next to the prompt. */
 export async function listAudit(client: Client): Promise<Reply> {
   const data = await client.audit();
   const rows = data.map(({ time, token, address, call, outcome, names, omitted, count }) => {

@@ -175,7 +175,7 @@ async function createToken(client: Client, name: string, given: Rule[], options:
   return warning === undefined ? reply : { ...reply, note: `${reply.note}\n${warning}` };
 }
 
-/** Adds to the amounts of earlier flags. The node validates the ranges. */
+/** Parses one `--share` option, and merges it with earlier ones. The node validates the ranges of the amounts. */
 function readShare(text: string, earlier: Partial<Amounts> | undefined): Partial<Amounts> {
   const entries = readList(text).map((part) => {
     const [, name, digits, unit = ""] = /^(\w+)=(\d+)([KMG]iB)?$/.exec(part) ?? [];
@@ -194,12 +194,15 @@ function shareTexts({ share = {} }: ShareOption): string[] {
   return Object.entries(share).map(([resource, amount]) => `${resource}=${amount}`);
 }
 
-/** Only the secret goes to standard output, so that it can be redirected to a file. */
+/** Returns the reply for a new token. Only the secret goes to standard output, so that it can be redirected to a file. */
 function created(data: NewToken): Reply {
   return { data, text: data.secret, note: `created token ${data.id} for ${data.name}; it is not shown again` };
 }
 
-/** A mistyped name must not look like a successful revocation. */
+/**
+ * Returns the reply for a removal. Throws if nothing was removed, so that a mistyped name does not look like a successful
+ * revocation.
+ */
 function removed(field: string, got: string, result: { readonly changed: number }): Reply {
   if (result.changed > 0) return done(result);
   throw new DisterError("DISTER_ERR_INVALID", { field, got, allowed: `one of dister ${field} ls` });
@@ -212,7 +215,7 @@ function table(titles: readonly string[], rows: readonly (readonly (string | rea
   );
 }
 
-/** An invitation has no rules, so the list shows what it is for. */
+/** Describes what an invitation is valid for. The token list shows this in the column for rules, because an invitation has none. */
 function invitationTexts({ name, services, reusable }: NonNullable<TokenView["invitation"]>): string[] {
   const names = reusable ? `reusable for ${name ?? ""}*` : `once for ${name ?? "any name"}`;
   return [names, ...services.map((service) => `service ${service}`)];

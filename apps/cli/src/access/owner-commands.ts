@@ -7,7 +7,7 @@ import { confirm } from "../terminal/confirm.ts";
 import { printable } from "../terminal/table.ts";
 import { ownersTable } from "./usage-table.ts";
 
-/** The node reads all keys of the cluster, and deletes those of the owner in batches. */
+/** `owner end` gets a long time limit, because the node scans all keys of the cluster, and deletes the owner's keys in batches. */
 const END_OPTIONS = { timeoutMs: 300_000 };
 
 export function addOwner(program: Command, session: Session): void {
@@ -40,7 +40,8 @@ export function addOwner(program: Command, session: Session): void {
         }
         const data = await client.owners.end({ name }, END_OPTIONS);
         const isEmpty = data.keys.count + data.instances.count + data.locks.count + data.leases === 0;
-        // It can be a mistyped name, or a repeated call.
+        // Add a note if nothing was deleted. That is no error, because the command may be a repetition, but the name may also be
+        // mistyped.
         return {
           data,
           text: holdingsText("deleted", data),

@@ -12,17 +12,17 @@ import {
 } from "@dister/model";
 import type { Rule } from "@dister/types";
 
-/** What one `dister run` works with. */
+/** The service and the keys that one `dister run` needs access to. */
 export interface RunScope {
   readonly service: string;
   /** The keys of its environment. */
   readonly keys: readonly string[];
 }
 
-/** The number of names that a warning lists. */
+/** The maximum number of names that a warning lists. */
 const NAMES_MAX = 5;
 
-/** Returns the least rules for `dister run`. They allow writing neither an environment nor a trial. */
+/** Returns the minimal access rules for `dister run`. They do not allow writing an environment or a trial. */
 export function runRules({ service, keys }: RunScope): Rule[] {
   const reports = reportsPrefix(service);
   // The name of a trial starts with the name of its key, so the rule for a key also covers its trial.
@@ -31,8 +31,8 @@ export function runRules({ service, keys }: RunScope): Rule[] {
 }
 
 /**
- * Returns the least rules for deploys, rollbacks, and restarts. They allow reading all services, because any service may follow the
- * keys. They allow writing neither instances, nor their reports, nor public keys.
+ * Returns the minimal access rules for deploys, rollbacks, and restarts. They allow reading all services, because any service may
+ * use the keys. They do not allow writing instances, the reports of instances, or public keys.
  */
 export function deployRules({ service, keys }: RunScope): Rule[] {
   const written = [...keys, rolloutKey(service), rolloutHistoryKey(service), restartKey(service)];
@@ -42,8 +42,8 @@ export function deployRules({ service, keys }: RunScope): Rule[] {
 }
 
 /**
- * Rules match by prefix, so the rules for `shop` also cover `shop-admin`. Returns a warning if such services or keys exist now.
- * Names that the client cannot read are left out.
+ * Returns a warning if the rules for a service also cover other existing services or keys. Rules match by prefix, so the rules
+ * for `shop` also cover `shop-admin`. Names that the client cannot read are left out.
  */
 export async function overlapWarning(
   client: Client,

@@ -2,10 +2,10 @@ import { bytesText } from "@dister/model";
 import { type AccountUse, fullness, type OwnerUsage, RESOURCE_NAMES } from "@dister/types";
 import { formatTable } from "../terminal/table.ts";
 
-/** Part of a resource of a node from which its use is shown. */
+/** A resource of a node is shown only if at least this fraction of it is in use. */
 const SHOWN_PART_MIN = 0.01;
 
-/** Formats what owners use, each amount with its share. */
+/** Formats a table of how much each owner uses of each resource, next to its share. */
 export function ownersTable(owners: readonly OwnerUsage[]): string {
   const columns = ["Full", ...RESOURCE_NAMES].map((name) => ({ title: titleOf(name), align: "right" }) as const);
   const rows = owners.map((usage) => [
@@ -16,7 +16,10 @@ export function ownersTable(owners: readonly OwnerUsage[]): string {
   return formatTable([{ title: "Owner" }, ...columns], rows);
 }
 
-/** Formats what is in use of a node: for each resource its total, and its largest caller. Undefined if all use is negligible. */
+/**
+ * Formats a table of a node's resources, with the total use and the largest caller of each. Returns undefined if all use is
+ * negligible.
+ */
 export function callersTable(callers: readonly AccountUse[]): string | undefined {
   const totals = callers.filter(({ caller }) => caller === "(all)");
   const rows = totals.flatMap((all) => {

@@ -7,9 +7,9 @@ import { type BackupHead, BackupHeadSchema } from "@dister/types/schemas";
  */
 export class BackupCheck {
   readonly #hash = createHash("sha256");
-  /** The last bytes so far, which can be the checksum. */
+  /** The last bytes received so far. They are not hashed yet, because they are the checksum if the backup ends here. */
   #tail: Buffer = Buffer.alloc(0);
-  /** The first bytes, until the head is complete. */
+  /** The first bytes of the backup, collected until the head is complete; undefined afterward. */
   #beginning: Buffer | undefined = Buffer.alloc(0);
   #head: BackupHead | undefined;
 

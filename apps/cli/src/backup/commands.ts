@@ -4,7 +4,7 @@ import type { Session } from "../session/session.ts";
 import { warn } from "../terminal/output.ts";
 import { type SaveOptions, saveSnapshot } from "./snapshot.ts";
 
-/** Further arguments of commands on stopped nodes are passed to `disterd`. */
+/** Help text for the extra arguments of commands that work on a stopped node. These arguments are passed on to `disterd`. */
 export const DAEMON_FLAGS = "Flags of disterd, for example --SavePath or --cfg";
 
 const ABOVE = [
@@ -12,7 +12,7 @@ const ABOVE = [
   "Start above this log id, if the old cluster wrote over 1,000 entries per second",
 ] as const;
 
-/** No node runs during a restore, so the command cannot know which services follow which keys. */
+/** A general warning for every restore. It cannot name the affected services, because no node runs that could be asked. */
 const RESTORE_WARNING =
   "services that still run will take the variables and releases of the backup at once, without a rollout. " +
   'Check "dister history SERVICE" afterward, and repeat newer changes with "dister deploy" or "dister rollout"';

@@ -9,7 +9,7 @@ const DAEMON_CONFIG = 78;
 
 /**
  * Runs a command of `disterd` on a stopped node or a file, in this terminal. Only `disterd` can read logs and databases.
- * @returns the exit code; the output is complete.
+ * @returns the exit code, after all output has been written.
  */
 export async function runDaemonCommand(args: readonly string[], io: Io, daemon?: string): Promise<ExitCode> {
   const script = daemon ?? (await daemonScript(io));

@@ -16,9 +16,9 @@ const OMITTED =
   "Warning: the passwords and headers of checks are omitted. Configure a Secret to save them in encrypted form.";
 
 /**
- * Saves a backup of the cluster. The file gets its name when it is complete, verified, and durable.
- * @throws DisterError `DISTER_ERR_INVALID` for an existing file, `DISTER_ERR_SNAPSHOT` for an incomplete or damaged
- *   backup, `DISTER_ERR_DISK_FULL`, `DISTER_ERR_DISK`; those of the client.
+ * Saves a backup of the cluster. The file gets its final name only when it is complete, verified, and durable.
+ * @throws DisterError `DISTER_ERR_INVALID` for an existing file, `DISTER_ERR_SNAPSHOT` for an incomplete or damaged backup,
+ * `DISTER_ERR_DISK_FULL`, `DISTER_ERR_DISK`, and any error of the client.
  */
 export async function saveSnapshot(client: Client, { file, force = false, consistency }: SaveOptions): Promise<Reply> {
   const target = await NewFile.create(file, { force });

@@ -23,9 +23,9 @@ export async function showStatus(client: Client): Promise<Reply> {
     hasStates: true,
     exitCode,
   };
-  // A node that is not ready would show outdated instances, or keep the command waiting.
+  // Skip machines and services if the node is not ready, because it would show outdated instances, or keep the command waiting.
   if (exitCode !== EXIT.done) return reply;
-  // A server of an older release cannot list machines.
+  // Ignore errors, because a server of an older release cannot list machines.
   const lines = machineLines(await client.nodes.machines().catch(() => []));
   if (lines.length > 0) reply.text += `\n\n${lines.join("\n")}`;
   try {

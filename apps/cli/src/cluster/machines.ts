@@ -10,7 +10,7 @@ import type { Reply } from "../terminal/output.ts";
 import { formatTable, printable } from "../terminal/table.ts";
 
 const COLUMNS = ["Machine", "Address", "Role", "Status", "Mode", "Services"].map((title) => ({ title }));
-/** Names in one line of `status`. */
+/** The maximum number of machine names in one line of `dister status`. */
 const NAMES_MAX = 10;
 
 export interface DrainRequest extends WriteOptions {

@@ -24,7 +24,7 @@ export function memberRow(member: NodeView, leader: string | null): string[] {
   return [name, id, api, roleOf(member, leader), statusOf(member), lag?.toString() ?? "-", contact, version];
 }
 
-/** The role, with separate names for the leader, voters, and learners. */
+/** Returns a member's role for display. A server is shown as `leader`, `voter`, or `learner`. */
 function roleOf({ id, role, voter }: NodeView, leader: string | null): string {
   if (id === leader) return "leader";
   if (role !== ROLE.server) return roleName(role);

@@ -6,7 +6,7 @@ import { type Column, formatTable, printable } from "../terminal/table.ts";
 import { listMachines } from "./machines.ts";
 import { MEMBER_COLUMNS, memberRow } from "./members.ts";
 
-/** The columns of the original system; ids now have 16 digits. */
+/** The columns of the legacy command `nodes`, as in the original system of 2018, except that ids now have 16 digits. */
 const COLUMNS: readonly Column[] = [
   { title: "Id", width: 16, align: "right" },
   { title: "Name", width: 25, align: "right" },
@@ -17,7 +17,7 @@ const COLUMNS: readonly Column[] = [
   { title: "Status", width: 10, align: "right" },
 ];
 
-/** The table of the original system. */
+/** Lists the members for the legacy command `nodes`, in the table layout of the original system of 2018. */
 export async function listNodes(client: Client): Promise<Reply> {
   const nodes = await client.nodes.list();
   const rows = nodes.map(({ id, name, group, ip, role, raft, status }) => {
@@ -40,7 +40,7 @@ export async function listMembers(client: Client): Promise<Reply> {
   };
 }
 
-/** The members, followed by all machines. A node without a cluster, or of an older release, knows only the members. */
+/** Lists the members, followed by all machines. A node without a cluster, or of an older release, can list only the members. */
 export async function listAll(client: Client): Promise<Reply> {
   const members = await listMembers(client);
   const machines = await listMachines(client).catch(({ message }: Error) => ({

@@ -4,9 +4,9 @@ import { callersTable, ownersTable } from "../access/usage-table.ts";
 import { type Column, formatTable, printable } from "../terminal/table.ts";
 import { MEMBER_COLUMNS, memberRow } from "./members.ts";
 
-/** Number of previous leaders in the text; `--json` has more. */
+/** How many previous leaders the text output shows; `--json` shows more. */
 const PREVIOUS_SHOWN = 4;
-/** Number of problems in the text; `--json` has all. */
+/** How many problems the text output shows; `--json` shows all. */
 const PROBLEMS_SHOWN = 20;
 const DAY_MS = 86_400_000;
 
@@ -94,7 +94,10 @@ function factsText(report: MemberStatus): string {
   return factLines(facts);
 }
 
-/** A fact while a member supports a newer state version than the active one. */
+/**
+ * Returns a status line about the pending upgrade if a member supports a newer state version than the active one, and otherwise
+ * no line.
+ */
 function upgradeFacts({ members, raft }: MemberStatus): [string, string][] {
   const active = raft?.stateVersion ?? 1;
   const newest = Math.max(...members.map(({ stateVersion }) => stateVersion));

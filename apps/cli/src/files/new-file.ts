@@ -2,12 +2,15 @@ import { type FileHandle, link, lstat, open, rename, unlink } from "node:fs/prom
 import { dirname } from "node:path";
 import { DisterError } from "@dister/types";
 
-/** Readable by its owner only, because a backup has the passwords of services. */
+/** Only the owner can read the file, because a backup contains the passwords of services. */
 const FILE_MODE = 0o600;
 /** Errors of file systems without hard links. */
 const NO_LINKS = new Set(["EPERM", "ENOTSUP", "EOPNOTSUPP", "ENOSYS"]);
 
-/** A file that gets its name when it is complete and durable; until then, it has a temporary name in the same folder. */
+/**
+ * Writes a file atomically. The data goes to a temporary name in the same folder, and `finish` gives the file its final name once
+ * it is complete and durable. After a failure, call `abandon` to remove the temporary file.
+ */
 export class NewFile {
   readonly #path: string;
   readonly #draft: string;

@@ -305,12 +305,12 @@ function addTxn(program: Command, session: Session): void {
     );
 }
 
-/** Output other than one JSON document. */
+/** Rejects `--json` for a command whose output is not a single JSON document. */
 function assertNoJson({ json }: Session, what: string): void {
   if (json) throw new InvalidArgumentError(`${what} cannot be combined with --json`);
 }
 
-/** A request id identifies one write. */
+/** Rejects `--request-id` for a command that can send several writes, because a request id identifies a single write. */
 function assertNoRequestId({ requestId }: WriteOptions): void {
   if (requestId === undefined) return;
   throw new InvalidArgumentError(

@@ -12,7 +12,7 @@ export interface DeletePrefixOptions {
   readonly yes?: boolean;
 }
 
-/** Deletes all keys with a prefix, in batches of a page; a single page is deleted atomically. */
+/** Deletes all keys with a prefix, one page at a time. If they all fit in one page, the deletion is atomic. */
 export async function deletePrefix(
   client: Client,
   { prefix, yes = false }: DeletePrefixOptions,
@@ -26,7 +26,7 @@ export async function deletePrefix(
   try {
     for (;;) {
       const isLast = page.next === null;
-      // The last portion includes keys that were created in the meantime.
+      // The last batch deletes by prefix, so that it includes keys that were created in the meantime.
       const then = isLast
         ? ([{ op: "deletePrefix", prefix }] as const)
         : page.items.map(({ key }) => ({ op: "delete", key }) as const);

@@ -6,7 +6,7 @@ import type { Io, TextOutput } from "../terminal/io.ts";
 import { printable } from "../terminal/table.ts";
 import type { ShowFlag } from "./hidden.ts";
 
-/** The time to find a difference grows with the square of its lines. */
+/** With more changed lines than this, only a summary is shown, because the time to compute a diff grows quadratically. */
 const CHANGED_LINES_MAX = 2_000;
 const COLORS = { "+": "green", "-": "red", "@": "cyan" } as const;
 
@@ -38,16 +38,16 @@ export function coloredDifference(text: string, output: TextOutput, env: Io["env
   return text.replace(/^[-+@].*/gm, (line) => painted(COLORS[line[0] as keyof typeof COLORS], line, output, env));
 }
 
-/** Compares the bytes, text in UTF-8, as a transaction does. */
+/** Returns true if two values have the same bytes. Text is compared as UTF-8, as a transaction compares it. */
 export function isSameValue(a: Value | undefined, b: Value | undefined): boolean {
   return a === b || (a !== undefined && b !== undefined && Buffer.from(a).equals(Buffer.from(b)));
 }
 
-/** Returns undefined for bytes, and for too many changes. */
+/** Returns the hunks of a unified diff. Returns undefined if a value is binary, or if too many lines have changed. */
 function changedLines(before: Value, after: Value): string[] | undefined {
   if (typeof before !== "string" || typeof after !== "string") return undefined;
   const patch = structuredPatch("", "", before, after, "", "", { context: 3, maxEditLength: CHANGED_LINES_MAX });
-  // Most values have no final newline, so only its change is marked.
+  // Show "No newline at end of file" only if the final newline has changed, because most values have none.
   const hasNewlineChanged = before !== "" && after !== "" && before.endsWith("\n") !== after.endsWith("\n");
   const range = (start: number, count: number): string => `${count === 0 ? start - 1 : start},${count}`;
   return patch?.hunks.flatMap(({ oldStart, oldLines, newStart, newLines, lines }) => [

@@ -21,30 +21,33 @@ import { readValue } from "./value.ts";
 
 export interface EditOptions extends ShowFlag {
   readonly key: string;
-  /** An earlier edit to continue. */
+  /** The path of a file with an earlier edit, which is continued. */
   readonly file?: string;
   readonly message?: string;
   readonly yes?: boolean;
 }
 
-/** Opens a value in the editor of the user, and writes it unless the key has changed. After a failure, the edit remains in its file. */
+/**
+ * Opens a value in the user's editor, and writes the result unless the key has changed in the meantime. After a failure, the
+ * edited file is kept, so that the user can continue.
+ */
 export async function editKey(client: Client, options: EditOptions, session: Session): Promise<Reply> {
   const { key, file, message, yes } = options;
   const { io } = session;
   const before = await client.kv.record(key);
   const old = before?.value ?? "";
   if (typeof old !== "string") throw failed("the key holds bytes; use kv get --raw and kv put --file");
-  // Only its owner can enter this folder, which also protects the backup files of the editor.
+  // Edit in a private temporary folder, which also protects any backup files that the editor creates.
   const start = resolve(tmpdir(), "dister-edit-");
   const path = resolve(file ?? join(await mkdtemp(start), fileName(key, old)));
   let isKept = false;
   try {
     if (file === undefined) await writeFile(path, old, { mode: 0o600 });
-    // Before the editor starts, because a signal can end this process.
+    // Print the path before the editor starts, so that the user can find the edit even if a signal ends this process.
     io.stderr.write(`editing ${path}\n`);
     await runEditor(path, io);
     const edited = await readValue(path, io);
-    // Most editors add a final newline.
+    // Remove a final newline that the old value did not have, because most editors add one.
     const value = typeof edited === "string" && !old.endsWith("\n") ? edited.replace(/\r?\n$/, "") : edited;
     if (isSameValue(old, value)) return { data: { changed: 0 }, text: "no changes" };
     await review({ before, value }, options, io);
@@ -69,10 +72,10 @@ interface Edit {
   readonly value: Value;
 }
 
-/** The setting is a command of the shell, as for Git: `code -w`. */
+/** Runs `$VISUAL` or `$EDITOR` on a file. As in Git, the variable is a shell command, and can have arguments: `code -w`. */
 async function runEditor(path: string, io: Io): Promise<void> {
   const editor = io.env["VISUAL"] || io.env["EDITOR"] || "vi";
-  // The terminal sends these to the editor too, which decides what they mean.
+  // Ignore these signals while the editor runs. The terminal sends them to the editor too, which decides what they mean.
   const stopIgnoring = io.onSignal(() => undefined, ["SIGINT", "SIGQUIT"]);
   const child = spawn("/bin/sh", ["-c", `exec ${editor} "$1"`, "sh", path], { stdio: "inherit", env: io.env });
   const [code, signal] = await once(child, "exit").finally(stopIgnoring);
@@ -118,7 +121,10 @@ function jsonProblem(value: Value): string | undefined {
   return "error" in read ? read.error : undefined;
 }
 
-/** Editors choose their syntax by the extension. */
+/**
+ * Returns a name for the temporary file. A JSON value gets `.json` if needed, because editors choose their syntax by the
+ * extension.
+ */
 function fileName(key: string, value: string): string {
   const name = basename(key)
     .replace(/[^\w.-]/g, "_")

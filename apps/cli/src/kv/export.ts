@@ -30,7 +30,7 @@ export async function printExport(
 }
 
 /**
- * Writes keys to a file as JSON lines. The file gets its name when it is complete and durable.
+ * Writes keys to a file as JSON lines. The file gets its final name only when it is complete and durable.
  * @throws DisterError `DISTER_ERR_INVALID` for an existing file, `DISTER_ERR_DISK_FULL`, `DISTER_ERR_DISK`.
  */
 export async function exportToFile(
@@ -69,14 +69,16 @@ export async function exportToFolder(client: Client, file: string, { prefix = ""
       for (const { key, value } of page) await writeKeyFile(file, key.slice(prefix.length), value);
     }
   } catch (error) {
-    // An import would prune the keys that an incomplete folder lacks.
+    // Remove the incomplete folder, because importing it with `--prune` would delete the keys that it lacks.
     await rm(file, { recursive: true });
     throw error;
   }
   return exported.reply({ file });
 }
 
-/** Counts the keys of an export, and those that it omits because of their lease. */
+/**
+ * Reads the keys of an export page by page. It counts the exported keys, and the keys that are omitted because they have a lease.
+ */
 class ExportedKeys {
   readonly #client: Client;
   readonly #prefix: string;

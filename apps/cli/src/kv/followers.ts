@@ -12,7 +12,7 @@ const COLUMNS: readonly Column[] = [
   { title: "Acknowledges" },
 ];
 
-/** The followers of a key or a service, as a table. */
+/** Lists the subscribers of a key or a service as a table. */
 export async function listFollowers(client: Client, followed: Followed): Promise<Reply> {
   const list = await client.followers(followed);
   const { followers, omitted, unreachable } = list;

@@ -13,8 +13,8 @@ export interface ShowFlag {
 type Pair = Pick<KvRecord, "key" | "value">;
 
 /**
- * Prepares a record or an event for JSON output. An environment gets the list `hidden` in place of `value`.
- * @param versions - all versions that are printed together. If one is an environment, all are hidden.
+ * Prepares a record or an event for JSON output. If the value is an environment, `value` is replaced by the list `hidden`.
+ * @param versions - all versions that are printed together. If any of them is an environment, all are hidden.
  */
 export function shownRecord(record: Pair, { showValues }: ShowFlag, versions: readonly Pair[] = [record]) {
   const { value, ...fields } = record;

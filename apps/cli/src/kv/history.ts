@@ -13,17 +13,17 @@ const SHOWN_CHARACTERS = 60;
 
 interface Version {
   readonly key: string;
-  /** Its `modifyIndex`; default: the last earlier value. */
+  /** The `modifyIndex` of the version; by default, the most recent earlier version. */
   readonly index: number | undefined;
 }
 
 type Row = Pick<KvRecord, "modifyIndex" | "author" | "message"> & { readonly value: string };
 
-/** The current value, the earlier ones, and the deletions between them, newest first. */
+/** Lists the current value of a key, its earlier values, and the deletions between them, newest first. */
 export async function showHistory(client: Client, key: string, flag: ShowFlag): Promise<Reply> {
   const { current, versions } = await readHistory(client, key);
   const records = current === null ? versions : [current, ...versions];
-  // A version has the time of its end, which is the start of the next one.
+  // A version records only when it was replaced. That is also the time at which the next version was written.
   const times = new Map(versions.map(({ untilIndex, until }) => [untilIndex, until]));
   const deletions = [...times.keys()].filter((index) => !records.some(({ modifyIndex }) => modifyIndex === index));
   const fields = (["author", "message"] as const).filter((field) => records.some((record) => field in record));

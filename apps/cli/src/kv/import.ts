@@ -38,7 +38,7 @@ interface Change {
 }
 
 interface Plan {
-  /** Removals are last, so that an incomplete import does not lose a renamed key. */
+  /** The changes in the order of writing. Removals come last, so that an interrupted import does not lose a renamed key. */
   readonly changes: readonly Change[];
   readonly unchanged: readonly Condition[];
 }
@@ -48,14 +48,18 @@ export interface Batch {
   readonly then: Operation[];
 }
 
-/** Leaves room for the comparisons of unchanged keys. A larger change is written alone. */
+/**
+ * The maximum size of the changes in one transaction, which leaves room for comparing unchanged keys. A larger change is written
+ * alone.
+ */
 const BATCH_BYTES = LIMITS.httpBodyBytesMax - LIMITS.txnOperationsMax * (LIMITS.keyBytesMax + 100);
-/** Leaves room for the rest of the request. */
+/** The maximum size of a single change, which leaves room for the rest of the request. */
 const CHANGE_BYTES_MAX = LIMITS.httpBodyBytesMax - 1024;
 
 /**
  * Shows how the cluster differs from a folder or an export, and writes that difference. Repeating an import is safe.
- * @throws DisterError `DISTER_ERR_INVALID` before the first write; `DISTER_ERR_CONFLICT` for a concurrent one.
+ * @throws DisterError `DISTER_ERR_INVALID` before anything is written; `DISTER_ERR_CONFLICT` if someone else writes a key
+ * meanwhile.
  */
 export async function importKeys(client: Client, options: ImportOptions, session: Session): Promise<Reply> {
   const { io, json } = session;
@@ -115,7 +119,7 @@ export async function planImport(
 ): Promise<Plan> {
   const missing = new Map(source);
   const [changed, removed, unchanged]: [Change[], Change[], Condition[]] = [[], [], []];
-  // Reads no more than necessary, because the token may have no right to the other keys.
+  // List only the common prefix of the imported keys, because the token may have no right to read other keys.
   const records = source.size === 0 ? [] : client.kv.list(prune ? prefix : [...source.keys()].reduce(commonPrefix));
   for await (const before of records) {
     const { key, value, flags = "0", modifyIndex, lease } = before;

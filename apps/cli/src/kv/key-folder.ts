@@ -1,4 +1,4 @@
-// A folder in which each file is a key.
+// Reads and writes a folder in which each file holds the value of one key.
 
 import { mkdir, readdir, readFile, realpath, stat, writeFile } from "node:fs/promises";
 import { dirname, isAbsolute, join, relative, sep } from "node:path";
@@ -7,14 +7,14 @@ import { DisterError, LIMITS } from "@dister/types";
 import { KeySchema, parseOrThrow } from "@dister/types/schemas";
 import { type ImportedKey, invalidInput, textOrBytes } from "./value.ts";
 
-/** Without the slash, `shop` would include the keys of `shopping/`. */
+/** Throws unless the prefix ends with a slash. Without it, `shop` would also include the keys of `shopping/`. */
 export function assertFolderPrefix(prefix: string): void {
   if (!prefix.endsWith("/")) throw invalidInput("--prefix", prefix || "none", "a prefix that ends with a slash");
 }
 
 /**
- * Yields the files of a folder and its subfolders, except those of Git.
- * @throws DisterError `DISTER_ERR_INVALID` for anything that cannot be read: skipping it would prune its key.
+ * Yields a key for each file in a folder and its subfolders, except for Git's files.
+ * @throws DisterError `DISTER_ERR_INVALID` if anything cannot be read. Skipping it would make `--prune` delete its key.
  */
 export async function* readFolder(folder: string, prefix: string): AsyncGenerator<ImportedKey> {
   const root = await realpath(folder);
@@ -49,7 +49,7 @@ export function fileError(path: string): (error: NodeJS.ErrnoException) => never
 }
 
 async function fileValue(root: string, path: string): Promise<Value> {
-  // A link in a pull request must not copy a secret of the machine that imports it.
+  // Refuse links that lead out of the folder. Otherwise, a link in a pull request could import a secret file of this machine.
   const target = relative(root, await realpath(path));
   const isOutside = isAbsolute(target) || target.split(sep).some((part) => part === ".." || isOfGit(part));
   const stats = await stat(path);
@@ -59,7 +59,7 @@ async function fileValue(root: string, path: string): Promise<Value> {
   return textOrBytes(await readFile(path));
 }
 
-/** Also `.gitignore`, `.gitkeep`, and `.github`. */
+/** Returns true for `.git`, and also for names such as `.gitignore`, `.gitkeep`, and `.github`. */
 function isOfGit(name: string): boolean {
   return name.startsWith(".git");
 }

@@ -12,7 +12,7 @@ import { displayLength, firstCharacters, formatTable, printable } from "../termi
 import { type ShowFlag, shownRecord, shownText } from "./hidden.ts";
 import { encoded } from "./value.ts";
 
-/** Lists truncate values, as in the original system. */
+/** Lists show at most this many characters of a value, as the original system of 2018 did. */
 const SHOWN_CHARACTERS = 100;
 
 type Pair = { readonly key: string; readonly value: Value };
@@ -42,10 +42,10 @@ export async function setValue(
   { key, value, yes, ...options }: Pair & SetOptions & { readonly yes?: boolean },
   session: Session,
 ): Promise<Reply> {
-  // A rollout is offered only for a write without a condition, a lease, or a request id.
+  // Offer a rollout only if the write has no condition, lease, or request id.
   const { message, ...demands } = options;
   const offered = Object.keys(demands).length === 0 ? value : undefined;
-  // A failed read does not stop the write, because a token may be allowed to write only.
+  // Ignore a failure to read the old value, because the token may be allowed to write but not to read.
   if (isEnvironment(key, value)) assertStaysSealed(key, await client.kv.get(key).catch(() => undefined), value);
   const rolledOut = await session.beforeWrite(client, { keys: [key], value: offered, message, yes });
   return rolledOut ?? done(await client.kv.set(key, value, options));
@@ -70,11 +70,11 @@ export async function allPairs(client: Client, flag: ShowFlag): Promise<Reply> {
 
 export interface ListOptions extends ShowFlag {
   readonly prefix: string;
-  /** Without values. */
+  /** Lists only the keys, without their values. */
   readonly keys?: boolean;
 }
 
-/** All keys with a prefix. Each page is consistent, but pages can be from different moments. */
+/** Lists all keys with a prefix. Each page is consistent, but different pages can show different moments. */
 export async function listPairs(client: Client, { prefix, keys, ...flag }: ListOptions): Promise<Reply> {
   const pairs = await readPairs(client, prefix);
   return indented(keys === true ? pairs.map(({ key }) => key) : pairs.map((pair) => shownRecord(pair, flag)));
@@ -105,7 +105,7 @@ export async function printPairs(
   return EXIT.done;
 }
 
-/** One pair for people. */
+/** Formats a key and its shortened value as one line. */
 export function pairText(pair: Pair, flag: ShowFlag): string {
   return printable(`${pair.key} : ${shortValue(pair, flag)}`);
 }
@@ -126,11 +126,11 @@ export async function* pagesOf(client: Client, prefix: string): AsyncGenerator<r
 
 const EMPTY = "it's empty";
 
-/** A table that grows by pages; the column of keys never becomes narrower. */
+/** Formats a table of keys and values page by page. The key column can grow with each page, but never shrinks. */
 class PairTable {
   #width = 0;
 
-  /** @returns the rows, and before the first ones the titles. */
+  /** Formats the rows of one page. The first page also gets the titles. */
   add(pairs: readonly Pair[], flag: ShowFlag): string {
     const isFirst = this.#width === 0;
     for (const { key } of pairs) this.#width = Math.max(this.#width, displayLength(printable(key)));
@@ -146,7 +146,7 @@ function found<T>(value: T | undefined, key: string): T {
   return value;
 }
 
-/** Starts with the message of the original system. */
+/** Returns the error for a missing key. Its message starts with `data not found`, as in the original system of 2018. */
 export function keyNotFound(key: string): DisterError {
   const message = `data not found: key '${printable(key)}' does not exist`;
   return new DisterError("DISTER_ERR_KEY_NOT_FOUND", { key }, { message });

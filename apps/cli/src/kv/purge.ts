@@ -10,7 +10,9 @@ import { printable } from "../terminal/table.ts";
 
 export const PURGE = ["--purge", "Afterwards erase all earlier versions; no rollback can return to them"] as const;
 
-/** Erases the earlier versions of keys and of their trials: rollouts of an older release have left their trials behind. */
+/**
+ * Erases the earlier versions of keys. It also purges their trial keys, because rollouts of an older release left versions there.
+ */
 export async function purgeKeys(client: Client, keys: readonly string[], write: WriteOptions = {}) {
   const trials = keys.map(trialKey).filter((key) => Buffer.byteLength(key) <= LIMITS.keyBytesMax);
   const data = await client.kv.purge([...keys, ...trials], write);

@@ -6,21 +6,21 @@ import { Base64ValueSchema, parseOrThrow, ValueSchema } from "@dister/types/sche
 import type { Io } from "../terminal/io.ts";
 import { printable } from "../terminal/table.ts";
 
-/** A value in JSON, as the API has it: text, or bytes in base64. */
+/** A value as the API represents it in JSON: as text, or as bytes in base64. */
 export interface EncodedValue {
   readonly value: string;
   readonly encoding?: "base64";
 }
 
-/** A key of a folder or an export. */
+/** A key with its value, read from a folder or an export. */
 export interface ImportedKey {
   readonly key: string;
   readonly value: Value;
-  /** Undefined keeps those of the key. */
+  /** The flags of the key. If undefined, the stored flags are kept. */
   readonly flags?: string;
 }
 
-/** Prepares a record or an event for printing. */
+/** Prepares a record or an event for printing as JSON, by encoding a binary value in base64. */
 export function encoded<Fields extends { readonly value: Value }>(
   fields: Fields,
 ): Omit<Fields, "value"> & EncodedValue {
@@ -42,14 +42,14 @@ export function decodedValue({ value, encoding }: Readonly<Record<string, unknow
 }
 
 /**
- * Reads a value from a file, or from standard input for `-`. It remains unchanged.
+ * Reads a value from a file, or from standard input for `-`. Nothing is trimmed, not even a final newline.
  * @throws DisterError `DISTER_ERR_INVALID` for an unreadable file, and for too many bytes.
  */
 export async function readValue(path: string, { stdin }: Pick<Io, "stdin">): Promise<Value> {
   return textOrBytes(await readInput(path, { stdin, field: "value", bytesMax: LIMITS.valueBytesMax }));
 }
 
-/** The same rule as that of `PUT /kv/<key>`. */
+/** Returns bytes as text if they are valid UTF-8 without a NUL, and otherwise unchanged. `PUT /kv/<key>` uses the same rule. */
 export function textOrBytes(bytes: Buffer): Value {
   return isUtf8(bytes) && !bytes.includes(0) ? bytes.toString("utf8") : bytes;
 }

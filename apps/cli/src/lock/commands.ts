@@ -18,7 +18,7 @@ export function addLock(program: Command, session: Session): void {
     leaseTtlMsMin,
     leaseTtlMsMax,
   );
-  // A wait can be long, and survives restarts of nodes.
+  // Use a WebSocket and unlimited retries, because the wait for a lock can be long, and must survive restarts of nodes.
   const run = (request: LockRequest): Promise<void> =>
     session.run(({ client }) => runWithLock(client, request, session.io), {
       client: { transport: "websocket", retries: undefined },
@@ -36,7 +36,7 @@ export function addLock(program: Command, session: Session): void {
     .option("--value <text>", "Text that others see")
     .addHelpText("after", examples("dister lock backup --wait 0 -- ./backup.sh --full"))
     .action((name: string, command: string[], options: LockOptions) => run({ name, command, ...options }));
-  // In `lock ls -- ./job`, ls is the name of a lock.
+  // With `--` there are no subcommands: in `lock ls -- ./job`, `ls` is the name of a lock.
   if (!session.argv.includes("--")) addLockSubcommands(lock, session);
   program
     .command("elect")

@@ -12,17 +12,20 @@ export interface LockRequest {
   readonly ttl?: number;
   /** Milliseconds to wait for the lock; default: without a limit. */
   readonly wait?: number;
-  /** Text that others see. */
+  /** Text that is stored with the lock, and that others can read. */
   readonly value?: string;
 }
 
 /** Time between SIGTERM and SIGKILL. */
 const GRACE_MS = 5_000;
-/** Time for which a lost lock remains free, so that two commands never overlap: the grace, and time for SIGKILL to act. */
+/**
+ * How long a lost lock is withheld from the next holder, so that two commands never overlap. It covers the grace period, plus
+ * time for SIGKILL to act.
+ */
 const DELAY_MS = GRACE_MS + 1_000;
-/** Interval in which the time limit of the command follows the lease. */
+/** How often the deadline for killing the command is moved forward, to keep up with the renewed lease. */
 const EXTEND_MS = 1_000;
-/** Time after the end of the first process until a note explains the wait. */
+/** If other processes are still running this long after the command has exited, a note explains the wait. */
 const NOTE_MS = 1_000;
 
 /**
@@ -33,7 +36,7 @@ const NOTE_MS = 1_000;
  */
 export async function runWithLock(client: Client, request: LockRequest, io: Io): Promise<number> {
   const ending = new AbortController();
-  // One listener until the end: without any, a signal would end only this process, and not the command.
+  // Keep one signal listener from start to end. In any gap, a signal would end only this process, and leave the command running.
   const receiver = { receive: (signal: NodeJS.Signals): void => ending.abort(signal) };
   const endListening = io.onSignal((signal) => receiver.receive(signal), PASSED_SIGNALS);
   try {
@@ -41,7 +44,7 @@ export async function runWithLock(client: Client, request: LockRequest, io: Io):
     try {
       return await runCommand(request.command, lock, { io, receiver });
     } finally {
-      // Otherwise the lock ends with its lease.
+      // Ignore a failed release, because the lock also ends with its lease.
       await lock.release().catch(() => undefined);
     }
   } catch (error) {
@@ -52,7 +55,7 @@ export async function runWithLock(client: Client, request: LockRequest, io: Io):
   }
 }
 
-/** The value of the holder of a lock. */
+/** Shows the leader of an election, which is the value that the holder of the lock has stored. */
 export async function showLeader(client: Client, name: string): Promise<Reply> {
   const data = await client.holder(name);
   if (data === null) throw new CommandError("DISTER_ERR_KEY_NOT_FOUND", `${name} has no leader`, EXIT.notFound);
@@ -61,7 +64,8 @@ export async function showLeader(client: Client, name: string): Promise<Reply> {
 
 async function acquire(client: Client, request: LockRequest, signal: AbortSignal): Promise<Lock> {
   const { name, ttl: ttlMs, wait: waitMs, value } = request;
-  // The wait for the lock outlasts any outage, but a wrong address must not look like a held lock.
+  // Make a short call first, so that a wrong address fails at once. The wait for the lock retries through any outage, and would
+  // hide it.
   await client.tokens.self({ signal });
   return await client.lock(name, { signal, ttlMs, waitMs, value, delayMs: DELAY_MS });
 }
@@ -74,7 +78,7 @@ async function runCommand(
   const env = { ...io.env, DISTER_LOCK_TOKEN: String(lock.token), DISTER_LOCK_FENCE: lock.fence };
   const tree = await startTree(command, { env, stdin: "inherit", graceMs: GRACE_MS });
   receiver.receive = (signal) => tree.signal(signal);
-  // While this process is paused, nothing renews the lease.
+  // Have the command killed once the lease has run out. This works even if this process is paused and cannot renew the lease.
   const extend = (): void => (lock.signal.aborted ? undefined : tree.killAfter(lock.leftMs + GRACE_MS));
   const extending = setInterval(extend, EXTEND_MS);
   extend();
@@ -82,13 +86,13 @@ async function runCommand(
   if (lock.signal.aborted) void tree.stop();
 
   await tree.exited;
-  // Background processes of a shell ignore SIGINT.
+  // Only background processes remain. Those of a shell ignore SIGINT, so Ctrl-C now stops them with SIGTERM.
   receiver.receive = (signal) => (signal === "SIGINT" ? void tree.stop() : tree.signal(signal));
   const note = setTimeout(() => io.stderr.write("waiting for processes that the command has started\n"), NOTE_MS);
   const code = await tree.ended;
   clearTimeout(note);
   clearInterval(extending);
-  // After a pause, the signal of the lock may not have aborted yet.
+  // Check the lease's time and not the lock's signal, which may not have aborted yet if this process was paused.
   if (lock.leftMs === 0) throw lost(lock);
   return code;
 }

@@ -4,11 +4,11 @@ import { firstCharacters, printable } from "../terminal/table.ts";
 
 export interface ConsulKey {
   readonly Key: string;
-  /** Base64. */
+  /** The value in base64. */
   readonly Value: string | null;
-  /** Decimal. */
+  /** The 64-bit flags as a decimal string. */
   readonly Flags: string;
-  /** The holder of its lock. */
+  /** The id of the session that holds the key's lock, if any. */
   readonly Session?: string;
 }
 
@@ -23,7 +23,7 @@ export interface ConsulContent {
   readonly tokens: number | null;
 }
 
-/** All keys come in one reply. */
+/** The time limit for one reply of Consul. It is long, because all keys come in a single reply. */
 const REPLY_MS_MAX = 300_000;
 const TOKEN_HINT = "The token for Consul comes from --consul-token-file, CONSUL_HTTP_TOKEN_FILE, or CONSUL_HTTP_TOKEN.";
 
@@ -38,7 +38,10 @@ export class ConsulSource {
     this.#token = token;
   }
 
-  /** @throws CommandError if any part is missing, because the copy would be incomplete. */
+  /**
+   * Reads everything that a migration needs.
+   * @throws CommandError if a part cannot be read, because the copy would be incomplete.
+   */
   async read(): Promise<ConsulContent> {
     return {
       services: Object.keys(await this.#json("catalog/services")).filter((name) => name !== "consul"),
@@ -78,7 +81,7 @@ export class ConsulSource {
     }
     if (status !== 200) throw this.#unexpected(path, `status ${status}: ${excerpt}`);
     try {
-      // Flags have 64 bits, more than a number holds.
+      // Parse the flags as strings, because they have 64 bits, more than a JavaScript number can hold.
       return JSON.parse(text.replaceAll(/("Flags": ?)(\d+)/g, '$1"$2"')) ?? [];
     } catch {
       throw this.#unexpected(path, "invalid JSON");
@@ -89,7 +92,7 @@ export class ConsulSource {
     try {
       const response = await fetch(`${this.#url}/v1/${target}`, {
         headers: this.#token === "" ? {} : { "X-Consul-Token": this.#token },
-        // Another server would receive the token.
+        // Do not follow redirects, which would send the token to another server.
         redirect: "manual",
         signal: AbortSignal.timeout(REPLY_MS_MAX),
       });

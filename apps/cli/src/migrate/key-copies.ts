@@ -10,16 +10,22 @@ import type { Difference, Refusal } from "./report.ts";
 export interface KeyPlan {
   readonly difference: Difference;
   readonly refused: readonly Refusal[];
-  /** Keys that a session holds in Consul. A copy would have the value of a holder, but no lock. */
+  /**
+   * The keys that a session has locked in Consul. They are not copied, because the copy would show a holder's value without the
+   * lock.
+   */
   readonly locked: readonly string[];
-  /** Each fails if one of its keys has been written or locked since it was read. */
+  /** The transactions that write the copies. Each fails if one of its keys has been written or locked since it was read. */
   readonly batches: readonly Batch[];
 }
 
-/** Marks a version as a copy. */
+/** The message of each copied key. It tells a later migration that the key has not been written in dister since. */
 const MESSAGE = "copied from Consul";
 
-/** Compares the keys of Consul with those of the cluster. One that has been written or locked there has moved already, and is kept. */
+/**
+ * Compares the keys in Consul with the keys in the cluster, and plans the copies. A key that has been written or locked in the
+ * cluster is already in use there, and is not overwritten.
+ */
 export async function planKeys(client: Client, keys: readonly ConsulKey[]): Promise<KeyPlan> {
   const source = new Map<string, ImportedKey>();
   const [refused, locked]: [Refusal[], string[]] = [[], []];
@@ -49,7 +55,7 @@ function isInUse(record: KvRecord | undefined): boolean {
 function refusalReason(key: string, value: Buffer): string | undefined {
   const [problem] = KeySchema.safeParse(key).error?.issues ?? [];
   if (problem !== undefined) return `its name has ${Buffer.byteLength(key)} bytes, expected ${problem.message}`;
-  // Consul shows this character in place of other bytes.
+  // Consul replaces bytes that are not valid UTF-8 with this character.
   if (key.includes("\uFFFD")) return "its name is not UTF-8";
   if (isRolloutKey(key)) return "rollouts use this name";
   if (value.length <= LIMITS.valueBytesMax) return undefined;

@@ -51,7 +51,7 @@ async function consulToken({ consulTokenFile }: MigrateOptions, { env }: Io): Pr
     throw new InvalidArgumentError(`cannot read the token for Consul: ${message}`);
   };
   const token = (file ? await readFile(file, "utf8").catch(unreadable) : (env["CONSUL_HTTP_TOKEN"] ?? "")).trim();
-  // The error for an invalid header would print it.
+  // Validate the token here, because the error of `fetch` for an invalid header would print the token.
   if (!/^[!-~]*$/.test(token)) throw new InvalidArgumentError("invalid token for Consul: expected one word");
   return token;
 }

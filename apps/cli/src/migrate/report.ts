@@ -16,7 +16,7 @@ export interface Refusal {
   readonly reason: string;
 }
 
-/** The `data` of `dister migrate`. */
+/** The result of `dister migrate`, which `--json` prints as `data`. */
 export interface Report {
   readonly keys: Difference;
   readonly refused: readonly Refusal[];
@@ -24,7 +24,7 @@ export interface Report {
     readonly services: readonly string[];
     readonly sessions: number;
     readonly lockedKeys: readonly string[];
-    /** Null if the token cannot list them. */
+    /** The number of tokens in Consul; null if the token in use cannot list them. */
     readonly tokens: number | null;
     readonly preparedQueries: number;
   };

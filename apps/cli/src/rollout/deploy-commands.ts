@@ -148,12 +148,18 @@ function addEnvChanges(env: Command, session: Session): void {
     );
 }
 
-/** An empty list becomes an invalid name, so that an unset variable of a script does not leave passwords unsealed. */
+/**
+ * Parses one `--secret` option. An empty value is kept, and later refused as an invalid name, so that an unset variable in a
+ * script cannot leave passwords unsealed.
+ */
 function addNames(text: string, before: readonly string[] = []): string[] {
   return [...before, ...text.split(",").map((name) => name.trim())];
 }
 
-/** The names are checked here, because an error of the option's parser would quote `NAME=PASSWORD`. */
+/**
+ * Returns the validated names of `--secret`. The option's parser does not check them, because its error would quote a mistaken
+ * `NAME=PASSWORD`.
+ */
 function secretNames({ secret = [] }: ChangeFlags): readonly string[] {
   if (secret.every((name) => variableProblem(name, undefined) === undefined)) return secret;
   throw new InvalidArgumentError(
@@ -177,13 +183,16 @@ function edit(session: Session, request: ChangeRequest & { isDeploy?: boolean },
   return showRolledOut(session, (client) => setVariables(client, { ...request, edits }, session));
 }
 
-/** If the service was forgotten, the first variable would otherwise become a part of the name of a key. */
+/**
+ * Validates the name of a service. Without this, if the user forgot the service, the first `NAME=VALUE` would become a part of a
+ * key's name.
+ */
 function readService(name: string): string {
   if (SERVICE_NAME.test(name)) return name;
   throw new InvalidArgumentError("Expected the name of a service.");
 }
 
-/** The error does not quote the word, which may be a part of a password. */
+/** Parses `NAME=VALUE`. The error does not quote the word, because it may be a part of a password. */
 function readAssignment(word: string, at: number): Edit {
   const [, name, value] = /^(.*?)=(.*)$/s.exec(word) ?? [];
   if (name !== undefined) return [name, value];

@@ -4,19 +4,20 @@ import type { Io, TextOutput } from "../terminal/io.ts";
 import { printable } from "../terminal/table.ts";
 import { comparisonTable, countsText, type StageRow, stageRows } from "./rollout-text.ts";
 
-/** Erases the terminal from the cursor to its end. */
+/** The escape sequence that erases the terminal from the cursor to the end of the screen. */
 const TO_SCREEN_END = "\u001b[J";
 /** Disable and enable the wrapping of long lines. */
 const [CUT, WRAP] = ["\u001b[?7l", "\u001b[?7h"];
-/** Milliseconds of a comparison between two lines with its counts in a log. */
+/** If the output is not a terminal, the request counts of a canary comparison are printed at this interval, in milliseconds. */
 const COUNTS_MS = 10_000;
 
-/** The progress of a rollout: on a terminal a block that is redrawn, elsewhere a line for each step. */
+/** Shows the progress of a rollout. On a terminal, it redraws a block of lines. Otherwise, it prints a line for each step. */
 export class RolloutDisplay {
   readonly #io: Pick<Io, "env" | "stderr">;
   readonly #output: TextOutput;
-  /** The notes, and the steps of a log, that were printed. */
+  /** The notes and steps that were already printed, so that each appears only once. */
   readonly #printed = new Set<string>();
+  /** The lines of the block that is currently on the terminal. */
   #block: readonly string[] = [];
 
   constructor(io: Pick<Io, "env" | "stderr">, output: TextOutput) {
@@ -44,7 +45,7 @@ export class RolloutDisplay {
     if (block.join() === this.#block.join()) return;
     const up = this.#block.length === 0 ? "" : `\r\u001b[${this.#block.length}A`;
     const text = colored(block.map((line) => `${line}\n`).join(""), this.#output, this.#io.env);
-    // Wrapped lines would change the height of the block.
+    // Turn off line wrapping while drawing, because wrapped lines would change the height of the block.
     this.#output.write(`${up}${TO_SCREEN_END}${CUT}${text}${WRAP}`);
     this.#block = block;
   }

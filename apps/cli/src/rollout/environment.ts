@@ -36,7 +36,7 @@ export interface LayerNames {
   readonly key?: readonly string[];
 }
 
-/** What all commands that change variables are given. */
+/** The options that all commands that change variables share. */
 export interface ChangeRequest extends EnvironmentName, RolloutFlags {
   /** The names of the variables to seal. */
   readonly secret?: readonly string[];
@@ -52,7 +52,7 @@ export async function setVariables(
   session: Session,
 ): Promise<Reply> {
   const { key, stored, layers } = await environmentToChange(client, request);
-  // A pipeline must not pass with a mistyped name.
+  // Refuse to deploy to an unknown service, so that a pipeline with a mistyped name fails.
   if (request.isDeploy && stored === undefined && layers.length === 0) {
     throw notFound(
       `${request.service} has neither an instance nor an environment. Check the name, or start it with "dister run"`,
@@ -83,7 +83,7 @@ export async function importVariables(
   return await rollOutEdits(client, { ...request, key, stored, edits, base }, session);
 }
 
-/** Opens the values that are sealed for old keys, and rolls them out sealed for the current key. */
+/** Decrypts the values that are sealed for old keys, seals them for the current key, and rolls out the result. */
 export async function resealVariables(client: Client, request: ChangeRequest, session: Session): Promise<Reply> {
   const { key, stored, text } = await environmentToChange(client, request);
   const keyId = keyIdOf(await publicKeyFor(client, key));
@@ -95,7 +95,9 @@ export async function resealVariables(client: Client, request: ChangeRequest, se
   return await rollOutEdits(client, { ...request, key, stored, edits }, session);
 }
 
-/** Seals what is secret, and rolls the edited text out. `base` is the text to edit, by default the stored one. */
+/**
+ * Seals the secret values, applies the edits, and rolls out the result. `base` is the text to edit; by default, the stored value.
+ */
 async function rollOutEdits(
   client: Client,
   request: ChangeRequest & { key: string; stored: KvRecord | undefined; edits: Edits; base?: string | undefined },
@@ -159,7 +161,7 @@ export async function readVariables(client: Client, { service, key: named }: Lay
   const layers: { key: string; variables: Variables }[] = [];
   for (const key of lists[0] ?? [environmentKey(service)]) {
     const text = await client.kv.get(key);
-    // A migration must not run without its variables because of a mistyped name.
+    // A missing key is normally an error, so that a command such as a migration cannot run without its variables after a typo.
     const mayBeMissing = lists.length > 0 && !named && key === environmentKey(service);
     if (text === undefined && !mayBeMissing) throw notFound(`${service} has no environment: ${key} does not exist`);
     layers.push({ key, variables: variablesIn(text ?? "", key) });
@@ -167,7 +169,10 @@ export async function readVariables(client: Client, { service, key: named }: Lay
   return { layers, variables: layeredVariables(layers.map(({ variables }) => variables)) };
 }
 
-/** Returns the key to change, with its value. @throws CommandError if the service runs with other keys only. */
+/**
+ * Returns the key of the environment to change, with its stored value.
+ * @throws CommandError if the instances of the service read only other keys.
+ */
 export async function environmentToChange(client: Client, { service, key = environmentKey(service) }: EnvironmentName) {
   const found = await client.services.get(service, { consistency: "linearizable" });
   const reports = found?.instances.flatMap(({ meta }) => configReports(meta)) ?? [];
@@ -190,7 +195,10 @@ function layersOf(service: Service | undefined): string[][] {
   return [...new Map(lists.filter((keys) => keys.length > 0).map((keys) => [keys.join(), keys])).values()];
 }
 
-/** Returns a warning for each edit that another key makes ineffective. @throws CommandError if that edit is a deploy. */
+/**
+ * Returns a warning for each edit that has no effect, because the program gets that variable from another key.
+ * @throws CommandError if the edit sets the release.
+ */
 async function overrides(
   client: Client,
   { key, layers }: { readonly key: string; readonly layers: readonly string[][] },

@@ -1,4 +1,5 @@
-// A plain write to a key that a service follows changes all its instances at once. The user is told so, and offered a rollout.
+// Warns before a plain write to a key that a service reads, because the write changes all instances at once, and offers a rollout
+// instead.
 
 import type { Client } from "@dister/client";
 import { configReports, environmentKey, isRolloutKey, servicesFollowing } from "@dister/model";
@@ -7,7 +8,7 @@ import { ask, notConfirmed } from "../terminal/confirm.ts";
 import { type Reply, warn } from "../terminal/output.ts";
 import { rollOut, withRolloutClient } from "./rollout.ts";
 
-/** The most milliseconds by which the search for services may delay a write. */
+/** The time limit for finding the affected services, which delays the write, in milliseconds. */
 const SEARCH_MS = 1_000;
 
 /** Implements {@link Session.beforeWrite}. */
@@ -32,7 +33,10 @@ export async function beforeWrite(client: Client, write: PlainWrite, session: Se
   return await withRolloutClient(session, (lasting) => rollOut(lasting, { key, value, stored, message }, session));
 }
 
-/** Returns the keys of a write that services follow, with the names of those services. The node answers from its own state. */
+/**
+ * Returns the keys of a write that running services read, each with the names of these services. It uses local reads, which need
+ * no leader.
+ */
 async function followedKeys(client: Client, { keys = [], prefixes = [], owner }: PlainWrite) {
   const read = { consistency: "local", signal: AbortSignal.timeout(SEARCH_MS) } as const;
   const services = await client.services.listReadable(read);

@@ -28,10 +28,10 @@ import { formatDuration } from "../session/arguments.ts";
 import { formatTable, printable, simpleTable } from "../terminal/table.ts";
 import { timeText } from "../terminal/units.ts";
 
-/** A stage for people. */
+/** One stage of a rollout, as a row of the progress display. */
 export interface StageRow {
   readonly title: string;
-  /** One word. */
+  /** The state of the stage in one word, such as `soaking` or `passed`. */
   readonly state: string;
   /** Progress within the state; changes several times a second. */
   readonly detail: string;
@@ -86,7 +86,7 @@ function stageTitle({ step, size }: Omit<RolloutStage, "instances">): string {
   return step === "prepare" ? step : `${step ?? "switch"} (${size})`;
 }
 
-/** Shows what the canaries and the old version did with their requests. */
+/** Formats a table that compares the requests, failures, and latencies of the canaries and of the old version. */
 export function comparisonTable({ canary, old, repeated }: CanaryComparison): string {
   const row = (name: string, tally: Tally): string[] => [
     name,
@@ -114,7 +114,10 @@ export function verdictText(rollout: Rollout): string {
   return `done: ${key === undefined ? "restarted" : stored} ${countText(switched.size, "instance")} (took ${took})`;
 }
 
-/** The last lines of a rollout. `returning` lists the instances that were not seen to return after a failure. */
+/**
+ * Formats the final summary of a rollout. `returning` lists the instances that have not confirmed their return to the old version
+ * after a failure.
+ */
 export function outcomeText(rollout: Rollout, returning: readonly string[] = []): string {
   const { service, key, status, failure, comparison, warnings = [] } = rollout;
   const output = failure?.output?.map((line) => `  | ${plainLine(line)}`) ?? [];
@@ -132,7 +135,7 @@ export function outcomeText(rollout: Rollout, returning: readonly string[] = [])
   return lines.map(printable).join("\n");
 }
 
-/** Removes the colors and tabs from a line of a program, which would otherwise be printed as escapes. */
+/** Removes colors and tabs from a line of a program's output, because they would be printed as escape codes. */
 export function plainLine(line: string): string {
   return stripVTControlCharacters(line).replaceAll("\t", "    ");
 }
@@ -151,7 +154,10 @@ export function planText({ stages, skipped }: RolloutPlan, soakMs: number): stri
   ].join("\n");
 }
 
-/** @param reports - the values of the keys in which the instances report their processes. */
+/**
+ * Formats the output of `dister rollout status`.
+ * @param reports - the values of the keys in which the instances report their processes.
+ */
 export function statusText(
   rollout: Rollout,
   instances: readonly Instance[],

@@ -51,19 +51,21 @@ export interface RolloutFlags
   readonly showValues?: boolean;
   readonly purge?: boolean;
   readonly dryRun?: boolean;
-  /** Not an option: the variables whose values are masked in the output of `verify`. */
+  /** The variables whose values are masked in the output of `verify`. Commands set this field; it is not a command-line option. */
   readonly masked?: Variables | undefined;
 }
 
 /** A new value for a key. */
 interface KeyChange extends RolloutFlags {
-  /** Default: a service that follows the key. */
+  /** The service in whose history the rollout is recorded. By default, it is a service that reads the key. */
   readonly service?: string;
   readonly key: string;
   readonly value: string;
-  /** What the new value is based on. The rollout fails if the key was written since. */
+  /** The stored record that the new value is based on. The rollout fails if the key has been written since. */
   readonly stored: KvRecord | undefined;
-  /** The command is meant for an environment, which is simply written while no instance runs. */
+  /**
+   * True if the command treats the key as an environment. If no instance is running, the value is then written without a rollout.
+   */
   readonly isEnvironment?: boolean;
 }
 
@@ -80,7 +82,10 @@ const EXIT_CODES = {
 /** Milliseconds between SIGTERM and SIGKILL for a verification that is no longer needed. */
 const VERIFY_GRACE_MS = 2_000;
 
-/** Runs work with a client that outlasts outages, and whose name tells others who started the rollout. */
+/**
+ * Runs work with a client that keeps retrying through outages. The client is named after the user, so that others see who started
+ * the rollout.
+ */
 export async function withRolloutClient(session: Session, work: (client: Client) => Promise<Reply>): Promise<Reply> {
   const { USER, USERNAME } = session.io.env;
   const name = clientName(USER || USERNAME || "dister");
@@ -143,7 +148,10 @@ export async function runChange(
   return { data: plan, text: `${planText(plan, flags.soak!)}\n${DRY_RUN}` };
 }
 
-/** Prints what changes, and returns the same for `--json`. The values of an environment are left out unless the user asks for them. */
+/**
+ * Prints the change of a key, and returns it as data for `--json`. The values of an environment are left out unless the user asks
+ * for them.
+ */
 export function showChange(change: KeyChange, { io, json }: Session) {
   const { key, stored, value, showValues } = change;
   const hasVariables = change.isEnvironment || isEnvironment(key, stored?.value, value);
@@ -201,7 +209,8 @@ export async function watchRollout(
       },
     });
   } catch (error) {
-    // Other errors are from before the first stage, or leave the outcome unknown.
+    // If the rollout has ended, its outcome is reported below. Any other error came before the first stage, or leaves the outcome
+    // unknown.
     const hasEnded = last !== undefined && last.rollout.status !== "running";
     if (!hasEnded && ending.signal.aborted && !isDisterError(error)) {
       throw new CommandError("DISTER_ERR_ROLLOUT", "aborted before the first stage", EXIT.rolloutAborted);
@@ -226,19 +235,22 @@ export async function watchRollout(
 export async function readText(file: string, io: Io): Promise<string> {
   const value = await readValue(file, io);
   if (typeof value === "string" && value.trim() !== "") return value;
-  // An empty file is usually from a step of a pipeline that has failed.
+  // Refuse an empty file, because it usually comes from a failed step of a pipeline.
   const problem = typeof value === "string" ? "is empty" : "does not contain text";
   throw usageError(`${file === "-" ? "standard input" : file} ${problem}`);
 }
 
-/** @param source - names the value in the error for an invalid environment. */
+/** Parses the variables of an environment. @param source - the name of the value, for the error if it is invalid. */
 export function variablesIn(value: Value, source: string): Variables {
   const { variables, problem } = parseEnvironment(value);
   if (problem === undefined) return variables;
   throw usageError(printable(`${source}: ${problem}`));
 }
 
-/** Adds a comment to an environment that other commands would not recognize as one. JSON has no comments, so it gets a warning. */
+/**
+ * Returns the value with a comment that marks it as an environment, if other commands would not recognize it and so would show
+ * its values. JSON cannot contain comments, so the user gets a warning instead.
+ */
 function marked({ key, value }: KeyChange, io: Io): string {
   if (isEnvironment(key, value)) return value;
   if (!/^\s*[{[]/.test(value)) return `${ENVIRONMENT_MARK}\n${value.trimStart()}`;
@@ -261,7 +273,7 @@ function participantsOf({ key, service: named, isEnvironment }: KeyChange, servi
   );
   const following = servicesFollowing(key, services);
   const evident = following.length === 1 ? following[0] : following.find((name) => name === key.split("/")[0]);
-  // A worker may run with the environment of a service that has no instance itself.
+  // If the named service has no running instance, use another service that reads its environment, such as a worker.
   const isIdle = isEnvironment && !present.some(({ name }) => name === named);
   const service = isIdle ? (following[0] ?? named) : (named ?? evident);
   if (service !== undefined)
@@ -289,13 +301,14 @@ function runStoredValue(
   });
 }
 
-/** The command runs every few seconds, so its output is shown only if it fails. */
+/** Runs the command of `--verify` once. Its output is shown only if it fails, because it runs every few seconds. */
 async function verify(
   command: string,
   { stage, instances, signal }: VerifiedStage,
   { io, display, masked }: { readonly io: Io; readonly masked: Variables; readonly display: RolloutDisplay },
 ): Promise<void> {
-  // The loopback address of another machine would lead to a program of this one.
+  // Leave out instances that listen on the loopback address of another machine. From here, that address would reach a different
+  // program.
   const own = Object.values(networkInterfaces()).flatMap((list = []) => list.map(({ address }) => address));
   const reachable = instances.filter(({ local }) => local === undefined || own.includes(local));
   const others = instances.filter((one) => !reachable.includes(one)).map(({ id }) => id);
@@ -314,7 +327,7 @@ async function verify(
   signal.removeEventListener("abort", stop);
   if (code === 0) return;
   display.note(output.lastLines().map((line) => `verify: ${plainLine(line)}`));
-  // The command line can have secrets, and the reason is stored.
+  // Do not quote the command, because it can contain secrets, and this message is stored with the rollout.
   throw new Error(`its command has ended with code ${code}`);
 }
 

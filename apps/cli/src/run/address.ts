@@ -1,5 +1,5 @@
-// Finds the address of an instance, and opens its proxy there. After a restart both are the same, even without the cluster.
-// When the machine gets a new address, both follow it.
+// Finds the address of an instance, and opens its proxy there. The address and the port survive a restart, even if the cluster is
+// unreachable. When the machine gets a new address, the instance and the proxy move to it.
 
 import { networkInterfaces } from "node:os";
 import type { Client } from "@dister/client";
@@ -22,17 +22,17 @@ import type { StateFile } from "./state-file.ts";
 export interface AddressParts extends Pick<ProxyOptions, "log" | "isHealthy"> {
   readonly client: Client;
   readonly file: StateFile;
-  /** Ends the wait for the cluster. */
+  /** Aborts the wait for the cluster. */
   readonly signal: AbortSignal;
 }
 
 export interface OpenAddress extends OwnMachine {
   current(): InstanceAddress;
-  /** Undefined for a worker. */
+  /** The proxy in front of the processes; undefined for a worker, which has no port. */
   readonly proxy: LocalProxy | undefined;
 }
 
-/** Milliseconds for which the cluster is asked for the address of this machine, before the remembered one is used. */
+/** How long to ask the cluster for this machine's address before the remembered address is used, in milliseconds. */
 const LOOKUP_MS = 2_000;
 const WILDCARDS = ["0.0.0.0", "::"];
 const LISTEN_PROBLEMS: Readonly<Record<string, string>> = {
@@ -66,7 +66,7 @@ function boundHost({ listen }: RunRequest, machine: string): string {
 async function openProxy(request: RunRequest, bound: string, parts: AddressParts) {
   const { protocol, listen, trustProxy: trustedPeers = [], startTimeout: holdMs } = request;
   if (protocol === "none") return { proxy: undefined, port: null };
-  // nginx tries both addresses of `localhost`.
+  // Listen on both IPv4 and IPv6 loopback, because nginx tries both addresses of `localhost`.
   const hosts = listen !== undefined && listen.host === undefined ? [LOOPBACK, "::1"] : [bound];
   const open = (port: number): Promise<LocalProxy> =>
     startProxy({ protocol, hosts, port, trustedPeers, holdMs, ...parts }).catch((error: NodeJS.ErrnoException) => {
@@ -99,7 +99,7 @@ function hasAddress(host: string): boolean {
       isLoopback(host) || Object.values(networkInterfaces()).some((all) => all?.some((one) => one.address === host))
     );
   } catch {
-    // A sandbox can forbid listing the interfaces.
+    // A sandbox can forbid listing the interfaces. Assume then that the machine still has the address.
     return true;
   }
 }
@@ -109,7 +109,8 @@ async function machineAddress(request: RunRequest, { client, file, signal, log }
   const lookUp = (): Promise<string> =>
     client.ownAddress({ signal, timeoutMs: LOOKUP_MS }).catch((error: unknown) => {
       if (old === undefined || signal.aborted) throw error;
-      // A lost address is never registered. It is good enough for a start, unless the proxy has to listen there.
+      // Fall back on the remembered address, unless the machine has lost it and the proxy must listen there. A lost address is
+      // never registered.
       if (hasAddress(old) || request.protocol === "none" || boundHost(request, old) !== old) return old;
       throw error;
     });

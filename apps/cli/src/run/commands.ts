@@ -122,13 +122,16 @@ function addInstanceOptions(run: Command): void {
     .addOption(new Option("--installed", "Stay listed as absent after the end").hideHelp());
 }
 
-/** A client that outlasts outages, and notes each problem at most once a minute. */
+/** Returns the options for a client that keeps retrying through outages, and logs each problem at most once a minute. */
 function lasting(service: string): CallDefaults {
   const name = clientName(`run:${service}`);
   return { client: { transport: "websocket", retries: undefined, onError: undefined, name } };
 }
 
-/** A wrong name is refused here, because the program starts even if the cluster cannot be asked. */
+/**
+ * Validates a name locally. The cluster cannot be relied on to refuse it, because the program also starts while the cluster is
+ * unreachable.
+ */
 function readName(text: string): string {
   if (SERVICE_NAME.test(text) && text.length <= LIMITS.nameCharsMax) return text;
   throw new InvalidArgumentError(`Expected up to ${LIMITS.nameCharsMax} letters, digits and _ . : @ % -.`);

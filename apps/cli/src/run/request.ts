@@ -8,11 +8,11 @@ import { InvalidArgumentError } from "commander";
 /** The word in `--listen` that stands for the address of this machine in the cluster. */
 export const OWN_ADDRESS = "cluster";
 export const LOOPBACK = "127.0.0.1";
-/** The most `--env` keys. The instance reports its version of each key in its `meta`, which has a size limit. */
+/** The maximum number of `--env` keys. The instance reports its version of each key in its `meta`, which has a size limit. */
 const ENV_KEYS_MAX = 16;
 
 export interface Listen {
-  /** Undefined for loopback. */
+  /** The host to listen on; undefined for loopback. */
   readonly host: string | undefined;
   readonly port: number;
 }
@@ -74,9 +74,9 @@ export function runRequest(service: string, command: readonly string[], options:
   const check = checkOf(options);
   const exclusive = options.exclusive === true || options.port !== undefined;
   return {
-    // New requests wait while an exclusive process drains, so one long connection must not hold them up for long.
+    // An exclusive process gets a short drain, because new requests wait until its last connection has ended.
     drainTimeout: exclusive ? 5_000 : 30_000,
-    // A command such as `celery inspect ping` needs a second or more of CPU time.
+    // A check command runs less often, because a command such as `celery inspect ping` needs a second or more of CPU time.
     checkInterval: check.type === "command" ? 10_000 : 1_000,
     checkTimeout: check.type === "command" ? 20_000 : 5_000,
     ...options,
@@ -90,7 +90,10 @@ export function instanceId(name: string | undefined): string {
   return name === undefined ? machine : `${machine}-${name}`;
 }
 
-/** Returns the addresses that must be free. The address of the machine is not known without the cluster, so all stand for it. */
+/**
+ * Returns the fixed addresses that must be free for this instance. The machine's own address is unknown without the cluster, so
+ * `0.0.0.0` takes its place.
+ */
 export function fixedAddresses({ listen, port }: RunRequest): { host: string; port: number }[] {
   const proxy = listen && {
     host: listen.host === OWN_ADDRESS ? "0.0.0.0" : (listen.host ?? LOOPBACK),

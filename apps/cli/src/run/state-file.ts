@@ -15,7 +15,10 @@ export interface RunState {
   /** The port that was chosen for the proxy. */
   readonly port?: number | undefined;
   readonly version?: SavedVersion | undefined;
-  /** Describes where the version came from. It is not used with another cluster, key, folder, or command. */
+  /**
+   * Identifies the cluster, keys, folder, and command for which `version` was saved. If any of them changes, the version is not
+   * used.
+   */
   readonly source?: string | undefined;
 }
 
@@ -27,7 +30,10 @@ export function statePath(instance: { service: string; name?: string; stateDir?:
   return join(folder, `${names.join("+")}.json`);
 }
 
-/** A file that only its owner can read, because it contains the environment. A failure to read or write it is only logged. */
+/**
+ * The file that stores the state of one `dister run`. Only its owner can read it, because it contains the environment. Writes
+ * happen one at a time, in order. A failure to read or write the file is logged, and does not stop the program.
+ */
 export class StateFile {
   readonly #path: string;
   readonly #log: (line: string) => void;
@@ -41,7 +47,7 @@ export class StateFile {
     } catch (error) {
       if (isDisterError(error)) throw error;
       const { code } = error as NodeJS.ErrnoException;
-      // The message of a syntax error quotes the text, which can be a password.
+      // Do not log the error's message. A syntax error would quote the file's text, which can contain a password.
       if (code !== "ENOENT") log(`ignores ${path}: ${code ?? "it is damaged"}`);
       return new StateFile(path, log, {});
     }

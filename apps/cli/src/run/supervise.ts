@@ -31,9 +31,9 @@ import { StateFile, statePath } from "./state-file.ts";
 const PASSED_SIGNALS: readonly NodeJS.Signals[] = ["SIGHUP", "SIGQUIT", "SIGUSR1", "SIGUSR2"];
 /** A second SIGINT within this time is the same Ctrl-C, which `npm` or `sudo` has passed on. */
 const ECHO_MS = 1_000;
-/** At the end, the reader of the output gets this long to take the rest. */
+/** How long `dister run` waits at its end for buffered output to be read, in milliseconds. */
 const FLUSH_MS = 5_000;
-/** Variables of the unit, which point to the files of `dister run` itself. */
+/** Variables that systemd sets, and that the program does not inherit, because they point to the files of `dister run` itself. */
 const UNIT_VARIABLES = ["STATE_DIRECTORY", "CREDENTIALS_DIRECTORY"];
 
 /**
@@ -50,7 +50,7 @@ export async function supervise(request: RunRequest, { client, urls }: Connectio
   const ending = new AbortController();
   const { signal } = ending;
   const ended = once(signal, "abort");
-  // Neither the client nor a signal handler keeps Node.js running while there is no process and no port.
+  // This timer keeps Node.js running while there is no process and no port. Neither the client nor a signal handler would.
   using _alive = setInterval(() => {}, DAY_MS);
   using _signals = handleSignals(io, ending, launcher);
   using _claim = await claimInstance(request, urls);
@@ -82,7 +82,7 @@ export async function supervise(request: RunRequest, { client, urls }: Connectio
     startId,
     socket: channel?.path,
   });
-  // Each new process gets the address of its time.
+  // Use a getter, so that each new process gets the address that the machine has at that time.
   Object.defineProperty(env, RUN_VARIABLE, { enumerable: true, get: () => JSON.stringify(describe()) });
   const first = watchFirstStart(launcher);
   instance = new SupervisedInstance(
@@ -97,7 +97,8 @@ export async function supervise(request: RunRequest, { client, urls }: Connectio
     },
     options,
   );
-  // A failed first start does not end a unit, so that `dister ps` shows why. Nor does it with releases, where a deploy can repair it.
+  // A failed first start ends `dister run`, with three exceptions: a saved version has run before; it is a systemd unit, which
+  // stays so that `dister ps` shows the cause; or it uses releases, where a deploy can fix the problem.
   const mistakes = saved || request.installed || releasePart(program.cwd) ? [] : [first.failed];
   const error = await Promise.race([ended.then(() => undefined), instance.refused, ...mistakes]);
 
@@ -108,7 +109,7 @@ export async function supervise(request: RunRequest, { client, urls }: Connectio
   await proxy?.close(error === undefined ? request.drainTimeout : 0);
   await instance.stop();
   await file.update({});
-  // Output that waits for a reader that is stuck would keep this process alive.
+  // Force an exit after a while if output is still buffered, because a stuck reader would keep this process alive.
   if (process.stdout.writableLength + process.stderr.writableLength > 0)
     setTimeout(() => process.exit(), FLUSH_MS).unref();
   if (error !== undefined) throw error;
@@ -120,7 +121,7 @@ function programOf(request: RunRequest, io: Io): Program {
   const inherited = inheritedVariables(io.env, request).filter(([name]) => !UNIT_VARIABLES.includes(name));
   return {
     ...{ command, extraPorts, check, stopSignal },
-    // A variable at the start can expand to an absolute path.
+    // Leave a path that starts with a variable unresolved, because the variable can expand to an absolute path.
     cwd: cwd.startsWith("$") ? cwd : resolve(currentFolder(io), cwd),
     env: { ...Object.fromEntries(inherited), DISTER_INSTANCE: request.instance },
     port: protocol === "none" ? "none" : port,
@@ -165,13 +166,16 @@ function handleSignals(io: Io, ending: AbortController, launcher: SystemLauncher
     if (PASSED_SIGNALS.includes(name) && !(name === "SIGHUP" && io.stderr.isTTY)) return launcher.signal(name);
     firstMs ??= performance.now();
     ending.abort();
-    // The guard of each process then stops it.
+    // A second Ctrl-C exits at once. Each of the program's processes is then stopped by its guard process.
     if (name === "SIGINT" && performance.now() - firstMs > ECHO_MS) process.exit(codeOfSignal(name));
   };
   return { [Symbol.dispose]: io.onSignal(onSignal, ["SIGTERM", "SIGINT", ...PASSED_SIGNALS]) };
 }
 
-/** Keeps a second `dister run` on this machine from using the same id. Linux frees such a socket when its process ends. */
+/**
+ * Keeps a second `dister run` on this machine from using the same instance id, by listening on an abstract socket. Linux frees
+ * the socket when the process ends.
+ */
 async function claimInstance({ service, instance }: RunRequest, urls: readonly string[]): Promise<Disposable | null> {
   if (process.platform !== "linux") return null;
   const hash = createHash("sha256").update(JSON.stringify([urls.toSorted(), service, instance]));

@@ -21,15 +21,16 @@ export interface PrivateKey {
 
 const KEY_WORD = /^(\S+):(AGE-SECRET-KEY-1\w*)$/;
 
-/** Returns the current and the old private keys that this user has of some key pairs. */
+/** Returns this user's private keys, both current and old, for the given key pairs. */
 export function ownKeys(keypairs: readonly string[], env: Io["env"]): PrivateKey[] {
   const files = keypairs.flatMap((keypair) => keyFiles(keypair, keyFolders(env)));
   return files.map((file) => ({ keypair: file.keypair, keyId: file.keyId, secret: readPrivateKey(file) }));
 }
 
 /**
- * Returns the line with the private keys of some key pairs.
- * @param client - leaves out the keys that its cluster has never had, such as those of a service with the same name in another cluster.
+ * Returns the private keys of the given key pairs as one line, for copying to another machine.
+ * @param client - if given, keys that its cluster has never published are left out, such as those of a service with the same name
+ * in another cluster.
  * @throws CommandError if this user has none of the keys.
  */
 export async function keyLine(keypairs: readonly string[], env: Io["env"], client?: Client): Promise<string> {
@@ -42,7 +43,10 @@ export async function keyLine(keypairs: readonly string[], env: Io["env"], clien
   throw new CommandError("DISTER_ERR_KEY_NOT_FOUND", message, EXIT.notFound);
 }
 
-/** Reads such a line from standard input. @throws an error that quotes nothing of a damaged line. */
+/**
+ * Reads a line with an optional token and private keys from standard input.
+ * @throws an error if the line is damaged. The error quotes nothing of the line.
+ */
 export async function readKeyLine(io: Io): Promise<{ token: string | undefined; keys: PrivateKey[] }> {
   const words = (await readSecretInput("the line from the other machine", io)).trim().split(/\s+/);
   const token = /^dister_[^:]+$/.test(words[0]!) ? words.shift() : undefined;

@@ -13,7 +13,7 @@ import {
 import { keyIdOf, seal } from "@dister/secrets";
 import { refused } from "../terminal/failure.ts";
 
-/** A shorter value occurs in other text by chance. */
+/** Shorter secrets are not searched for in the rest of an environment, because they would occur there by chance. */
 const COPY_CHARS_MIN = 6;
 
 /** Returns the public keys that this cluster has had for a key pair, and their ids, the current key first. */
@@ -33,9 +33,10 @@ export async function publicKeyFor(client: Client, key: string): Promise<string>
 }
 
 /**
- * Returns the edits that must be sealed: those that the user has named, and those of variables that have been sealed since they were
- * added. So an import that forgets `--secret` does not store a password as plain text, not even after a rollback to a plain value.
- * @param versions - the kept versions of the environment, the current one first.
+ * Returns the edits whose values must be sealed: the variables that the user has named, and the variables that have been sealed
+ * at any time since they were added. An import that forgets `--secret` therefore does not store a password as plain text, not
+ * even after a rollback to a plain value.
+ * @param versions - the stored versions of the environment, the current one first.
  */
 export function secretsAmong(
   edits: ReadonlyMap<string, string | undefined>,
@@ -54,7 +55,10 @@ export function secretsAmong(
   return secrets;
 }
 
-/** For the commands that write a whole value. @throws CommandError if the new value replaces a sealed variable with plain text. */
+/**
+ * Keeps commands that write a whole value from exposing a secret.
+ * @throws CommandError if the new value replaces a sealed variable with plain text.
+ */
 export function assertStaysSealed(key: string, oldValue: Value = "", newValue: Value = ""): void {
   const [before = {}, after = {}] = [oldValue, newValue].map((value) => parseEnvironment(value).variables);
   const names = unsealedNames(before, after).join(", ");
@@ -81,7 +85,10 @@ export function plainCopyOf(secret: string, text: string, variables: Variables):
   return name ?? (text.match(/#.*/g)?.some(contains) ? "a comment" : undefined);
 }
 
-/** @throws CommandError if a line that is commented out, and that was not stored before, gives a sealed variable a plain value. */
+/**
+ * Keeps an old password from being stored in a comment such as `# DB_PASSWORD=old`.
+ * @throws CommandError if a newly added comment assigns a plain value to a sealed variable.
+ */
 export function assertNoOldValues(text: string, stored: string, secrets: ReadonlyMap<string, string>): void {
   for (const [line, name, value] of text.matchAll(/#[ \t]*(?:export[ \t]+)?([\w.-]+)[ \t]*=[ \t]*(\S+)/g)) {
     if (!secrets.has(name!) || isSealed(value!) || stored.includes(line)) continue;

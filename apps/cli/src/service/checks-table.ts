@@ -63,12 +63,15 @@ function rowsOf(instance: InstanceChecks, names: ReadonlyMap<NodeId, string>): s
   });
 }
 
-/** Unlike a service, this reply calls its list `instances` also in the HTTP API. */
+/**
+ * Converts check results to the format of the HTTP API. The list keeps the name `instances`, which `toApi` would rename as it
+ * does for a service.
+ */
 function apiFormat({ instances, ...service }: ServiceChecks): unknown {
   return Object.assign({}, toApi(service), { instances: toApi(instances) });
 }
 
-/** Repeats an instance for each of its `checks`, with the check in its id. */
+/** Splits an instance into one entry for each of its `checks`, with the name of the check appended to the id. */
 function perCheck(instance: InstanceChecks): InstanceChecks[] {
   if (!instance.checks?.length) return [instance];
   return instance.checks.map(({ id, type, observers }) => ({

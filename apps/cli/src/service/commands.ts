@@ -277,7 +277,7 @@ function addBalance(program: Command, session: Session): void {
     );
 }
 
-/** A repeated option adds to the earlier ones. */
+/** Parses one option with comma-separated tags, and adds them to the tags of earlier options. */
 function readTags(text: string, earlier: readonly string[] = []): string[] {
   return [...earlier, ...readList(text).flatMap(splitTags)];
 }

@@ -22,7 +22,7 @@ export async function removeInstances(
   return { data: result, text: `ok, ${result.changed} of ${instances.length} existed` };
 }
 
-/** The request of an operator for one instance. */
+/** An operator's request to change the mode of one instance. */
 export interface SetModeRequest {
   readonly name: string;
   readonly id: string;

@@ -82,7 +82,7 @@ async function readProcesses(client: Client, { name, instances }: Service): Prom
   });
 }
 
-/** An instance without processes has one row too. */
+/** Returns a table row for each process of an instance. An instance without processes gets one row too. */
 function rowsOf({ service, id, state, processes }: InstanceProcesses): string[][] {
   const cells = processes.length === 0 ? [[]] : processes.map(processCells);
   return cells.map((ofProcess) => {
@@ -104,7 +104,7 @@ function processCells({
   lastEnd,
 }: ProcessReport) {
   const end = lastEnd && `${lastEnd.reason} (${ageText(lastEnd.at)} ago)`;
-  // With a link such as `current`, the name of the folder tells the releases apart.
+  // Without a release, show the name of the folder. It tells versions apart if `--cwd` is a link such as `current`.
   const code = release ?? (folder && `${basename(folder)}/`);
   return [
     number,

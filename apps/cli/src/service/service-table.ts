@@ -31,7 +31,7 @@ const COUNTED: readonly InstanceState[] = [
   "absent",
 ];
 
-/** All services, with the number of instances in each state and the start of the protection. */
+/** Lists the services, with the number of instances in each state, and since when each service has been protected. */
 export async function serviceTable(client: Client, prefix: string): Promise<Reply> {
   const { value: services, metadata } = await withMetadata((onMetadata) =>
     client.services.list({ prefix, onMetadata }),

@@ -65,7 +65,10 @@ export async function servicesIn(path: string | undefined): Promise<ServiceDefin
   return asDefinitions(services);
 }
 
-/** The library sends the format of the HTTP API as it is, and the node validates it. */
+/**
+ * Casts services in the format of the HTTP API to the library's type. That is safe, because the library sends them unchanged, and
+ * the node validates them.
+ */
 export function asDefinitions(services: object): ServiceDefinition | readonly ServiceDefinition[] {
   return services as ServiceDefinition | readonly ServiceDefinition[];
 }

@@ -3,7 +3,7 @@ import { Argument, InvalidArgumentError, Option } from "commander";
 
 export const DAY_MS = 86_400_000;
 
-/** An argument that must not be empty: the API reads an empty key or name as a missing one. */
+/** Returns an argument that must not be empty, because the API treats an empty key or name as missing. */
 export function filled(name: string, description?: string): Argument {
   return new Argument(name, description).argParser(readNonEmpty);
 }
@@ -14,7 +14,7 @@ export function readNonEmpty(text: string): string {
   throw new InvalidArgumentError("Expected a non-empty value.");
 }
 
-/** Splits `a,b,c`; empty parts are ignored, as in the original system. */
+/** Splits `a,b,c` at the commas, and ignores empty parts. */
 export function splitList(text: string): string[] {
   return text
     .split(",")
@@ -28,8 +28,8 @@ export function durationOption(flag: string, description: string, minMs: number,
 }
 
 /**
- * Parses a duration such as `500ms`, `1.5h`, or `1m30s` into milliseconds.
- * Only 0 needs no unit: the API counts in milliseconds, and most other tools in seconds.
+ * Parses a duration such as `500ms`, `1.5h`, or `1m30s` into milliseconds. Every number except 0 needs a unit, because a bare
+ * number would be ambiguous: the API counts in milliseconds, and most other tools in seconds.
  */
 export function readDuration(text: string, minMs: number, maxMs: number): number {
   const parsed = parseDuration(text);
@@ -42,7 +42,7 @@ export function readDuration(text: string, minMs: number, maxMs: number): number
   throw new InvalidArgumentError(`Expected a duration from ${formatDuration(minMs)} to ${formatDuration(maxMs)}.`);
 }
 
-/** The text that {@link readDuration} parses into `ms`. */
+/** Formats milliseconds as a duration such as `1m30s`, which {@link readDuration} can parse. */
 export function formatDuration(ms: number): string {
   let text = "";
   let rest = ms;

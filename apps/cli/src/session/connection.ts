@@ -21,7 +21,10 @@ export interface Connection {
 }
 
 const TOKEN_VARIABLE = /^DISTER_TOKEN(?:_FILE)?$/;
-/** Also matches the secrets of a node, such as `DISTER_SECRET`, which a shell that has started the node may still export. */
+/**
+ * Matches the environment variables that contain credentials of dister. That includes a node's secrets, such as `DISTER_SECRET`,
+ * which the shell that started the node may still export.
+ */
 const CREDENTIAL_VARIABLE = /^DISTER_(?!LOCK_)\w*(?:TOKEN|SECRET)/i;
 
 /** Attempts per address: enough to bridge a restart of a node, few enough to fail fast without one. */
@@ -49,7 +52,8 @@ export function connect(
 ): Connection {
   const { timeout: timeoutMs, requestId, env, warn } = options;
   const onError = (error: Error) => isDisterError(error) && "fallback" in error.details && warn?.(error.message);
-  // Most commands have one call, for which a WebSocket takes longer. They report outages themselves, but not a fallback.
+  // Use HTTP, because most commands make one call, for which a WebSocket is slower. `onError` prints only notices of a fallback,
+  // because commands report outages themselves.
   const defaults = { transport: "http", retries: ROUNDS * urls.length - 1, onError } as const;
   const client = connectClient({ urls, timeoutMs, ...defaults, ...overrides }, { env, ...(warn && { warn }) });
   return { client, urls, write: requestId === undefined ? {} : { requestId } };

@@ -3,8 +3,8 @@ import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError } from "../terminal/failure.ts";
 
 /**
- * Returns the result of a write that can be repeated without a request id. If its outcome is unknown, the cause, such as an
- * unreachable node, is the more useful error.
+ * Awaits a write that is safe to repeat without a request id. If its outcome is unknown, this throws the underlying cause, such
+ * as an unreachable node, which is more useful to the user.
  */
 export async function repeatable<T>(write: Promise<T>): Promise<T> {
   try {
@@ -13,7 +13,7 @@ export async function repeatable<T>(write: Promise<T>): Promise<T> {
     const cause = isDisterError(error, "DISTER_ERR_UNKNOWN_OUTCOME") ? error.cause : undefined;
     if (!isDisterError(cause)) throw error;
     if (cause.code === "DISTER_ERR_PEER_UNREACHABLE") throw cause;
-    // The exit code of the cause would mean that the write is not applied.
+    // Keep the exit code for an unknown outcome. The cause's own exit code would claim that the write was not applied.
     const message = `outcome unknown, repeating the command is safe: ${cause.message}`;
     throw new CommandError(cause.code, message, EXIT.unknown);
   }

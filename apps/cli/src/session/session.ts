@@ -3,7 +3,7 @@ import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
 import type { Connection } from "./connection.ts";
 
-/** Defaults of a command that differ from those of others. */
+/** The client settings that one command uses in place of the general defaults. */
 export interface CallDefaults {
   /** Time limit of a call in milliseconds, unless `--timeout` sets it. */
   readonly timeout?: number;
@@ -16,7 +16,7 @@ export interface UpOptions {
   readonly data: string;
   readonly basePort: number;
   readonly host: string;
-  /** Also open the Consul API and DNS, the first node on their usual ports. */
+  /** Also opens the Consul API and DNS. The first node gets their usual ports. */
   readonly consul?: boolean;
   /** Print the nodes as one JSON document; all other lines then go to standard error. */
   readonly json?: boolean;
@@ -26,9 +26,9 @@ export interface UpOptions {
 export interface PlainWrite {
   readonly keys?: readonly string[];
   readonly prefixes?: readonly string[];
-  /** All keys of this owner. */
+  /** Set if the command deletes all keys of this owner. */
   readonly owner?: string;
-  /** The new value of the only key, if a rollout could store it instead. */
+  /** The new value, if the command writes a single key and a rollout could store the value instead. */
   readonly value?: Value | undefined;
   /** The record that the new value is based on. Default: the present record. */
   readonly stored?: KvRecord | undefined;
@@ -37,7 +37,10 @@ export interface PlainWrite {
   readonly yes?: boolean | undefined;
 }
 
-/** The functions of a run that commands use. */
+/**
+ * What every command gets from the command line: input and output, the global options, and functions that connect to a node and
+ * print results.
+ */
 export interface Session {
   readonly io: Io;
   /** The arguments, without the name of the program. */
@@ -49,8 +52,9 @@ export interface Session {
   /** Runs a write and prints the result. */
   write(work: (connection: Connection) => Promise<Reply>): Promise<void>;
   /**
-   * Warns if a service follows one of the keys, and offers a rollout on a terminal. Every command that writes keys calls it first.
-   * @returns the outcome of that rollout, or undefined if the command is to write.
+   * Warns if a service reads one of the keys, and offers a rollout on a terminal. Every command that writes keys calls this
+   * first.
+   * @returns the outcome of the rollout, or undefined if the command should go ahead and write.
    */
   beforeWrite(client: Client, write: PlainWrite): Promise<Reply | undefined>;
   /** Runs a command that prints its output itself, and returns its exit code. */

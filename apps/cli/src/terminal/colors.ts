@@ -25,7 +25,7 @@ const COLORS = {
   serving: "green",
   leader: "cyan",
 } as const;
-/** At the start of a line or of a cell. */
+/** Matches the words to color, but only at the start of a line or of a table cell. */
 const WORDS = new RegExp(`(?<=^| {2})(?:${Object.keys(COLORS).join("|")})(?![\\w.:-])`, "gm");
 
 /** Colors states and errors. */

@@ -3,7 +3,7 @@ import { CommandError } from "./failure.ts";
 import type { Io } from "./io.ts";
 
 /**
- * Asks a question on a terminal. Scripts are not asked.
+ * Asks a yes-or-no question. If standard input is not a terminal, as in a script, it returns without asking.
  * @throws CommandError for any answer but yes.
  */
 export async function confirm(question: string, io: Pick<Io, "stdin" | "stderr">): Promise<void> {

@@ -2,7 +2,7 @@
 export const EXIT = Object.freeze({
   /** Success. */
   done: 0,
-  /** Rejected or failed; a write is not applied, but earlier batches of the command remain. */
+  /** The command was rejected or failed. Its write was not applied, but earlier batches of the same command remain. */
   failed: 1,
   /** Wrong usage; no request was sent. */
   usage: 2,
@@ -24,11 +24,16 @@ export const EXIT = Object.freeze({
   rolloutFailed: 10,
   /** `rollout`, `service restart`: aborted, or interrupted by the loss of the cluster; the key is unchanged. */
   rolloutAborted: 11,
-  /** `migrate`: the report has refusals; all else is copied, except with `--dry-run`. */
+  /** `migrate`: some keys were refused. All other keys were copied, unless `--dry-run` was given. */
   incomplete: 12,
-  /** Done, and a write is applied, but standard output could not be written. `EX_IOERR` of sysexits.h. */
+  /**
+   * The command succeeded, and any write was applied, but standard output could not be written. This is `EX_IOERR` of sysexits.h.
+   */
   outputLost: 74,
-  /** `lock`: the lock was lost, and the command was ended. High, because `lock` also returns the codes of commands. */
+  /**
+   * `lock`: the lock was lost, and the command was ended. The number is high, because `lock` also passes on the exit code of its
+   * command.
+   */
   lockLost: 125,
 } as const);
 export type ExitCode = (typeof EXIT)[keyof typeof EXIT];

@@ -8,7 +8,7 @@ import { printable } from "./table.ts";
 
 /** The error of a command, for people and for programs. */
 export interface Failure {
-  /** Usually one line. */
+  /** The error message, usually a single line. */
   readonly message: string;
   readonly code: ErrorCode;
   readonly exitCode: number;
@@ -26,7 +26,7 @@ export class CommandError extends DisterError {
   }
 }
 
-/** Returns the error of a command that does not do what it was asked to, and has changed nothing. */
+/** Returns the error for a command that refuses to act, and has changed nothing. */
 export function refused(message: string): CommandError {
   return new CommandError("DISTER_ERR_INVALID", printable(message), EXIT.failed);
 }
@@ -41,7 +41,7 @@ export interface RequestContext {
   readonly urls: readonly string[];
   /** True for a write. */
   readonly change: boolean;
-  /** The command as far as it is valid: `["kv", "put"]`. */
+  /** The names of the command and its subcommands, as far as they were recognized, such as `["kv", "put"]`. */
   readonly command?: readonly string[];
 }
 
@@ -59,14 +59,17 @@ export function describeError(error: unknown, request: RequestContext): Failure 
   if (error.code === "DISTER_ERR_PEER_UNREACHABLE" && isLocal(error) && request.urls.length > 0) {
     return unreachableFailure(error, request.urls);
   }
-  // After an unreachable peer, the write was either not sent or is safe to repeat.
+  // An unreachable node is not reported as an unknown outcome, because the write was either not sent or is safe to repeat.
   const isUnknown = error.effect === "unknown" && error.code !== "DISTER_ERR_PEER_UNREACHABLE";
   const exitCode = request.change && isUnknown ? EXIT.unknown : exitCodeFor(error);
   const hint = hintText(error);
   return { message: error.message, code: error.code, exitCode, text: `ERROR: ${error.message}${hint}` };
 }
 
-/** Removes arguments such as `NAME=value` from an error, which quotes them if they stand in the place of a file or a name. */
+/**
+ * Hides arguments such as `NAME=value` in an error, because they can contain passwords. An error quotes them if the user has put
+ * them in the place of a file or a name.
+ */
 export function withoutValues(failure: Failure, argv: readonly string[]): Failure {
   const spellings = argv
     .map((word) => word.replace(/^--[a-z-]+=/, ""))
@@ -91,7 +94,7 @@ function usageFailure(message: string, { command = [] }: RequestContext): Failur
 function unreachableFailure(error: DisterError, urls: readonly string[]): Failure {
   const local = urls.every((url) => isLoopback(URL.parse(url)?.hostname ?? ""));
   if (error.details["sent"] === true) {
-    // A node was there, for example at the start of a backup.
+    // A node accepted the request, but the connection broke before the reply was complete, for example during a backup.
     const message = `the connection to ${String(error.details["peer"])} ended before the reply was complete`;
     const text = `ERROR: ${message}: ${String(error.details["reason"])}\nThe log of that node can have the cause.`;
     return { message, code: error.code, exitCode: EXIT.unreachable, text };
@@ -122,7 +125,7 @@ function exitCodeFor(error: DisterError): ExitCode {
     case "DISTER_ERR_UNKNOWN_OUTCOME":
       return EXIT.unknown;
     case "DISTER_ERR_ROLLOUT":
-      // One that has begun has its own output and exit code.
+      // This error comes from before the first stage. A rollout that has begun reports its own outcome and exit code.
       return EXIT.rolloutAborted;
     case "DISTER_ERR_INVALID":
       // Without a field, the error is in a file and not in an argument.

@@ -3,7 +3,7 @@ export const ENDING_SIGNALS: readonly NodeJS.Signals[] = ["SIGINT", "SIGTERM", "
 /** The signals that are passed on to a command that runs in the foreground. */
 export const PASSED_SIGNALS: readonly NodeJS.Signals[] = [...ENDING_SIGNALS, "SIGQUIT", "SIGUSR1", "SIGUSR2"];
 
-/** The environment of one run. */
+/** The streams, environment variables, and signals of one run of the command line. Tests can replace them. */
 export interface Io {
   /** Receives the result only. */
   readonly stdout: Output;
@@ -11,7 +11,7 @@ export interface Io {
   readonly outputLost?: AbortSignal;
   /** Receives errors and notes. */
   readonly stderr: Output;
-  /** Read only if a command needs it. */
+  /** Standard input, which is read only if a command needs it. */
   readonly stdin: Input;
   readonly env: Readonly<Record<string, string | undefined>>;
   /** How this program was called, for hints: `dister`, `npx dister`. */
@@ -50,6 +50,6 @@ export interface TextOutput {
 
 /** An output that also takes bytes. */
 export interface Output extends TextOutput {
-  /** Receives bytes only from `kv get --raw` and `run`. */
+  /** Writes text or bytes. Only `kv get --raw` and `run` write bytes. */
   write(text: string | Uint8Array): unknown;
 }

@@ -1,6 +1,7 @@
 /**
  * Parses JSON.
- * @returns the value, or the position of the error. Messages of the platform quote the text, which can be a password.
+ * @returns the value, or the position of the error. The message of `JSON.parse` is not used, because it quotes the text, which
+ * can contain a password.
  */
 export function readJson(text: string): { readonly value: unknown } | { readonly error: string } {
   const read = parsed(text);
@@ -10,7 +11,7 @@ export function readJson(text: string): { readonly value: unknown } | { readonly
   return { error: isUnexpected(text) ? placeOf(text, firstUnexpected(text)) : "unexpected end" };
 }
 
-/** The platform reports the position of most errors, but not that of an unexpected token. */
+/** Returns true if `JSON.parse` fails with "Unexpected token". Unlike most of its errors, that one includes no position. */
 function isUnexpected(text: string): boolean {
   const read = parsed(text);
   return "message" in read && read.message.startsWith("Unexpected token");

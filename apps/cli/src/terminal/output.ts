@@ -8,19 +8,19 @@ import { printable } from "./table.ts";
 
 /** The result of a command. */
 export interface Reply {
-  /** For programs: `data` with `--json`. */
+  /** The result for programs, which `--json` prints as `data`. */
   readonly data: unknown;
-  /** For people, without the newline at the end. */
+  /** The result as text for people, without a final newline. */
   readonly text: string;
   /** True if the text has states of members or instances, which a terminal shows in color. */
   readonly hasStates?: boolean;
   /** Metadata of the reply, such as the age of the data. */
   readonly metadata?: ReplyMetadata;
-  /** A line for standard error, for a result that cannot contain it. */
+  /** An extra line for standard error, for remarks that must not be mixed into the result on standard output. */
   readonly note?: string;
   /** Default: `EXIT.done`. */
   readonly exitCode?: ExitCode;
-  /** Makes the JSON document an error that still has `data`. */
+  /** If set, `--json` reports this error, and still includes `data`. */
   readonly failure?: Pick<Failure, "code" | "message">;
 }
 
@@ -29,7 +29,7 @@ export function done(data: unknown = null): Reply {
   return { data, text: "ok" };
 }
 
-/** JSON in the format of the original system. */
+/** Returns a reply whose text is the data as JSON, indented by four spaces as in the original system of 2018. */
 export function indented(data: unknown): Reply {
   return { data, text: printableLines(JSON.stringify(data, null, 4)) };
 }
@@ -72,7 +72,7 @@ export function showFailure(io: Io, json: boolean, { message, code, text }: Fail
   else io.stderr.write(`${colored(printableLines(text), io.stderr, io.env)}\n`);
 }
 
-/** JSON needs this too, because it leaves some control characters unescaped. */
+/** Escapes the control characters in each line. JSON output needs this too, because JSON leaves some of them unescaped. */
 function printableLines(text: string): string {
   return text.split("\n").map(printable).join("\n");
 }

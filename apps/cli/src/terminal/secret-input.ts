@@ -1,4 +1,4 @@
-// Reads a password or a token from standard input, where other users cannot see it as they see arguments.
+// Reads a password or a token from standard input. Unlike an argument, it cannot be seen there by other users of the machine.
 
 import { once } from "node:events";
 import { createInterface } from "node:readline";
@@ -7,7 +7,7 @@ import { buffer } from "node:stream/consumers";
 import { usageError } from "./failure.ts";
 import type { Io } from "./io.ts";
 
-/** The time to wait for further lines of a paste, which would otherwise be cut off and go to the shell. */
+/** How long to wait for more lines after Enter. The rest of a pasted text with several lines would otherwise go to the shell. */
 const PASTE_MS = 500;
 
 /**

@@ -14,7 +14,7 @@ export interface TableResult {
   readonly below?: readonly string[];
   /** Metadata of the reply. If the data is stale, the last line says so. */
   readonly metadata?: ReplyMetadata;
-  /** Replaces a table without rows. */
+  /** The text to print instead of the table if there are no rows. */
   readonly empty?: string;
 }
 

@@ -31,7 +31,7 @@ export function formatTable(columns: readonly Column[], rows: readonly (readonly
 export function printable(text: string): string {
   return text.replace(/[\p{Cc}\p{Bidi_Control}]/gu, (control) => {
     const written = JSON.stringify(control).slice(1, -1);
-    // JSON does not escape all of them.
+    // JSON leaves some control characters unescaped, so write those as `\uXXXX`.
     return written === control ? `\\u${control.charCodeAt(0).toString(16).padStart(4, "0")}` : written;
   });
 }

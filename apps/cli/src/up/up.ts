@@ -16,10 +16,13 @@ import { daemonScript } from "./daemon-script.ts";
 /** Distance between the first ports of two nodes. */
 const PORT_STEP = 10;
 const RESTART_MS = 1_000;
-/** `disterd` ends within 8 s of a signal, unless it is suspended. */
+/** How long to wait before killing a node that does not stop. `disterd` ends within 8 s of a signal, unless it is suspended. */
 const KILL_MS = 10_000;
 const READY_POLL_MS = 100;
-/** These nodes have neither tokens nor TLS, whichever other cluster the environment or the machine is set up for. */
+/**
+ * Client settings that ignore any token or trust file for another cluster, because the nodes of `dister up` use neither tokens
+ * nor TLS.
+ */
 const WITHOUT_CREDENTIALS = { env: {}, localTrustFile: () => undefined };
 
 /** One node of the cluster. */
@@ -33,7 +36,7 @@ interface LocalNode {
   readonly args: readonly string[];
   /** Process id of the last start. */
   pid: number;
-  /** The API is that of this process, not of an earlier one on the same port. */
+  /** True once the node has logged its start. Before that, an answer on its API port could come from an earlier process. */
   isStarted: boolean;
 }
 

@@ -8,7 +8,7 @@ import type { Session } from "../session/session.ts";
 interface WatchFlags {
   readonly key?: string;
   readonly prefix?: string;
-  /** True without a name. */
+  /** The name of the service, or true if `--service` is given without a name. */
   readonly service?: string | true;
   readonly lock?: string;
   readonly members?: true;

@@ -5,7 +5,7 @@ import { pairText } from "../kv/kv.ts";
 import { stateText } from "../service/instance-table.ts";
 import { printable } from "../terminal/table.ts";
 
-/** An event in one line; undefined for those that only programs need. */
+/** Formats an event as one line. Returns undefined for `progress` events, which only programs need. */
 export function eventText(event: WatchEvent, flag: ShowFlag): string | undefined {
   switch (event.type) {
     case "put":

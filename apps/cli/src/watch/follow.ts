@@ -8,9 +8,9 @@ import { showReply } from "../terminal/output.ts";
 import { timeText } from "../terminal/units.ts";
 import { eventText } from "./event-text.ts";
 
-/** Longer than the 10 seconds between two events of an idle watch. */
+/** An outage is reported after this long without an event. Even an idle watch gets an event every 10 seconds. */
 const SILENCE_MS = 15_000;
-/** The current state arrives sooner. */
+/** The limit for the first event, which is shorter because a node sends the current state right away. */
 const FIRST_SILENCE_MS = 3_000;
 
 export interface FollowOptions extends ShowFlag {
@@ -28,12 +28,12 @@ export async function followEvents(
   const endListening = onEnding(io, () => ending.abort());
   const now = (): string => timeText(new Date(clock.wallMs()).toISOString());
   const silence = new SilenceReport((text) => io.stderr.write(`${now()} ${text}\n`), clock);
-  /** The current state is complete, so each further event is a change. */
+  /** True once the initial state has arrived completely, so that each further event is a change. */
   let isCurrent = false;
   try {
     for await (const event of client.watch(watched, { signal: ending.signal })) {
       silence.end();
-      // Without changes, `progress` only proves that the connection works.
+      // Skip `progress` events after the initial state, because they only show that the connection works.
       if (event.type !== "progress" || !isCurrent) show(event, isCurrent);
       isCurrent = event.type === "progress" || (isCurrent && event.type !== "compacted");
       silence.start(SILENCE_MS);

@@ -7,7 +7,7 @@ import { promisify } from "node:util";
 import { brotliCompress, constants, gzip } from "node:zlib";
 import { build } from "esbuild";
 
-/** The highest quality, 11, takes much longer, at every `npm start`. */
+/** Brotli quality 9. The highest quality, 11, would make every `npm start` much slower. */
 const BROTLI = { params: { [constants.BROTLI_PARAM_QUALITY]: 9 } };
 
 const source = (file: string): string => join(import.meta.dirname, file);
@@ -22,7 +22,7 @@ const { metafile } = await build({
   },
   loader: { ".svg": "copy", ".html": "copy" },
   outdir,
-  // Without a hash in its name, a tab from before an upgrade still finds the editor.
+  // Chunk names contain no hash, so that a tab that was opened before an upgrade can still load the editor.
   ...{ splitting: true, chunkNames: "[name]", metafile: true },
   ...{ bundle: true, format: "esm", target: "es2022", minify: true, conditions: ["@dister/source"] },
   nodePaths: [process.env["NODE_PATH"] ?? ""],

@@ -14,9 +14,9 @@ function Session() {
   const [isWell, setIsWell] = useState(false);
   const { error, refresh } = useRead(refreshSession, [], isWell ? RARE_REFRESH_MS : REFRESH_MS);
   useEffect(() => setIsWell(error === undefined && health.value?.ready === true));
-  // During an outage, all watches fail again and again.
+  // Refresh the session after a failed watch, but not during a known outage, in which all watches fail again and again.
   useEffect(() => void (isWell && refresh()), [watchErrorCount.value]);
-  // Other rules discard all data, and start all reads and watches again.
+  // The `key` remounts the shell when the caller or its rules change, which discards all data and restarts all reads and watches.
   if (caller.value) return <Shell key={JSON.stringify(caller.value)} isOffline={error !== undefined} />;
   return (
     <main class="centered stack">

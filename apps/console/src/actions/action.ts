@@ -8,13 +8,16 @@ export interface Field {
   readonly isOptional?: boolean;
 }
 
-/** Something that an operator does, after a confirmation. `values` are those of the `fields`, in order. */
+/**
+ * An operation that the user confirms in a dialog before it runs. The methods get the entered `values` of the `fields`, in the
+ * same order.
+ */
 export interface Action {
-  /** Text of its buttons. */
+  /** The label of the buttons that start and confirm the action. */
   readonly verb: string;
   readonly title: string;
   readonly effect: string;
-  /** Why it is not available. */
+  /** The reason why the action is disabled; undefined if it is available. */
   readonly disabledReason: string | undefined;
   readonly isDestructive?: boolean;
   readonly fields?: readonly Field[];
@@ -23,7 +26,7 @@ export interface Action {
   readonly withoutRollout?: Action;
   warning?(values: readonly string[]): string | undefined;
   command(values: readonly string[]): string;
-  /** Resolves to a message, or to a secret that is shown once. */
+  /** Performs the action. Resolves to a message for the user, or to a secret that is shown only once. */
   run(values: readonly string[]): Promise<string | { readonly secret: string }>;
 }
 

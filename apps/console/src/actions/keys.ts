@@ -9,7 +9,9 @@ import { rollOut } from "./rollouts.ts";
 
 type Content = Pick<KvRecord, "key" | "value" | "flags">;
 
-/** @throws DisterError `DISTER_ERR_CONFLICT` if the key is no longer the base of the draft. */
+/**
+ * Writes a draft to its key. @throws DisterError `DISTER_ERR_CONFLICT` if the key has changed since the draft's `base` was read.
+ */
 export async function save({ key, text, message, initial = "", base }: Draft): Promise<void> {
   await compareAndSet({ ...base, key, value: editedValue(text, initial) }, base, message);
 }
@@ -22,13 +24,13 @@ export function saveCommand({ key, text, message, initial = "", base }: Draft): 
   return `printf %s ${shellQuoted(text)} | ${value === "-" ? "" : "base64 -d | "}${commandLine(put, key, "-")}`;
 }
 
-/** Says what a write without a rollout does to the services that follow the key. */
+/** Returns the warning about what a write without a rollout does to the services that read the key. */
 export function writeWarning({ text, trialWarning = "" }: Subscribers): string {
   const effect = "All instances take the value at once, and nothing undoes it if requests fail.";
   return text ? `${text} ${effect} ${trialWarning}` : trialWarning;
 }
 
-/** Restores an earlier value. If a service follows the key, the default is a rollout. */
+/** Returns the action that restores an earlier value. If a service reads the key, the action uses a rollout by default. */
 export function rollBack(earlier: KvRecord, current: KvRecord | null, subscribers: Subscribers): Action {
   const { key, value, version, modifyIndex } = earlier;
   const write: Action = {
@@ -62,7 +64,7 @@ export function deleteKey({ key, modifyIndex }: KvRecord, { text, trialWarning =
   };
 }
 
-/** The key keeps its lease. */
+/** Writes a key only if it is still the record `current`, or is still missing if `current` is null. The key keeps its lease. */
 function compareAndSet({ key, value, flags }: Content, current: KvRecord | null, message = "") {
   return client.kv.set(key, value, {
     ...(current ? { ifModifyIndex: current.modifyIndex } : { ifAbsent: true }),

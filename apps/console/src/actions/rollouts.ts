@@ -10,7 +10,8 @@ import { type Action, MESSAGE_FIELD, messageOption } from "./action.ts";
 export const SOAK_FIELD = { label: "Soak (for how long each stage must pass)", initial: "30s" };
 
 /**
- * Returns undefined if no service follows the key, or if a rollout cannot store the value: it stores only text without a lease.
+ * Returns the action that rolls out a value. Returns undefined if no service reads the key, or if the value is binary or the key
+ * has a lease, which rollouts do not support.
  * @param onFailure - called if the rollout does not store the value.
  */
 export function rollOut(
@@ -45,7 +46,7 @@ export function rollOut(
   };
 }
 
-/** @param plan - of a named version, so it has a target. */
+/** Returns the action that rolls a service back. @param plan - the plan for a specific version, so its `target` is always set. */
 export function rollBackService(plan: RollbackPlan): Action {
   const { service, key, running, changes } = plan;
   const { version, release } = plan.target!;

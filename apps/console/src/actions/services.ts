@@ -4,7 +4,7 @@ import { isInUse } from "@dister/types";
 import { client, denied, prefixes } from "../live/session.ts";
 import type { Action } from "./action.ts";
 
-/** Drains an instance, or puts it back. */
+/** Returns the action that drains an instance, or resumes it if it is draining or in maintenance. */
 export function toggleDrain({ name, instances }: Service, { id, state }: Instance): Action {
   const isOut = state === "draining" || state === "maintenance";
   const [verb, mode] = isOut ? (["Resume", "active"] as const) : (["Drain", "draining"] as const);
@@ -78,7 +78,7 @@ export function abortRollout({ id, service, key }: Rollout): Action {
     isDestructive: true,
     command: () => commandLine("rollout abort", service),
     async run() {
-      // The confirmation can remain open until another rollout has begun.
+      // Check that it is still the same rollout, because another one may have begun while the confirmation was open.
       if ((await client.rollouts.get(service))?.id !== id) throw new Error("This rollout has ended.");
       await client.rollouts.abort(service);
       return `Aborted the rollout of ${service}`;

@@ -1,4 +1,5 @@
-// CodeMirror, as a script of its own that the page loads on demand. It imports only types from the rest of the page.
+// The CodeMirror editor, which is built as a separate script that the page loads on demand. It imports only types from the rest
+// of the page.
 import { defaultKeymap, history, historyKeymap } from "@codemirror/commands";
 import { bracketMatching, indentOnInput } from "@codemirror/language";
 import { linter } from "@codemirror/lint";
@@ -12,16 +13,19 @@ import { THEME } from "./theme.ts";
 
 export { findFault };
 
-/** A longer text is checked only before it is saved: a check between keystrokes would be noticed. */
+/**
+ * The syntax of a longer text is checked only before it is saved, because checking it while the user types would cause a
+ * noticeable delay.
+ */
 const LINTED_CHARS_MAX = 100_000;
-/** After this time, the rest of a difference is less exact. */
+/** Limits the work for a diff. After the timeout, in milliseconds, the rest of the diff is computed less exactly. */
 const diffConfig = { scanLimit: 10_000, timeout: 100 };
 
 export interface EditorOptions {
   readonly label: string;
-  /** The value of another writer. The editor shows the differences, and can take each of them. */
+  /** The conflicting value that someone else has saved. The editor shows the differences, and lets the user adopt each of them. */
   readonly theirs: string | undefined;
-  /** Characters that are shown as a mark. */
+  /** Matches the invisible characters for which the editor shows a placeholder. */
   readonly hidden: RegExp;
   readonly onChange: (text: string) => void;
   readonly onFault: (message: string | undefined) => void;
@@ -39,7 +43,7 @@ export function showDiff(host: HTMLElement, before: string, after: string, forma
   ]);
 }
 
-/** The Tab key leaves the editor, as it leaves any field. */
+/** Shows an editor in `host`. The Tab key is not captured, so it moves the focus on as in any other field. */
 export function showEditor(host: HTMLElement, initial: string, options: EditorOptions) {
   const { label, theirs, hidden, onChange, onFault, onSubmit } = options;
   const syntax = new Compartment();
@@ -71,7 +75,10 @@ export function showEditor(host: HTMLElement, initial: string, options: EditorOp
   };
 }
 
-/** In a shadow root, CodeMirror adds its styles as objects. The content security policy forbids its `style` element. */
+/**
+ * Mounts an editor in a shadow root, where CodeMirror adds its styles as objects. Elsewhere it would use a `style` element, which
+ * the content security policy forbids.
+ */
 function mount(host: HTMLElement, doc: string, extensions: Extension): EditorView {
   const root = host.shadowRoot ?? host.attachShadow({ mode: "open" });
   return new EditorView({
@@ -82,7 +89,10 @@ function mount(host: HTMLElement, doc: string, extensions: Extension): EditorVie
   });
 }
 
-/** Chrome would carry the color of the selection over as an inline style, and report a violation of the policy. */
+/**
+ * Replaces a selection with typed text, in place of the browser. Chrome would add the selection's color as an inline style, which
+ * violates the content security policy.
+ */
 function typeOverSelection({ inputType, data }: InputEvent, view: EditorView): boolean {
   if (inputType !== "insertText" || data === null || view.state.selection.main.empty) return false;
   view.dispatch(view.state.replaceSelection(data), { userEvent: "input.type", scrollIntoView: true });
@@ -100,7 +110,10 @@ function faultMarks(format: Format, onFault: EditorOptions["onFault"]): Extensio
   return linter(lint, { delay: 300 });
 }
 
-/** To reject a change of this editor is to take the lines of the other writer. */
+/**
+ * Creates the button beside a difference. Only CodeMirror's "reject" is shown, as "Use theirs", because rejecting the user's
+ * change adopts the other writer's lines.
+ */
 function mergeControls(type: "accept" | "reject", onclick: (event: MouseEvent) => void): HTMLElement {
   return Object.assign(document.createElement("button"), {
     textContent: "Use theirs",

@@ -37,7 +37,7 @@ function jsonFault(text: string): Fault | undefined {
     JSON.parse(text);
     return undefined;
   } catch (error) {
-    // Not every browser reports a position.
+    // Find the position with the editor's own parser, because not every browser reports one.
     const node = jsonLanguage.parser.parse(text).cursor();
     while (!node.type.isError && node.next());
     return { at: node.from, message: (error as Error).message.replace(/ in JSON at .*|, (\.\.\.)?".*/s, "") };
@@ -53,7 +53,10 @@ function yamlFault(text: string): Fault | undefined {
   return undefined;
 }
 
-/** The library compares each key with all earlier ones, which freezes the tab for a large value. */
+/**
+ * Finds a repeated key in a YAML document. The library's own check compares each key with all earlier keys, which freezes the tab
+ * for a large value.
+ */
 function repeatedKey(document: Document): Fault | undefined {
   let fault: Fault | undefined;
   visit(document, {
@@ -68,7 +71,7 @@ function repeatedKey(document: Document): Fault | undefined {
   return fault;
 }
 
-/** An empty line, a comment, or an assignment. A value in quotes can have several lines. */
+/** Matches one entry of a dotenv text: an empty line, a comment, or an assignment. A quoted value can span several lines. */
 const DOTENV_ENTRY = /[ \t]*(#.*|(export +)?[\w.-]+ *= *("[^"]*".*|'[^']*'.*|`[^`]*`.*|(?![ "'`]).*))?(\r?\n|$)/gy;
 
 function dotenvFault(text: string): Fault | undefined {

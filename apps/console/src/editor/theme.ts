@@ -5,7 +5,10 @@ import { tags } from "@lezer/highlight";
 const tinted = (color: string, percent: number) => `color-mix(in srgb, var(${color}) ${percent}%, var(--page))`;
 const signed = (sign: string) => ({ content: `"${sign}"`, position: "absolute", left: "6px", color: "var(--muted)" });
 
-/** The colors are those of the page, in both of its modes. It replaces every image, which the page may not load. */
+/**
+ * The editor's theme, which uses the page's colors in both light and dark mode. It replaces CodeMirror's images, which the page
+ * is not allowed to load.
+ */
 export const THEME = [
   EditorView.theme({
     "&": { height: "100%", maxHeight: "inherit", font: "inherit" },

@@ -1,9 +1,10 @@
-// The clock of the client. A browser delays the timers of a hidden tab by up to a minute, and a rollout in that tab would lose its
-// lease. The timers of a worker are not delayed, so during a rollout the messages of a worker also fire the timers that are due.
+// The clock for the client library. A browser delays the timers of a hidden tab by up to a minute, so a rollout in that tab would
+// lose its lease. The timers of a worker are not delayed. During a rollout, a worker therefore sends regular messages, which fire
+// any timers that are due.
 
 import type { Platform } from "@dister/client";
 
-/** The time at which each pending timer is due, by the function that fires it. */
+/** Maps the callback of each pending timer to the time at which it is due. */
 const pending = new Map<() => void, number>();
 
 export const clock: Platform["clock"] = {
@@ -32,6 +33,6 @@ export function stayAwakeUntil(ended: Promise<void>): void {
     for (const [run, dueMs] of pending) if (dueMs < nowMs) run();
   };
   void ended.then(() => ticker.terminate());
-  // Chromium does not freeze a tab that holds a Web Lock. These locks exist only with HTTPS and on localhost.
+  // Hold a Web Lock, which keeps Chromium from freezing the tab. Web Locks are available only with HTTPS and on localhost.
   void navigator.locks?.request("rollout", { mode: "shared" }, () => ended);
 }

@@ -3,22 +3,25 @@ import { signal } from "@preact/signals";
 import type { Format } from "../model/formats.ts";
 import { editableText } from "../model/value.ts";
 
-/** An edit of a key. It lasts until it is saved or discarded, whatever happens to its dialog, its page, or its key. */
+/**
+ * An unsaved edit of a key. It is kept until the user saves or discards it, even if its dialog closes, the user leaves the page,
+ * or the key changes.
+ */
 export interface Draft {
   readonly key: string;
   readonly text: string;
   readonly message: string;
-  /** Absent: detected. */
+  /** The format that the user has chosen. If absent, the format is detected. */
   readonly format?: Format;
-  /** The value at the start; absent for a new key. */
+  /** The key's value when the edit began; absent for a new key. */
   readonly initial?: Value;
-  /** The record that a write replaces; null for a missing key. */
+  /** The record that saving will replace; null if the key does not exist. */
   readonly base: KvRecord | null;
-  /** Whether `base` is the work of another writer, who was faster. */
+  /** True if someone else has changed the key during the edit. `base` is then their record. */
   readonly hasConflict?: boolean;
 }
 
-/** By key; that of a new key has the empty name. */
+/** All drafts, by the name of their key. The draft of a new key is stored under the empty name. */
 export const drafts = signal<ReadonlyMap<string, Draft>>(new Map());
 /** Name of the draft whose dialog is open. */
 export const openDraft = signal<string>();
@@ -54,7 +57,7 @@ export function isChanged({ text, initial = "" }: Draft): boolean {
   return text !== editableText(initial);
 }
 
-/** Continues an earlier edit, if there is one. */
+/** Opens the dialog of a draft. If an earlier draft of the same key has unsaved changes, it is continued in place of `fresh`. */
 function open(name: string, fresh: Draft): void {
   const earlier = drafts.value.get(name);
   if (!earlier || !isChanged(earlier)) drafts.value = new Map(drafts.value).set(name, fresh);

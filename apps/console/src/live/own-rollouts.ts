@@ -6,7 +6,7 @@ import { signal } from "@preact/signals";
 import { hrefOf } from "../model/address.ts";
 import { stayAwakeUntil } from "./clock.ts";
 
-/** `error` is set after a failure. The rollout then stays in the list until the user dismisses it. */
+/** The rollouts that this tab is running. A failed rollout gets an `error`, and stays in the list until the user dismisses it. */
 export const ownRollouts = signal<readonly { readonly service: string; readonly error?: string }[]>([]);
 
 addEventListener("beforeunload", (event) => {
@@ -14,8 +14,8 @@ addEventListener("beforeunload", (event) => {
 });
 
 /**
- * Starts a rollout that continues on every page of the console, and opens the page of its service.
- * Resolves when the first stage has begun, and rejects if the rollout is refused before that.
+ * Starts a rollout in this tab, and opens the page of its service. The rollout continues while the user visits other pages of the
+ * console. Resolves when the first stage has begun, and rejects if the rollout is refused before that.
  */
 export async function runInTab(
   service: string,

@@ -8,13 +8,13 @@ function readLocation(): void {
 }
 addEventListener("hashchange", readLocation);
 
-/** Returns the current address with other parameters. */
+/** Returns a link to the current page with some query parameters changed. */
 export function hrefWith(changes: Query): string {
   const { page, name, query } = route.value;
   return hrefOf(name ? `${page}/${name}` : page, { ...query, ...changes });
 }
 
-/** Changes parameters without an entry in the browser's history. */
+/** Changes query parameters of the current page, without adding an entry to the browser's history. */
 export function setQuery(changes: Query): void {
   history.replaceState(null, "", hrefWith(changes));
   readLocation();

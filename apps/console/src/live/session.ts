@@ -10,10 +10,15 @@ let token = sessionStorage.getItem(TOKEN_ITEM) ?? "";
 
 export const CLIENT_NAME = "console";
 
-/** Counts the errors of watches. Each can mean an outage or a revoked token, and has the session read again. */
+/**
+ * Counts the errors of watches. Any of them may mean an outage or a revoked token, so each one triggers a refresh of the session.
+ */
 export const watchErrorCount = signal(0);
 
-/** `insecure`: over plain HTTP from another machine, only a node with `Insecure` gets as far as the token prompt. Pages show outages themselves. */
+/**
+ * The client that the whole console uses. `insecure` is safe here: over plain HTTP from another machine, the token prompt appears
+ * only if the node is configured with `Insecure`. `onError` only counts, because the pages show outages themselves.
+ */
 export const client = connect(
   {
     urls: location.origin,
@@ -28,7 +33,7 @@ export const client = connect(
 
 export const caller = signal<{ id: string | null; name: string; rules: readonly Rule[] }>();
 export const health = signal<HealthReport>();
-/** Set while a token is needed: why the last one was rejected, or empty. */
+/** Defined while the sign-in page is shown. It holds the reason why the last token was rejected, or an empty string. */
 export const tokenPrompt = signal<string>();
 
 export const denied = (right: Right, name?: string) => missingRight(caller.value?.rules ?? [], right, name);
@@ -36,7 +41,8 @@ export const prefixes = (right: Right) => grantedPrefixes(caller.value?.rules ??
 
 /** Reads the readiness of the node and the rules of the token. Rejects if the node is unreachable or rejects this page. */
 export async function refreshSession(): Promise<void> {
-  // Each failed watch asks for a read. One without the token would replace the reason for its rejection.
+  // Skip the refresh during sign-in. Failed watches still trigger it, and a request without a token would overwrite the reason
+  // for the rejection.
   if (tokenPrompt.value !== undefined) return;
   health.value = await client.health({ timeoutMs: 5_000 });
   try {
@@ -45,12 +51,16 @@ export async function refreshSession(): Promise<void> {
   } catch (error) {
     if (isDisterError(error, "DISTER_ERR_TOKEN")) return promptForToken(token && error.message);
     if (health.value.ready || isDisterError(error, "DISTER_ERR_FORBIDDEN")) throw error;
-    // A client node without a server has no rules, but can have cached data. It denies what is not allowed.
+    // A client node without a server cannot report the rules, but may have cached data. Assume all rights; the node denies what
+    // is not allowed.
     caller.value ??= { id: null, name: ANONYMOUS, rules: RIGHTS };
   }
 }
 
-/** Without its usage, which changes all the time: a different caller starts all pages again. */
+/**
+ * Reads the caller's id, name, and rules. The usage is left out, because it changes all the time, and any change of `caller`
+ * reloads all pages.
+ */
 async function readCaller(options?: { timeoutMs: number }) {
   const { id, name, rules } = await client.tokens.self(options);
   return { id, name, rules };

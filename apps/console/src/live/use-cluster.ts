@@ -9,10 +9,10 @@ import { useChanges } from "./use-watches.ts";
 
 export type Cluster = ReturnType<typeof useCluster>;
 
-/** Pages with figures of the node that change all the time, and have no watch. */
+/** The pages that refresh the node's status often, because they show figures that change all the time and cannot be watched. */
 const MEASURING_PAGES = ["members", "usage"];
 
-/** Follows what all pages share. */
+/** Keeps the data that all pages share up to date: services, rollouts, the node's status, and problems. */
 export function useCluster() {
   const canObserve = !denied("observe");
   const services = useServices();

@@ -5,10 +5,10 @@ import { type InstanceEvent, instanceEvents } from "../model/events.ts";
 import { client } from "./session.ts";
 import { batched, useWatches } from "./use-watches.ts";
 
-/** For each target. */
+/** The maximum number of events that are kept for each watched target. */
 const EVENTS_MAX = 3_000;
 
-/** Follows the changes of instances, starting with those that the node still has. Oldest first. */
+/** Watches the changes of instances, starting with the recent changes that the node still remembers. Returns them oldest first. */
 export function useEvents(targets: readonly Watched[]): readonly InstanceEvent[] {
   const { events, follow } = useMemo(eventLog, []);
   useWatches(targets, follow);

@@ -2,21 +2,22 @@ import { signal } from "@preact/signals";
 import { useEffect, useMemo } from "preact/hooks";
 
 export const REFRESH_MS = 2_000;
-/** For what has no watch, and rarely changes without an event of another one. */
+/** The refresh interval for data that cannot be watched, but that rarely changes unless some other watch reports an event. */
 export const RARE_REFRESH_MS = 10_000;
 
 export interface Reading<T> {
-  /** The last result, also after an error. */
+  /** The last successful result. It is kept when a later read fails. */
   readonly data?: T | undefined;
   readonly error?: Error | undefined;
 }
 
-/** Counts completed actions; each repeats all reads. */
+/** Counts the actions that the user has completed. Each increase makes all reads run again. */
 export const actionCount = signal(0);
 
 /**
- * Reads while the page is visible, one call at a time: at once, on `refresh`, and every `everyMs` if given.
- * @param inputs - all that `read` depends on. A change discards the result.
+ * Runs `read` at once, on each call of `refresh`, and every `everyMs` if given. It reads only while the page is visible, and one
+ * call at a time.
+ * @param inputs - all values that `read` depends on. When one changes, the previous result is discarded.
  */
 export function useRead<T>(read: () => Promise<T> | undefined, inputs: readonly unknown[], everyMs?: number) {
   const { reading, refresh } = useMemo(() => readerOf(read), inputs);

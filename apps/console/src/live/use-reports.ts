@@ -5,7 +5,10 @@ import { useMemo } from "preact/hooks";
 import { client, denied } from "./session.ts";
 import { useWatches } from "./use-watches.ts";
 
-/** Follows the readable reports of `dister run` for some services. Returns their values by key, or undefined until any are known. */
+/**
+ * Watches the reports of `dister run` for these services, as far as the token can read them. Returns the reports by key, or
+ * undefined until the first have arrived.
+ */
 export function useReports(services: readonly string[]): ReadonlyMap<string, unknown> | undefined {
   const { states, follow } = useMemo(() => {
     const states = signal(new Map<unknown, ReadonlyMap<string, WatchEvent>>());

@@ -7,10 +7,10 @@ import { route } from "./route.ts";
 import { client, denied } from "./session.ts";
 import { useWatches } from "./use-watches.ts";
 
-/** Each has a watch of its own. */
+/** The maximum number of services whose rollouts are tracked, because each needs its own watch. */
 const SERVICES_MAX = 100;
 
-/** Follows the latest rollouts of the open service, and of those whose instances follow a key. */
+/** Watches the latest rollout of the service whose page is open, and of each service whose instances read a key. */
 export function useRollouts(services: readonly Service[] | undefined): Rollout[] {
   const { rollouts, follow } = useMemo(rolloutSet, []);
   const { page, name } = route.value;
@@ -19,7 +19,7 @@ export function useRollouts(services: readonly Service[] | undefined): Rollout[]
     .map(rolloutKey)
     .filter((key) => !denied("kv:read", key))
     .slice(0, SERVICES_MAX);
-  // Only the lock shows that the process of a rollout has died.
+  // Also watch the lock of each running rollout. If the process that runs a rollout dies, only the end of its lock shows that.
   const running = keys.filter((key) => rollouts.value.get(key)?.status === "running");
   useWatches([...keys.map((key) => ({ key })), ...running.map((lock) => ({ lock }))], follow);
   return keys.flatMap((key) => rollouts.value.get(key) ?? []);

@@ -6,7 +6,10 @@ import { client, denied, health, prefixes } from "./session.ts";
 import { type Reading, useRead } from "./use-read.ts";
 import { batched, useWatches } from "./use-watches.ts";
 
-/** Follows the readable services. Watches deliver instances; a list adds settings, and the new services of a prefix. */
+/**
+ * Keeps the services that the token can read up to date. Watches deliver the instances. A periodic listing adds the settings, and
+ * finds new services if the token is limited to prefixes.
+ */
 export function useServices(): Reading<Service[]> {
   const readable = prefixes("service:read");
   const hasAll = readable.includes("");

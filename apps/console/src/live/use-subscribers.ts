@@ -6,13 +6,13 @@ import { client, denied } from "./session.ts";
 import { useRead } from "./use-read.ts";
 import { useChanges } from "./use-watches.ts";
 
-/** Who is affected by a write of a key. Every dialog that writes or deletes a key shows it. */
+/** The services that a write of a key affects. Every dialog that writes or deletes a key shows this information. */
 export interface Subscribers {
-  /** The services that follow the key, as far as they are known. */
+  /** The services that are known to read the key. */
   readonly services: readonly string[];
-  /** Names these services, or says that they are unknown. Undefined if no service follows the key. */
+  /** A sentence that names these services, or says that they are unknown. It is undefined if no service reads the key. */
   readonly text: string | undefined;
-  /** Set while a rollout of the key is running. */
+  /** A warning that is set while a rollout of the key is running. */
   readonly trialWarning?: string | undefined;
 }
 

@@ -6,7 +6,10 @@ const BATCH_MS = 100;
 const PAUSE_MS = 500;
 const RETRY_MS = 5_000;
 
-/** Repeats `follow` for each target while it is in the list. A new `follow` starts all of them again. */
+/**
+ * Keeps `follow` running for each target in the list, and calls it again whenever it ends. Passing a new `follow` restarts all
+ * watches.
+ */
 export function useWatches(
   targets: readonly Watched[],
   follow: (target: Watched, signal: AbortSignal) => Promise<void>,
@@ -29,13 +32,19 @@ export function useWatches(
   useEffect(() => () => update(new Map()), [running]);
 }
 
-/** The state of a prefix can be huge. That of one name has the same log id. */
+/**
+ * Narrows a prefix to a single name, for a watch that only needs the current log id. The initial state of a whole prefix can be
+ * huge.
+ */
 function smallestPart(target: Watched): Watched {
   if ("locks" in target) return { lock: target.locks || "/" };
   return "prefix" in target ? { key: target.prefix || "/" } : target;
 }
 
-/** Calls `onChange` after changes, at most twice per second and target. Skips the changes in between, however many. */
+/**
+ * Calls `onChange` after a target has changed, at most twice per second for each target. Any number of changes in between cause a
+ * single call.
+ */
 export function useChanges(targets: readonly Watched[], onChange: () => void): void {
   const follow = async (target: Watched, signal: AbortSignal): Promise<void> => {
     const start = await client.watch(smallestPart(target), { signal }).next();
@@ -51,7 +60,7 @@ export function useChanges(targets: readonly Watched[], onChange: () => void): v
   );
 }
 
-/** Returns a function that calls `publish` soon, once for all calls until then. */
+/** Returns a function that schedules a call of `publish` after `BATCH_MS`. Further calls before then share that one call. */
 export function batched(publish: () => void): () => void {
   let isScheduled = false;
   const run = (): void => {
@@ -64,7 +73,10 @@ export function batched(publish: () => void): () => void {
   };
 }
 
-/** The client library bridges outages. Other errors are denials, which the session reports. */
+/**
+ * Runs a watch again and again until the signal aborts. The client library already retries through outages, so an error is a
+ * denial, which the session reports.
+ */
 async function repeat(task: () => Promise<void>, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
     const pauseMs = await task().then(

@@ -3,7 +3,7 @@ export type Query = Readonly<Record<string, string | undefined>>;
 /** A place in the console: `#/page/name?query`. */
 export interface Address {
   readonly page: string;
-  /** Name of a service. */
+  /** The name of the service on the page of a service; otherwise empty. */
   readonly name: string;
   readonly query: Query;
 }
@@ -17,7 +17,7 @@ export function parseAddress(hash: string): Address {
   };
 }
 
-/** Omits empty parameters. */
+/** Builds a link to a page of the console. Empty query parameters are omitted. */
 export function hrefOf(path: string, query: Query = {}): string {
   const pairs = Object.entries(query).flatMap(([name, value]) => (value ? [[name, value]] : []));
   const search = new URLSearchParams(pairs).toString().replaceAll("%2F", "/");

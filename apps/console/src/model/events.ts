@@ -22,7 +22,7 @@ export interface InstanceEvent extends Happening {
   readonly id: string;
 }
 
-/** Most time between two events of one entry. */
+/** Equal events of different instances are merged into one timeline entry if they are at most this many milliseconds apart. */
 const JOINED_MS = 10_000;
 
 type Description = Pick<Happening, "tone" | "text" | "detail">;
@@ -32,7 +32,10 @@ interface Run {
   last: InstanceEvent;
 }
 
-/** Returns what matters to an operator in an event of a watch with `recent` and `previous`. */
+/**
+ * Converts a watch event to the timeline entries that matter to an operator. The watch must use the options `recent` and
+ * `previous`.
+ */
 export function instanceEvents(event: WatchEvent): InstanceEvent[] {
   if (event.type !== "instance" || event.time === undefined) return [];
   const { name: service, id, time, instance, previous, output, expired } = event;
@@ -58,7 +61,10 @@ function reportDescriptions(service: string, instance: Instance): Description[] 
   });
 }
 
-/** Returns the newest entries first. Equal events of several instances at about one time are one entry. */
+/**
+ * Builds the timeline of the cluster, newest first. Equal events of several instances at about the same time are merged into one
+ * entry.
+ */
 export function clusterTimeline(
   events: readonly InstanceEvent[],
   rollouts: readonly Rollout[],

@@ -1,4 +1,4 @@
-/** Invisible characters, and those that change the order of surrounding text; without tab and line feed. */
+/** Matches invisible characters, and characters that reorder the surrounding text. Tabs and line feeds do not match. */
 export const HIDDEN = /(?![\t\n])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}\p{Default_Ignorable_Code_Point}]/gu;
 
 /** Replaces the hidden characters of untrusted text by their code points. */

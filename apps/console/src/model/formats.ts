@@ -3,7 +3,7 @@ import { isJson } from "./value.ts";
 export const FORMATS = ["text", "JSON", "YAML", "dotenv"] as const;
 export type Format = (typeof FORMATS)[number];
 
-/** Returns the format by the extension of a key, or else by the first line of its value that is no comment. */
+/** Guesses the format of a value from the extension of its key, or else from its first line that is not a comment. */
 export function detectFormat(key: string, text: string): Format {
   if (/\.json$/i.test(key)) return "JSON";
   if (/\.ya?ml$/i.test(key)) return "YAML";

@@ -1,18 +1,24 @@
 import type { KvClient, KvRecord } from "@dister/client";
 
-/** A search ends at the first of these limits: matches, their characters, and pages (2,000,000 examined keys). */
+/**
+ * A search stops at whichever limit it reaches first: the number of matches, the total length of their values, or the number of
+ * pages (2,000,000 examined keys).
+ */
 const MATCHES_MAX = 200;
 const CHARS_MAX = 2_000_000;
 const PAGES_MAX = 200;
 
 export interface KeySearch {
-  /** Sorted; none contains another. */
+  /** The prefixes to search, sorted. No prefix may start with another. */
   readonly prefixes: readonly string[];
   readonly contains: string;
   readonly after: string;
 }
 
-/** Returns keys whose name has a text, and where an incomplete search continues. It has one request open at a time. */
+/**
+ * Searches for keys whose name contains a text, with one request at a time. If the search stops at a limit, `next` is the key
+ * after which to continue.
+ */
 export async function searchKeys(kv: Pick<KvClient, "page">, search: KeySearch, signal: AbortSignal) {
   const { prefixes, contains } = search;
   const items: KvRecord[] = [];

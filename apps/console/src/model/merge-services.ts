@@ -1,12 +1,15 @@
 import type { Instance, Service, WatchEvent } from "@dister/client";
 
-/** The entries of the latest state of each watch, by the name of the watched service. */
+/** The current entries of each watch, by the name of the watched service. */
 export type WatchedServices = ReadonlyMap<string, ReadonlyMap<string, WatchEvent>>;
 
-/** The name for the watch of all services. */
+/** The name under which the watch of all services is stored. */
 export const ALL = "*";
 
-/** Combines the settings from a list with the instances from watches. Without a leader, there is only the list. */
+/**
+ * Combines the settings from a listing of services with the instances from watches. Without a leader, only the listing is
+ * available.
+ */
 export function mergeServices(listed: readonly Service[], watches: WatchedServices): Service[] {
   const all = watches.get(ALL);
   const watched = instancesByService(all ? [all] : [...watches.values()]);

@@ -6,7 +6,7 @@ import { numberText } from "./format.ts";
 import { isDown, isProtected, stateCounts } from "./services.ts";
 import type { Status } from "./status.ts";
 
-/** Most urgent first. */
+/** The levels of problems, most urgent first. */
 const LEVELS = ["down", "critical", "warning"] as const;
 
 export interface Problem {
@@ -18,7 +18,7 @@ export interface Problem {
 
 const LAG_ENTRIES_MAX = 1_000;
 const DISK_FREE_SHARE_MIN = 0.1;
-/** Part of a limit from which its use is marked. */
+/** The fraction of a limit from which usage is shown as a warning. */
 export const WARNING_PART = 0.8;
 
 /** Returns what needs attention, most urgent first. */

@@ -1,12 +1,15 @@
 import type { Instance } from "@dister/client";
 import { type ConfigReport, configReports, restartKey } from "@dister/model";
 
-/** Returns the reports of an instance, without that of restarts while it has none. */
+/**
+ * Returns an instance's reports on the keys that it reads. The report on the restart key is left out unless it shows a restart or
+ * a refusal.
+ */
 export function shownReports(service: string, { meta }: Pick<Instance, "meta">): ConfigReport[] {
   return configReports(meta).filter(({ key, trial, refused }) => key !== restartKey(service) || (trial ?? refused));
 }
 
-/** What an instance uses, as a label. */
+/** Returns a short label for the version of a key that an instance runs, such as `canary` or `version 7`. */
 export function versionText(service: string, { key, version, trial, prepared }: ConfigReport): string {
   if (prepared?.step === "compare") return "canary";
   if (key === restartKey(service)) return trial === undefined ? "running" : "restarted";
@@ -14,7 +17,9 @@ export function versionText(service: string, { key, version, trial, prepared }: 
   return version === undefined ? "no version" : `version ${version}`;
 }
 
-/** What an instance uses, as a sentence without its subject. */
+/**
+ * Describes the version of a key that an instance runs, as a sentence without its subject, such as `runs version 7 of shop/env`.
+ */
 export function usageText(service: string, { key, version, trial }: ConfigReport): string {
   if (key === restartKey(service)) return trial === undefined ? "runs as before" : "has restarted";
   if (trial !== undefined) return `has a new value of ${key} on trial`;

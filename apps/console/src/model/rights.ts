@@ -1,7 +1,10 @@
 import { grantedPrefixes } from "@dister/model";
 import type { Right, Rule } from "@dister/types";
 
-/** Returns why rules do not grant a right for a name, or without one for any name; undefined if they do. */
+/**
+ * Returns a message if the rules do not grant a right for `name`, and otherwise undefined. Without `name`, a right for any name
+ * is enough.
+ */
 export function missingRight(rules: readonly Rule[], right: Right, name?: string): string | undefined {
   if (grantedPrefixes(rules, right).some((prefix) => name?.startsWith(prefix) ?? true)) return undefined;
   return `Needs the right ${right}${name ? ` for ${name}` : ""}`;

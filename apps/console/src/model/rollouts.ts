@@ -9,7 +9,7 @@ import {
   restartKey,
 } from "@dister/model";
 
-/** Time after its end for which a rollout is shown in full. */
+/** For how long after its end a rollout is still shown with its stages. */
 const RECENT_MS = 3_600_000;
 
 export interface Participant {
@@ -50,14 +50,14 @@ export function progressText(rollout: Rollout): string {
   return [failure?.instance, failure?.reason].filter(Boolean).join(": ");
 }
 
-/** Names the variables of a change, as in `adds A, B; removes C`. */
+/** Describes which variables a change affects, as in `adds A, B; removes C`. */
 export function changesText({ added, changed, removed }: Partial<EnvironmentChanges> = {}): string {
   return Object.entries({ changes: changed, adds: added, removes: removed })
     .flatMap(([verb, names]) => (names?.length ? `${verb} ${names.join(", ")}` : []))
     .join("; ");
 }
 
-/** Returns the instances that follow the key of a rollout: those of each stage, and those that no stage has chosen. */
+/** Returns the instances that read the key of a rollout: all of them, those of each stage, and those that are in no stage. */
 export function participants(rollout: Rollout, services: readonly Service[]) {
   const key = rollout.key ?? restartKey(rollout.service);
   const all = services.flatMap(({ name: service, instances }) =>
@@ -72,12 +72,12 @@ export function participants(rollout: Rollout, services: readonly Service[]) {
   return { all, stages, others: all.filter(({ id }) => !chosen.some((ids) => ids.has(id))) };
 }
 
-/** Whether an instance still has the value of a rollout that has not stored it. */
+/** Returns true if an instance still uses the new value of a rollout that has ended without storing that value. */
 export function isReturning({ id, status, key }: Rollout, { trial, prepared }: ConfigReport): boolean {
   return (trial ?? prepared?.trial) === id && key !== undefined && status !== "running" && status !== "done";
 }
 
-/** Returns the names of the services that can have a rollout, first those with a trial or a refusal. */
+/** Returns the names of the services that can have a rollout. Services whose instances report a trial or a refusal come first. */
 export function rolloutCandidates(services: readonly Service[]): string[] {
   const all = services
     .map(({ name, instances }) => ({ name, reports: instances.flatMap(({ meta }) => configReports(meta)) }))

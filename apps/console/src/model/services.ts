@@ -1,7 +1,7 @@
 import type { Instance, Service } from "@dister/client";
 import { instanceAddress, isInUse, writtenAddress } from "@dister/types";
 
-/** Most urgent first. */
+/** The states of instances, most urgent first. */
 export const STATES = ["critical", "absent", "warning", "unknown", "draining", "maintenance", "passing"] as const;
 
 export interface Filter {
@@ -10,13 +10,13 @@ export interface Filter {
   readonly tag?: string | undefined;
 }
 
-/** Returns the states that occur, most urgent first. */
+/** Counts the instances in each state, most urgent state first. States without instances are left out. */
 export function stateCounts(instances: readonly Instance[]) {
   const counts = STATES.map((state) => ({ state, count: instances.filter((one) => one.state === state).length }));
   return counts.filter(({ count }) => count > 0);
 }
 
-/** True if it has instances, and a caller can choose none. */
+/** Returns true if a service has instances, but a caller cannot choose any of them. */
 export function isDown({ instances }: Service): boolean {
   return instances.length > 0 && !instances.some((one) => isInUse(one) && one.weight !== 0);
 }

@@ -7,7 +7,7 @@ export function displayText(value: Value): string {
   return isJson(value) ? indented(value) : value;
 }
 
-/** Two values of a key; undefined where it does not exist. */
+/** A change of a key, with its values before and after. A value is undefined if the key does not exist at that point. */
 export interface Change {
   readonly name: string;
   readonly before?: Value | undefined;
@@ -26,11 +26,11 @@ export function editableText(value: Value): string {
 /** The opposite of {@link editableText}, for a value of the same kind as `before`. */
 export function editedValue(text: string, before: Value): Value {
   if (typeof before !== "string") return fromBase64(text);
-  // The editor converts all line ends to line feeds.
+  // Restore CRLF line ends if the old value had them, because the editor converts all line ends to line feeds.
   return before.includes("\r\n") ? text.replace(/\r?\n/g, "\r\n") : text;
 }
 
-/** True for an object or a list. */
+/** Returns true if a text is a JSON object or array. */
 export function isJson(text: string): boolean {
   try {
     return JSON.parse(text) instanceof Object;
@@ -41,7 +41,7 @@ export function isJson(text: string): boolean {
 
 const DEPTH_MAX = 20;
 
-/** Changes only white space: parsing would round large numbers and reorder fields. */
+/** Indents JSON by changing only its white space. Parsing it would round large numbers and reorder fields. */
 function indented(json: string): string {
   let depth = 0;
   const newline = (): string => `\n${"  ".repeat(Math.min(depth, DEPTH_MAX))}`;

@@ -12,7 +12,7 @@ import { Table } from "../parts/table.tsx";
 
 export function AccessPage() {
   const denial = denied("admin");
-  // No timer: each of these reads adds a record to the audit trail.
+  // This page does not refresh on a timer, because each of these reads adds a record to the audit trail.
   const access = useRead(() => (denial ? undefined : Promise.all([client.tokens.list(), client.roles.list()])), []);
   const [tokens, roles = []] = access.data ?? [];
   return (

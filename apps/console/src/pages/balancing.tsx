@@ -10,10 +10,13 @@ import { Badge } from "../parts/labels.tsx";
 import { Card, Loaded } from "../parts/layout.tsx";
 import { Table } from "../parts/table.tsx";
 
-/** Larger services are explained on request only, because the reply has all instances. */
+/** For a service with more instances, the explanation is not refreshed automatically, because each reply lists all instances. */
 const FOLLOWED_INSTANCES_MAX = 1_000;
 
-/** Explains a choice. It is a real one and advances `round-robin`, so no timer repeats it. */
+/**
+ * Shows how load balancing chooses an instance. It makes a real choice, which advances `round-robin`, so it does not refresh on a
+ * timer.
+ */
 export function Balancing({ service: { name, instances } }: { service: Service }) {
   const { policy = "weighted", key = "example" } = route.value.query;
   const options = { policy: policy as BalancePolicy, ...(policy === "hash" && { key }) };

@@ -6,7 +6,7 @@ import { Badge } from "../parts/labels.tsx";
 import { Card, Loaded, Notice } from "../parts/layout.tsx";
 import { Table } from "../parts/table.tsx";
 
-/** The programs that follow a service. */
+/** Lists the programs that call or watch a service. */
 export function Callers({ name }: { name: string }) {
   const list = useRead(() => client.followers({ service: name }), [name], RARE_REFRESH_MS);
   return (

@@ -10,7 +10,7 @@ const FIGURES: Readonly<Record<string, (tally: Tally) => string>> = {
   "95th percentile": (tally) => latencyText(tally, 0.95),
 };
 
-/** The requests of the canaries beside those of the old version. The counts are live while the rollout runs. */
+/** A table that compares the requests of the canaries with those of the old version. The counts are live while the rollout runs. */
 export function Comparison({ rollout, services }: { rollout: Rollout; services: readonly string[] }) {
   const { id, status, stages, comparison: recorded } = rollout;
   const hasBegun = stages.some(({ step, instances }) => step === "compare" && instances);
@@ -18,7 +18,8 @@ export function Comparison({ rollout, services }: { rollout: Rollout; services: 
   if (!hasBegun) return null;
   const trials = [...(reports?.values() ?? [])].map((text) => parseReport(text)?.trial);
   const live = sumComparisons(trials.flatMap((trial) => (trial?.id === id && trial.comparison) || []));
-  // The record also counts instances whose reports have ended, or are hidden from this token.
+  // Prefer the counts in the rollout's record if they are at least as high. They include instances whose reports have ended, or
+  // that this token cannot read.
   const { canary, old, repeated } = recorded && recorded.old.requests >= live.old.requests ? recorded : live;
   const isWorse = canary.failures * old.requests > old.failures * canary.requests;
   return (

@@ -19,7 +19,7 @@ interface InstanceProps {
   instance: Instance;
   results: InstanceChecks | undefined;
   status: Status | undefined;
-  /** Of its service. */
+  /** The recent events of all instances of the service. */
   events: readonly InstanceEvent[];
 }
 

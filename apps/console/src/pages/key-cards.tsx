@@ -85,7 +85,7 @@ function Value({ record, subscribers }: { record: KvRecord; subscribers: Subscri
   );
 }
 
-/** The named watches of a key, and of the prefixes that include it. */
+/** Lists the subscribers of a key: the programs with a named watch on the key, or on a prefix that includes it. */
 function Followers({ name }: { name: string }) {
   const list = useRead(() => client.followers({ key: name }), [name], RARE_REFRESH_MS);
   const { followers = [], omitted = 0, unreachable = [] } = list.data ?? {};
@@ -124,7 +124,7 @@ type EarlierVersion = KeyHistory["versions"][number];
 
 interface VersionProps {
   version: KvRecord | EarlierVersion;
-  /** The next one in the history. It can be from before a deletion. */
+  /** The next older version in the history. The key may have been deleted between the two versions. */
   earlier: EarlierVersion | undefined;
   current: KvRecord | null;
   isNewest: boolean;

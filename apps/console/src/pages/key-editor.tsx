@@ -17,7 +17,9 @@ import { Loaded, Notice } from "../parts/layout.tsx";
 
 type Services = readonly Service[] | undefined;
 
-/** The dialog of the open draft, and a way back to each other one. */
+/**
+ * Shows the dialog of the open draft, and for each other unsaved draft, a notice from which the user can continue or discard it.
+ */
 export function Drafts({ services }: { services: Services }) {
   useEffect(() => close, []);
   return [...drafts.value].map(([name, draft]) => {
@@ -63,7 +65,7 @@ function DraftDialog({ name, draft, services }: { name: string; draft: Draft; se
       <Loaded from={library}>
         {(loaded) => (
           <>
-            {/* It remains, with its cursor and its steps to undo. */}
+            {/* The editor stays mounted during the review, so that it keeps its cursor and undo history. */}
             <EditStep {...step} library={loaded} isHidden={isReview} />
             {isReview && <ReviewStep {...step} subscribers={subscribers} library={loaded} />}
           </>
@@ -197,7 +199,7 @@ function ReviewStep({
     } catch (thrown) {
       if (!isDisterError(thrown, "DISTER_ERR_CONFLICT")) throw thrown;
       const { current } = await client.kv.history(key);
-      // A rollout also has a conflict if another rollout of the key is running.
+      // If the key is unchanged, the conflict has another cause, such as another rollout of the key that is running.
       if (current?.modifyIndex === base?.modifyIndex) throw thrown;
       changeDraft(name, { base: current, hasConflict: true });
       return setReview(false);
@@ -261,7 +263,10 @@ function MessageInput({ value, onChange }: { value: string; onChange: (value: st
   );
 }
 
-/** The stored value decides, so that a text does not lose its format by a mistake. */
+/**
+ * Returns the format of a draft. The stored value takes precedence over the edited text, so that a typo does not change the
+ * format.
+ */
 function formatOf({ key, text, format, initial = "" }: Draft): Format {
   if (typeof initial !== "string") return "text";
   const stored = detectFormat(key, initial);

@@ -46,7 +46,7 @@ export function KeysPage({ status, services }: Cluster) {
   );
 }
 
-/** A search starts after a pause in the typing. */
+/** A search starts once the user has stopped typing for this long. */
 const TYPING_MS = 250;
 
 interface Place {
@@ -55,7 +55,10 @@ interface Place {
   search: string;
 }
 
-/** One page of one level of the tree, or of a search in all levels. Above the prefixes of a token, these are the folders. */
+/**
+ * Reads one page of a folder of keys, or of a search in the folder and its subfolders. If the token cannot read the folder, the
+ * prefixes that it can read (`roots`) are shown as subfolders.
+ */
 function usePage({ prefix, after, search }: Place, roots: readonly string[]) {
   const isReadable = !denied("kv:read", prefix);
   const ended = useMemo(() => new AbortController(), [prefix, after, search]);
@@ -68,7 +71,7 @@ function usePage({ prefix, after, search }: Place, roots: readonly string[]) {
     if (!isReadable) return { items: [], folders: roots, next: null };
     return client.kv.page(prefix, { after, separator: "/", consistency: "local" });
   }, [ended]);
-  // A search is too much work to repeat after every change.
+  // Refresh a folder after changes, but not a search, which is too expensive to repeat.
   useChanges(isReadable && !search ? [{ prefix }] : [], page.refresh);
   return page;
 }

@@ -11,13 +11,13 @@ import { Tags } from "../parts/labels.tsx";
 import { Card, Loaded, Page } from "../parts/layout.tsx";
 import { Table } from "../parts/table.tsx";
 
-/** Keys that are shown for a lease. */
+/** The maximum number of keys that are shown for a lease. */
 const KEYS_MAX = 5;
 
 export function LocksPage() {
   const list = async () => (await Promise.all(prefixes("kv:read").map((prefix) => client.locks({ prefix })))).flat();
   const locks = useRead(list, []);
-  // Renewals change the time left without an event.
+  // Poll the leases, because a renewal changes the remaining time without causing an event.
   const leases = useRead(() => (denied("observe") ? undefined : client.leases()), [], REFRESH_MS);
   const search = route.value.query["search"]?.toLowerCase() ?? "";
   const matches = (...texts: readonly unknown[]) => texts.join(" ").toLowerCase().includes(search);

@@ -7,7 +7,7 @@ import { Ago, Badge } from "../parts/labels.tsx";
 import { Card, Loaded, Notice } from "../parts/layout.tsx";
 import { Table } from "../parts/table.tsx";
 
-/** The table marks the instances of the remaining problems too. */
+/** At most this many problems get a notice. The instances with further problems are still marked in the table. */
 const NOTICES_MAX = 3;
 
 /** The class that colors each state of a process. */
@@ -22,7 +22,7 @@ const TONES: Readonly<Record<ProcessReport["state"], string>> = {
 
 interface Row {
   readonly instance: Instance;
-  /** Missing in the only row of an instance that reports no processes. */
+  /** Undefined for an instance that reports no processes, which still gets one row. */
   readonly process?: ProcessReport;
 }
 

@@ -29,12 +29,12 @@ import { Ago, Badge, nowMs } from "../parts/labels.tsx";
 import { Card, Notice } from "../parts/layout.tsx";
 import { Comparison } from "./comparison.tsx";
 
-/** Of one stage. */
+/** The maximum number of instances that are listed for one stage. */
 const INSTANCES_SHOWN_MAX = 8;
 const STEP_TITLES = { prepare: "Prepare", compare: "Compare", switch: "Switch" };
 const OTHERS_TITLES: Partial<Record<RolloutStatus, string>> = { running: "Not chosen yet", done: "In no stage" };
 
-/** A line for each rollout that runs, or has just ended without its change. */
+/** Shows a line for each rollout that is running, or that has recently ended without success. */
 export function RolloutLines({ rollouts }: { rollouts: readonly Rollout[] }) {
   const shown = rollouts.filter((one) => one.status !== "done" && isRecent(one, nowMs.value));
   if (shown.length === 0) return null;
@@ -172,7 +172,10 @@ function Stage({ rollout, at, members }: StageProps) {
   );
 }
 
-/** `part` is from 0 to 1, and advances with the soak. */
+/**
+ * Returns the color, the text, and the progress of a stage. `part` is the filled fraction of its bar, from 0 to 1, which grows
+ * during the soak.
+ */
 function stageProgress({ rollout, at, members }: StageProps): { tone: string; text: string; part: number } {
   const { id, status, phase, soakMs, updatedAt, stages } = rollout;
   const current = currentStage(rollout);
@@ -189,7 +192,7 @@ function stageProgress({ rollout, at, members }: StageProps): { tone: string; te
     const count = members.filter(({ report }) => report.trial === id).length;
     return { tone: "trial", text: `changing, ${count} of ${instances.length}`, part: 0 };
   }
-  // An estimate: the rollout has another clock, and counts only the time in which all its instances pass.
+  // This is only an estimate. The rollout uses a different clock, and counts only the time in which all its instances pass.
   const soakedMs = Math.max(0, nowMs.value - Date.parse(updatedAt));
   if (soakedMs > soakMs) return { tone: "trial", text: "awaiting the verdict", part: 1 };
   const text = `soaking, ${durationText(Math.floor(soakedMs / 1_000) * 1_000)} of ${durationText(soakMs)}`;
@@ -225,7 +228,7 @@ function Members({ rollout, members, at = -1 }: Omit<StageProps, "at"> & { at?: 
   );
 }
 
-/** What an instance uses of a key. */
+/** A label with the version of a key that an instance runs. */
 export function Version({ service, report }: { service: string; report: ConfigReport }) {
   const isOnTrial = report.trial !== undefined || report.prepared?.step === "compare";
   return (

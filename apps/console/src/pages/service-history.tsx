@@ -13,7 +13,10 @@ import { Ago, Badge, Tags } from "../parts/labels.tsx";
 import { Card, Loaded } from "../parts/layout.tsx";
 import { Status } from "./rollout.tsx";
 
-/** Who changed what, and how it went, as `dister history` shows it. It names variables, and shows no value except the release. */
+/**
+ * Shows who changed what in a service, and with what result, like `dister history`. It names the changed variables, but shows no
+ * values except the release.
+ */
 export function ServiceHistory({ service, latest }: { service: Service; latest: Rollout | undefined }) {
   const { name } = service;
   const key = environmentOf(service);
@@ -63,7 +66,10 @@ function Summary({ version, release, message, changes, author, at, rollout }: Hi
   );
 }
 
-/** Returns `SERVICE/env`, unless `dister run` reads only other keys. Of those, the last one overrides the others. */
+/**
+ * Returns the key of a service's environment: `SERVICE/env`, unless `dister run` reads only other keys. In that case it returns
+ * the last key, which overrides the others.
+ */
 function environmentOf({ name, instances }: Service): string {
   const reports = instances.flatMap(({ meta }) => configReports(meta));
   const keys = reports.filter(({ key, isSupervised }) => isSupervised && !isRolloutKey(key)).map(({ key }) => key);

@@ -25,15 +25,18 @@ import { Processes } from "./processes.tsx";
 import { RolloutCard, Version } from "./rollout.tsx";
 import { ServiceHistory } from "./service-history.tsx";
 
-/** Outputs, latencies, and counts of checks change without an event. */
+/** The results of checks are polled at this interval, because their outputs, latencies, and counts change without an event. */
 const CHECKS_REFRESH_MS = 30_000;
-/** Least time from a change of a state until the checks are read again, for each 1,000 instances: the reply has all of them. */
+/**
+ * After an instance changes its state, the checks are read again with this delay per 1,000 instances, because each reply lists
+ * all instances.
+ */
 const CHECKS_DELAY_MS = 500;
 
 export function ServicePage({ services, rollouts, status }: Cluster) {
   const { name } = route.value;
   const service = services.data?.find((one) => one.name === name);
-  // Without the instances, it would show all of them as ended.
+  // Show the rollout only if the instances can be read. Otherwise, it would show all of them as ended.
   const rollout = services.data && !denied("service:read", name) && rollouts.find((one) => one.service === name);
   const tools = service && (
     <>
@@ -109,7 +112,7 @@ function Instances({ service, status, rollout }: InstancesProps) {
   );
 }
 
-/** Reads the results of the checks, again after each change of a state. */
+/** Reads the results of a service's checks, and reads them again whenever an instance changes its state. */
 function useChecks({ name, instances }: Service) {
   const checks = useRead(() => client.services.checks(name), [name], CHECKS_REFRESH_MS);
   const states = instances.map(({ id, state }) => `${id} ${state}`).join();

@@ -29,7 +29,7 @@ const TITLES: Readonly<Record<Resource | NodeResource, string>> = {
 type Use = Omit<AccountUse, "resource"> & { readonly resource: Resource | NodeResource };
 
 export function UsagePage({ status }: Cluster) {
-  // Every caller can read its own use.
+  // Without the right `observe`, show only the caller's own usage, which every caller can read.
   const owners = useRead(
     async () => (denied("observe") ? [(await client.tokens.self()).usage] : client.owners.list()),
     [],

@@ -10,7 +10,10 @@ import { Notice } from "./layout.tsx";
 
 const TOAST_MS = 8_000;
 
-/** The action as it was at the click: later changes of the cluster do not change what is confirmed. */
+/**
+ * The action that awaits confirmation. It is captured at the click, so that later changes in the cluster cannot alter what the
+ * user confirms.
+ */
 const pending = signal<Action>();
 const toast = signal("");
 
@@ -34,7 +37,10 @@ interface GuardedProps extends Pick<Action, "disabledReason" | "isDestructive"> 
   onClick: () => void;
 }
 
-/** A disabled button remains focusable, so that its reason is available by keyboard and touch. */
+/**
+ * A button that can be disabled with a reason. It stays focusable while disabled, so that keyboard and touch users can also see
+ * the reason.
+ */
 export function GuardedButton({ label, disabledReason, isDestructive, onClick }: GuardedProps) {
   const open = (): void => {
     if (disabledReason) toast.value = disabledReason;
@@ -53,7 +59,7 @@ export function GuardedButton({ label, disabledReason, isDestructive, onClick }:
   );
 }
 
-/** The place of the confirmation and of the outcome. */
+/** Renders the confirmation dialog of the pending action, and the toast with the outcome of the last action. */
 export function ActionOutlet() {
   useEffect(() => close, []);
   useEffect(() => {

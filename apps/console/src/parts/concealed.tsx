@@ -4,7 +4,10 @@ import { useState } from "preact/hooks";
 import type { Change } from "../model/value.ts";
 import { Code } from "./code.tsx";
 
-/** Wraps the view of a value, or of a change if `before` is given. An environment shows only its names until the user asks for more. */
+/**
+ * Hides the values of an environment, and shows only the names of its variables until the user asks for more. Other values are
+ * shown directly. The children display a value, or a change if `before` is given.
+ */
 export function Concealed({ name, before, after = "", children }: Change & { children: ComponentChildren }) {
   const [isShown, setShown] = useState(false);
   if (!isEnvironment(name, before, after)) return children;

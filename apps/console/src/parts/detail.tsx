@@ -1,7 +1,10 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 
-/** The selected row of a list. A selection moves the focus here, past the rest of the list and into view. */
+/**
+ * The panel with the details of the row that is selected in a list. Selecting a row moves the focus here, which skips the rest of
+ * the list and scrolls the panel into view.
+ */
 export function Detail({ id, children }: { id: string | undefined; children: ComponentChildren }) {
   const element = useRef<HTMLDivElement>(null);
   useEffect(() => {

@@ -20,7 +20,7 @@ async function loadLibrary(): Promise<EditorLibrary> {
   }
 }
 
-/** Compares values as they are displayed. */
+/** Shows the difference between two values, after formatting both for display. */
 export function Diff({ name, before, after }: Change) {
   const loaded = useEditorLibrary();
   const host = useRef<HTMLDivElement>(null);
@@ -43,7 +43,10 @@ interface EditorProps extends Omit<library.EditorOptions, "hidden"> {
   readonly hasFocus: boolean;
 }
 
-/** It keeps its first callbacks until `theirs` changes. */
+/**
+ * The text editor for a value. It is created again only when `theirs` changes, and until then keeps the callbacks that it got
+ * first.
+ */
 export function Editor({ library, text, format, hasFocus, ...options }: EditorProps) {
   const host = useRef<HTMLDivElement>(null);
   const editor = useRef<ReturnType<EditorLibrary["showEditor"]>>(null);

@@ -3,10 +3,10 @@ import { route, setQuery } from "../live/route.ts";
 import { visible } from "../model/format.ts";
 import { STATES, tagsOf } from "../model/services.ts";
 
-/** The search finds the others. */
+/** The maximum number of options in a drop-down list. The user can find the others with the search field. */
 const OPTIONS_MAX = 200;
 
-/** A field for a parameter of the address. Typing returns to the first page. */
+/** A search field whose text is stored in a query parameter of the page's address. Typing returns to the first page of results. */
 export function Search({ label, name = "search" }: { label: string; name?: string }) {
   return (
     <input
@@ -21,7 +21,7 @@ export function Search({ label, name = "search" }: { label: string; name?: strin
   );
 }
 
-/** A choice for a parameter of the address. */
+/** A drop-down list whose choice is stored in a query parameter of the page's address. */
 export function Choice({ name, unset, options }: { name: string; unset: string; options: readonly string[] }) {
   return (
     <select

@@ -65,7 +65,7 @@ export function Loaded<T>({
   children: (data: T) => ComponentChildren;
 }) {
   if (denial) return <p class="empty">{visible(denial)}.</p>;
-  // The shell reports a lost connection.
+  // If older data is shown, hide an error about a lost connection, because the shell already reports it.
   const isReported = data !== undefined && isDisterError(error, "DISTER_ERR_PEER_UNREACHABLE");
   return (
     <>
@@ -75,7 +75,7 @@ export function Loaded<T>({
   );
 }
 
-/** Names with their values; omits missing ones. */
+/** A list of names and values. Entries without a value are omitted. */
 export function Facts({ of }: { of: Readonly<Record<string, ComponentChildren>> }) {
   const facts = Object.entries(of).filter(([, value]) => value || value === 0);
   return (

@@ -1,20 +1,26 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 
-/** As in table.css. */
+/** The height of a row, which must match table.css. */
 const ROW_PX = 44;
-/** Rendered rows: the 14 that fit, and more on both sides, so that the Tab key always finds a next one. */
+/**
+ * How many rows are rendered: the 14 that fit on the screen, and more above and below, so that the Tab key always finds a next
+ * row.
+ */
 const WINDOW_ROWS = 40;
 const ROWS_ABOVE = 12;
 
-/** Classes: `narrow` and `broad` set the width; `wrapped` has several lines; `optional` hides the column in a narrow table; `actions` aligns buttons. */
+/**
+ * A column of a table. The CSS classes are `narrow` and `broad` for the width, `wrapped` to allow several lines, `optional` to
+ * hide the column in a narrow table, and `actions` to align buttons.
+ */
 type Column<Row> = readonly [title: string, cell: (row: Row) => ComponentChildren, classes?: string];
 
 interface TableProps<Row> {
   label: string;
   rows: readonly Row[];
   columns: readonly Column<Row>[];
-  /** Default: the position. */
+  /** Returns a stable id for a row. By default, the row's position is used. */
   idOf?: (row: Row) => string | number;
   empty: string;
   /** Scrolls sideways on a narrow screen. */

@@ -14,9 +14,9 @@ import { classifyError } from "../gateway/retry.ts";
 import { type Forwarder, replyData } from "./forwarder.ts";
 import type { Heartbeat } from "./heartbeat.ts";
 
-/** The value of a target, built from the events of its watch. */
+/** The local copy of a watched key or service, built from the events of the watch. */
 export interface Copy {
-  /** Approximate memory. */
+  /** Approximate memory use of the copy, in bytes. */
   readonly bytes: number;
   /** Replaces the value with a complete state. */
   load(events: readonly WatchEvent[]): void;
@@ -35,30 +35,33 @@ interface CachedWatchOptions<T> {
   readonly query: WatchQuery & { readonly name: string; readonly follower: string };
   readonly copy: T;
   readonly onChanged: () => void;
-  /** Called if there is no state yet, or if the watch cannot continue. Unless it is then closed, it starts again. */
+  /** Called when the watch fails before it has a state, or with a final error. The watch then retries, unless it is closed. */
   readonly onFailed: (error: unknown) => void;
 }
 
-/** A watch at one server, until it fails. */
+/** One attempt to run the watch at one server. A run lasts until it fails or is ended. */
 interface Run {
   readonly server: NodeId;
   readonly ended: AbortController;
-  /** The events so far, while a state is received. */
+  /** The events received so far while the initial state arrives in pages; undefined once the state is complete. */
   state: WatchEvent[] | undefined;
-  /** True when drains wait for this watch, or do not concern it. False during the pause after a failure. */
+  /** True once the server makes drains wait for this watch, and from the start for a key. False in the pause after a failure. */
   isListed: boolean;
   /** True while a request of `#catchUp` is open, so that concurrent reads share it. */
   isCatchingUp: boolean;
 }
 
-/** Wait of an acknowledgment, in milliseconds. */
+/** How long the server may hold an acknowledgment request open, in milliseconds. */
 const ACKNOWLEDGE_MS = 50_000;
-/** Time for a reply, which can be a whole large service. The heartbeat detects a lost server earlier. */
+/**
+ * Time limit for a reply, in milliseconds. It is long because a reply can contain a whole large service; the heartbeat detects a
+ * lost server sooner.
+ */
 const REPLY_MS = 20_000;
 /** Longest pause after a failure. The pause after a denial is longer, because each denial adds a line to the audit trail. */
 const RETRY_MS = 250;
 const DENIED_RETRY_MS = 10_000;
-/** For the changes that arrive while a state is received in parts. */
+/** Size limit of the queue for changes that arrive while the initial state is read in pages. */
 const QUEUE_BYTES = 16 * 1024 * 1024;
 
 /**
@@ -82,11 +85,13 @@ export class CachedWatch<T extends Copy = Copy> {
   readonly copy: T;
   readonly #parts: CachedWatchParts;
   readonly #options: CachedWatchOptions<T>;
-  /** Callbacks of the waits for its progress. */
+  /** One callback for each pending wait. Each is called whenever the watch makes progress. */
   readonly #waits = new Set<() => void>();
+  /** The current run, or a placeholder during the pause after a failure. Undefined without a server. */
   #run: Run | undefined;
   #logId: LogId | undefined;
   #changedLogId: LogId = 0;
+  /** When the copy was last known to be current, by the clock of this node. */
   #confirmedMs = Number.NEGATIVE_INFINITY;
   #canResume = false;
   #isClosed = false;
@@ -99,28 +104,28 @@ export class CachedWatch<T extends Copy = Copy> {
     this.copy = options.copy;
   }
 
-  /** The copy has all changes up to this log id; undefined without a state. */
+  /** The copy includes all changes up to this log id. Undefined while the copy is empty. */
   get logId(): LogId | undefined {
     return this.#logId;
   }
 
-  /** The copy has had its value at least since this log id. */
+  /** The log id of the last change of the copy, or of its loading. The target has not changed between this log id and `logId`. */
   get changedLogId(): LogId {
     return this.#changedLogId;
   }
 
-  /** The error with which a server has refused its token, until it has a state again. */
+  /** The error with which a server refused the token of this watch. It is cleared when the watch receives a state again. */
   get denial(): unknown {
     return this.#denial;
   }
 
-  /** How old the copy can be, in milliseconds. */
+  /** Upper bound for the age of the copy, in milliseconds. */
   get ageMs(): number {
     this.#confirm();
     return Math.max(0, Math.round(this.#parts.clock.nowMs() - this.#confirmedMs));
   }
 
-  /** True if it follows the changes as they happen, and has those up to a log id. */
+  /** True if the watch is live, the heartbeat is fresh, and the copy includes all changes up to `logId`. */
   includes(logId: LogId): boolean {
     const { isFresh, minLogId } = this.#parts.heartbeat;
     return isFresh && this.#isLive && this.#logId! >= Math.max(logId, minLogId);
@@ -136,7 +141,7 @@ export class CachedWatch<T extends Copy = Copy> {
     });
   }
 
-  /** Starts or continues at the followed server, if there is one. */
+  /** Starts or resumes the watch at the server that the heartbeat follows, if there is such a server. */
   connect(): void {
     this.#end();
     const server = this.#parts.heartbeat.following;
@@ -150,7 +155,7 @@ export class CachedWatch<T extends Copy = Copy> {
     this.#notify();
   }
 
-  /** Discards the state. */
+  /** Ends the current run and empties the copy. */
   clear(): void {
     this.#end();
     this.#logId = undefined;
@@ -158,7 +163,7 @@ export class CachedWatch<T extends Copy = Copy> {
     this.copy.load([]);
   }
 
-  /** Resolves when drains no longer wait for it, or after a failure to report that. */
+  /** Ends the watch for good. Resolves when the server knows that drains need not wait for this watch, or telling it has failed. */
   async close(): Promise<void> {
     const run = this.#run;
     const isAcknowledged = this.#service !== undefined && this.#logId !== undefined;
@@ -177,7 +182,7 @@ export class CachedWatch<T extends Copy = Copy> {
     return this.#run?.isListed === true && this.#run.state === undefined;
   }
 
-  /** The name of its target in acknowledgments; undefined for a key. */
+  /** The service name that acknowledgments carry. Undefined if the target is a key. */
   get #service(): string | undefined {
     return watchParameters(this.#options.query)["service"];
   }
@@ -210,7 +215,7 @@ export class CachedWatch<T extends Copy = Copy> {
     this.#notify();
   }
 
-  /** The waiting request and one that catches up can return the same changes. */
+  /** Applies the events that are newer than the copy. The long poll and a catch-up request can return the same changes. */
   #apply(received: readonly WatchEvent[], logid: LogId): void {
     const events = received.filter((event) => event.type !== "progress" && event.logid > this.#logId!);
     this.#logId = Math.max(this.#logId!, logid);
@@ -220,7 +225,10 @@ export class CachedWatch<T extends Copy = Copy> {
     this.#options.onChanged();
   }
 
-  /** The waiting request does not report how far its target is unchanged, so this sends one that does not wait. */
+  /**
+   * Advances `logId` with a request that returns at once. The long poll cannot do this: it stays silent while the target is
+   * unchanged.
+   */
   #catchUp(run: Run): void {
     if (run.isCatchingUp) return;
     run.isCatchingUp = true;
@@ -272,7 +280,7 @@ export class CachedWatch<T extends Copy = Copy> {
     };
   }
 
-  /** Ends a run when a part of it fails, and starts the next one after a pause. */
+  /** If `work` fails, ends the run and starts the next run after a pause. */
   #guard(run: Run, work: Promise<void>): void {
     void work.catch(async (error: unknown) => {
       if (run.ended.signal.aborted) return;

@@ -13,7 +13,7 @@ interface ClientCatalogParts {
   readonly logger: Logger;
 }
 
-/** All services for the DNS server of a client node, from a watch with the token of the node. */
+/** Provides all services to the DNS server of a client node. They come from a watch that uses the node's own token. */
 export class ClientCatalog {
   readonly state: ServicesCopy & { appliedLogId(): LogId };
   readonly #reads: ClientCatalogParts["reads"];
@@ -36,7 +36,7 @@ export class ClientCatalog {
     if (this.isPublic()) this.#isStale = (await this.#reads.ready(this.#watch)).metadata?.stale === true;
   }
 
-  /** The servers to which this node is connected, or was last. */
+  /** Returns the servers to which this node is connected. If there are none, returns the last list that was not empty. */
   members(): readonly Member[] {
     const members = this.#servers.connected.map(({ id, name, role, ip, ports }): Member => {
       return { id, name, role, voter: true, address: { host: ip, ports } };
@@ -49,7 +49,7 @@ export class ClientCatalog {
     return { ageMs: this.#watch.ageMs, isStale: this.#isStale, isBehind: false };
   }
 
-  /** The token of the node may read all services, or DNS has none. */
+  /** False if a server has denied the node's token the right to read all services. DNS then has no services to answer from. */
   isPublic(): boolean {
     return this.#watch.denial === undefined;
   }

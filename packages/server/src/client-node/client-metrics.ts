@@ -1,7 +1,7 @@
 import { Counter, type Registry } from "prom-client";
 import { gauge } from "../metrics/gauges.ts";
 
-/** Metrics of a client node, apart from those of every node. docs/reference/metrics.md lists them. */
+/** The metrics that only client nodes have. docs/reference/metrics.md lists them. */
 export class ClientMetrics {
   readonly #hits: Counter;
   readonly #misses: Counter;

@@ -39,7 +39,7 @@ export class ClientOperations {
     return `connected to no server that can answer: ${servers.unavailableReason}; ${cache}`;
   }
 
-  /** The status without the members. */
+  /** The status of this client node, except for the list of members, which a server has to supply. */
   get view(): Omit<ClientStatus, "members"> {
     const { self, servers, heartbeat, cache, accounts } = this.#parts;
     const { connected } = servers;

@@ -14,23 +14,28 @@ import type { CachedWatch, Copy } from "./cached-watch.ts";
 import type { ServicesCopy } from "./copies.ts";
 import type { WatchCache } from "./watch-cache.ts";
 
-/** Thrown for a read that a server must answer. */
+/** Thrown when the cache cannot answer a read, which must then be forwarded to a server. */
 export const NOT_CACHED = new DisterError("DISTER_ERR_BEHIND", { reason: "its cache has no recent state" });
 
 type Call = { readonly auth: { readonly caller: Pick<Caller, "secret"> } };
 type Subject = "keys" | "services";
 
 /**
- * Local reads of a client node. A watch can answer if it includes everything that this node has returned or written. Thus, its
- * readers never see older keys or services, and they see their own writes. Only answers that are marked as stale can be older:
- * a service than any earlier answer, and a key than other stale keys.
+ * Answers the local reads of a client node from its cache.
+ *
+ * A watch answers a read only if its copy includes everything that this node has already returned or written. Readers therefore
+ * never go back in time, and they see their own writes. Answers that are marked as stale are the exception: a stale service can
+ * be older than any earlier answer, and a stale key can be older than other stale keys.
  */
 export class ClientReads implements ServiceReads {
   readonly #cache: WatchCache;
   readonly #tally: { hit(): void; miss(): void };
-  /** Newest log ids that this node has returned or written. */
+  /** The newest log id that this node has returned or written, separately for keys and for services. */
   #returned: Record<Subject, LogId> = { keys: 0, services: 0 };
-  /** The log id that a stale key must include. A stale answer does not raise it, or one read would make other keys unreadable. */
+  /**
+   * A stale copy of a key is returned only if it has reached this log id. Stale answers do not raise the value, because one read
+   * would then make other keys unreadable.
+   */
   #staleKeysMin: LogId = 0;
 
   constructor(parts: { cache: WatchCache; tally: { hit(): void; miss(): void } }) {
@@ -38,7 +43,7 @@ export class ClientReads implements ServiceReads {
     this.#tally = parts.tally;
   }
 
-  /** For a change to another cluster. */
+  /** Forgets all log ids and empties the cache. Called when the node changes to another cluster. */
   reset(): void {
     this.#returned = { keys: 0, services: 0 };
     this.#staleKeysMin = 0;
@@ -56,7 +61,10 @@ export class ClientReads implements ServiceReads {
     if (subjects.includes("keys")) this.#staleKeysMin = Math.max(this.#staleKeysMin, logId);
   }
 
-  /** @throws DisterError {@link NOT_CACHED}, `DISTER_ERR_TOKEN`, `DISTER_ERR_DENIED`, as do the other reads. */
+  /**
+   * Reads a key from the cache.
+   * @throws DisterError {@link NOT_CACHED}, `DISTER_ERR_TOKEN`, `DISTER_ERR_DENIED`, as do the other reads.
+   */
   async kv(key: string, { auth }: Call): Promise<Answer<KvRecord | undefined>> {
     const watch = this.#cache.key(auth.caller.secret, key);
     const answer = await this.#read(watch, "keys", ({ record }) => record);
@@ -68,12 +76,12 @@ export class ClientReads implements ServiceReads {
   }
 
   service(name: string, _consistency: Consistency, { auth }: Call): Promise<Answer<Service | undefined>> {
-    // For a watch, this name means all services.
+    // The name `*` cannot be cached, because a watch takes it to mean all services.
     const watch = name === "*" ? undefined : this.#cache.services(auth.caller.secret, name);
     return this.#read(watch, "services", (copy) => copy.service(name));
   }
 
-  /** Resolves when the copy of a kept watch can be read. */
+  /** Resolves when the copy of a permanent watch (see `WatchCache.keep`) can be read. */
   ready(watch: CachedWatch<ServicesCopy>): Promise<Answer<null>> {
     return this.#read(watch, "services", () => null);
   }
@@ -87,7 +95,7 @@ export class ClientReads implements ServiceReads {
     subject: Subject,
     read: (copy: C) => T,
   ): Promise<Answer<T>> {
-    // What this node returns during the wait is concurrent with this read.
+    // The bounds are fixed before the wait. Answers that this node gives during the wait are concurrent with this read.
     const [needed, staleKeysMin] = [this.#returned[subject], this.#staleKeysMin];
     const isHit = watch?.includes(needed) === true;
     if (isHit) this.#tally.hit();
@@ -100,7 +108,8 @@ export class ClientReads implements ServiceReads {
     const { logId, ageMs } = watch;
     const isStale = !isHit && !watch.includes(needed);
     if (ageMs > LIMITS.cacheStaleMsMax || (subject === "keys" && logId < staleKeysMin)) throw NOT_CACHED;
-    // Not `logId`: each read would make the other watches catch up, although it has shown no change.
+    // Record `changedLogId`, not `logId`. Otherwise every read would force the other watches to catch up, even if it showed no
+    // change.
     if (isStale) this.#returned[subject] = Math.max(this.#returned[subject], watch.changedLogId);
     else this.answered(watch.changedLogId, [subject]);
     return { value: read(watch.copy), logId, ...(isStale && { metadata: { stale: true, ageMs, logid: logId } }) };

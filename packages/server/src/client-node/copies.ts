@@ -2,7 +2,7 @@ import { compareText, ServiceState, valueBytes } from "@dister/model";
 import type { KvRecord, LogId, PublicMachine, RecordEvent, Service, ServiceChange, WatchEvent } from "@dister/types";
 import type { Copy } from "./cached-watch.ts";
 
-/** One key. */
+/** The cached copy of one key. */
 export class KeyCopy implements Copy {
   record: KvRecord | undefined;
   bytes = 0;
@@ -24,7 +24,9 @@ export class KeyCopy implements Copy {
   }
 }
 
-/** One service, or all services and machines, without secrets, in the form in which a member has them. */
+/**
+ * The cached copy of one service, or of all services and machines. It has the same form as on a member, but contains no secrets.
+ */
 export class ServicesCopy implements Copy {
   bytes = 0;
   #services = new Map<string, ServiceState>();
@@ -37,7 +39,7 @@ export class ServicesCopy implements Copy {
     return this.#services.keys();
   }
 
-  /** Sorted by name. */
+  /** Returns all services, sorted by name. */
   services(): Service[] {
     return Array.from(this.#services.values(), ({ whole }) => whole).sort((a, b) => compareText(a.name, b.name));
   }
@@ -46,7 +48,7 @@ export class ServicesCopy implements Copy {
     return this.#services.get(name)?.whole;
   }
 
-  /** The same list until a machine changes. */
+  /** Returns all machines. The array is the same object until a machine changes. */
   machines(): readonly PublicMachine[] {
     this.#machineList ??= [...this.#machines.values()];
     return this.#machineList;
@@ -109,7 +111,7 @@ export class ServicesCopy implements Copy {
   }
 }
 
-/** Groups the events of each service and log id. */
+/** Groups the events by service and log id, so that each group is one change of one service. */
 function byChange(events: readonly WatchEvent[]): Iterable<RecordEvent[]> {
   const records = events.filter((event) => event.type === "record");
   return Map.groupBy(records, ({ logid, name }) => `${logid} ${name}`).values();

@@ -10,7 +10,7 @@ import {
 import { type Forwarder, replyData } from "./forwarder.ts";
 import { SharedReads, SharedRequest } from "./shared-requests.ts";
 
-/** A request for changes that waits at a server. */
+/** A long poll for changes that is open at a server. */
 interface Poll {
   readonly from: LogId;
   readonly endMs: number;
@@ -24,14 +24,17 @@ interface ForwardedWatchesParts {
 
 interface Watcher {
   readonly secret: string | undefined;
-  /** Ends its waits. */
+  /** Aborts the pending requests of this watcher. */
   readonly signal: AbortSignal;
 }
 
-/** Watches of a client node, continued at any server. Those with the same target, token, and name share their requests, as one follower. */
+/**
+ * Forwards the watches of a client node's callers to any available server. Watches with the same target, token, and name share
+ * their requests, so the server sees them as one subscriber.
+ */
 export class ForwardedWatches {
   readonly #parts: ForwardedWatchesParts;
-  /** The newest request of each target and token. */
+  /** The newest open long poll for each target and token. */
   readonly #polls = new Map<string, Poll>();
   readonly #states = new SharedReads<WatchState>();
 
@@ -59,7 +62,7 @@ export class ForwardedWatches {
     const open = this.#polls.get(name);
     if (open !== undefined && waitMs > 0 && open.from <= from && open.endMs <= endMs) {
       const changes = await open.request.join(signal);
-      // Otherwise the reply is only about earlier positions.
+      // Use the shared reply only if it covers this caller's position. Otherwise, send a new request below.
       if (open.from === from || (!changes.compacted && changes.logid >= from)) return changesAfter(changes, from);
     }
     const ms = Math.min(waitMs, Math.max(0, Math.ceil(endMs - clock.nowMs())));

@@ -28,11 +28,11 @@ interface Outgoing extends Pick<ApiRequest, "operation" | "route" | "query"> {
   readonly secret: string | undefined;
   readonly body?: Uint8Array;
   readonly requestId?: string | undefined;
-  /** For a request that the server can hold: for how long, and the signal that ends the wait. */
+  /** Set for a long poll: how long the server may hold the request, and the signal that cancels the wait. */
   readonly wait?: { readonly ms: number; readonly signal: AbortSignal } | undefined;
-  /** Time limit for all attempts; default: as configured. */
+  /** Time limit for all attempts together, in milliseconds. Default: the configured limit. */
   readonly holdMs?: number;
-  /** Makes one attempt, at this server, with all of the time. */
+  /** If set, only one attempt is made. It goes to this server, and can use the whole time limit. */
   readonly server?: NodeId;
 }
 
@@ -40,10 +40,13 @@ interface ForwarderParts {
   readonly servers: Pick<Servers, "ranked" | "recordFailure" | "unavailable" | "call" | "holdMs">;
   /** Preferred server for writes. */
   readonly leader: () => NodeId | null;
-  /** Log id that a server must have applied before it answers. A command follows the earlier ones in the log anyway. */
+  /**
+   * Returns the log id that a server must have applied before it answers. Commands do not need it, because the log orders them
+   * after earlier commands.
+   */
   readonly minLogId: () => LogId;
   readonly clock: Clock;
-  /** Unique for each start of any node. */
+  /** The base of the request ids that this node generates. It must be unique across all nodes and restarts. */
   readonly session: string;
 }
 
@@ -62,9 +65,9 @@ export class Forwarder {
   }
 
   /**
-   * Returns the reply of a server, also one with an error that every server would return.
-   * @throws DisterError if certainly not executed: `DISTER_ERR_NO_SERVER`, `DISTER_ERR_NO_LEADER`; if the outcome is
-   *   unknown: `DISTER_ERR_UNKNOWN_OUTCOME`, with the request id for a retry.
+   * Forwards a request and returns the server's reply. An error that every server would return is returned as a reply, too.
+   * @throws DisterError `DISTER_ERR_NO_SERVER` or `DISTER_ERR_NO_LEADER` if the request was certainly not executed;
+   * `DISTER_ERR_UNKNOWN_OUTCOME`, with the request id for a retry, if it may have been executed.
    */
   send(request: Outgoing): Promise<Reply> {
     if (ROUTES[request.operation].effect !== "command" || request.requestId !== undefined) return this.#send(request);
@@ -121,7 +124,7 @@ export class Forwarder {
       const [best] = effect === "read" ? servers.ranked(readKey(request)) : servers.ranked(requestId, leader());
       const server = only ?? best;
       if (server === undefined) throw servers.unavailable();
-      // At least 1, so that a repeated command is the same one: a claim that does not wait is another.
+      // Wait at least 1 ms, so that a retry produces the same command. A lock claim without a wait is a different command.
       const waitMsMax = wait && Math.max(1, Math.ceil(waitEndMs - clock.nowMs()));
       const attemptMs = (waitMsMax ?? 0) + (only === undefined ? CLIENT_ATTEMPT_MS : holdMs);
       const timeoutMs = isOnce ? SINGLE_ATTEMPT_MS : Math.max(1, Math.min(attemptMs, deadlineMs - clock.nowMs()));
@@ -145,14 +148,16 @@ export class Forwarder {
   /** Returns a reply, or throws its error if another server may do better. */
   #unlessServerFailed(server: NodeId, reply: Reply, isOnce: boolean): Reply {
     const error = reply.status < 500 ? undefined : replyError(reply);
-    // The unreachable peer can be the one that the request names, as for a new member.
+    // For a membership change, "peer unreachable" can refer to the node that the request names. The server itself has not failed.
     if (error === undefined || (isOnce && error.code === "DISTER_ERR_PEER_UNREACHABLE")) return reply;
     if (this.#parts.servers.recordFailure(server, error) && classifyError(error) !== "final") throw error;
     return reply;
   }
 }
 
-/** Equal reads go to the same server, and so do the acknowledgments of one follower. */
+/**
+ * Returns the key by which a server is chosen for a read. Equal reads get the same key, and so do all requests of one subscriber.
+ */
 function readKey({ query }: Outgoing): string {
   return (query as { follower?: string }).follower ?? JSON.stringify(query);
 }
@@ -164,6 +169,6 @@ export function replyData<T>(reply: Reply<T>): T {
 }
 
 function replyError({ body: { code = "DISTER_ERR_INTERNAL", message, details } }: Reply): DisterError {
-  // A stopping server has certainly not executed the request, so another one can.
+  // Report a stopping server as "no server". It has certainly not executed the request, so another server can.
   return new DisterError(code === "DISTER_ERR_STOPPED" ? "DISTER_ERR_NO_SERVER" : code, details, { message });
 }

@@ -19,7 +19,7 @@ import { type Forwarder, replyData } from "./forwarder.ts";
 import type { Heartbeat } from "./heartbeat.ts";
 import { SharedReads } from "./shared-requests.ts";
 
-/** Time after which the status is returned without the members, in milliseconds. */
+/** How long a status request waits for the list of members, in milliseconds. After that, the status is returned without it. */
 const MEMBERS_HOLD_MS = 500;
 /** Operations that neither return nor change keys. */
 const OF_SERVICES = /^(?:service|machine|balance|follower)\./;
@@ -35,13 +35,16 @@ interface ClientParts extends BalanceParts {
   readonly self: Pick<Self, "info">;
 }
 
-/** A client node answers for itself and from its cache. It forwards everything else to a server. */
+/** Returns the handlers of a client node. They answer questions about the node itself and cached reads, and forward the rest. */
 export function clientHandlers(parts: ClientParts) {
   const { reads, forwarder, heartbeat, operations } = parts;
 
   const forward = forwarding(parts);
 
-  /** A token that may read a prefix cannot always watch all services, and a watch cannot wait for a state. */
+  /**
+   * True if the cache should answer a read. Long polls are forwarded, because the cache cannot wait for a given state. So are
+   * reads of a prefix while a server is available, because the token may lack the right to watch all services.
+   */
   const isCacheable = ({ consistency = "local", index, minIndex, maxStale, prefix }: CachedQuery): boolean => {
     if (consistency !== "local" || (index ?? minIndex) !== undefined) return false;
     return heartbeat.following === null || (!prefix && (maxStale === undefined || heartbeat.ageMs! <= maxStale));
@@ -55,7 +58,10 @@ export function clientHandlers(parts: ClientParts) {
       return answer as ReturnType<Handler<Name>>;
     };
 
-  /** A server verifies the right `observe`, by a read that needs it. */
+  /**
+   * Throws unless the caller has the right `observe`. A client node cannot check rights, so it sends a read that needs this
+   * right.
+   */
   const assertObserver = async (call: Call): Promise<void> => {
     const { secret } = call.auth.caller;
     if (secret !== undefined || heartbeat.hasTokens) replyData(await forwarder.read("member.list", {}, { secret }));
@@ -95,7 +101,7 @@ export function clientHandlers(parts: ClientParts) {
   return { handlers, forward };
 }
 
-/** Returns the handler of all operations that a server executes. Equal long polls share a request, and the bytes of its reply. */
+/** Returns the handler that forwards an operation to a server. Equal long polls share one request, and the bytes of its reply. */
 function forwarding({ reads, forwarder, clock }: ClientParts) {
   const polls = new SharedReads<Reply>();
   return async (call: Call, sent?: unknown): Promise<unknown> => {

@@ -7,28 +7,35 @@ const RETRY_MS = 50;
 
 export interface HeartbeatParts {
   readonly servers: Pick<Servers, "stopped" | "ranked" | "call" | "avoid">;
-  /** Spreads the client nodes over the servers. */
+  /** The id of this node. It determines which server is preferred, which spreads the client nodes over the servers. */
   readonly self: NodeId;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Called when a server is followed, when it no longer is, and after a late heartbeat. */
+  /** Called when the node starts or stops following a server, and after a heartbeat that came late. */
   readonly onFollowing: () => void;
   /** Called when tokens or roles have changed. */
   readonly onRules: () => void;
-  /** True if the cluster counts as having tokens, also before a server has answered. */
+  /** If true, the cluster is assumed to have tokens, even before a server has answered. */
   readonly requiresTokens?: boolean | undefined;
 }
 
 /**
- * Follows one server with a call that it answers once a second, while its state is current. The cache has its watches at the same
- * server, so a watch without events is as recent as the last heartbeat.
+ * Keeps a client node in touch with one server, the *followed* server. The node repeats a call that the server answers once a
+ * second, as long as the server's state is current. The cache runs its watches at the same server, so a watch without events is
+ * as recent as the last heartbeat.
+ *
+ * The heartbeat is in one of three states: no server is followed (`following` is null); a server is followed and its last answer
+ * is recent (`isFresh`); or a server is followed and its answer is late. The last reply is kept when the server is lost, so that
+ * the age of the cache stays known.
  */
 export class Heartbeat {
   readonly #parts: HeartbeatParts;
   #following: NodeId | null = null;
+  /** The last reply of any server. It is always set while a server is followed. */
   #last: HeartbeatReply | undefined;
+  /** The server's log id at the moment when the heartbeat last became fresh. */
   #firstLogId: LogId = 0;
-  /** Start of the last successful call: its answer may have been delayed for any time. */
+  /** When the last successful call was sent. The time of arrival proves nothing, because the answer may have been delayed. */
   #sentMs = Number.NEGATIVE_INFINITY;
 
   constructor(parts: HeartbeatParts) {
@@ -40,7 +47,7 @@ export class Heartbeat {
     void this.#run();
   }
 
-  /** For a change to another cluster. */
+  /** Forgets the followed server and its last reply. Called when the node changes to another cluster. */
   reset(): void {
     this.#lose("the cluster was replaced");
     this.#last = undefined;
@@ -56,12 +63,12 @@ export class Heartbeat {
     return this.#following === null ? null : this.#last!.leader;
   }
 
-  /** False for a node that the last heartbeat did not list. A removed server can still accept connections. */
+  /** False if the last heartbeat did not list the node as a member. A removed server can still accept connections. */
   isMember(id: NodeId): boolean {
     return this.#last?.memberIds?.includes(id) ?? true;
   }
 
-  /** Changes with the tokens and roles; undefined while no server is followed. */
+  /** The log id of the last change of tokens or roles. Undefined while no server is followed. */
   get rulesLogId(): LogId | undefined {
     return this.#following === null ? undefined : this.#last!.rulesLogId;
   }
@@ -70,12 +77,15 @@ export class Heartbeat {
     return this.#parts.requiresTokens || (this.#last?.hasTokens ?? false);
   }
 
-  /** What the followed server had applied at the last heartbeat. */
+  /** The log id that the followed server had applied at the last heartbeat. */
   get logId(): LogId {
     return this.#last?.logId ?? 0;
   }
 
-  /** A watch before this log id can lack changes from a time without a server, or can have lost its rights. */
+  /**
+   * The log id that a watch must reach to count as current. A watch that is further behind may lack changes from a time without a
+   * server, or its token may have lost its rights.
+   */
   get minLogId(): LogId {
     return Math.max(this.#firstLogId, this.#last?.rulesLogId ?? 0);
   }
@@ -85,12 +95,15 @@ export class Heartbeat {
     return this.#last === undefined ? Number.NEGATIVE_INFINITY : this.#sentMs + this.#last.confirmedMs;
   }
 
-  /** Milliseconds since then; null before the first heartbeat. */
+  /** Milliseconds since `confirmedMs`; null before the first heartbeat. */
   get ageMs(): number | null {
     return this.#last === undefined ? null : Math.max(0, Math.round(this.#parts.clock.nowMs() - this.confirmedMs));
   }
 
-  /** False after a pause of this process, too: drains may have stopped waiting for it. */
+  /**
+   * True if a server is followed and has answered recently. A pause of this process also makes it false, because drains may have
+   * stopped waiting for this node in the meantime.
+   */
   get isFresh(): boolean {
     return this.#following !== null && this.#parts.clock.nowMs() - this.#sentMs <= HEARTBEAT_SILENT_MS_MAX;
   }

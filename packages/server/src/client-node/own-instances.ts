@@ -16,8 +16,9 @@ interface OwnInstancesParts {
 }
 
 /**
- * Returns the body of a request for a server. In a registration, each instance on this machine gets the agent, unless it names an
- * agent or a member. If the cluster refuses the agent, the servers check them.
+ * Returns the request body to forward to a server. In a registration, each instance on this machine is assigned to this node's
+ * agent, unless the instance already names an agent or a member. If the cluster refuses the agent, the body stays unchanged, and
+ * the servers check the instances.
  * @throws DisterError `DISTER_ERR_INVALID`, and as {@link Agent.join} while no server answers.
  */
 export async function withOwnAgent(
@@ -55,7 +56,10 @@ export async function withOwnAgent(
   }
 }
 
-/** A copy of a machine has the token of the original, and would remove the original by leaving. */
+/**
+ * Throws if this machine is a clone of another machine. A clone has the token of the original, so leaving would remove the
+ * original.
+ */
 async function assertNoCopy(agent: OwnInstancesParts["agent"]): Promise<void> {
   try {
     await agent.join();

@@ -18,14 +18,14 @@ interface RelayParts {
   readonly forwarder: Pick<Forwarder, "exchange">;
   readonly reads: Pick<ClientReads, "answered">;
   readonly credentials: () => Promise<AgentCredentials>;
-  /** True if a token could be read on the way to a server. */
+  /** True if the connections to the servers are not encrypted, so that others could read a token on its way. */
   readonly isUnencrypted: boolean;
   readonly clock: Clock;
 }
 
 /**
- * Chooses the server for the calls of a client node's agent, and for the requests of its Consul API. All go to the same server until
- * it fails, because a server orders the changes of a node only among those that it receives.
+ * Chooses the server for the calls of a client node's agent, and for the requests of its Consul API. All of them go to the same
+ * server until it fails, because a server can keep a node's changes in order only if it receives all of them.
  */
 export class Relay implements AgentLink {
   readonly #parts: RelayParts;
@@ -45,7 +45,10 @@ export class Relay implements AgentLink {
     });
   }
 
-  /** See `AdapterRelay.send`. Tries each server that has a leader, and then lets one wait for a leader. */
+  /**
+   * Sends a Consul request; see `AdapterRelay.send`. It first asks each server to answer only if it knows a leader. If none does,
+   * it lets one server wait for a leader.
+   */
   async send(request: RelayedRequest): Promise<AdapterReply> {
     const { servers, clock } = this.#parts;
     const startMs = clock.nowMs();
@@ -62,7 +65,8 @@ export class Relay implements AgentLink {
         if (server === undefined) throw servers.unavailable();
         tried.add(server);
         const reply = await this.#attempt(server, { ...request, url }, needsLeader).finally(() => {
-          // A blocking query that a server has held starts again, because it can outlast several failures.
+          // If a server held a blocking query for a long time, reset the attempts and the deadline. Such a query can outlast
+          // several failures.
           if (request.waitMs === 0 || clock.nowMs() - sentMs < servers.holdMs) return;
           tried = new Set([server]);
           endMs = clock.nowMs() + servers.holdMs;
@@ -94,7 +98,7 @@ export class Relay implements AgentLink {
     return ranked;
   }
 
-  /** Without TLS, an agent keeps its token, and is refused in a cluster that needs one. */
+  /** Removes the agent's token if the connection has no TLS. A cluster that needs a token then refuses the agent. */
   #sendable<T>(credentials: T): T {
     return this.#parts.isUnencrypted ? { ...credentials, secret: undefined } : credentials;
   }

@@ -19,7 +19,12 @@ import type { Peers } from "../peers/peers.ts";
 /** Time for which a failed server is ranked last, in milliseconds. */
 const AVOID_MS = 2_000;
 
-/** The connected servers of the followed cluster, and calls to them. */
+/**
+ * Tracks the servers to which a client node is connected, ranks them, and calls them.
+ *
+ * The node follows one cluster at a time. `#cluster` is empty until exactly one cluster is found, and changes later only if
+ * {@link refresh} finds that the cluster was replaced. Servers of other clusters are never used.
+ */
 export class Servers {
   readonly #directory: Pick<PeerDirectory, "formed">;
   readonly #discovery: Pick<Discovery, "aliasesOf">;
@@ -28,13 +33,14 @@ export class Servers {
   readonly #logger: Logger;
   readonly #holdMs: number;
   readonly #replaced: () => void;
+  /** For each server that has failed, the time until which it is ranked last. */
   readonly #avoidUntilMs = new Map<NodeId, number>();
-  /** Last addresses of each server of the cluster and the configured names for them, least recently seen first. */
+  /** For each server of the cluster, its last addresses and their configured names. The server seen least recently comes first. */
   readonly #aliases = new Map<NodeId, readonly string[]>();
   #cluster: ClusterId = "";
   #stopped = false;
 
-  /** @param options.replaced - called after a change to another cluster; all data of the former one is invalid. */
+  /** @param options.replaced - called after a change to another cluster. All data from the former cluster is then invalid. */
   constructor(
     parts: {
       directory: Pick<PeerDirectory, "formed">;
@@ -81,8 +87,9 @@ export class Servers {
   }
 
   /**
-   * Changes to a cluster that has replaced the followed one, for example after a restore: no server of the followed
-   * cluster is connected, and a server of the other cluster uses one of its addresses. Call this periodically.
+   * Switches to another cluster if it has replaced the followed cluster, for example after a restore. This is assumed when no
+   * server of the followed cluster is connected, and a server of the other cluster uses one of their addresses. Call this
+   * periodically.
    */
   refresh(): void {
     this.#settle();
@@ -133,7 +140,7 @@ export class Servers {
   }
 
   /**
-   * Ranks a server last if the error is specific to it or temporary.
+   * Ranks a server last for a while if the error is temporary or specific to that server.
    * @returns true if a retry can succeed.
    */
   recordFailure(id: NodeId, error: unknown): boolean {
@@ -169,7 +176,7 @@ export class Servers {
     if (this.#aliases.size > LIMITS.membersMax) this.#aliases.delete(this.#aliases.keys().next().value!);
   }
 
-  /** Selects the first cluster that is found without others; a client node never mixes two. */
+  /** If no cluster is followed yet and exactly one is found, follows that cluster. A client node never mixes two clusters. */
   #settle(): void {
     if (this.#cluster !== "") return;
     const clusters = [...this.#clusters];
@@ -179,7 +186,7 @@ export class Servers {
   }
 }
 
-/** A stopping server has certainly not executed the call, so another one can. */
+/** Turns the error of a stopping server into `DISTER_ERR_NO_SERVER`. The call was certainly not executed, so it can be retried. */
 function rethrowAsUnavailable(error: unknown): never {
   if (!isDisterError(error, "DISTER_ERR_STOPPED")) throw error;
   throw new DisterError("DISTER_ERR_NO_SERVER", { reason: "the server is stopping" }, { cause: error });

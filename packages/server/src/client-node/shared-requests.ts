@@ -1,12 +1,12 @@
 import { CALLER_GONE } from "../dispatch/request.ts";
 
-/** A request to a server for several callers. It ends when the last of them has left. */
+/** One request to a server whose reply several callers share. The request is aborted when the last caller has left. */
 export class SharedRequest<T> {
   readonly #callers = new Set<PromiseWithResolvers<T>>();
   readonly #abandoned = new AbortController();
   #isOpen = true;
 
-  /** @param onEnd - called once, before the callers continue. */
+  /** @param onEnd - called once when the request ends or is aborted, before the callers get the result. */
   constructor(send: (signal: AbortSignal) => Promise<T>, onEnd: () => void) {
     const end = (): void => {
       if (this.#isOpen) onEnd();
@@ -21,7 +21,10 @@ export class SharedRequest<T> {
     this.#abandoned.signal.addEventListener("abort", end);
   }
 
-  /** @throws DisterError `DISTER_ERR_CANCELED` after the signal, or the error of the request. */
+  /**
+   * Adds a caller, and returns the shared reply.
+   * @throws DisterError `DISTER_ERR_CANCELED` after the signal, or the error of the request.
+   */
   join(signal: AbortSignal): Promise<T> {
     const caller = Promise.withResolvers<T>();
     const leave = (): void => {
@@ -36,11 +39,14 @@ export class SharedRequest<T> {
   }
 }
 
-/** Equal reads, of which a server gets one at a time: it would send a copy of a large reply for each. */
+/**
+ * Merges equal reads, so that only one of them is open at a server at a time. Otherwise, the server would send a large reply once
+ * for each reader.
+ */
 export class SharedReads<T> {
   readonly #open = new Map<string, SharedRequest<T>>();
 
-  /** Returns the reply to a request that starts after this call, so it includes every acknowledged write. */
+  /** Returns the reply to a request that starts after this call, so the reply includes every acknowledged write. */
   async read(name: string, signal: AbortSignal, send: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const earlier = this.#open.get(name);
     if (earlier !== undefined) await earlier.join(signal);

@@ -8,9 +8,9 @@ const WATCH_BYTES = 8 * 1024;
 const SWEEP_MS = 60_000;
 
 interface WatchCacheOptions {
-  /** 0: only kept watches. */
+  /** Memory limit of the cache, in bytes. With 0, only the permanent watches of `keep` are opened. */
   readonly bytesMax: number;
-  /** The name of this node in lists of followers, and an id that is unique for each start of any node. */
+  /** The name under which servers list this node as a subscriber. `id` is unique across all nodes and restarts. */
   readonly name: string;
   readonly id: string;
 }
@@ -20,13 +20,14 @@ interface Entry<T extends Copy = Copy> {
   readonly watch: CachedWatch<T>;
   usedMs: number;
   bytes: number;
-  /** Present if it is never removed. Receives its failures. */
+  /** Set for a permanent watch, which is never evicted. It is called with the failures of the watch. */
   readonly keeper: ((error: unknown) => void) | undefined;
 }
 
 /**
- * The watches of a client node's cache, one for each token and target. Beyond its limits, the token with the most loses its least
- * recently used one.
+ * The cache of a client node: one watch for each token and target. When a limit is exceeded, the token that uses the most loses
+ * its least recently used watch. Idle watches are closed, too. The permanent watches of {@link keep} are never evicted, and their
+ * memory does not count toward the limit.
  */
 export class WatchCache {
   readonly bytesMax: number;
@@ -57,19 +58,22 @@ export class WatchCache {
     return this.#keys.size;
   }
 
-  /** The services that any token has read. */
+  /** The number of distinct services in the cache, across all tokens. */
   get serviceCount(): number {
     return new Set([...this.#services.values()].flatMap(({ watch }) => [...watch.copy.names])).size;
   }
 
-  /** Returns the watch of a key. Without a server, none is opened. */
+  /** Returns the watch of a key, and opens it if needed. Returns undefined if there is no such watch and none can be opened now. */
   key(secret: string | undefined, name: string): CachedWatch<KeyCopy> | undefined {
     const target = { type: "key", name } as const;
     const known = this.#use(this.#keys, secret, target);
     return known ?? (this.#canOpen ? this.#open(this.#keys, { secret, target, copy: new KeyCopy() }) : undefined);
   }
 
-  /** As {@link key}, for one service or for all. Without a server, the watch of all also answers for one. */
+  /**
+   * As {@link key}, for one service or for all services. If no watch can be opened, an existing watch of all services is returned
+   * in place of the watch of one service.
+   */
   services(secret: string | undefined, name?: string): CachedWatch<ServicesCopy> | undefined {
     const target: WatchTarget = name === undefined ? ALL : { type: "service", name };
     const known = this.#use(this.#services, secret, target);
@@ -77,14 +81,14 @@ export class WatchCache {
     return this.#open(this.#services, { secret, target, copy: this.#servicesCopy() });
   }
 
-  /** Opens a watch of all services that stays, whatever the limits. */
+  /** Opens a permanent watch of all services, which is never evicted. `keeper` receives its failures. */
   keep(secret: string | undefined, keeper: (error: unknown) => void): CachedWatch<ServicesCopy> {
     const known = this.#services.get(entryName(secret, ALL));
     if (known !== undefined) void this.#remove(known);
     return this.#open(this.#services, { secret, target: ALL, copy: this.#servicesCopy(), keeper });
   }
 
-  /** Reports the changes of all watches, so the same change can come several times. */
+  /** Adds a listener for service changes. It is called for every watch, so it can receive the same change several times. */
   onServiceChanged(listener: ServiceListener): void {
     this.#listeners.push(listener);
   }
@@ -94,7 +98,7 @@ export class WatchCache {
     for (const { watch } of this.#entries()) watch.connect();
   }
 
-  /** Has a server verify the rights of every watch now, because it may be unreachable at the next read. */
+  /** Makes a server check the rights of every watch now, because no server may be reachable at the next read. */
   verify(): void {
     for (const { watch } of this.#entries()) {
       if (watch.denial === undefined) void watch.reach(0, SWEEP_MS);
@@ -172,7 +176,10 @@ export class WatchCache {
     return copy;
   }
 
-  /** Only a watch that a server has accepted displaces others. */
+  /**
+   * Updates the size of an entry, and evicts watches until the limits hold. This runs only when a watch receives data, so a watch
+   * that the server refuses evicts nothing.
+   */
   #resize(entry: Entry): void {
     if (entry.keeper !== undefined) return;
     const bytes = WATCH_BYTES + entry.watch.copy.bytes;
@@ -191,7 +198,10 @@ export class WatchCache {
     void this.#remove(largest.reduce((oldest, entry) => (entry.usedMs < oldest.usedMs ? entry : oldest)));
   }
 
-  /** Without a server, a watch costs nothing, and cannot be opened again. */
+  /**
+   * Closes idle watches. They are kept longer while no server is available, because they then cost nothing and cannot be
+   * reopened.
+   */
   #removeIdle(): void {
     const { heartbeat, clock } = this.#parts;
     const idleMs = heartbeat.following === null ? LIMITS.cacheStaleMsMax : LIMITS.cacheIdleMs;

@@ -2,7 +2,7 @@ import type { CoreStatus, RaftNode } from "@dister/raft";
 import { type CommandOutcome, DisterError, type Freshness, type NodeId, REMOVED_REASON } from "@dister/types";
 import type { MembershipManager } from "./membership/membership-manager.ts";
 
-/** What every node has once it belongs to a cluster. */
+/** The components that a member has once it belongs to a cluster. */
 interface ClusterServices {
   readonly raft: RaftNode<CommandOutcome>;
   readonly membership: MembershipManager;
@@ -10,7 +10,8 @@ interface ClusterServices {
 }
 
 /**
- * A node on its way through a cluster: not a member yet, a member, or removed.
+ * Tracks where a server or monitor stands. It is in one of three states: not a member yet (there are no services), a member, or
+ * removed (the services exist, but must not answer requests).
  * @typeParam More - the other services of a member that the user of this object needs.
  */
 export class MemberState<More extends object = object> {
@@ -36,22 +37,22 @@ export class MemberState<More extends object = object> {
     throw new DisterError("DISTER_ERR_NOT_FORMED", { reason });
   }
 
-  /** The services, also of a removed member; null before the node belongs to a cluster. */
+  /** The services, even if the member was removed. Null before the node belongs to a cluster. */
   get current(): (ClusterServices & More) | null {
     return this.#services;
   }
 
-  /** The state of a removed node is outdated for good: nothing is answered from it. */
+  /** True if the node was removed from the cluster. Its state is then outdated for good, and no request is answered from it. */
   get isRemoved(): boolean {
     return this.#services?.membership.isRemoved ?? false;
   }
 
-  /** Raft's view, null before the node belongs to a cluster. */
+  /** The status of Raft, or null before the node belongs to a cluster. */
   get status(): CoreStatus | null {
     return this.#services?.raft.status() ?? null;
   }
 
-  /** How current the state is, also before the node belongs to a cluster. */
+  /** How current the state of this node is. Before the node belongs to a cluster, the state counts as infinitely old. */
   get freshness(): Freshness {
     return this.#services?.raft.freshness() ?? { ageMs: Number.POSITIVE_INFINITY, isStale: true, isBehind: true };
   }

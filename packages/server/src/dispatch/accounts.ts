@@ -1,17 +1,17 @@
 import { getHeapStatistics } from "node:v8";
 import { type AccountUse, type Clock, DisterError, LIMITS, type NodeResource } from "@dister/types";
 
-/** What the totals of a node follow. */
+/** The limits of the process from which a node derives the total of each resource. */
 export interface Capacity {
   /** Default: the heap limit of the process. */
   readonly heapBytes?: number | undefined;
   /** File descriptor limit of the process, if known. */
   readonly openFilesMax?: number | undefined;
-  /** A lower total for waits. */
+  /** Overrides the upper limit for the memory of waiting calls, in bytes. */
   readonly waitBytesMax?: number;
 }
 
-/** The name of a token, or in a cluster without tokens a connection. */
+/** Identifies an account: the name of a token or, in a cluster without tokens, an object that stands for one connection. */
 export type AccountKey = string | { readonly name: string };
 
 /** The one account of all callers that have not shown a valid token. No token can have this name. */
@@ -20,10 +20,10 @@ const ALL_CALLERS = "(all)";
 
 /** Memory of a connection with its headers and buffers. */
 const CONNECTION_BYTES = 64 * 1024;
-/** Callers in a report, for each resource. */
+/** The maximum number of callers that a report lists for each resource. */
 const REPORTED_MAX = 10;
 
-/** The total of each resource. Half of the file descriptors remain for peers, checks, and the disk. */
+/** Computes the total of each resource. Half of the file descriptors are left for peers, checks, and the disk. */
 function totalsOf(capacity: Capacity): Record<NodeResource, number> {
   const { heapBytes = getHeapStatistics().heap_size_limit, openFilesMax = Number.POSITIVE_INFINITY } = capacity;
   const sockets = Math.min(LIMITS.connectionsMax, heapBytes / CONNECTION_BYTES, openFilesMax / 2);
@@ -39,10 +39,10 @@ function totalsOf(capacity: Capacity): Record<NodeResource, number> {
 }
 
 /**
- * What each caller holds of a node, on all transports.
+ * Tracks how much of a node's connections and memory each caller uses, on all transports.
  *
- * A caller can have half of the total of a resource. When the total is used up, the caller with the most loses its oldest
- * holding to one that has less. So any number of greedy callers leave a modest one what it needs.
+ * One caller can use half of the total of a resource. When the total is used up, the caller that uses the most loses its oldest
+ * holding to a caller that uses less. A modest caller therefore gets what it needs, however many greedy callers there are.
  */
 export class Accounts {
   readonly clock: Pick<Clock, "nowMs">;
@@ -55,19 +55,22 @@ export class Accounts {
     this.budgets = Object.fromEntries(budgets);
   }
 
-  /** For each resource, its total and its largest callers. */
+  /** Returns the total use of each resource, and the callers that use the most of it. */
   report(): AccountUse[] {
     return Object.values(this.budgets).flatMap((budget) => budget.report());
   }
 }
 
-/** An amount of a resource in an account. It starts empty. */
+/**
+ * An amount of one resource that is reserved in one caller's account, for example for a connection or a call. A holding is either
+ * empty (`resource` is undefined), as it is at first, or counted in exactly one account.
+ */
 export class Holding {
-  /** Ends what this stands for, after another holding has displaced it. */
+  /** Ends the connection or call that this holding stands for. Called when the holding is displaced or finds no room. */
   readonly end: () => void;
   caller: AccountKey = UNKNOWN_CALLER;
   amount = 0;
-  /** From this time, it gives way to any other holding that finds no room. */
+  /** From this time on, the holding counts as stalled, and can be displaced even by a caller that uses more. */
   yieldsAtMs = Number.POSITIVE_INFINITY;
   readonly #accounts: Accounts;
   #budget: Budget | undefined;
@@ -82,9 +85,9 @@ export class Holding {
   }
 
   /**
-   * Replaces what this holds, and makes it the newest holding of the caller.
-   * @param yieldsInMs - time after which it counts as stalled, unless it is set again; default: never.
-   * @throws DisterError `DISTER_ERR_ACCOUNT`; it then holds what it held before.
+   * Replaces the reserved amount, and makes this holding the newest of the caller.
+   * @param yieldsInMs - time after which the holding counts as stalled, unless it is set again; default: never.
+   * @throws DisterError `DISTER_ERR_ACCOUNT` if there is no room. The previous reservation then stays in place.
    */
   set(resource: NodeResource, caller: AccountKey, amount: number, yieldsInMs?: number): void {
     const { budgets, clock } = this.#accounts;
@@ -102,7 +105,7 @@ export class Holding {
     this.#enter(budgets[resource]);
   }
 
-  /** As {@link set}, for what exists already: it ends if there is no room. An amount of 0 releases it. */
+  /** As {@link set}, but calls `end` instead of throwing if there is no room. An amount of 0 releases the holding. */
   setOrEnd(resource: NodeResource, caller: AccountKey, amount: number, yieldsInMs?: number): void {
     try {
       if (amount > 0) this.set(resource, caller, amount, yieldsInMs);
@@ -113,7 +116,7 @@ export class Holding {
     }
   }
 
-  /** Records progress, so that it does not count as stalled for this long. */
+  /** Records progress, so that the holding does not count as stalled for the next `yieldsInMs`. */
   refresh(yieldsInMs: number): void {
     const budget = this.#budget;
     this.release();
@@ -134,16 +137,19 @@ export class Holding {
 
 interface Account {
   used: number;
-  /** Oldest first. */
+  /** The holdings of the caller, oldest first. */
   readonly holdings: Set<Holding>;
 }
 
-/** The accounts of one resource. Only callers that hold something have one. */
+/**
+ * The accounts of all callers for one resource. An account exists only while its caller has a holding, and `used` is the sum of
+ * all accounts.
+ */
 class Budget {
   readonly resource: NodeResource;
   readonly total: number;
   used = 0;
-  /** Counted since the start of the node. */
+  /** How many holdings were refused or displaced since the start of the node. */
   readonly counts = { refused: 0, displaced: 0 };
   readonly #clock: Pick<Clock, "nowMs">;
   readonly #accounts = new Map<AccountKey, Account>();
@@ -158,18 +164,24 @@ class Budget {
     return this.#accounts.get(caller)?.used ?? 0;
   }
 
-  /** A caller with less can take more. Every connection starts as that of an unknown caller, so these have no part. */
+  /**
+   * Returns the limit of one caller. A caller below its limit can reserve more, even if that takes it over the limit. New
+   * connections have no limit per caller, because every connection starts in the account of unknown callers.
+   */
   allowedTo(caller: AccountKey): number {
     if (this.resource === "connections") return this.total;
     return Math.ceil(this.total / (caller === UNKNOWN_CALLER ? 16 : 2));
   }
 
-  /** @throws DisterError `DISTER_ERR_ACCOUNT`. */
+  /**
+   * Displaces other holdings until `amount` fits.
+   * @throws DisterError `DISTER_ERR_ACCOUNT` if no holding can be displaced.
+   */
   makeRoom(caller: AccountKey, amount: number): void {
     for (;;) {
       const used = this.usedBy(caller);
       const isAtLimit = used >= this.allowedTo(caller);
-      // Whatever its size, one request fits into a node that has no other.
+      // If nothing else uses the resource, a request of any size is accepted.
       if (!isAtLimit && (this.used + amount <= this.total || this.used === 0)) return;
       const largest = isAtLimit ? this.#accounts.get(caller)! : this.#largest();
       const [oldest] = largest.holdings;
@@ -201,7 +213,10 @@ class Budget {
     if (account.holdings.size === 0) this.#accounts.delete(holding.caller);
   }
 
-  /** Omits connections with less than a hundredth of their limit, because their names are new every time. */
+  /**
+   * Returns the total and the largest accounts. The account of a connection is left out if it uses at most 1% of its limit,
+   * because each connection has a new name.
+   */
   report(): AccountUse[] {
     const { resource } = this;
     const callers = [...this.#accounts]
@@ -212,7 +227,7 @@ class Budget {
     return [{ caller: ALL_CALLERS, resource, used: this.used, allowed: this.total }, ...callers];
   }
 
-  /** Of equal accounts, the one that has been open for the longest time. */
+  /** Returns the account that uses the most. In a tie, the oldest account wins. */
   #largest(): Account {
     let largest: Account | undefined;
     for (const account of this.#accounts.values()) if (account.used > (largest?.used ?? 0)) largest = account;

@@ -20,13 +20,13 @@ export interface Authorizer {
   /** True if this node has tokens, or requires them. */
   readonly isOn: boolean;
   /**
-   * Decides by the local state.
-   * @throws DisterError `DISTER_ERR_TOKEN`, `DISTER_ERR_BEHIND`; `DISTER_ERR_DENIED` with the missing need as its cause.
+   * Checks the caller's rights against the local state, and returns the caller's policy.
+   * @throws DisterError `DISTER_ERR_TOKEN`, `DISTER_ERR_BEHIND`; `DISTER_ERR_DENIED` with the missing permission as its cause.
    */
   authorize(secret: string | undefined, needs: readonly Permission[]): Policy;
-  /** The account of a caller that {@link authorize} has accepted. @throws DisterError as that method. */
+  /** Returns the account name of a caller that {@link authorize} has accepted. @throws DisterError as that method. */
   accountOf(secret: string | undefined): AccountName | Promise<AccountName>;
-  /** Resolves when the local state has every acknowledged change of tokens and roles. */
+  /** Resolves when the local state includes every acknowledged change of tokens and roles. */
   refresh(): Promise<void>;
 }
 
@@ -40,10 +40,10 @@ interface ClientAuthorizerParts {
 
 const NODE_LIMIT = ". A node has that right only for its own instances of the services in dister invite --service";
 
-/** Names of tokens that a client node retains: more than a cluster can have. */
+/** How many token names a client node caches. This is more than the number of tokens that a cluster can have. */
 const NAMES_MAX = 10_000;
 
-/** A client node has neither tokens nor rights: the server that gets its requests decides. */
+/** Returns the authorizer of a client node. It checks no rights, because the server that receives the forwarded request does so. */
 export function clientAuthorizer({ isUnencrypted, hasTokens, nameOf }: ClientAuthorizerParts): Authorizer {
   const everything = new Policy(undefined, NO_ACCESS_CONTROL);
   const names = new Map<string, string>();
@@ -71,17 +71,18 @@ interface MemberAuthorizerParts {
   readonly state: LeaseOwners & Pick<StateReader, "access">;
   readonly clock: Pick<Clock, "wallMs">;
   readonly readBarrier: () => Promise<void>;
-  /** True if the log of this node may have newer rules than its state, for more than a moment. */
+  /** True if the log may contain changes of tokens or roles that have stayed unapplied for more than a moment. */
   readonly hasOldRules: () => boolean;
-  /** Refuses every caller while the state has no tokens. */
+  /** If true, every caller is refused while the state contains no tokens. */
   readonly requiresTokens?: boolean | undefined;
 }
 
 /** The authorizer of a member. */
 export class MemberAuthorizer implements Authorizer {
   readonly #parts: MemberAuthorizerParts;
-  /** Only valid secrets, so that their number is bounded. */
+  /** The cached policy for each secret. Only valid secrets are cached, so the size is bounded. */
   readonly #policies = new Map<string | undefined, Policy>();
+  /** The tokens and roles from which the cached policies were built. */
   #access: Access | undefined;
 
   constructor(parts: MemberAuthorizerParts) {

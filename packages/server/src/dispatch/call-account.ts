@@ -3,32 +3,35 @@ import type { AccountName, Effect } from "@dister/types";
 import type { BodyLimits } from "@dister/types/api";
 import { type AccountKey, type Accounts, Holding, UNKNOWN_CALLER } from "./accounts.ts";
 
-/** Memory of a call without its head and body: objects, promises, timers. */
+/** Estimated memory of a call apart from its headers and body: its objects, promises, and timers. */
 export const CALL_BYTES = 6 * 1024;
-/** A body exists as bytes, as text, as parsed values, and as a command. */
+/** A body is counted this many times, because it exists as bytes, as text, as parsed values, and as a command. */
 const BODY_COPIES = 4;
-/** Memory of a parsed value, which can be as short as two bytes. */
+/** Estimated memory of one parsed JSON value. In the body, a value can take as little as two bytes. */
 const VALUE_BYTES = 64;
 /** Memory of the buffers for a reply that is generated while it is sent. */
 export const GENERATED_BYTES = 256 * 1024;
-/** A shorter reply is part of the memory of its connection. Every error is. */
+/** Replies below this size, which includes all errors, are not accounted. They count as part of their connection's memory. */
 export const SMALL_REPLY_BYTES = 32 * 1024;
-/** A reply without progress for this time gives way to a new one. */
+/** A reply that makes no progress for this many milliseconds counts as stalled, and a new reply can displace it. */
 export const STALLED_MS = 1_000;
 
 /** The connection of a call. */
 export interface Connection {
-  /** Its account in a cluster without tokens. */
+  /** The account of the connection in a cluster without tokens. */
   readonly key: AccountKey;
-  /** Its place among the connections of the node; absent for that of a client node. */
+  /** The holding that counts this connection against the node's limit. Absent for the connection of a client node. */
   readonly place?: Holding;
   /** Ends the calls of the connection without a reply. */
   readonly close: () => void;
 }
 
 /**
- * What one call holds in the account of its caller, on any transport. `open`, `setBody`, `wait`, and `sending` throw
- * `DISTER_ERR_ACCOUNT` if there is no room. A call that is displaced loses its connection.
+ * Records the resources of one call in the account of its caller, on any transport.
+ *
+ * A call counts as working (`callBytes`, or `renewalBytes` for a renewal) until {@link wait} makes it count as waiting
+ * (`waitBytes`). A large reply is counted separately, from {@link sending} until {@link sent}. `open`, `setBody`, `wait`, and
+ * `sending` throw `DISTER_ERR_ACCOUNT` if there is no room. If the call is displaced, its connection is closed.
  */
 export class CallAccount {
   readonly #accounts: Accounts;
@@ -55,9 +58,9 @@ export class CallAccount {
   }
 
   /**
-   * Enters the call and its connection into an account. Renewals have room of their own, so that a caller at its limits keeps
-   * its leases.
-   * @param name - while it is a promise, the call is that of an unknown caller.
+   * Enters the call and its connection into the caller's account. Renewals have a separate budget, so that a caller at its limits
+   * still keeps its leases.
+   * @param name - the name of the account. Until a promise resolves, the call counts as that of an unknown caller.
    */
   open(name: AccountName | Promise<AccountName>, effect: Effect): Promise<void> | undefined {
     if (name instanceof Promise) return this.#openLater(name, effect);
@@ -76,18 +79,18 @@ export class CallAccount {
     this.#update();
   }
 
-  /** Counts the call as one that waits or streams, so that it leaves room for working ones. */
+  /** Marks the call as waiting or streaming. It moves to a separate budget, and leaves room for calls that do work. */
   wait(): void {
     const { place } = this.#connection;
-    // It remains a lasting connection until it closes, so that the next blocking query finds it open.
+    // The connection counts as long-lived until it closes, so that it is still open for the next blocking query.
     if (place?.resource !== undefined) place.set("lastingConnections", this.#caller, 1);
     this.#resource = "waitBytes";
     this.#update();
   }
 
   /**
-   * Adds to the memory of a large reply or event, until {@link sent}. A write has taken effect and cannot be refused, so without
-   * room its connection is closed instead.
+   * Reserves more memory for a large reply or event, until {@link sent}. If there is no room, a read is refused. A write has
+   * already taken effect and cannot be refused, so its connection is closed instead.
    */
   sending(bytes: number): void {
     this.#reply ??= new Holding(this.#accounts, this.#connection.close);
@@ -96,7 +99,7 @@ export class CallAccount {
     else this.#reply.setOrEnd("replyBytes", this.#caller, this.#replyBytes, STALLED_MS);
   }
 
-  /** True until a large reply has been sent. */
+  /** True while memory is reserved for a large reply that has not been sent completely. */
   get isSending(): boolean {
     return this.#replyBytes > 0;
   }
@@ -106,7 +109,7 @@ export class CallAccount {
     this.#reply?.refresh(STALLED_MS);
   }
 
-  /** Room for the changes of a watch whose caller reads slowly. */
+  /** Returns the memory budget for the queued changes of a watch whose caller reads slowly. */
   queueRoom(): QueueRoom {
     const queue = new Holding(this.#accounts, this.#connection.close);
     const budget = this.#accounts.budgets.queueBytes;
@@ -141,7 +144,7 @@ export class CallAccount {
   }
 
   async #openLater(name: Promise<AccountName>, effect: Effect): Promise<void> {
-    // After a refusal, it is not awaited.
+    // Avoids an unhandled rejection: if the next line throws, nobody awaits `name`.
     name.catch(() => undefined);
     this.#update();
     await this.open(await name, effect);

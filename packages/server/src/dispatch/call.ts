@@ -15,44 +15,44 @@ import type { Lazy } from "./json-chunks.ts";
 import type { ApiRequest } from "./request.ts";
 import { type AccessControl, RequestAuth } from "./request-auth.ts";
 
-/** Writes of a member. */
+/** How a member writes commands to the cluster. */
 export interface Writes {
   /** As {@link Gateway.write}: every error except `DISTER_ERR_UNKNOWN_OUTCOME` guarantees that nothing was written. */
   write(command: Command, from?: WriteSource): Promise<CommandOutcome>;
 }
 
-/** The caller of a write that is not one of the node itself. */
+/** The caller on whose behalf a command is written. Writes that the node makes for itself have none. */
 export interface WriteSource {
-  /** It replaces loopback addresses in checks. */
+  /** The address of the caller. It determines which machine a loopback address in a check refers to. */
   readonly address: string;
   readonly requestId?: string | undefined;
   readonly auth?: RequestAuth | undefined;
 }
 
-/** Returns the data of the reply. Lists and objects in it can be generated while they are sent. */
+/** Handles one operation, and returns the data of the reply. Lists and objects in the data can be generated while they are sent. */
 export type Handler<Name extends OperationName> = (
   input: OperationInput<Name>,
   call: Call,
 ) => Lazy<OperationReply<Name>> | Promise<Lazy<OperationReply<Name>>> | AsyncIterable<Lazy<OperationReply<Name>>>;
 
-/** The handlers of all operations, or of those whose names start with one of some words. */
+/** The handlers of all operations. With `Subject`, only those whose names start with that word, such as `kv` for `kv.get`. */
 export type Handlers<Subject extends string = string> = {
   readonly [Name in Extract<OperationName, `${Subject}.${string}`>]: Handler<Name>;
 };
 
-/** A request of a known caller, as its handler uses it. */
+/** What a handler gets for one request: the caller and its rights, a way to write, and fields to fill in for the reply. */
 export class Call {
   readonly request: ApiRequest;
   readonly auth: RequestAuth;
-  /** For the reply, also for one with an error: log id of the state that was read, or of the write. */
+  /** The log id of the state that was read, or of the write. It is sent with the reply, even with an error. */
   logId: LogId | undefined;
-  /** For a successful reply. */
+  /** Additional fields of a successful reply, such as `stale`. */
   metadata: ReplyMetadata | undefined;
-  /** `data` of a reply with an error. */
+  /** The value that is sent as `data` if the reply is an error. */
   errorData: unknown;
-  /** Milliseconds for which the request can wait on purpose. */
+  /** How long the request has asked to wait, for example for a change or a lock, in milliseconds. */
   waitMs = 0;
-  /** The validated id of a command. */
+  /** The validated request id. It is set only for commands. */
   requestId: string | undefined;
   readonly #parts: { readonly scheduler: Scheduler; readonly writes?: Writes };
 
@@ -67,7 +67,7 @@ export class Call {
     return this.request.signal;
   }
 
-  /** Writes if the caller still has its rights. @throws DisterError as {@link Writes.write}. */
+  /** Writes a command if the caller still has the required rights. @throws DisterError as {@link Writes.write}. */
   async write(command: Command): Promise<CommandOutcome> {
     const { writes } = this.#parts;
     invariant(writes !== undefined, "a client node forwards its writes");
@@ -77,7 +77,7 @@ export class Call {
     return outcome;
   }
 
-  /** As {@link write}, with the usual reply. */
+  /** As {@link write}, but returns the usual reply of a write: its log id and the number of changes. */
   async writeAndReply(command: Command): Promise<{ logid: LogId; changed: number }> {
     const { logId: logid, changed } = await this.write(command);
     return { logid, changed };
@@ -96,7 +96,10 @@ export class Call {
     return value;
   }
 
-  /** True if a read that can be large must wait for {@link turn}: thousands of them can become ready together. */
+  /**
+   * True if the node is busy or the caller is not taking replies. A potentially large read must then wait for {@link turn},
+   * because thousands of reads can become ready together.
+   */
   get isBusy(): boolean {
     return this.#parts.scheduler.isBusy || this.request.isFull === true;
   }

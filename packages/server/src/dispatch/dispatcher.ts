@@ -30,7 +30,9 @@ interface SharedParts {
   readonly logger: Logger;
 }
 
-/** A member handles every operation. A client node forwards those without a handler, and does not parse their bodies. */
+/**
+ * A member has a handler for every operation. A client node forwards the operations that have none, without parsing their bodies.
+ */
 export type DispatcherParts = SharedParts &
   (
     | { readonly handlers: Handlers; readonly writes: Writes; readonly forward?: undefined }
@@ -39,9 +41,12 @@ export type DispatcherParts = SharedParts &
 
 /** Larger bodies are parsed, validated, and handled in separate slices. */
 const SMALL_BODY_BYTES = 64 * 1024;
-/** Renewals of leases in this time share their read barriers and their writes to the leader: each alone costs two rounds. */
+/**
+ * Lease renewals within this many milliseconds are batched, and share one read barrier and one call to the leader. A renewal on
+ * its own costs two round trips.
+ */
 const RENEWALS_MS = 100;
-/** Memory of a large reply without its value. */
+/** Estimated fixed memory of a large reply, in addition to its data. */
 const REPLY_BYTES = 16 * 1024;
 
 /**
@@ -95,15 +100,16 @@ export class Dispatcher {
   }
 
   /**
-   * Verifies only the caller, for a transport that must parse a message to find its operation.
-   * @throws DisterError as {@link RequestAuth.identify}; no promise is returned in the usual case.
+   * Verifies the caller before the operation is known, and returns the name of its account. This is for transports that must
+   * parse a message to find its operation. The result is usually not a promise.
+   * @throws DisterError as {@link RequestAuth.identify}.
    */
   identify(caller: Caller): AccountName | Promise<AccountName> {
     return new RequestAuth(this.#parts.control, caller, "").identify();
   }
 
   /**
-   * Returns the reply to a request that a transport has rejected, and records it.
+   * Returns the reply to a request that a transport has rejected, and records the rejection in the audit trail and the metrics.
    * @param route - method and route, from a fixed set.
    */
   refuse(caller: Caller, route: string, error: unknown): Reply {
@@ -125,7 +131,7 @@ export class Dispatcher {
     const { effect } = ROUTES[request.operation];
     if (this.#isStopped) throw new DisterError("DISTER_ERR_STOPPED", { what: "the node" });
 
-    // Each `await` costs a tenth of a small read, so the usual case has none.
+    // The usual path avoids `await`, because each one adds a tenth to the cost of a small read.
     const identifying = operation.needs === "public" ? undefined : request.account.open(auth.identify(), effect);
     if (identifying !== undefined) await identifying;
 
@@ -148,7 +154,7 @@ export class Dispatcher {
 
     if (operation.needs !== "public") {
       const needs = operation.needs(input);
-      // No state machine verifies these calls, so they need the current rules.
+      // These calls are not commands, so the state machine does not check their rights again. They need the current rules now.
       const needsBarrier =
         (effect === "renewal" || effect === "once") && (!operation.worksAlone || control.authorizer.isOn);
       if (request.operation === "lease.renew") await this.#renewals.join();
@@ -163,7 +169,7 @@ export class Dispatcher {
     return await handler(input, call);
   }
 
-  /** The first value decides about the status of the reply: an error before it is thrown. */
+  /** Sends the values of a stream. An error before the first value is thrown, so that it sets the status of the reply. */
   async #stream(call: Call, values: AsyncIterable<unknown>, startMs: number): Promise<void> {
     const { request, auth } = call;
     let isStarted = false;
@@ -189,7 +195,7 @@ export class Dispatcher {
     await request.send(last);
   }
 
-  /** Replaces a reply that the transport has refused. */
+  /** Sends an error in place of a reply that the transport could not send. */
   async #sendFailure(call: Call, error: unknown): Promise<Reply> {
     const reply = this.#failure(call, error);
     try {
@@ -213,23 +219,24 @@ export class Dispatcher {
     request.account.sent();
     const isGone = (!isDisterError(error) || error.code === "DISTER_ERR_STOPPED") && request.signal.aborted;
     let known = isGone ? abortError(request.signal) : this.#known(error, request.route);
-    // An error has no mark for a stale state, and what is missing there can have been created since.
+    // An error reply cannot be marked as stale, and the missing item may have been created since. So report "behind", not "not
+    // found".
     if (metadata?.stale && known.httpStatus === 404) {
       known = new DisterError("DISTER_ERR_BEHIND", { reason: `${known.message} in its stale state` });
     }
     try {
-      // An error also reveals something, such as a missing key.
+      // Check the rights again, because an error also reveals something, such as that a key is missing.
       if (auth.isReading) auth.confirm();
     } catch (revoked) {
       const denial = this.#known(revoked, request.route);
       return { status: denial.httpStatus, logId: undefined, body: errorBody(denial) };
     }
-    // Without a log id, the caller can be unknown.
+    // The cluster id is sent only with a log id. Without one, the caller may not have been authenticated.
     const source = logId === undefined ? {} : { cluster: this.#parts.cluster() };
     return { status: known.httpStatus, logId, ...source, body: errorBody(known, errorData) };
   }
 
-  /** Other errors become internal errors, without their message. */
+  /** Returns a `DisterError` unchanged. Any other error is logged, and replaced by an internal error that hides its message. */
   #known(error: unknown, route: string): DisterError {
     if (isDisterError(error)) return error;
     this.#parts.logger.error("request failed", { route, error });
@@ -237,7 +244,7 @@ export class Dispatcher {
   }
 }
 
-/** Enters a large value into the account of its receiver. @throws DisterError `DISTER_ERR_ACCOUNT`. */
+/** Reserves the memory of a large reply value in the caller's account. @throws DisterError `DISTER_ERR_ACCOUNT`. */
 function reserve({ account }: ApiRequest, value: unknown): void {
   if (!isSmall(value)) account.sending(REPLY_BYTES + charsOf(value, Number.POSITIVE_INFINITY, GENERATED_BYTES));
 }
@@ -251,13 +258,13 @@ function parseRequestId({ requestId, attemptId }: ApiRequest): string | undefine
   return id === undefined ? undefined : parseOrThrow(compiled(RequestIdSchema), id, "x-request-id");
 }
 
-/** Returns the JSON value of a body, or the bytes of a raw one. */
+/** Parses a JSON body. For an operation that takes raw bytes, returns the bytes. */
 export function decodeBody(sent: unknown, limits: BodyLimits): unknown {
   if (limits.valuesMax === undefined) return bodyBytes(sent, limits);
   return sent instanceof Uint8Array ? parseJson(decodeUtf8(sent), limits) : sent;
 }
 
-/** Returns a body as HTTP would have carried it. */
+/** Returns a body as the bytes that an HTTP request would have carried, even if it arrived as a parsed value. */
 export function bodyBytes(sent: unknown, { valuesMax }: BodyLimits): Uint8Array {
   if (sent === undefined) return new Uint8Array(0);
   if (sent instanceof Uint8Array) return sent;

@@ -1,7 +1,10 @@
 import { sleep } from "@dister/model";
 import type { Clock } from "@dister/types";
 
-/** Lets frequent calls continue together, at most once in an interval. A call after a quiet interval does not wait. */
+/**
+ * A throttle that releases its waiting callers together, at most once per interval. A caller after a quiet interval does not
+ * wait.
+ */
 export class Gathering {
   readonly #clock: Pick<Clock, "nowMs" | "setTimer">;
   readonly #intervalMs: number;

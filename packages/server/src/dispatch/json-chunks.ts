@@ -9,10 +9,13 @@ const SMALL_CHARS = 16 * 1024;
 /** Estimated length of a number, name, or bracket. */
 const TOKEN_CHARS = 8;
 
-/** A reply as one message must fit into a frame between nodes. */
+/** Size limit of a reply that is sent as one message. It must fit into one frame between nodes. */
 const MESSAGE_BYTES_MAX = LIMITS.frameBytesMax - 64 * 1024;
 
-/** A value whose lists can be any iterables, whose records can be {@link LazyFields}, and whose parts can be {@link Shared}. */
+/**
+ * A `T` that can be generated while it is encoded: lists can be any iterables, records can be {@link LazyFields}, and any part
+ * can be {@link Shared}.
+ */
 export type Lazy<T> = Shared<unknown> | Generated<T>;
 
 type Generated<T> = T extends readonly (infer Item)[]
@@ -21,7 +24,7 @@ type Generated<T> = T extends readonly (infer Item)[]
     ? { readonly [Field in keyof T]: Lazy<T[Field]> } | (string extends keyof T ? LazyFields : never)
     : T;
 
-/** An object whose fields are generated during encoding. Iterables that are not arrays are lists of this kind. */
+/** An object whose fields are generated while it is encoded. For a list, any iterable that is not an array does the same. */
 export class LazyFields {
   readonly entries: Iterable<readonly [name: string, value: unknown]>;
 
@@ -30,24 +33,27 @@ export class LazyFields {
   }
 }
 
-/** Encodes a value lazily in chunks, with the result of `JSON.stringify`. `toJSON` is not supported. */
+/** Encodes a value lazily, in chunks that add up to the result of `JSON.stringify`. `toJSON` is not supported. */
 export function jsonChunks(value: unknown): Generator<Chunk, void> {
   return chunksOf(fragments(value));
 }
 
-/** True for a value without generated parts that `JSON.stringify` encodes in no time. */
+/** True if a value has no generated parts, and is small enough to be encoded by one call of `JSON.stringify`. */
 export function isSmall(value: unknown): boolean {
   return charsOf(value, SMALL_CHARS, SMALL_CHARS + 1) <= SMALL_CHARS;
 }
 
-/** Prepares a value without generated parts for many replies. A small one costs less to encode again than to send as a part. */
+/**
+ * Wraps a large value so that many replies can share its encoding. The value must have no generated parts. A small value is
+ * returned as it is, because encoding it again is cheaper.
+ */
 export function share<T>(value: T): T | Shared<T> {
   return isSmall(value) ? value : new Shared(value, charsOf(value));
 }
 
 /**
- * Encodes a value in slices, for a transport that sends a reply as one message.
- * @returns the parts of the message, which other messages can share.
+ * Encodes a value in time slices, for a transport that sends a reply as one message.
+ * @returns the parts of the message. Other messages may share some of these buffers.
  * @throws DisterError `DISTER_ERR_TOO_LARGE`, `DISTER_ERR_ACCOUNT`.
  */
 export async function encodeInSlices(
@@ -68,7 +74,10 @@ export async function encodeInSlices(
   return parts;
 }
 
-/** Joins texts lazily. A chunk ends at `CHUNK_CHARS`, after `textsMax` texts, or before bytes, which are not copied. */
+/**
+ * Joins small texts lazily into chunks. A chunk ends at `CHUNK_CHARS`, after `textsMax` texts, or before a byte array, which is
+ * passed on without a copy.
+ */
 export function* chunksOf(texts: Iterable<Chunk>, textsMax = Number.POSITIVE_INFINITY): Generator<Chunk, void> {
   let [chunk, count] = ["", 0];
   for (const text of texts) {
@@ -124,9 +133,9 @@ function* stringFragments(text: string): Generator<string, void> {
 }
 
 /**
- * Estimates the length of a value in JSON. Without `max`, a shared part is divided among its replies.
+ * Estimates the length of a value in JSON. Without `max`, the length of a shared part is divided among the replies that share it.
  * @param max - stops counting beyond this length.
- * @param lazyChars - length of each lazily generated part.
+ * @param lazyChars - the length that is assumed for each lazily generated part.
  */
 export function charsOf(value: unknown, max = Number.POSITIVE_INFINITY, lazyChars = 0): number {
   if (typeof value === "string") return value.length;

@@ -2,10 +2,13 @@ import { isUtf8 } from "node:buffer";
 import { DisterError, LIMITS } from "@dister/types";
 import type { BodyLimits } from "@dister/types/api";
 
-/** The values of a shorter text are not worth counting. */
+/** In a JSON text up to this length, the values are not counted, because the text is too short to matter. */
 const UNCOUNTED_CHARS_MAX = 1024;
 
-/** @throws DisterError `DISTER_ERR_BODY`: replacing invalid bytes with U+FFFD would change the data. */
+/**
+ * Decodes UTF-8 strictly, because replacing invalid bytes with U+FFFD would change the data.
+ * @throws DisterError `DISTER_ERR_BODY` for invalid bytes.
+ */
 export function decodeUtf8(bytes: Uint8Array): string {
   if (!isUtf8(bytes)) throw bodyError("it is not UTF-8");
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString();
@@ -13,7 +16,7 @@ export function decodeUtf8(bytes: Uint8Array): string {
 
 /**
  * Parses JSON after checking its depth and number of values, which determine the time and memory that parsing takes.
- * @throws DisterError `DISTER_ERR_BODY`, without the content, which can include secrets.
+ * @throws DisterError `DISTER_ERR_BODY`. The message does not quote the text, which can include secrets.
  */
 export function parseJson(text: string, { valuesMax = 0 }: BodyLimits): unknown {
   if (text === "") throw bodyError("it is empty");
@@ -27,7 +30,7 @@ export function parseJson(text: string, { valuesMax = 0 }: BodyLimits): unknown 
   }
 }
 
-/** Returns an upper bound of the values that parsing creates. Long strings make it far lower than the size would allow. */
+/** Returns an upper bound for the number of values in a JSON text. With long strings, this is far lower than the size suggests. */
 export function countValues(json: string | Uint8Array, { valuesMax = 0 }: BodyLimits): number {
   if (json.length <= UNCOUNTED_CHARS_MAX || valuesMax === 0) return valuesMax;
   const text =
@@ -35,7 +38,10 @@ export function countValues(json: string | Uint8Array, { valuesMax = 0 }: BodyLi
   return shapeOf(text, valuesMax).values;
 }
 
-/** Counts values up to the first one beyond a limit, whose depth it returns. Syntax errors are left to the parser. */
+/**
+ * Counts the values of a JSON text, and stops as soon as the count or the depth exceeds its limit. `depth` is the depth at that
+ * point. Syntax errors are left to the parser.
+ */
 function shapeOf(text: string, valuesMax: number): { values: number; depth: number } {
   let depth = 0;
   let values = 1;
@@ -52,7 +58,7 @@ function shapeOf(text: string, valuesMax: number): { values: number; depth: numb
   return { values, depth };
 }
 
-/** Returns the length of the text for a string without an end. */
+/** Returns the position of the quote that ends a JSON string, or the length of the text if the string does not end. */
 function closingQuote(text: string, opening: number): number {
   for (let at = text.indexOf('"', opening + 1); at >= 0; at = text.indexOf('"', at + 1)) {
     let backslashes = 0;

@@ -15,20 +15,23 @@ import {
 
 export type LeaseOwners = Pick<StateReader, "lease" | "leaseHoldings" | "appliedLogId" | "instance" | "machine">;
 
-/** With these rights, a node could change other machines, so it does not get them from its role. */
+/** Rights that the token of a node never gets from a role, because the node could then change other machines. */
 const NOT_FOR_NODES = /^(?:admin|operate|agent)\b/;
 
-/** What one caller may do under one version of the tokens and roles. */
+/** The rights of one caller, computed from one version of the tokens and roles. */
 export class Policy {
   readonly token: Token | undefined;
-  /** Including those of roles. */
+  /** The rules of the token, including the rules of its roles. */
   readonly rules: readonly Rule[];
   readonly authorization: Authorization;
+  /** For each right, the name prefixes for which it is granted. */
   readonly #prefixes = new Map<string, string[]>();
-  /** The name of the node whose token this is. */
+  /** If the token belongs to a node, the name of that node. */
   readonly #node: string | undefined;
 
-  /** @param token - undefined for callers without one, who may do everything until the cluster has a token. */
+  /**
+   * @param token - undefined for a caller without a token. Such a caller can do everything until the cluster has its first token.
+   */
   constructor(token: Token | undefined, access: Access) {
     this.token = token;
     this.#node = nodeOfToken(token);
@@ -47,7 +50,10 @@ export class Policy {
     }
   }
 
-  /** Decides once per lease, which a request can name a thousand times. */
+  /**
+   * Returns the first permission that the caller lacks. Each lease is checked only once, because a request can name it a thousand
+   * times.
+   */
   firstMissing(needs: readonly Permission[], leases: LeaseOwners): Permission | undefined {
     let seen: Set<LeaseId | undefined> | undefined;
     return needs.find((need) => {
@@ -68,13 +74,13 @@ export class Policy {
     if (need.id === undefined) return canCreate;
     if (this.#has("admin")) return true;
     const lease = leases.lease(need.id);
-    // A missing lease of the past has ended for good. One of the future can become that of another owner.
+    // An unknown lease with an old id has ended for good, so access is harmless. A future id may still go to another owner.
     if (lease === undefined) return canCreate && logIdIndex(need.id) <= logIdIndex(leases.appliedLogId());
     if ((lease.owner ?? ANONYMOUS) !== ANONYMOUS) return lease.owner === this.token?.name;
-    // The lease of a member's agent has no owner, but all instances of its machine depend on it.
+    // The lease of a member's agent has no owner. It needs the right `agent`, because all instances of the machine depend on it.
     const machine = lease.name?.startsWith("agent ") ? leases.machine(lease.name.slice("agent ".length)) : undefined;
     if (machine?.lease === need.id) return this.#has("agent", machine.name.toLowerCase());
-    // Created without a token: its program continues with any token that may write all that depends on it.
+    // The lease was created without a token. Any token can use it that can write all keys and services attached to it.
     const { keys, services } = leases.leaseHoldings(need.id);
     return (
       canCreate &&
@@ -87,7 +93,10 @@ export class Policy {
     return this.#prefixes.get(right) ?? [];
   }
 
-  /** The state machine limits the commands of a node further, to its own instances (`confinement.ts` of the store). */
+  /**
+   * Decides for the token of a node. The state machine further limits a node's commands to its own instances (`confinement.ts` of
+   * the store).
+   */
   #allowsNode(node: string, need: Permission, state: LeaseOwners): boolean {
     if (need.right === "lease") {
       if (need.id === undefined) return this.rules.some((rule) => /^(?:kv|service):write/.test(rule));

@@ -13,8 +13,9 @@ interface Entry extends Pick<AuditRecord, "wallMs"> {
 }
 
 /**
- * The newest audit records in memory. Each name of a token has one list for its refusals and one for its other calls, so a caller
- * displaces its own records. Callers without a valid token count as one. If the total is used up, the longest list loses a record.
+ * Keeps the newest audit records in memory. Each token name has one list for its refused calls and one for its other calls, so a
+ * busy caller displaces only its own records. All callers without a valid token count as one caller. When the total limit is
+ * reached, the longest list loses its oldest record.
  */
 export class RecentAudit {
   readonly #lists = new Map<string, Entry[]>();
@@ -23,7 +24,7 @@ export class RecentAudit {
 
   add(record: AuditRecord): void {
     const { wallMs, token, tokenName = "", address, call, omitted = 0, grants, outcome, isRefused, logid } = record;
-    // Copies, because a part of a string retains the whole request body.
+    // Copy the names, because a substring would keep the whole request body in memory.
     const names = record.names.map((name) => Buffer.from(name).toString());
     const fields = { token, address, call, names, omitted, ...(grants && { grants }), outcome };
     const listName = `${isRefused} ${tokenName}`;

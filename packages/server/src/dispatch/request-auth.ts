@@ -15,22 +15,25 @@ import {
 import type { Authorizer } from "./authorizer.ts";
 import type { Policy } from "./policy.ts";
 
-/** A line of the audit trail. It never has values or secrets. */
+/** One line of the audit trail. It never contains values or secrets. */
 export interface AuditRecord {
   /** Milliseconds since 1970. */
   readonly wallMs: number;
   /** Id of the token that the caller has sent, valid or not. */
   readonly token: string | null;
-  /** Name of that token; absent unless the token is valid. */
+  /** The name of the caller's token. Absent unless the token is valid. */
   readonly tokenName?: string;
   readonly address: string;
   /** Method and route. */
   readonly call: string;
-  /** Keys, prefixes, services, locks, leases, members, tokens, or roles; first what was refused or changed. */
+  /**
+   * The keys, prefixes, services, locks, leases, members, tokens, or roles that the call names. Those that were refused or
+   * changed come first.
+   */
   readonly names: readonly string[];
-  /** Number of further names. */
+  /** The number of names that were left out of `names`. */
   readonly omitted?: number;
-  /** What a new token or a role grants, in full. */
+  /** The complete rights of a token or role that the call creates or changes. */
   readonly grants?: Grants;
   readonly outcome: "ok" | ErrorCode;
   /** True if access control has refused the call. */
@@ -38,12 +41,14 @@ export interface AuditRecord {
   readonly logid?: LogId;
 }
 
-/** What the requests of a node share. */
+/** The access control settings that all requests of a node share. */
 export interface AccessControl {
   readonly authorizer: Authorizer;
   readonly clock: Pick<Clock, "wallMs">;
   readonly audit?: ((record: AuditRecord) => void) | undefined;
-  /** Treats other machines like this one: no TLS, and no token unless the cluster has tokens. */
+  /**
+   * If true, callers on other machines are treated like local ones: they need no TLS, and no token unless the cluster has tokens.
+   */
   readonly insecure?: boolean | undefined;
 }
 
@@ -57,14 +62,22 @@ export class RequestAuth {
   readonly caller: Caller;
   readonly #control: AccessControl;
   readonly #call: string;
+  /** The permissions that the call requires. */
   #needs: readonly Permission[] = [];
   #tokenName: string | undefined;
+  /** The permission whose lack caused a denial. */
   #missing: Permission | undefined;
-  /** Whether the call is recorded even if it is not refused, unless it only reads keys or services. */
+  /**
+   * If true, the call is recorded in the audit trail even if it is allowed. Calls that only read keys or services are still left
+   * out.
+   */
   isAudited = false;
   /** True for a read that has been allowed: its rights are checked again before the reply. */
   isReading = false;
-  /** For the audit trail: what the call has changed, where its needs name more or less. */
+  /**
+   * The names that the call has actually changed, for the audit trail. Set when they differ from the names in the required
+   * permissions.
+   */
   changed: readonly string[] = [];
   grants: Grants | undefined;
 
@@ -81,7 +94,7 @@ export class RequestAuth {
   }
 
   /**
-   * Sets and verifies the needs of the call. Returns no promise in the usual case.
+   * Sets the permissions that the call requires, and checks them. Returns no promise in the usual case.
    * @throws DisterError as {@link confirm}.
    */
   require(needs: readonly Permission[]): Promise<void> | undefined {
@@ -95,7 +108,8 @@ export class RequestAuth {
   }
 
   /**
-   * Verifies the needs by the current state. Call it again after a read, whose state can be newer than that of the first check.
+   * Checks the required permissions against the current state. Call it again after a read, because the state may have changed
+   * since the first check.
    * @throws DisterError `DISTER_ERR_FORBIDDEN`, `DISTER_ERR_TOKEN`, `DISTER_ERR_DENIED`.
    */
   confirm(): Policy {
@@ -117,7 +131,10 @@ export class RequestAuth {
     }
   }
 
-  /** Runs a write with the basis of the decision, and decides again if the rules have changed before it was applied. */
+  /**
+   * Runs a write, and passes it the token and the version of the rules that allowed it. If the rules change before the write is
+   * applied, checks the rights again and retries once.
+   */
   async write<T>(write: (authorization: Authorization) => Promise<T>): Promise<T> {
     invariant(this.#needs.length > 0, "a write declares its needs");
     try {
@@ -128,13 +145,16 @@ export class RequestAuth {
     }
   }
 
-  /** Records a denial; in a cluster with tokens, also any other outcome of an audited call. */
+  /**
+   * Writes the audit record of the call. A denial is always recorded; other outcomes only if `isAudited` is set and the cluster
+   * has tokens.
+   */
   end(outcome: AuditRecord["outcome"], logid?: LogId): void {
     const { audit, authorizer, clock } = this.#control;
     const isRefused = DENIALS.has(outcome);
     if (audit === undefined || !(isRefused || (this.isAudited && authorizer.isOn))) return;
     const needs = this.#needs;
-    // A transaction can consist of reads, with which a reader could displace the lines of writes.
+    // Skip transactions that only read. Otherwise, a reader could push the records of writes out of the audit trail.
     if (!isRefused && needs.length > 0 && needs.every(isRead)) return;
     const { secret = "", address } = this.caller;
     const first = isRefused ? [this.#missing && nameOf(this.#missing)] : this.changed;
@@ -152,12 +172,15 @@ export class RequestAuth {
     });
   }
 
-  /** This node may lack a token, role, or lease that another one has just acknowledged. */
+  /**
+   * Catches up with the leader after a denial, and checks again. This node may not have applied a token, role, or lease that
+   * another node has just acknowledged.
+   */
   async #reconsider(denial: unknown): Promise<void> {
     const isDenied = isDisterError(denial, "DISTER_ERR_DENIED");
     const isUnknown = isDisterError(denial, "DISTER_ERR_TOKEN") && tokenIdOf(this.caller.secret ?? "") !== undefined;
     if (!isDenied && !isUnknown) throw denial;
-    // Without a leader, the client tries a token that is unknown here at another node.
+    // If there is no leader, an unknown token gets that error instead of a denial, so that the client tries another node.
     await this.#control.authorizer.refresh().catch((error: unknown) => Promise.reject(isDenied ? denial : error));
     this.confirm();
   }

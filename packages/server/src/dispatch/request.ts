@@ -10,11 +10,11 @@ import {
 import type { BodyLimits } from "@dister/types/api";
 import type { CallAccount } from "./call-account.ts";
 
-/** What a reply was read from, or written to. */
+/** Identifies the state that a reply was read from, or the write that it confirms. */
 export interface ReplySource {
   /** Log id of the state that was read, or of the write. */
   readonly logId: LogId | undefined;
-  /** The cluster of `logId`. */
+  /** The id of the cluster to which `logId` belongs. */
   readonly cluster?: ClusterId;
 }
 
@@ -22,7 +22,7 @@ export interface ReplySource {
 export interface Reply<Data = unknown> extends ReplySource {
   /** HTTP status. */
   readonly status: number;
-  /** Its data can have parts that are generated while they are encoded, see {@link jsonChunks}. */
+  /** The body of the reply. Its data can contain parts that are generated while they are encoded; see {@link jsonChunks}. */
   readonly body: ApiReply<Data>;
 }
 
@@ -31,34 +31,36 @@ export interface Reply<Data = unknown> extends ReplySource {
  *
  * Duties of the transport:
  * 1. `signal` aborts when the caller has disconnected or canceled the request.
- * 2. `body` parses nothing that was not parsed before, and enters the size into `account`.
- * 3. The dispatcher calls `send` last, and once more with the error if it has thrown.
+ * 2. `body` does no parsing of its own, and records the size of the body in `account`.
+ * 3. The dispatcher calls `send` last. If `send` throws, the dispatcher calls it once more with that error.
  * 4. `send` and `push` resolve only when the memory of a large value is free.
  */
 export interface ApiRequest {
   readonly operation: OperationName;
-  /** One of the routes of the operation; its name in metrics and the audit trail. */
+  /** The route by which the operation was called. Metrics and the audit trail use it as the name of the request. */
   readonly route: Route;
   readonly caller: Caller;
   readonly account: CallAccount;
   readonly query: unknown;
-  /** Chosen by the caller, who can repeat the request with it. */
+  /** The request id that the caller has chosen, with which it can retry the request safely. */
   readonly requestId: unknown;
-  /** Chosen by the client node that forwards the request, for its own attempts. */
+  /** The request id that a forwarding client node has chosen, so that its own retries are safe. */
   readonly attemptId?: string | undefined;
-  /** What remains of the wait of a request that a client node repeats. */
+  /** Upper limit for the wait, in milliseconds. A client node that retries a long poll passes the time that remains. */
   readonly waitMsMax?: number | undefined;
   /** Log id after which a stream of events continues. */
   readonly resumeFrom?: LogId | undefined;
-  /** Reasons why this transport cannot carry a kind of stream. */
+  /** For each kind of stream that this transport cannot carry, the error message. */
   readonly withoutStreams: { readonly events?: string; readonly bytes?: string };
-  /** Can be created at its first use. */
+  /** Aborts when the caller is gone. A transport can create the signal lazily, at its first use. */
   readonly signal: AbortSignal;
-  /** True while earlier replies wait for the caller. */
+  /** True while the caller has not yet read earlier replies, so that the output buffer is full. */
   readonly isFull?: boolean;
-  /** Resolves when `isFull` has been false. */
+  /** Resolves once `isFull` has become false. It may be true again by the time the caller continues. */
   whenWritable?(): Promise<void>;
-  /** Returns the bytes of the body, the value if it was part of a JSON message, or undefined for none; or a promise of that. */
+  /**
+   * Returns the body, or a promise of it: bytes, a parsed value if it was part of a JSON message, or undefined if there is none.
+   */
   body(limits: BodyLimits): unknown;
   /** Keeps the connection open while the request waits for this long. */
   hold?(waitMs: number): void;
@@ -71,7 +73,7 @@ export interface ApiRequest {
   send(reply: Reply): Promise<void> | void;
 }
 
-/** The reason of the signal when a caller is gone. It is one object, because thousands of callers can leave at once. */
+/** The abort reason when a caller is gone. All signals share this one object, because thousands of callers can leave at once. */
 export const CALLER_GONE = new DisterError("DISTER_ERR_CANCELED");
 
 export function errorBody({ message, code, details }: DisterError, data: unknown = null): ApiReply {

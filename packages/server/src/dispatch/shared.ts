@@ -1,21 +1,31 @@
-/** A part of a reply: text of its own, or bytes that it shares with other replies. */
+/** A part of a reply: either text that belongs to this reply alone, or bytes that are shared with other replies. */
 export type Chunk = string | Uint8Array;
 
-/** The chunks of a text for many readers. The fastest one encodes them, and all send the same bytes. */
+/**
+ * Lets many readers send the same text, which is encoded only once. The reader that is furthest ahead generates the next chunk,
+ * and all readers send the same bytes.
+ */
 export class SharedChunks {
   readonly #bytesMax: number;
   readonly #chunks: Uint8Array[] = [];
   #source: Iterator<Chunk, void> | undefined;
   #bytes = 0;
   #failure: unknown;
-  /** `cut`: the rest is not shared, because the text is too long or its source has failed. */
+  /**
+   * `open`: more chunks can follow. `complete`: all chunks are stored. `cut`: the text is too long or its source has failed, so
+   * each reader generates the rest itself.
+   */
   #state: "open" | "complete" | "cut" = "open";
 
   constructor(bytesMax = Number.POSITIVE_INFINITY) {
     this.#bytesMax = bytesMax;
   }
 
-  /** @param own - the same chunks for every reader; only those of the first are generated, up to a cut. */
+  /**
+   * Yields all chunks of the text.
+   * @param own - the reader's own generator. Every reader's generator must yield the same chunks. Only that of the first reader
+   * runs, unless the sharing is cut.
+   */
   *read(own: Generator<Chunk, void>): Generator<Chunk, void> {
     this.#source ??= own;
     let count = 0;
@@ -50,7 +60,7 @@ export class Shared<T> {
   readonly value: T;
   /** Estimated length in JSON. */
   readonly chars: number;
-  /** Number of replies that have included it. */
+  /** The number of replies that have included this value. */
   replyCount = 0;
   readonly #formats = new Map<string, SharedChunks>();
 
@@ -64,7 +74,10 @@ export class Shared<T> {
     return this;
   }
 
-  /** @param own - the value in this format, as for {@link SharedChunks.read}. */
+  /**
+   * Yields the shared chunks of the value in one format.
+   * @param own - generates the value in this format, as for {@link SharedChunks.read}.
+   */
   chunks(format: "json" | "events" | "bare", own: Generator<Chunk, void>): Generator<Chunk, void> {
     const chunks = this.#formats.get(format) ?? new SharedChunks();
     this.#formats.set(format, chunks);
@@ -72,7 +85,7 @@ export class Shared<T> {
   }
 }
 
-/** Values by name, each for as long as something else refers to it. */
+/** A map with weak values: an entry lasts only as long as something else refers to its value. */
 export class WeakValues<T extends object> {
   readonly #values = new Map<string, WeakRef<T>>();
   readonly #collected = new FinalizationRegistry<string>((name) => {

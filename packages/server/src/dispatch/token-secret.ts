@@ -5,13 +5,13 @@ type TokenSettings = Omit<Token, "id" | "hash">;
 /** The settings of a token with all rights. */
 export const ROOT_TOKEN: TokenSettings = { name: "root", rules: RIGHTS, roles: [], expiresMs: 0 };
 
-/** Creates a token, by default with all rights. Only its user gets the secret. */
+/** Creates a token and its secret, by default with all rights. The token contains only a hash of the secret. */
 export function newToken(rng: Pick<Rng, "bytes">, settings = ROOT_TOKEN): { token: Token; secret: string } {
   const secret = newTokenSecret(rng);
   return { token: tokenWith(secret, settings), secret };
 }
 
-/** The token of a well-formed secret. */
+/** Builds the token record for a well-formed secret. */
 export function tokenWith(secret: string, settings: TokenSettings): Token {
   return { id: tokenIdOf(secret)!, hash: hash("sha256", secret), ...settings };
 }

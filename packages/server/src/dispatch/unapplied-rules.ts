@@ -11,13 +11,14 @@ export class UnappliedRules {
   readonly #parts: UnappliedRulesParts;
   /** The log has been searched up to this entry. */
   #searched = LOG_START;
+  /** The index of the last change of tokens or roles that the search has found; 0 for none. */
   #changeIndex = 0;
 
   constructor(parts: UnappliedRulesParts) {
     this.#parts = parts;
   }
 
-  /** True if there is such an entry. It may have been acknowledged by other nodes. */
+  /** True if the log contains an unapplied change of tokens or roles. Other nodes may already have acknowledged that change. */
   exist(): boolean {
     const { log, state } = this.#parts;
     const applied = state.applied();

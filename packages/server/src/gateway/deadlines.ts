@@ -17,7 +17,7 @@ export class Deadlines {
     this.#clock = clock;
   }
 
-  /** @throws DisterError `DISTER_ERR_TIMEOUT` if the work has not ended at `deadlineMs`. */
+  /** Returns the result of `work`. @throws DisterError `DISTER_ERR_TIMEOUT` if the work has not ended at `deadlineMs`. */
   within<T>(work: Promise<T>, deadlineMs: number): Promise<T> {
     return new Promise((resolve, reject) => {
       const timeoutMs = Math.max(1, Math.ceil(deadlineMs - this.#clock.nowMs()));

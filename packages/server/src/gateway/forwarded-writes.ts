@@ -5,7 +5,7 @@ type Result = number | { readonly code: ErrorCode; readonly message: string; rea
 
 const LENGTH_BYTES = 4;
 
-/** Each payload follows its length. */
+/** Encodes a batch of commands for the leader. Each payload is preceded by its length in four bytes. */
 export function encodeBatch(payloads: readonly Uint8Array[]): Uint8Array {
   const bytes = payloads.reduce((sum, { length }) => sum + LENGTH_BYTES + length, 0);
   const body = Buffer.allocUnsafe(bytes);

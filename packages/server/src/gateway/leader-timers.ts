@@ -1,5 +1,6 @@
-// The TTLs of leases and checks are renewed in the memory of the leader. A new leader cannot know the last renewal, so it gives
-// each one its full TTL, but logs that deadline. Later leaders keep it, until a renewal removes it from the state again.
+// Helpers for the TTLs of leases and checks, which are renewed only in the memory of the leader. A new leader cannot know the
+// last renewal, so it gives each timer its full TTL, and writes that deadline to the log. Later leaders keep the deadline, until
+// a renewal removes it from the state again.
 
 import { sleep } from "@dister/model";
 import { type Clock, type Command, DisterError, type TimersStartCommand } from "@dister/types";
@@ -7,7 +8,7 @@ import type { Gateway } from "./gateway.ts";
 import type { LogClock } from "./log-clock.ts";
 import { RETRY_MS } from "./retry.ts";
 
-/** What the background work of a leader uses of the gateway. */
+/** The part of the gateway that the background work of a leader needs. */
 export type LeaderGateway = Pick<Gateway, "writeAsLeader" | "caughtUp"> & {
   readonly logClock: Pick<LogClock, "nowMs" | "untilLoggingMs">;
 };
@@ -20,15 +21,17 @@ export interface LeaderTerm {
 }
 
 /**
- * Waits until the state of a new leader is current, and has a deadline for each timer of one kind, or until the term is over.
- * @param isMissing - whether a timer has no deadline in the state.
+ * Prepares the timers of one kind on a new leader: waits until its state is current, and writes deadlines for timers that have
+ * none. Returns early if the term ends.
+ * @param isMissing - returns true if some timer has no deadline in the state.
  */
 export async function startTimers(
   { gateway, clock, isOver }: LeaderTerm,
   kind: TimersStartCommand["kind"],
   isMissing: () => boolean,
 ): Promise<void> {
-  // A failed write can still be applied, but not after a later one.
+  // Once a write was tried, repeat it until it succeeds. A failed write can still be applied later, but never after a newer
+  // write.
   let needsWrite = false;
   while (!isOver()) {
     try {
@@ -42,17 +45,17 @@ export async function startTimers(
   }
 }
 
-/** Milliseconds until a deadline in the state has certainly passed: log times are rounded down. */
+/** Returns the milliseconds until a deadline in the state has certainly passed. It adds 1, because log times are rounded down. */
 export function timeLeftMs(endsAtMs: number, logTimeMs: number): number {
   return endsAtMs + 1 - logTimeMs;
 }
 
-/** Writes items in order and only within one term. Those that arrive during a write share the next entry. */
+/** Writes items to the log in order, and only during one term as leader. Items that arrive during a write share the next entry. */
 export class BatchedWrites<Item> {
   readonly #term: LeaderTerm;
   readonly #itemsMax: number;
   readonly #commandOf: (items: readonly Item[]) => Command;
-  /** The last batch, until it is sent. */
+  /** The newest batch, which accepts more items until it is sent. */
   #open: Item[] | undefined;
   #last: Promise<void> = Promise.resolve();
 

@@ -1,7 +1,7 @@
 import type { CoreStatus } from "@dister/raft";
 import type { Clock, NodeId, StateReader } from "@dister/types";
 
-/** Range of the time after the last command at which the leader logs the time again, in milliseconds. */
+/** Bounds for how long the leader waits after the last command before it writes the time to the log again, in milliseconds. */
 const LOG_AFTER_MS_MIN = 250;
 const LOG_AFTER_MS_MAX = 10_000;
 
@@ -38,13 +38,14 @@ export class LogClock {
 
   nowMs(): number {
     this.update();
-    // From 1, because 0 means never.
+    // Log time starts at 1, because 0 means "never".
     return Math.max(1, Math.floor(this.#timeMs));
   }
 
   /**
-   * Milliseconds until the leader should write a command if anything waits for a log time, because a restart loses the time
-   * since the last one. Soon after an election this is short, so that frequent restarts cannot stop the time.
+   * Returns the milliseconds until the leader should write a command just to record the time, if any deadline is pending. A
+   * restart loses the time since the last command. The interval is short soon after an election, so that frequent restarts cannot
+   * stop log time.
    */
   untilLoggingMs(): number {
     const unloggedMs = this.nowMs() - this.#parts.state.logTimeMs();
@@ -60,7 +61,8 @@ export class LogClock {
     const { term, appliedIndex, lastIndex } = raft.status();
     if (term === this.#led.term) return;
     this.#led = { term, sinceMs: this.#atMs };
-    // The last entry is that of this election. Others that are not applied yet can be from a leader that was behind.
+    // The last entry is the new leader's own. If others are unapplied, they may come from a leader whose clock was behind, so
+    // fall back to the time of the state.
     if (appliedIndex < lastIndex - 1) this.#timeMs = state.logTimeMs();
   }
 

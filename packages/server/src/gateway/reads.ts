@@ -22,12 +22,15 @@ interface ReadsParts {
   readonly state: Pick<StateReader, "appliedLogId" | "access">;
   readonly member: MemberState<{
     readonly gateway: Gateway;
-    /** Resolves when a leader has confirmed the state after the start, or has had the time to. */
+    /** Resolves when a leader has confirmed the state for the first time since the start, or the wait for that has timed out. */
     readonly settled: Promise<void>;
   }>;
 }
 
-/** Gives the reads of a member their consistency. All of them read the state that it has applied itself. */
+/**
+ * Makes the reads of a member wait until they have the requested consistency. All reads use the state that the member has
+ * applied.
+ */
 export class Reads {
   readonly #parts: ReadsParts;
 
@@ -36,8 +39,8 @@ export class Reads {
   }
 
   /**
-   * Waits until a synchronous read has the requested consistency. Returns no promise for the usual local read.
-   * @param maxStale - highest age of a local read, in milliseconds.
+   * Waits until a synchronous read of the state has the requested consistency. Returns no promise for the usual local read.
+   * @param maxStale - maximum age of the state for a local read, in milliseconds.
    * @throws DisterError `DISTER_ERR_NOT_FORMED`, `DISTER_ERR_BEHIND`, `DISTER_ERR_STALE`, and as {@link Gateway.readBarrier}.
    */
   ready(consistency: Consistency, maxStale = Number.POSITIVE_INFINITY): Promise<void> | undefined {
@@ -52,7 +55,10 @@ export class Reads {
     });
   }
 
-  /** A stale state is better than none, unless it is far from the present or its tokens may have been revoked. */
+  /**
+   * Allows a local read of a stale state, which is better than no answer. Throws if the node has no state yet, or if it is known
+   * to be behind and is either unconfirmed since its start or has tokens, which may have been revoked.
+   */
   async #readyIfStale(): Promise<void> {
     const { member, state } = this.#parts;
     await member.services.settled;
@@ -64,14 +70,17 @@ export class Reads {
     if (isBehind && (ageMs === Number.POSITIVE_INFINITY || state.access().tokens.size > 0)) throw behindError();
   }
 
-  /** Resolves when this node has every change but those of the last moment. @throws DisterError as {@link Reads.ready}. */
+  /**
+   * Resolves when the state of this node is not stale. If it is stale, this waits for a read barrier.
+   * @throws DisterError as {@link Reads.ready}.
+   */
   current(): Promise<void> | undefined {
     return this.#parts.member.services.raft.freshness().isStale ? this.ready("linearizable") : undefined;
   }
 
   /**
    * Catches up to a log id that a caller has sent.
-   * @returns false if the cluster has not reached it, so that it must be from another one.
+   * @returns false if the cluster has not reached that log id, which must then come from another cluster.
    * @throws DisterError as {@link ready}.
    */
   async includes(logId: LogId): Promise<boolean> {
@@ -80,14 +89,14 @@ export class Reads {
     return logId <= state.appliedLogId();
   }
 
-  /** As {@link includes}, for `minIndex`. @throws DisterError `DISTER_ERR_INVALID` in place of false. */
+  /** As {@link includes}, for the parameter `minIndex`. @throws DisterError `DISTER_ERR_INVALID` instead of returning false. */
   async applied(logId: LogId): Promise<void> {
     if (await this.includes(logId)) return;
     const allowed = `a log id of this cluster, at most ${this.#parts.state.appliedLogId()}`;
     throw new DisterError("DISTER_ERR_INVALID", { field: "minIndex", got: logId, allowed });
   }
 
-  /** Adds the log id to a value that was read in this turn, and marks a local one if the state is stale. */
+  /** Wraps a value that was read in this turn with the current log id. A local read is marked if the state is stale. */
   answer<T>(value: T, consistency: Consistency): Answer<T> {
     const { state, member } = this.#parts;
     const logId = state.appliedLogId();

@@ -11,7 +11,7 @@ export interface LeaderCaller {
   readonly clock: Clock;
 }
 
-/** The attempts of one request. */
+/** The retry state of one request. */
 export interface Attempts {
   readonly requestId: string;
   readonly deadlineMs: number;
@@ -19,7 +19,7 @@ export interface Attempts {
   readonly isRead?: boolean;
   /** False for requests that must not be executed twice; default true. */
   readonly isRepeatable?: boolean;
-  /** True if an attempt can have taken effect. */
+  /** True if an earlier attempt may have taken effect. */
   maybeDone: boolean;
 }
 
@@ -51,7 +51,7 @@ export async function retryUntilKnown<T>(
 }
 
 /**
- * Runs a call that can be repeated on the leader, also on the next one, until the time limit of the call has passed.
+ * Runs a repeatable call on the leader, and retries it across changes of leader until the time limit of the call has passed.
  * @throws DisterError of the last attempt.
  */
 export function atAnyLeader<N extends LeaderCall>(
@@ -80,7 +80,10 @@ export function assertRetry(attempts: Attempts, error: unknown, nowMs: number): 
   if (nowMs >= attempts.deadlineMs) throw attempts.maybeDone ? unknownOutcome(requestId) : error;
 }
 
-/** Effect of a failed attempt: none, unknown, or final if an immediate retry cannot succeed. */
+/**
+ * Classifies a failed attempt: `notDone` (no effect), `unknown` (may have had an effect), or `final` (an immediate retry cannot
+ * succeed).
+ */
 export function classifyError(error: unknown): "notDone" | "unknown" | "final" {
   if (!isDisterError(error) || !ERRORS[error.code].failover) return "final";
   return error.effect === "none" ? "notDone" : "unknown";

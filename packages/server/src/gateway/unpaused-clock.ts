@@ -5,9 +5,11 @@ const TICK_MS = 250;
 const PAUSE_MS = 1_000;
 
 /**
- * The clock of TTLs, which stands still while this process is paused. No renewal reaches a paused leader, and one that
- * keeps its term, such as a sole server, would end everything when it continues. Each reading detects a pause itself, so the order
- * of overdue timers does not matter. It is never ahead of real time, and keeps up with it only while one of its timers is pending.
+ * The clock for TTLs, which stands still while this process is paused. A paused leader receives no renewals. If it keeps its
+ * term, as a sole server does, it would otherwise end all leases when it continues.
+ *
+ * Each reading of the clock detects a pause itself, so the order of overdue timers does not matter. The clock is never ahead of
+ * real time, and keeps up with real time only while one of its timers is pending.
  */
 export class UnpausedClock implements Pick<Clock, "nowMs" | "setTimer"> {
   readonly #clock: Clock;

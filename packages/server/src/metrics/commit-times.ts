@@ -1,4 +1,4 @@
-/** Maximum number of measured proposals, enough for a leader under load. Further ones are not measured. */
+/** Maximum number of open proposals that are measured, enough for a leader under load. Further proposals are not measured. */
 const OPEN_MAX = 65_536;
 
 /** Measures the time from each proposal to its commit. Indexes are ascending, so that a queue is sufficient. */

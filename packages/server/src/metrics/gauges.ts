@@ -7,12 +7,12 @@ import type { DiskUsage, HostStats } from "./host-stats.ts";
 export interface MetricsSource {
   status(): CoreStatus | null;
   notReady(): string | undefined;
-  /** How old the state can be; infinity if that is unknown. */
+  /** Upper bound for the age of the state, in milliseconds; infinity if it is unknown. */
   ageMs(): number;
   keyCount(): number;
   /** Approximate memory of keys, services, leases, and locks. */
   stateBytes(): number;
-  /** The fullest share first; absent on a client node. */
+  /** Returns the usage of each owner, the one closest to its share first. Absent on a client node. */
   owners?(): readonly OwnerUsage[];
   /** Number of connected members. */
   peersUp(): number;
@@ -25,7 +25,7 @@ export interface MetricsSource {
   readonly host: HostStats | undefined;
 }
 
-/** Owners with their own metrics: each has twelve time series. */
+/** Maximum number of owners that get metrics of their own. Each owner adds twelve time series. */
 const OWNERS_MAX = 50;
 
 type Read = () => number | Promise<number>;
@@ -100,7 +100,7 @@ export function peerGauges(registry: Registry, source: MetricsSource): void {
   );
 }
 
-/** What the largest callers hold of the node. */
+/** Registers the metrics about the connections and memory that the largest callers use. */
 export function accountMetrics(registry: Registry, { accounts }: MetricsSource): void {
   const perAccount = (field: "used" | "allowed", help: string): Gauge =>
     new Gauge({

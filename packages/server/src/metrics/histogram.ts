@@ -8,7 +8,7 @@ interface Definition {
 /** The observations of a histogram with one set of labels. */
 export class Series {
   readonly #bounds: readonly number[];
-  /** One for each bound, and one for higher values. */
+  /** The number of observations in each bucket: one count for each bound, and one for higher values. */
   readonly #counts: number[];
   #sum = 0;
 
@@ -35,7 +35,7 @@ export class Series {
   }
 }
 
-/** A histogram for the path of a write. That of prom-client validates and hashes labels in every observation. */
+/** A cheap histogram for the write path. The histogram of prom-client validates and hashes its labels in every observation. */
 export class Histogram {
   readonly #definition: Definition;
   readonly #series = new Map<string, Series>();
@@ -53,7 +53,7 @@ export class Histogram {
     return this.#series.get(text)!;
   }
 
-  /** In the text format of Prometheus. */
+  /** Returns the histogram in the text format of Prometheus. */
   text(): string {
     const { name, help } = this.#definition;
     const lines = [...this.#series].flatMap(([labels, series]) => series.lines(name, labels));

@@ -16,13 +16,13 @@ export interface HostStats {
   disk(): Promise<DiskUsage>;
   /** Number of open connections to and from other nodes. */
   connections(): number;
-  /** Age of the newest backup on a schedule, and the time between two; undefined without a schedule. */
+  /** Returns the age of the newest scheduled backup, and the interval between backups; undefined without a schedule. */
   readonly backups?: () => { readonly ageMs: number; readonly everyMs: number } | undefined;
   /** When the certificate of the node expires, in milliseconds since 1970; undefined without one. */
   readonly certificateEndMs?: () => number | undefined;
 }
 
-/** For the status: the end of the certificate of a node in ISO 8601; null without one. */
+/** Returns when the certificate of the node expires, in ISO 8601; null without a certificate. */
 export function certificateExpires(host: HostStats | undefined): string | null {
   const endMs = host?.certificateEndMs?.();
   return endMs === undefined ? null : new Date(endMs).toISOString();

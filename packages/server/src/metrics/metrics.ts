@@ -11,12 +11,12 @@ export type { MetricsSource } from "./gauges.ts";
 /** How a call to another node ended. */
 export type CallOutcome = "ok" | "refused" | "timeout" | "unreachable" | "busy";
 
-/** From a cached write to a stalled disk. */
+/** Histogram buckets for disk times, in seconds. They range from a cached write to a stalled disk. */
 const DISK_SECONDS = [0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 const REQUEST_SECONDS = [0.0005, 0.001, 0.002, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5];
 const BATCH_ENTRIES = [1, 2, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500];
 
-/** Label values. They are stable, unlike the texts. */
+/** The metric label for each reason of a role change. The labels are stable, while the texts may change. */
 const REASON_LABELS: Readonly<Record<ChangeReason, string>> = {
   start: "start",
   "no leader": "silence",
@@ -45,9 +45,9 @@ export class Metrics {
     apply: this.#histograms.apply.series(),
     batch: this.#histograms.batch.series(),
   };
-  /** By method and route, then by status. */
+  /** The histogram series of requests, by method and route, then by status. */
   readonly #requests = new Map<string, Map<number, Series>>();
-  /** In microseconds. */
+  /** The delays of the event loop since the last scrape, in microseconds. */
   readonly #delay = createHistogram();
   #term = 0;
   #text: Promise<string> | undefined;
@@ -152,7 +152,7 @@ export class Metrics {
   }
 
   eventLoopDelayed(seconds: number): void {
-    // The histogram has no room for 0.
+    // The histogram cannot record 0.
     this.#delay.record(Math.max(1, Math.round(seconds * 1e6)));
   }
 }

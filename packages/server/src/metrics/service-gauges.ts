@@ -27,7 +27,7 @@ export interface ServiceMetricsSource {
 }
 
 const MS_PER_SECOND = 1_000;
-/** Every state has a series, also without instances, because alerts cannot compare a missing series. */
+/** Initial counts of zero, so that every state has a series even without instances. Alerts cannot compare a missing series. */
 const NO_INSTANCES: Readonly<Record<InstanceState, number>> = {
   passing: 0,
   warning: 0,

@@ -2,19 +2,21 @@ import { type Clock, type Freshness, type Logger, type Timer, untilTick } from "
 import type { InstrumentedLog, StoredWrite } from "./instrumented-log.ts";
 
 const CHECK_MS = 250;
-/** A timer delay of this length also affects heartbeats, requests, and checks. */
+/**
+ * A timer that fires this many milliseconds late is logged as a stall, because heartbeats, requests, and checks are delayed too.
+ */
 const LATE_MS = 250;
-/** An intact disk needs a few milliseconds for a write. */
+/** A log write that takes this many milliseconds is logged as slow. An intact disk needs a few milliseconds. */
 const SLOW_WRITE_MS = 100;
 /** A write of this duration is reported before it completes, because it may never complete. */
 const STALLED_WRITE_MS = 1_000;
 /** Minimum interval between equal events. */
 const REPORT_MS = 10_000;
 
-/** What a member has in addition to a client node. */
+/** The additional sources that are monitored on a member, but not on a client node. */
 interface Member {
   readonly log: Pick<InstrumentedLog, "waitingMs">;
-  /** Undefined without a leader, whose loss is an event of its own. */
+  /** Returns how current the state is. Undefined without a leader, because the loss of the leader is logged separately. */
   readonly freshness: () => Freshness | undefined;
 }
 

@@ -42,7 +42,7 @@ import type { NodeComponents } from "./node-components.ts";
 export type ClientComponents = Omit<NodeComponents, "log" | "state">;
 
 export interface ClientNodeOptions {
-  /** Addresses of servers; one that answers reports the others. */
+  /** Addresses of servers. One reachable server is enough, because it reports the others. */
   readonly peers: readonly HelloAddress[];
   /** Scan the local network for servers; default: false. */
   readonly scan?: boolean;
@@ -57,13 +57,16 @@ export interface ClientNodeOptions {
   readonly isUnencrypted?: boolean;
 }
 
-/** Milliseconds between two refreshes of the known servers: normally, and while none or a new one is connected. */
+/**
+ * Milliseconds between two refreshes of the known servers. `SEARCH_MS` applies while none is connected, or after a new one was
+ * found.
+ */
 const REFRESH_MS = 2_000;
 const SEARCH_MS = 100;
 
 /**
- * A node without data and membership: it finds the servers of the cluster and serves the same API on its own machine by
- * forwarding requests. It answers local reads from watches of what its callers have read.
+ * A node that stores no data and is not a member. It finds the servers of the cluster, and serves the same API on its own machine
+ * by forwarding requests. It answers local reads from a cache, which watches the keys and services that its callers have read.
  */
 export class ClientNode {
   readonly directory: PeerDirectory;
@@ -72,9 +75,9 @@ export class ClientNode {
   readonly metrics: Metrics;
   readonly accounts: Accounts;
   readonly agent: Agent;
-  /** For `@dister/consul`. */
+  /** Lets the Consul API (`@dister/consul`) send its requests to the servers. */
   readonly relay: AdapterRelay;
-  /** Follows all services for DNS, with a token unless the network would expose it. */
+  /** Opens a watch of all services for DNS. The token is dropped if the connections to the servers are not encrypted. */
   readonly catalog: (secret: string | undefined) => ClientCatalog;
   readonly #clock: Clock;
   readonly #servers: Servers;
@@ -90,7 +93,7 @@ export class ClientNode {
   constructor(components: ClientComponents, options: ClientNodeOptions) {
     const { self, clock, scheduler, network, rng, logger, transport } = components;
     this.#clock = clock;
-    // Each wait is a call to a server, and those must leave room for the other requests.
+    // Limit the waiting calls, because each one occupies a call to a server, and other requests need those calls too.
     const accounts = new Accounts(clock, { ...options.api, waitBytesMax: (LIMITS.peerCallsMax / 2) * CALL_BYTES });
     this.accounts = accounts;
     this.metrics = new Metrics(
@@ -117,7 +120,7 @@ export class ClientNode {
       onEnded: (method, outcome) => this.metrics.call(method, outcome),
     });
     peers.serve<ClientNodeCall>({ peers: (_request, from) => this.discovery.peersFor(from) });
-    // A client node has no own cluster; `Servers` selects the one to follow.
+    // Accept nodes of any cluster. A client node belongs to none, and `Servers` selects the cluster to follow.
     this.directory = new PeerDirectory({ self: self.id, transport, others: { take: () => false }, clock });
     const { directory } = this;
     this.discovery = new Discovery(
@@ -191,12 +194,12 @@ export class ClientNode {
     return this.operations.health().reason ?? undefined;
   }
 
-  /** Changes with the tokens and roles of the cluster; undefined while no server with a leader answers. */
+  /** The log id of the last change of tokens or roles. Undefined while no server with a leader answers. */
   get rulesLogId(): number | undefined {
     return this.#heartbeat.rulesLogId;
   }
 
-  /** The servers to which it is connected. */
+  /** The servers to which this node is connected, without removed ones. */
   get servers(): readonly NodeInfo[] {
     return this.#servers.connected.filter(({ id }) => this.#heartbeat.isMember(id));
   }
@@ -232,7 +235,7 @@ export class ClientNode {
   }
 }
 
-/** The way of requests to the servers, and the cache in front of it. */
+/** Creates the heartbeat, the forwarder that sends requests to the servers, and the cache in front of it. */
 function clientCache(
   { self, clock, rng, logger }: ClientComponents,
   { servers, metrics }: { servers: Servers; metrics: Metrics },
@@ -268,7 +271,7 @@ interface ClientAgentParts {
   readonly hasTokens: () => boolean;
 }
 
-/** The agent of a client node, and the way of its Consul API to the servers. */
+/** Creates the agent of a client node, and the relay through which its Consul API reaches the servers. */
 function clientAgent(
   { self, identity, network, clock, rng, logger }: ClientComponents,
   { servers, forwarder, reads, control, write, hasTokens }: ClientAgentParts,
@@ -282,7 +285,8 @@ function clientAgent(
     { ...options.agent, checks: { ...CHECKER_DEFAULTS, ...options.checks } },
   );
   const identify: AdapterRelay["identify"] = (caller) => {
-    // Programs made for Consul send their old tokens, also to a cluster that has none.
+    // Drop a token that is neither needed nor safe to forward. Programs made for Consul send their old tokens even to a cluster
+    // that has none.
     const secret = isUnencrypted && !hasTokens() ? undefined : caller.secret;
     const auth = new RequestAuth(control, { ...caller, secret }, "relayed");
     auth.confirm();

@@ -32,7 +32,7 @@ export class MemberAgents {
   readonly server: AgentServer;
   readonly own: Agent;
   readonly handlers: AgentHandlers;
-  /** Returns the adapter for the requests that client nodes relay; the owner of the node sets it. */
+  /** Returns the adapter for the Consul requests that client nodes relay. The code that creates the node sets it. */
   adapter: (() => Promise<HttpAdapter>) | undefined;
   readonly #member: MemberParts["member"];
   readonly #self: NodeComponents["self"];
@@ -72,14 +72,20 @@ export class MemberAgents {
     );
   }
 
-  /** Lets the agent join for a caller on its machine; undefined for other callers, whose instances the servers check. */
+  /**
+   * For a caller on this member's machine, returns a function that lets the member's agent join. Returns undefined for other
+   * callers, whose instances the servers check.
+   */
   joinFor({ address, channel }: Caller): (() => Promise<string>) | undefined {
     const host = address.replace(/^::ffff:/, "");
     const isOwn = channel !== "proxy" && (isOwnMachine(host) || host === this.#address());
     return isOwn ? () => this.own.join() : undefined;
   }
 
-  /** @throws DisterError while this node has no adapter, or no leader although one is needed. */
+  /**
+   * Returns the adapter that handles a relayed Consul request.
+   * @throws DisterError while this node has no adapter, or no leader although one is needed.
+   */
   relayedTo(needsLeader: boolean): Promise<HttpAdapter> {
     const hasLeader = this.#member.services.raft.leader !== null && !this.#member.freshness.isStale;
     if (needsLeader && !hasLeader) throw new DisterError("DISTER_ERR_NO_LEADER");

@@ -71,7 +71,7 @@ interface ClusterParts {
 
 export type MemberApi = ReturnType<typeof memberApi>;
 
-/** Joins the features of a member with the dispatcher and its entrances. */
+/** Assembles the API of a member: the handlers of all features, the dispatcher, and the transports that feed it. */
 export function memberApi(components: NodeComponents, cluster: ClusterParts, options: NodeOptions) {
   const { self, identity, log, state, transport, host, network, scheduler, clock, rng, logger } = components;
   const { member, peers, metrics, accounts } = cluster;

@@ -29,7 +29,7 @@ import type { Gateway } from "../gateway/gateway.ts";
 import type { Reads } from "../gateway/reads.ts";
 import type { Peers } from "../peers/peers.ts";
 
-/** Callers that use DNS acknowledge nothing, so a wait for callers takes at least this time. */
+/** Minimum time that a wait for callers takes, in milliseconds. It covers callers that use DNS, which acknowledge nothing. */
 const DNS_WAIT_MS = 1_000;
 
 interface MemberBackendParts {
@@ -44,7 +44,7 @@ interface MemberBackendParts {
   readonly clock: Clock;
 }
 
-/** A member for the adapters of other protocols. */
+/** The interface through which the adapters for the Consul API and DNS use a member. */
 export class MemberBackend implements Backend {
   readonly self: NodeId;
   readonly state: BackendState;
@@ -71,7 +71,7 @@ export class MemberBackend implements Backend {
   async sync(consistency: Consistency): Promise<void> {
     const { member, reads } = this.#parts;
     await reads.ready(consistency);
-    // Neither protocol has a mark for an unknown age.
+    // Refuse a state of unknown age, because neither the Consul API nor DNS can mark a reply as such.
     if (Number.isFinite(member.freshness.ageMs)) return;
     throw new DisterError("DISTER_ERR_BEHIND", { reason: "no leader has confirmed its state since its start" });
   }
@@ -91,7 +91,7 @@ export class MemberBackend implements Backend {
     const caller = {
       address,
       channel,
-      // The first token of the cluster can arrive during the request.
+      // This is a getter because the cluster can get its first token during the request.
       get secret() {
         return control.authorizer.isOn ? secret : undefined;
       },

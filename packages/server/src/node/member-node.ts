@@ -40,26 +40,30 @@ import { type MemberApi, memberApi } from "./member-api.ts";
 import type { NodeComponents } from "./node-components.ts";
 import type { NodeOptions } from "./node-options.ts";
 
-/** What a node has once it belongs to a cluster. */
+/** The components that a member has once it belongs to a cluster. */
 interface MemberServices {
   readonly gateway: Gateway;
   readonly health: HealthMonitor;
   readonly leases: LeaseKeeper;
-  /** See {@link Reads}. */
+  /** Changes the membership, and knows whether this node was removed. */
   readonly membership: MembershipManager;
+  /** Resolves when a leader has first confirmed the state, or the wait for that has timed out. See {@link Reads}. */
   readonly settled: Promise<void>;
   /** Everything that works in the background. */
   readonly tasks: readonly { start(): void; statusChanged?(status: CoreStatus): void; stop(): void }[];
 }
 
 /**
- * A server or monitor from its start to its stop: it discovers other nodes, founds or joins a cluster, replicates the log,
- * checks services, and answers requests. The API listens from the start and reports what the node is waiting for.
+ * A server or monitor from its start to its stop: it discovers other nodes, founds or joins a cluster, replicates the log, checks
+ * services, and answers requests. The API listens from the start and reports what the node is waiting for.
+ *
+ * The node is *waiting* for a cluster (`#starting` is null), *starting Raft* (`#starting` is pending), a *member*
+ * (`#member.current` is set), or *stopping*. Raft is started at most once, and never after {@link stop}.
  */
 export class MemberNode {
   readonly components: NodeComponents;
   readonly metrics: Metrics;
-  /** What the callers hold, also those of adapters. */
+  /** Tracks the connections and memory that callers use, including the callers of the adapters. */
   readonly accounts: Accounts;
   readonly #options: NodeOptions;
   readonly #peers: Peers;
@@ -73,7 +77,9 @@ export class MemberNode {
   readonly #slowness: SlownessMonitor;
   readonly #log: InstrumentedLog;
   readonly #member = new MemberState<MemberServices>(() => this.#formation.waitingFor);
+  /** The start of Raft and of the background tasks. Null until the node belongs to a cluster. */
   #starting: Promise<void> | null = null;
+  /** True once `start()` has completed. Later failures go to `onFatal`. */
   #started = false;
   #stopping = false;
 
@@ -122,12 +128,12 @@ export class MemberNode {
     self.attach(components.log, state);
   }
 
-  /** For `@dister/consul` and `@dister/dns`. */
+  /** The interface to this node for `@dister/consul` and `@dister/dns`. */
   get backend(): Backend {
     return this.#api.backend;
   }
 
-  /** Its own agent, and its part in those of client nodes. */
+  /** The agent of this node, and the hook for the Consul requests that client nodes relay. */
   get agents(): Pick<MemberAgents, "own" | "joinFor" | "adapter"> {
     return this.#api.agents;
   }
@@ -159,7 +165,7 @@ export class MemberNode {
       "cluster.transfer": ({ to }) => member.services.raft.transferLeadership(to ?? undefined),
       "cluster.upgrade": () => member.services.membership.raiseStateVersion(),
       "members.add": (info) => member.services.membership.add(info),
-      // A removed node replies, too: it can have the newest membership that the caller reaches.
+      // A removed node answers, too, because it may have the newest membership that the caller can reach.
       "members.view": () => (member.current ?? member.services).membership.view(),
 
       propose: (batch) => member.services.gateway.proposeForPeer(batch),
@@ -269,7 +275,8 @@ export class MemberNode {
         onFatal: (error) => this.#options.onFatal(error),
       },
     );
-    // The checkpoint can be far older than what this node has served. A failure stops the node.
+    // Replay the committed log first, because the checkpoint can be far older than what this node has already served. A failure
+    // stops the node through `onFatal`.
     await raft.whenApplied(raft.status().commitIndex).catch(() => undefined);
     const session = hexIdOf(rng.bytes(8));
     const isUp = (peer: string): boolean => transport.isUp(peer);
@@ -297,7 +304,7 @@ export class MemberNode {
     this.#member.enter({ raft, membership, isUp, gateway, health, leases, settled, tasks });
     for (const task of tasks) task.start();
     if (!this.#stopping) this.#api.agents.own.start();
-    // This node can have been elected meanwhile.
+    // Report the status once more, because this node may have been elected before the tasks existed.
     this.#onStatus(raft.status());
   }
 
@@ -332,7 +339,7 @@ export class MemberNode {
     await this.#api.close();
     this.#discovery.stop();
     this.#formation.stop();
-    await this.#starting?.catch(() => undefined); // A Raft node that is still starting must not outlive this one.
+    await this.#starting?.catch(() => undefined); // Wait for a Raft node that is still starting, so that it is stopped too.
     const services = this.#member.current;
     for (const task of services?.tasks ?? []) task.stop();
     await services?.raft.stop();
@@ -357,7 +364,7 @@ export class MemberNode {
       }
       await sleep(clock, 10);
     }
-    // The last requests are forwarded to the new leader.
+    // Wait until the new leader is known, so that the last requests can be forwarded to it.
     while (raft.leader === null && clock.nowMs() < deadlineMs) {
       await sleep(clock, 10);
     }

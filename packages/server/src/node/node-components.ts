@@ -16,7 +16,7 @@ import type { Self } from "../cluster/identity/self.ts";
 import type { HostStats } from "../metrics/host-stats.ts";
 import type { HttpApi, HttpApiParts } from "../transport/http-api.ts";
 
-/** The parts of a node, created and closed by its owner. */
+/** The parts of a node. The code that creates the node also creates and closes them. */
 export interface NodeComponents {
   readonly identity: IdentityFile;
   readonly self: Self;
@@ -29,7 +29,7 @@ export interface NodeComponents {
   readonly scheduler: Scheduler;
   readonly rng: Rng;
   readonly logger: Logger;
-  /** Disk and connection figures for the status and the metrics, which omit them otherwise. */
+  /** Disk and connection statistics. Without them, the status and the metrics omit those figures. */
   readonly host?: HostStats | undefined;
   /** For simulations: replaces `setImmediate`. */
   readonly defer?: (run: () => void) => void;

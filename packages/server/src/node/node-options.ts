@@ -22,8 +22,11 @@ export interface NodeOptions {
   readonly checks?: Partial<HealthOptions>;
   readonly agent?: AgentOptions;
   readonly gateway?: Partial<GatewayOptions>;
-  /** For nodes that join. The first `Secret` encrypts the passwords of checks in backups, which omit them without it. */
+  /**
+   * The secrets that joining nodes receive. The first `Secret` also encrypts the passwords of checks in backups; without it,
+   * backups omit them.
+   */
   readonly secrets?: GroupSecrets | undefined;
-  /** Receives the failure of disk, database, or an assertion. The node has stopped; end the process. */
+  /** Called after a failure of the disk, the database, or an assertion. The node has stopped, and the process should end. */
   readonly onFatal: (error: unknown) => void;
 }

@@ -15,15 +15,18 @@ export const AGENT_ADDRESSES_MAX = 64;
 
 const PlaceSchema = z.string().regex(/^[ -~]{0,64}$/);
 
-/** Who and where an agent is. Its id is a hash of its key, so no other node can speak for it, even with the same token. */
+/**
+ * The identity and location of an agent. The agent's id is a hash of its key, so no other node can act for it, even with the same
+ * token.
+ */
 export const AgentSchema = z.object({
   key: z.string().max(64),
   name: z.string().min(1).max(LIMITS.nameCharsMax),
   /** The token of a client node. */
   secret: z.string().max(200).optional(),
-  /** As configured; empty: that of its connection. */
+  /** The configured `Ip`. If it is empty, the address of the agent's connection is used. */
   ip: z.string().max(255),
-  /** The addresses of its network interfaces, without loopback. */
+  /** The addresses of the agent's network interfaces, without loopback. */
   addresses: z.array(z.string().max(64)).max(AGENT_ADDRESSES_MAX),
   // `AgentClaim` describes these three fields.
   place: z.object({ folder: PlaceSchema, boot: PlaceSchema }),
@@ -34,7 +37,7 @@ export const AgentSchema = z.object({
 export type AgentCredentials = z.output<typeof AgentSchema>;
 
 export const AgentSyncSchema = AgentSchema.extend({
-  /** Of the checks that the agent has, or of which it has the first `offset`. */
+  /** The version of the checks that the agent has. It has received the first `offset` checks of that version. */
   version: z.string().max(64),
   offset: z.int().min(0),
   waitMs: z.number().min(0).max(60_000),
@@ -42,7 +45,7 @@ export const AgentSyncSchema = AgentSchema.extend({
 
 export const AgentVotesSchema = AgentSchema.extend({ votes: z.array(ObserverReportSchema).max(1_000) });
 
-/** What an observer needs of a check, with its secrets. */
+/** The information that an observer needs to run a check, including its secrets. */
 export interface AssignedCheck {
   readonly key: string;
   readonly type: Check["type"];
@@ -51,22 +54,22 @@ export interface AssignedCheck {
   readonly published: { readonly status: CheckStatus };
 }
 
-/** A part of the checks of an agent. */
+/** One page of the checks of an agent: the reply to `agent.sync`. */
 export interface AgentChecks {
-  /** Of its machine. */
+  /** The address that the cluster has recorded for the agent's machine. */
   readonly address: string;
   readonly version: string;
   readonly total: number;
-  /** From the offset of the call on; from the first one if the version is another. */
+  /** The next checks, starting at the offset of the call, or at the first check if the version has changed. */
   readonly checks: readonly AssignedCheck[];
 }
 
-/** What an agent compares with its service files. */
+/** The reply to `agent.instances`: the stored data that an agent compares with its service files. */
 export interface AgentInstances {
-  /** Another one after a restore, which can have lost the secrets of checks. */
+  /** The id of the cluster. It changes in a restore, which may have lost the secrets of checks. */
   readonly cluster: ClusterId;
-  /** The instance with the checks of its node, without secrets; a new one if there is none. */
+  /** The instance that holds the checks of the agent's machine itself, without secrets. If none is stored, a new definition. */
   readonly node: InstanceConfig;
-  /** Its instances with `CATALOG_META.file`. */
+  /** The agent's instances that come from service files, each with its `CATALOG_META.file`. */
   readonly marks: readonly (InstanceName & { readonly mark: string })[];
 }

@@ -3,12 +3,13 @@
 import type { LogId, NodeId } from "@dister/types";
 
 /**
- * Time limit of a server for a client's call, in milliseconds, so that the client can retry at another server in time.
+ * How long a server may take for a call of a client node, in milliseconds. It is short so that the client node can retry at
+ * another server in time.
  */
 export const CLIENT_HOLD_MS = 1_200;
 /**
- * Time limit of a client for one attempt, in milliseconds: longer than the server's, so that the client receives the
- * reason.
+ * Time limit of a client node for one attempt, in milliseconds. It exceeds `CLIENT_HOLD_MS`, so that the server's error arrives
+ * before the client node gives up.
  */
 export const CLIENT_ATTEMPT_MS = 1_500;
 /** Time for which a server holds a heartbeat, in milliseconds. */
@@ -19,16 +20,16 @@ export const HEARTBEAT_MS = 1_000;
  */
 export const HEARTBEAT_SILENT_MS_MAX = 3 * HEARTBEAT_MS;
 
-/** What a client node needs of its cluster without a token. */
+/** What a heartbeat tells a client node about its cluster. No token is needed to get it. */
 export interface HeartbeatReply {
   readonly leader: NodeId;
-  /** What the server has applied. */
+  /** The log id that the server has applied. */
   readonly logId: LogId;
   /** Tokens and roles are unchanged since this log id. */
   readonly rulesLogId: LogId;
   readonly hasTokens: boolean;
   /** When the state of the server was last confirmed, in milliseconds after the arrival of the call; can be negative. */
   readonly confirmedMs: number;
-  /** Servers of release 0.1.0 do not send it. */
+  /** The ids of all members. Servers of release 0.1.0 do not send them. */
   readonly memberIds?: readonly NodeId[];
 }

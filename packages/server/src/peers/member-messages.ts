@@ -15,7 +15,7 @@ export interface FounderState {
 /** The committed membership as known by a node. */
 export interface MembersView {
   readonly ids: readonly NodeId[];
-  /** Index of its entry, 0 if none is known to be committed. */
+  /** The log index of the membership; 0 if it is not known to be committed. */
   readonly index: number;
 }
 
@@ -28,13 +28,13 @@ export const ObserverReportSchema = z.object({
   key: z.string(),
   /** `definedIndex` of the checked instance. */
   definedIndex: z.int().min(0),
-  /** Null before the checks have a result. */
+  /** 1 for alive, 0 for dead, and null until the check has a result. */
   status: z.literal(Object.values(STATUS)).nullable(),
-  /** With status 1: its last success had a warning. */
+  /** True if the status is 1, but the last successful run had a warning. */
   warning: z.boolean().optional(),
-  /** Output of its last check. */
+  /** The output of the last run of the check. */
   output: z.string(),
-  /** Average latency of its successful checks in milliseconds, smoothed; null before the first. */
+  /** The smoothed latency of the successful runs, in milliseconds; null before the first. */
   latencyMs: z.number().nullable(),
   /** Number of completed checks. */
   checks: z.int().min(0),
@@ -43,24 +43,24 @@ export const ObserverReportSchema = z.object({
 /** Result of a check at one observer. */
 export type ObserverReport = Readonly<z.output<typeof ObserverReportSchema>>;
 
-/** A follower that a drain may have to wait for. */
+/** A subscriber that a drain may have to wait for. */
 export interface PendingFollower {
   readonly name: string;
-  /** Present if it has the change, but still has requests to the instances in `busy`. */
+  /** Present if the subscriber has the change, but still has open requests to the instances in `busy`. */
   readonly requests?: { readonly service: string; readonly busy: string };
-  /** Its key, if it has no waiting call at this member. */
+  /** The key of the subscriber, if it has no waiting acknowledgment request at this member. */
   readonly absent?: string;
 }
 
-/** What one member and its followers have acknowledged at the moment. */
+/** The current state of the acknowledgments of one member and its subscribers. */
 export interface Acknowledgments {
   readonly acknowledged: number;
   readonly pending: readonly PendingFollower[];
-  /** Number of further pending followers. */
+  /** The number of pending subscribers that were left out of `pending`. */
   readonly omitted: number;
-  /** The followers that were absent in the last round, and have the change here. */
+  /** The keys of subscribers that were absent in the last round, and have now acknowledged the change at this member. */
   readonly moved: readonly string[];
-  /** One follower of each token that has held up drains for too long. A drain reports them, but does not wait for them. */
+  /** One subscriber of each token that has delayed drains for too long. A drain reports them, but does not wait for them. */
   readonly overdue?: readonly string[];
 }
 

@@ -30,8 +30,8 @@ import {
 } from "./member-messages.ts";
 
 /**
- * Allowed callers: any node of the group, including client nodes; servers and monitors, which can be founding or
- * joining; or only members of this cluster.
+ * Who can make a call. `node`: any node of the group, including client nodes. `server`: servers and monitors, even while they are
+ * founding or joining. `member`: only members of this cluster.
  */
 export type PeerCaller = "node" | "server" | "member";
 
@@ -45,7 +45,7 @@ export interface PeerCallKind {
   readonly timeoutMs: number;
   /** Only the leader runs the handler, after it has applied every acknowledged write; other nodes reject the call. */
   readonly at?: "leader";
-  /** The leader first confirms with a majority that it still leads, within the time limit. */
+  /** If set, the leader first confirms with a majority that it still leads, within the time limit of the call. */
   readonly readBarrier?: true;
 }
 
@@ -58,31 +58,34 @@ const reply = <T>(): Reply<T> => ({});
 
 /** Every call between nodes. For Raft messages and snapshots, see `MemberCheck`. */
 export const PEER_CALLS = Object.freeze({
-  /** The called node and all nodes known to it. */
+  /** Returns the called node and all nodes that it knows. */
   peers: { from: "node", request: z.null(), reply: reply<readonly NodeInfo[]>(), timeoutMs: 1_000 },
-  /** A request of the API or of the Consul API, with the rights of the token in it. */
+  /** Forwards a request of the API or of the Consul API. It runs with the rights of the token that it contains. */
   "client.request": { from: "node", request: "bytes", reply: reply<Uint8Array>(), timeoutMs: CLIENT_ATTEMPT_MS },
-  /** Gives an agent a lease and a node in the catalog, unless it has them. Replies with its id. */
+  /** Gives an agent a lease and a node in the catalog, unless it already has them. Replies with the agent's id. */
   "agent.join": { from: "node", request: AgentSchema, reply: reply<string>(), timeoutMs: 3_000 },
   /** Renews the lease of an agent, and replies when its checks have another version or the wait is over. */
   "agent.sync": { from: "node", request: AgentSyncSchema, reply: reply<AgentChecks>(), timeoutMs: 2_000 },
-  /** The node of an agent, and its instances from service files. */
+  /** Returns what an agent compares with its service files: the checks of its machine, and its instances from files. */
   "agent.instances": { from: "node", request: AgentSchema, reply: reply<AgentInstances>(), timeoutMs: 3_000 },
-  /** As `health.votes`, at any member. */
+  /** Sends the check results of an agent to any member, which passes them to the leader as `health.votes`. */
   "agent.votes": {
     from: "node",
     request: AgentVotesSchema,
     reply: reply<{ readonly wantsAll: boolean }>(),
     timeoutMs: 2_000,
   },
-  /** The caller of a forwarded request is gone. */
+  /** Cancels a forwarded request, because its caller has left the client node. */
   "client.cancel": {
     from: "node",
     request: z.object({ id: z.int() }),
     reply: reply<void>(),
     timeoutMs: CLIENT_ATTEMPT_MS,
   },
-  /** With `waits`, the server replies after `HEARTBEAT_MS`, so that the client node detects a closed connection at once. */
+  /**
+   * The heartbeat of a client node. With `waits`, the server holds the call for `HEARTBEAT_MS`. A call is then always open, so
+   * the client node notices a closed connection at once.
+   */
   "client.heartbeat": {
     from: "node",
     request: z.object({ waits: z.boolean() }),
@@ -109,15 +112,17 @@ export const PEER_CALLS = Object.freeze({
     reply: reply<FounderState>(),
     timeoutMs: 1_000,
   },
-  /** A node requests its membership from any member. */
+  /** Asks any member to add the calling node to the cluster. Replies with the membership. */
   "cluster.join": { from: "server", request: NodeInfoSchema, reply: reply<Membership>(), timeoutMs: 5_000 },
-  /** Also for a node that was removed while it was down. */
+  /** Returns the membership that the called node knows. Non-members can call this, so that a node can learn that it was removed. */
   "members.view": { from: "server", request: z.null(), reply: reply<MembersView>(), timeoutMs: 1_000 },
 
-  /** A batch of forwarded writes; Raft rejects them on a follower. The gateway has the shorter time limit. */
+  /**
+   * Forwards a batch of writes to the leader; on a follower, Raft rejects them. The gateway applies its own, shorter time limit.
+   */
   propose: { from: "member", request: "bytes", reply: reply<Uint8Array>(), timeoutMs: 5_000 },
   "state.digests": { from: "member", request: z.null(), reply: reply<readonly StateDigest[]>(), timeoutMs: 1_000 },
-  /** Which followers have the changes of some services up to a log id, after the member has applied it within `waitMs`. */
+  /** Returns which subscribers of some services have acknowledged a log id. The member first waits up to `waitMs` to apply it. */
   "followers.acknowledged": {
     from: "member",
     request: z.object({
@@ -144,7 +149,7 @@ export const PEER_CALLS = Object.freeze({
     reply: reply<Membership>(),
     timeoutMs: 5_000,
   },
-  /** Replies with the log id of a state without these members. */
+  /** Removes nodes. Replies with the log id of a state that no longer contains them. */
   "members.remove": { from: "member", at: "leader", request: NamesSchema, reply: reply<LogId>(), timeoutMs: 5_000 },
   "cluster.leader": { from: "member", at: "leader", request: z.null(), reply: reply<LeaderView>(), timeoutMs: 1_000 },
   "cluster.transfer": {
@@ -154,18 +159,22 @@ export const PEER_CALLS = Object.freeze({
     reply: reply<NodeId>(),
     timeoutMs: 2_000,
   },
-  /** Replies with the active state version. */
+  /** Raises the state version, and replies with the version that is then active. */
   "cluster.upgrade": { from: "member", at: "leader", request: z.null(), reply: reply<number>(), timeoutMs: 5_000 },
   "lease.renew": {
     from: "member",
     at: "leader",
-    // A later leader starts the time of each lease after the barrier, so that none expires earlier than its owner expects.
+    // The barrier proves that any later leader starts its lease timers after this call, so no lease expires earlier than its
+    // owner expects.
     readBarrier: true,
     request: z.array(z.int().min(0)).max(LIMITS.leasesPerWriteMax),
     reply: reply<readonly Lease[]>(),
     timeoutMs: 1_500,
   },
-  /** Milliseconds until one lease expires, or each; null without a TTL. A missing lease is omitted. */
+  /**
+   * Returns the milliseconds until a lease expires, or until each lease does if the request is null. The time is null for a lease
+   * without a TTL. An unknown lease is omitted.
+   */
   "lease.left": {
     from: "member",
     at: "leader",
@@ -174,7 +183,10 @@ export const PEER_CALLS = Object.freeze({
     reply: reply<readonly (readonly [id: LeaseId, leftMs: number | null])[]>(),
     timeoutMs: 3_000,
   },
-  /** The check results of the caller, or of an agent. `wantsAll`: the leader has none of this observer and requests all. */
+  /**
+   * Sends the check results of the caller, or of an agent. `wantsAll` is true if the leader has no earlier results from this
+   * observer, and needs all of them.
+   */
   "health.votes": {
     from: "member",
     at: "leader",
@@ -182,11 +194,11 @@ export const PEER_CALLS = Object.freeze({
     reply: reply<{ readonly wantsAll: boolean }>(),
     timeoutMs: 1_500,
   },
-  /** Replies with the log id of a state that has the reports. */
+  /** Sends reports for `ttl` checks. Replies with the log id of a state that includes the reports. */
   "health.report": {
     from: "member",
     at: "leader",
-    // A deposed leader cannot decide that a report changes nothing.
+    // The barrier is needed because a deposed leader must not decide, from its old state, that a report changes nothing.
     readBarrier: true,
     request: ServiceReportsSchema,
     reply: reply<LogId>(),
@@ -214,7 +226,10 @@ export type ClientNodeCall = "peers";
 export type PeerRequest<N extends PeerCall> = Calls[N]["request"] extends z.ZodType<infer T> ? Readonly<T> : Uint8Array;
 export type PeerReply<N extends PeerCall> = Calls[N]["reply"] extends Reply<infer T> ? T : never;
 
-/** The leader also runs its handlers for itself, without a connection, so they get only the id of the caller, and no signal for the end of its connection. */
+/**
+ * The handler of a call. A handler of a leader call gets only the caller's id and no `closed` signal, because the leader also
+ * runs it for itself, without a connection.
+ */
 export type PeerHandler<N extends PeerCall> = (
   request: PeerRequest<N>,
   from: N extends LeaderCall ? Pick<NodeInfo, "id"> : NodeInfo,

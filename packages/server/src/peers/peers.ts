@@ -32,7 +32,7 @@ export interface PeersParts {
   readonly rpc: PeerRpc;
   readonly self: NodeId;
   /**
-   * Absent on a node that never becomes a member.
+   * Returns the parts of the member. Absent on a client node.
    * @throws DisterError `DISTER_ERR_NOT_FORMED` while this node belongs to no cluster.
    */
   readonly member?: () => PeerMember;
@@ -107,7 +107,10 @@ export class Peers {
     return encode(kind, await this.#run(name, request, from, closed));
   }
 
-  /** The handshake has verified that the credentials allow this role. */
+  /**
+   * True if a node is allowed to make a call. Its role can be trusted, because the handshake has checked it against the
+   * credentials.
+   */
   #isAllowed({ id, role }: NodeInfo, allowed: PeerCaller): boolean {
     if (allowed === "node") return true;
     if (role === ROLE.client) return false;
@@ -123,7 +126,7 @@ export class Peers {
       const { raft, gateway } = this.#member();
       const { term } = raft.status();
       await (kind.readBarrier ? gateway.readBarrier(kind.timeoutMs) : gateway.caughtUp(kind.timeoutMs));
-      // A follower passes a barrier, too: through the new leader.
+      // Check again: a node that has become a follower also passes the barrier, through the new leader.
       this.#assertLeader();
       if (raft.status().term !== term) throw new DisterError("DISTER_ERR_NO_LEADER");
     }

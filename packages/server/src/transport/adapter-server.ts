@@ -16,14 +16,17 @@ import { HttpListener, type ListenerParts } from "./http-listener.ts";
 import { allowedOrigin } from "./origin.ts";
 import { readBody } from "./request-bodies.ts";
 
-/** Longer than any blocking query. Clients that were written for Go's server do not expect idle connections to close. */
+/**
+ * How long a connection can be idle, in milliseconds. This is longer than any blocking query, because clients written for Go's
+ * HTTP server do not expect idle connections to close.
+ */
 const IDLE_MS = 15 * 60_000;
 
 interface AdapterServerParts extends ListenerParts {
   readonly adapter: HttpAdapter;
-  /** Records a request that the adapter has not received. */
+  /** Records a request that was refused before it reached the adapter. */
   readonly refused?: (caller: Caller, name: string, code: ErrorCode) => void;
-  /** For the requests of a caller on the machine of a member. */
+  /** For a caller on the machine of a member, returns the function that lets the member's agent join. */
   readonly agentOf?: (caller: Caller) => AdapterRequest["joinAgent"];
 }
 

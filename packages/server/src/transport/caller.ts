@@ -9,7 +9,7 @@ const PROXY_HEADERS = ["forwarded", "via", "x-forwarded-for", "x-forwarded-host"
 export function identifyCaller({ socket, headers }: Pick<IncomingMessage, "socket" | "headers">): Caller {
   const address = socket.remoteAddress ?? "";
   const { authorization = "" } = headers;
-  // Other schemes belong to a proxy.
+  // Only the Bearer scheme carries a token. Other schemes are ignored, because they are meant for a proxy.
   const scheme = BEARER.exec(authorization)?.[0];
   const secret = scheme === undefined ? undefined : authorization.slice(scheme.length);
   if (!isLoopback(address)) return { secret, address, channel: "encrypted" in socket ? "tls" : "plain" };

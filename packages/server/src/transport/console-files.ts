@@ -22,7 +22,7 @@ const ENCODINGS = [
   { encoding: "gzip", suffix: ".gz" },
 ] as const;
 
-/** The console has a few small files. The limits protect against a wrong folder. */
+/** Limits for the files that are loaded. The console has only a few small files, so the limits guard against a wrong folder. */
 const FILES_MAX = 64;
 const FILE_BYTES_MAX = 1024 * 1024;
 
@@ -66,7 +66,7 @@ export class ConsoleFiles {
   }
 
   /**
-   * Answers a request for the console, with any query: browsers and proxies add some to bypass caches.
+   * Answers a request for the console. The query is ignored, because browsers and proxies add one to bypass caches.
    * @returns false for other paths.
    * @throws DisterError `DISTER_ERR_ROUTE`, `DISTER_ERR_METHOD`.
    */
@@ -138,13 +138,13 @@ function readContent(path: string): Content | undefined {
   return { etag: `"${digest.slice(0, 22)}"`, bytes };
 }
 
-/** RFC 9110 §12.5.3: the names in the list, without those of weight 0. */
+/** Returns the encodings in an `Accept-Encoding` header, except those with weight 0 (RFC 9110 §12.5.3). */
 function acceptedEncodings(header = ""): (string | undefined)[] {
   const entries = header.split(",").map((entry) => entry.split(";").map((part) => part.trim().toLowerCase()));
   return entries.filter(([, weight = ""]) => !/^q=0(\.0*)?$/.test(weight)).map(([name]) => name);
 }
 
-/** RFC 9110 §13.1.2: a list of tags with weak comparison, or `*`. */
+/** True if an `If-None-Match` header contains the tag or `*`. Tags are compared weakly (RFC 9110 §13.1.2). */
 function isKnown(header: string | undefined, etag: string): boolean {
   const tags = (header ?? "").split(",").map((tag) => tag.trim().replace(/^W\//, ""));
   return tags.includes(etag) || tags.includes("*");

@@ -23,7 +23,7 @@ import type { Reply } from "../dispatch/request.ts";
 import { type AgentCredentials, AgentSchema } from "../peers/agent-messages.ts";
 
 const ForwardedSchema = z.object({
-  /** Unique among the attempts of its client node. */
+  /** Identifies this attempt among those of its client node, so that it can be canceled. */
   id: z.int(),
   route: z.string(),
   operation: z.string(),
@@ -45,7 +45,7 @@ const RelayedSchema = z.object({
   url: z.string(),
   secret: z.string().optional(),
   agent: AgentSchema,
-  /** A server without a leader refuses it at once, so that another one can be tried. */
+  /** If true, a server without a leader refuses the request at once, so that the client node can try another server. */
   needsLeader: z.boolean(),
 });
 export type Relayed = z.output<typeof RelayedSchema>;
@@ -55,15 +55,18 @@ const RequestSchema = z.union([ForwardedSchema, RelayedSchema]);
 const RelayedReplySchema = z.object({
   status: z.int(),
   headers: z.record(z.string(), z.string()),
-  /** The state of the server after the request. */
+  /** The log id that the server had applied after the request. */
   logId: z.int().min(0),
 });
 
 const HEAD_LENGTH_BYTES = 4;
-/** Largest relayed body; the rest of its frame is for the heads. */
+/** Maximum size of a relayed reply body. The rest of the frame is left for the headers. */
 const RELAYED_BYTES_MAX = LIMITS.frameBytesMax - 64 * 1024;
 
-/** Format: length of the head (4 bytes), head as JSON, body. The reply is a {@link Reply} as JSON; that of a relayed request has this format, too. */
+/**
+ * Encodes a forwarded request: the length of the head (4 bytes), the head as JSON, and the body. The reply to an API request is a
+ * {@link Reply} as JSON. The reply to a relayed Consul request uses this same format.
+ */
 export function encodeForwarded(
   head: Forwarded | Relayed | z.output<typeof RelayedReplySchema>,
   body: Uint8Array,
@@ -81,7 +84,10 @@ interface ForwardedRequestsParts {
   /** Resolves when the state of this node includes a log id. */
   readonly applied: (logId: LogId) => Promise<void>;
   readonly state: { appliedLogId(): LogId };
-  /** @throws DisterError while this node has no adapter, or no leader although one is needed. */
+  /**
+   * Returns the adapter for a relayed Consul request.
+   * @throws DisterError while this node has no adapter, or no leader although one is needed.
+   */
   readonly adapter: (needsLeader: boolean) => Promise<HttpAdapter>;
   readonly agents: {
     identify(agent: AgentCredentials, from: NodeInfo): AgentNode;
@@ -90,26 +96,29 @@ interface ForwardedRequestsParts {
 }
 
 interface Client {
-  /** Of its account in a cluster without tokens. */
+  /** The name of the client node's account in a cluster without tokens. */
   readonly name: string;
   /** Unanswered requests by id. */
   readonly open: Map<number, AbortController>;
 }
 
-/** What both kinds of requests have at a server, apart from their heads. */
+/** What a server knows about a forwarded or relayed request, apart from its head. */
 interface Received {
   readonly body: Uint8Array;
   readonly from: NodeInfo;
   readonly caller: Caller;
   readonly account: CallAccount;
-  /** Aborts when the client node cancels the request or disconnects. Its signal is created only if it is used. */
+  /**
+   * Aborts when the client node cancels the request or disconnects. This is the controller, so that its signal is created only if
+   * it is used.
+   */
   readonly gone: AbortController;
 }
 
-/** The entrance of a member for the requests of client nodes. */
+/** The transport through which a member receives the requests that client nodes forward. */
 export class ForwardedRequests {
   readonly #parts: ForwardedRequestsParts;
-  /** By connection, because a client node can claim the id of another one. */
+  /** The client nodes by their connection. The id is no safe key, because a client node can claim the id of another one. */
   readonly #clients = new WeakMap<AbortSignal, Client>();
 
   constructor(parts: ForwardedRequestsParts) {
@@ -218,7 +227,7 @@ export class ForwardedRequests {
   async #encode(reply: Reply, account: CallAccount): Promise<Uint8Array> {
     if (isSmall(reply)) return Buffer.from(JSON.stringify(reply));
     const { scheduler } = this.#parts;
-    // Requests that have arrived together compete for their account.
+    // Yield first, so that requests that arrived together take turns within their account.
     await scheduler.next(account.caller);
     return Buffer.concat(await encodeInSlices(reply, scheduler, account));
   }

@@ -4,7 +4,10 @@ import type { ApiReply } from "@dister/types/schemas";
 import { errorBody } from "../dispatch/request.ts";
 import { http } from "./node-http.ts";
 
-/** Headers of every reply. Other web pages cannot load it as a script, style, or image, or detect that it exists. */
+/**
+ * Headers of every reply. They keep other web pages from loading the reply as a script, style, or image, or detecting that it
+ * exists.
+ */
 export const REPLY_HEADERS = {
   "x-content-type-options": "nosniff",
   "cross-origin-resource-policy": "same-origin",

@@ -20,11 +20,11 @@ import type { HttpListener } from "./http-listener.ts";
 import { readBody } from "./request-bodies.ts";
 import type { Match } from "./router.ts";
 
-/** Idle time of a connection in addition to the wait of its request. */
+/** How long the connection of a long poll can stay idle beyond the requested wait, in milliseconds. */
 const HELD_IDLE_MS = 30_000;
 const BYTES_TYPE = "application/octet-stream";
 const JSON_TYPE = /^application\/json\s*(?:;|$)/i;
-/** `x-accel-buffering`: nginx passes on every event at once. */
+/** The headers of an event stream. `x-accel-buffering` makes nginx pass on every event at once. */
 const EVENT_HEADERS = { "content-type": "text/event-stream", "cache-control": "no-store", "x-accel-buffering": "no" };
 
 /** A `WatchBatch`, whose events can be shared. */
@@ -59,7 +59,7 @@ export class HttpExchange implements ApiRequest {
     return this.#request.headers["x-request-id"];
   }
 
-  /** A browser repeats the URL with the id of the last event when it reconnects. */
+  /** The log id in the header `Last-Event-ID`, which a browser sends when it reconnects to an event stream. */
   get resumeFrom(): LogId | undefined {
     const last = this.#request.headers["last-event-id"];
     return typeof last === "string" && /^\d{1,16}$/.test(last) ? Number(last) : undefined;
@@ -76,7 +76,7 @@ export class HttpExchange implements ApiRequest {
   body(limits: BodyLimits): Promise<Buffer> | undefined {
     const type = this.#request.headers["content-type"];
     if (type === undefined && !hasBody(this.#request)) return undefined;
-    // A form of a web page can send other types without a preflight request.
+    // Require the JSON content type, because a form on a web page can send other types without a preflight request.
     if (limits.valuesMax !== undefined && !JSON_TYPE.test(type ?? "")) {
       const got = JSON.stringify((type ?? "nothing").slice(0, 200));
       throw new DisterError("DISTER_ERR_MEDIA_TYPE", { got, allowed: "application/json" });
@@ -86,7 +86,7 @@ export class HttpExchange implements ApiRequest {
 
   hold(waitMs: number): void {
     this.#request.setTimeout(waitMs + HELD_IDLE_MS);
-    // The end of a connection is not noticed behind an unread body.
+    // Discard the body, because Node.js does not notice a closed connection while a body is unread.
     this.#request.resume();
   }
 
@@ -128,7 +128,7 @@ export class HttpExchange implements ApiRequest {
     if (status !== 200) return sendError(this.#listener, this.#response, reply);
     const headers = withSource({ "content-type": bare ?? JSON_REPLY_TYPE }, reply);
     if (body.stale) headers["x-dister-stale"] = body.ageMs ?? "unknown";
-    // These replies include new secrets.
+    // These replies can contain new secrets, so they must not be cached.
     if (ROUTES[this.operation].effect === "once") headers["cache-control"] = "no-store";
     const { data, encoding } = body;
     const { replies } = this.#listener;
@@ -145,7 +145,7 @@ export class HttpExchange implements ApiRequest {
 
   #endStream(last: ApiReply, isBytes: boolean): void {
     if (last.result === 1) this.#response.end();
-    // Bytes have no place for an error. The client detects the missing end.
+    // A byte stream cannot carry an error, so close the connection. The client detects that the end is missing.
     else if (isBytes) this.#response.destroy();
     else this.#response.end(`event: error\ndata: ${JSON.stringify(last)}\n\n`);
   }
@@ -159,7 +159,7 @@ export function sendError(listener: HttpListener, response: ServerResponse, repl
   listener.send(response, status, headers, JSON.stringify(body));
 }
 
-/** Adds the headers that name the source of a reply, in place. */
+/** Adds the log id and the cluster id of a reply to its headers, in place. */
 function withSource(headers: OutgoingHttpHeaders, { logId, cluster }: ReplySource): OutgoingHttpHeaders {
   if (logId !== undefined) headers["x-dister-logid"] = logId;
   if (cluster) headers["x-dister-cluster"] = cluster;
@@ -180,7 +180,10 @@ function eventChunks({ events, logid }: PushedBatch): Iterable<Chunk> {
   return events.chunks("events", chunksOf(eventTexts(events.value, logid)));
 }
 
-/** Server-sent events. Clients resume after the last id, so only the last event of a log entry has one. */
+/**
+ * Yields server-sent events. Only the last event of a log entry gets an id, because clients resume after the last id that they
+ * saw.
+ */
 function* eventTexts(events: readonly WatchEvent[], logid: LogId | undefined): Generator<Chunk, void> {
   for (const [at, event] of events.entries()) {
     const isEnd = logid !== undefined && events[at + 1]?.logid !== event.logid;

@@ -43,7 +43,10 @@ export class HttpListener {
   readonly #loopback = createServer({ allowHalfOpen: true, noDelay: true });
   readonly #signals = new WeakMap<Socket, AbortSignal>();
 
-  /** @param options.idleMs - time without traffic after which an active connection is closed; `keepAliveMs`: an idle one. */
+  /**
+   * @param options.idleMs - time without traffic after which a connection with an active request is closed.
+   * @param options.keepAliveMs - the same for a connection between two requests.
+   */
   constructor(
     parts: ListenerParts & { readonly handle: RequestListener },
     options: ListenerOptions & { readonly idleMs: number; readonly keepAliveMs: number },
@@ -53,7 +56,7 @@ export class HttpListener {
     this.connections = connections;
     this.scheduler = parts.scheduler;
     this.replies = new LargeReplies(parts);
-    // Java and `curl --http2` offer an upgrade to HTTP/2 with ordinary requests.
+    // Upgrade only to WebSocket. Java and `curl --http2` offer an upgrade to HTTP/2 with ordinary requests.
     const shouldUpgradeCallback = ({ headers }: IncomingMessage): boolean =>
       headers.upgrade?.toLowerCase() === "websocket";
     this.server = http.createServer(
@@ -84,7 +87,7 @@ export class HttpListener {
     await once(this.#loopback.listen(port, "127.0.0.1"), "listening");
   }
 
-  /** Completes active requests. */
+  /** Stops listening, and resolves when the active requests have completed or their time limit has passed. */
   async close(): Promise<void> {
     const closed = [this.server, this.#loopback].map((server) => new Promise((resolve) => server.close(resolve)));
     this.connections.end(ANSWER_MS);
@@ -123,7 +126,7 @@ export class HttpListener {
         .end(payload);
       return;
     }
-    // A failure closes the connection, which is all that the client can still receive.
+    // Errors are ignored: a failure closes the connection, which is the only signal that the client can still receive.
     pipeline(payload, response.writeHead(status, { ...REPLY_HEADERS, ...headers }), () => undefined);
   }
 

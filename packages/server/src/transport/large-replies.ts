@@ -6,13 +6,18 @@ import { type CallAccount, GENERATED_BYTES } from "../dispatch/call-account.ts";
 import { chunksOf, isSmall, jsonChunks } from "../dispatch/json-chunks.ts";
 import { type Chunk, SharedChunks, WeakValues } from "../dispatch/shared.ts";
 
-/** Limits a chunk of short texts that take long to find, such as the names of folders. */
+/**
+ * Maximum number of texts in one chunk. It bounds the work for short texts that take long to find, such as the names of folders.
+ */
 const CHUNK_TEXTS = 200;
-/** Time between two requests without room. Some must continue, because they displace the replies that are not read. */
+/**
+ * While reply memory is short, one waiting request continues every this many milliseconds. Some must continue, so that they
+ * displace replies that nobody reads.
+ */
 const FULL_MS = 10;
-/** Start of a text that its replies share: the largest value in base64. A listing can have any length. */
+/** How many bytes of a text its replies share at most. This covers the largest value in base64; a listing can be longer. */
 const SHARED_BYTES_MAX = 2 * LIMITS.valueBytesMax;
-/** A reply holds its first two chunks, the one that is being sent, and the next as text and as bytes. */
+/** How many chunks a reply holds in memory: its first two, the one being sent, and the next one as text and as bytes. */
 const CHUNK_COPIES = 5;
 
 interface LargeRepliesParts {
@@ -25,7 +30,7 @@ interface LargeRepliesParts {
 export class LargeReplies {
   readonly #parts: LargeRepliesParts;
   readonly #texts = new WeakValues<SharedChunks>();
-  /** The last request of each token that waits for room. Callers without one share a queue. */
+  /** For each token, the last request in the queue for reply memory. Callers without a token share one queue. */
   readonly #lastTurns = new Map<AccountName, Promise<void>>();
 
   constructor(parts: LargeRepliesParts) {
@@ -37,7 +42,9 @@ export class LargeReplies {
     return isSmall(value) ? JSON.stringify(value) : this.#stream(jsonChunks(value), account);
   }
 
-  /** Resolves when the node has time and memory for a reply that can be large: one change can wake thousands of requests. */
+  /**
+   * Resolves when the node has time and memory for a potentially large reply. One change can wake thousands of requests at once.
+   */
   async turn({ caller }: CallAccount): Promise<void> {
     const { scheduler, clock, accounts } = this.#parts;
     const { replyBytes } = accounts.budgets;
@@ -91,7 +98,8 @@ export class LargeReplies {
 }
 
 /**
- * Counts a chunk that exceeds the buffers of a generated reply: one text of an adapter can have a whole value.
+ * Reserves memory for a chunk that exceeds the usual buffers of a generated reply. This happens when one text of an adapter
+ * contains a whole value.
  * @returns the length of the longest counted chunk.
  */
 function countChunk(chunk: Chunk, longest: number, account: CallAccount): number {

@@ -7,22 +7,22 @@ import { CallAccount, type Connection } from "../dispatch/call-account.ts";
 /** Time to receive the rest of a rejected request. */
 const DISCARD_MS = 5_000;
 const DISCARD_CHECK_MS = 50;
-/** Memory of a pipelined request: Node.js reads its head and the start of its body. */
+/** Estimated memory of a pipelined request that is waiting. Node.js has already read its head and the start of its body. */
 const PIPELINED_BYTES = 96 * 1024;
 
 interface OpenConnection extends Connection {
   readonly socket: Socket;
   readonly place: Holding;
-  /** The active request; that of a WebSocket never ends. */
+  /** The active request, or null between requests. For a WebSocket, it is the upgrade request, which never ends. */
   current: IncomingMessage | null;
-  /** Handlers of pipelined requests, and their memory. */
+  /** The handlers of the pipelined requests that are waiting. `waitingBytes` accounts for their memory. */
   readonly waiting: (() => void)[];
   readonly waitingBytes: Holding;
 }
 
 /**
- * The connections of a port. A new one always gets a place: it displaces the least recently used one of the caller that has the
- * most. Requests of one connection are handled one after the other.
+ * Tracks the connections of a port. A new connection is always accepted: at the limit, it displaces the least recently used
+ * connection of the caller that has the most. The requests of one connection are handled one after the other.
  */
 export class OpenConnections {
   readonly #clock: Pick<Clock, "nowMs">;
@@ -55,13 +55,16 @@ export class OpenConnections {
     };
   }
 
-  /** Runs work for a connection now, or when its caller has its turn: thousands of connections can send or close at once. */
+  /**
+   * Runs work for a connection now or, if the node is busy, when its caller's turn comes. Thousands of connections can send or
+   * close at once.
+   */
   inTurn(socket: Socket, work: () => void): void {
     if (this.#scheduler.isBusy) void this.#scheduler.next(this.#connections.get(socket)?.place.caller).then(work);
     else work();
   }
 
-  /** Returns the empty account of a request. */
+  /** Creates the account of a request. Nothing is reserved in it yet. */
   accountOf({ socket, url = "", rawHeaders }: IncomingMessage): CallAccount {
     const headBytes = rawHeaders.reduce((sum, text) => sum + text.length, url.length);
     return new CallAccount(this.#accounts, this.#connections.get(socket)!, headBytes);
@@ -74,7 +77,7 @@ export class OpenConnections {
     return connection;
   }
 
-  /** Continues a connection with its TLS socket. */
+  /** Tracks a connection by its TLS socket from now on, instead of its plain socket. */
   wrapped(plain: Socket, secure: Socket): void {
     this.#forget(plain);
     this.#accept(secure);
@@ -89,7 +92,8 @@ export class OpenConnections {
     this.#connections.set(socket, connection);
     this.#open.add(connection);
     socket.once("close", () => this.#forget(socket));
-    // Node.js closes a connection after its last reply. If the client is still sending, that would lose the reply.
+    // Node.js destroys a connection after its last reply. A client that is still sending would lose the reply, so only half-close
+    // then.
     const destroySoon = socket.destroySoon.bind(socket);
     socket.destroySoon = () => {
       if (connection.current?.complete === false) socket.end();

@@ -11,7 +11,10 @@ export interface OriginOptions {
   readonly origins: readonly string[];
 }
 
-/** They reach loopback, but browsers send them no `Sec-Fetch-Site`, so a page would pass for a program. */
+/**
+ * Addresses that are refused as hosts. They reach loopback, but browsers send no `Sec-Fetch-Site` to them, so a web page would
+ * pass for a local program.
+ */
 const DISGUISED_LOOPBACK = /^(?:0\.|::$|::ffff:)/;
 const METHODS = "GET, HEAD, POST, PUT, DELETE";
 

@@ -21,7 +21,7 @@ export function readBody(request: IncomingMessage, limits: BodyLimits, account: 
       account.setBody(size, limits);
       return Buffer.allocUnsafe(size);
     };
-    // One buffer instead of a list of chunks, because tiny chunks use a hundred times their size.
+    // Collect the body in one buffer, not in a list of chunks, because tiny chunks use a hundred times their size in memory.
     let received = allocate(announced, announced || FIRST_BYTES);
     let bytes = 0;
     const end = (error?: unknown): void => {

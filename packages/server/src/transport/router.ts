@@ -3,7 +3,7 @@ import { operationNamed } from "@dister/types/api";
 import createRouter from "find-my-way";
 import type { ApiRequest } from "../dispatch/request.ts";
 
-/** The operation of a URL. */
+/** The operation, route, and query parameters that a URL stands for. */
 export type Match = Pick<ApiRequest, "operation" | "route" | "query">;
 
 interface Target {
@@ -21,7 +21,7 @@ export class Router {
   constructor() {
     for (const [route, operations] of operationsByRoute()) {
       const [method, path] = route.split(" ") as [Method, string];
-      // HEAD would generate and discard a whole stream of bytes.
+      // Streams of bytes get no HEAD route, because HEAD would generate the whole stream and discard it.
       const hasHead = method === "GET" && operationNamed(operations[0]!).stream !== "bytes";
       this.#router.on(hasHead ? [method, "HEAD"] : method, path, () => undefined, {
         route,
@@ -36,7 +36,7 @@ export class Router {
     const { route, operations } = found.store as Target;
     const query: Record<string, unknown> = found.searchParams;
     const key = found.params["*"];
-    // Like any other parameter that is given twice, a second key is a list, and invalid.
+    // A key in both the path and the query becomes a list, which fails validation like any other repeated parameter.
     if (key !== undefined) query["k"] = "k" in query ? [key, query["k"]] : key;
     const operation = operations.find((name) => operationNamed(name).when?.(query) ?? true)!;
     return { operation, route, query };

@@ -11,11 +11,11 @@ interface Received extends Required<Pick<ApiRequest, "caller" | "account" | "hol
   readonly message: CallMessage;
   /** Length of the message. */
   readonly chars: number;
-  /** Upper bound of its JSON values. */
+  /** Upper bound for the number of JSON values in the message. */
   readonly values: number;
 }
 
-/** One call on a WebSocket. Nothing is sent for a canceled one. */
+/** One call on a WebSocket. A canceled call gets no reply. */
 export class SocketCall implements ApiRequest {
   readonly operation: OperationName;
   readonly route: Route;
@@ -75,7 +75,7 @@ export class SocketCall implements ApiRequest {
 
   async push(value: unknown): Promise<void> {
     await this.#output.send({ id: this.#message.id, ...(value as object) }, this.account);
-    // A slow client gets later changes when it has received these.
+    // Wait for a slow client to receive these changes before later ones are sent.
     await this.#output.whenWritable();
   }
 

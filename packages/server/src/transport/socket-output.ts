@@ -5,10 +5,13 @@ import { charsOf, encodeInSlices, isSmall } from "../dispatch/json-chunks.ts";
 
 /** Unsent bytes above which a socket starts no calls, and its reads and watches wait. */
 const BUFFERED_BYTES_MAX = 1024 * 1024;
-/** Characters after which the other messages of a turn get another frame. */
+/** Once a frame has this many characters, it is sent, and further messages of the turn go into the next frame. */
 const FRAME_CHARS = 64 * 1024;
 
-/** Sends the messages of a WebSocket, with {@link SOCKET_PROTOCOL} all of one turn in one frame. */
+/**
+ * Sends the messages of a WebSocket. With {@link SOCKET_PROTOCOL}, the small messages of one turn of the event loop share a
+ * frame.
+ */
 export class SocketOutput {
   readonly #socket: WebSocket;
   readonly #scheduler: Scheduler;
@@ -17,13 +20,13 @@ export class SocketOutput {
   #frame = "";
   /** Approximate size of the large messages that wait to be encoded. */
   #waitingChars = 0;
-  /** Unsent bytes of the large message, which its call holds. */
+  /** The unsent bytes of the current large message. They are counted in the account of its call, not of the socket. */
   #largeBytes = 0;
   #lastLarge: Promise<unknown> = Promise.resolve();
   /** Resolves when a frame has been sent. */
   #progress: PromiseWithResolvers<void> | undefined;
 
-  /** @param onUnsent - receives the bytes of small messages and pongs that wait for the client, when they change. */
+  /** @param onUnsent - called with the unsent bytes of small messages and pongs, whenever that number changes. */
   constructor(socket: WebSocket, scheduler: Scheduler, onUnsent: (bytes: number) => void) {
     this.#onUnsent = onUnsent;
     this.#socket = socket;
@@ -66,7 +69,7 @@ export class SocketOutput {
         if (!this.#isOpen) return;
         const parts = await encodeInSlices(message, this.#scheduler, account);
         if (this.#scheduler.isBusy) await this.#scheduler.next(account.caller);
-        // Earlier events of the same watch come first.
+        // Send the pending small messages first, because they can be earlier events of the same watch.
         this.#flush();
         await this.#writeParts(parts, account);
       } finally {
@@ -78,7 +81,7 @@ export class SocketOutput {
     return sending;
   }
 
-  /** Resolves when the system has taken all parts, or the socket has closed. */
+  /** Sends the parts as one message. Resolves when the operating system has taken all of them, or the socket has closed. */
   async #writeParts(parts: readonly Uint8Array[], account: CallAccount): Promise<void> {
     for (const [at, part] of parts.entries()) {
       this.#largeBytes += part.length;

@@ -20,11 +20,11 @@ import type { Match, Router } from "./router.ts";
 import { type CallMessage, SocketCall } from "./socket-call.ts";
 import { SocketOutput } from "./socket-output.ts";
 
-/** Received bytes that are part of the memory of a connection. */
+/** Up to this many received bytes are not accounted. They count as part of the connection's memory. */
 const FREE_INPUT_BYTES = 16 * 1024;
-/** The id of a message that is not parsed, if it is the first field. */
+/** Extracts the id from a message that cannot be parsed, if the id is its first field. */
 const FIRST_ID = /^\{"id":(0|[1-9]\d{0,14}|"[\w .:-]{1,64}")[,}]/;
-/** In metrics and the audit trail, for messages without an operation. */
+/** The route under which metrics and the audit trail record messages that have no valid operation. */
 export const SOCKET_ROUTE = "GET /ws";
 
 type CallId = SocketMessage["id"];
@@ -36,26 +36,34 @@ export interface SocketSessionParts {
   readonly accounts: Accounts;
 }
 
-/** The calls of one WebSocket. */
+/**
+ * Runs the calls of one WebSocket. Messages start in the order of their arrival, and their calls then run concurrently.
+ *
+ * The caller is *unknown* until a call has identified it, and again after each `AUTH`. An unknown caller gets one working call at
+ * a time. The socket is paused while a message cannot start, for example because too many calls are working or the output is
+ * full. After {@link end}, no message starts.
+ */
 export class SocketSession {
   readonly #parts: SocketSessionParts;
   readonly #socket: WebSocket;
   readonly #output: SocketOutput;
   /** Unanswered calls and watches. */
   readonly #open = new Map<CallId, SocketCall>();
-  /** Received frames, until all of their messages have started. */
+  /** The received frames, which are kept until all of their messages have started. */
   #frames: string[] = [];
   #frameChars = 0;
-  /** The calls that neither wait nor stream, and the length of their messages. */
+  /**
+   * The calls that neither wait nor stream: their number, the length of their messages, and a callback for when one of them ends.
+   */
   readonly #working = { count: 0, chars: 0, ended: undefined as (() => void) | undefined };
-  /** Bytes that no call holds: received and not started, and small replies that are not sent. */
+  /** Accounts for received bytes whose calls have not started. `#unsent` does the same for small replies that are not sent yet. */
   readonly #input: Holding;
   readonly #unsent: Holding;
   readonly #connection: Required<Connection>;
   #partialBytes = 0;
   #isEnded = false;
   #caller: Caller;
-  /** The account of the caller, from the first call that has shown it. */
+  /** The account of the caller. It is that of unknown callers until a call has identified the caller. */
   #account: AccountKey = UNKNOWN_CALLER;
 
   constructor(parts: SocketSessionParts, socket: WebSocket, caller: Caller, connection: Required<Connection>) {
@@ -73,7 +81,10 @@ export class SocketSession {
     if (this.#frames.push(frame) === 1) this.#startAll().catch((error: unknown) => this.#fail(error));
   }
 
-  /** Call it after each read of the connection. @param partialBytes - size of the incomplete message. */
+  /**
+   * Updates the memory that is reserved for input. Call this after each read from the connection.
+   * @param partialBytes - size of the incomplete message.
+   */
   countInput(partialBytes = this.#partialBytes): void {
     this.#partialBytes = partialBytes;
     const bytes = this.#isEnded ? 0 : partialBytes + 2 * this.#frameChars;
@@ -96,17 +107,20 @@ export class SocketSession {
     this.countInput(0);
     for (const call of this.#open.values()) {
       call.cancel();
-      // Most of the work follows in promise callbacks, which must run before the next query of the scheduler.
+      // Yield after each call. Most of the work happens in promise callbacks, which must run before the scheduler is asked again.
       await (scheduler.isBusy ? scheduler.next(this.#account) : Promise.resolve());
     }
   }
 
-  /** Unknown callers share one account, in which the newest socket must find room for its `AUTH`. */
+  /**
+   * Reserves memory for the socket. The holdings of unknown callers can be displaced at once, because those callers share one
+   * account, in which the newest socket must find room for its `AUTH`.
+   */
   #hold(holding: Holding, resource: NodeResource, bytes: number): void {
     holding.setOrEnd(resource, this.#account, bytes, this.#account === UNKNOWN_CALLER ? 0 : STALLED_MS);
   }
 
-  /** Starts the messages in order. The socket is not read while one waits. */
+  /** Starts the received messages in order. The socket is paused while a message has to wait. */
   async #startAll(): Promise<void> {
     const { dispatcher, scheduler } = this.#parts;
     for (const text of this.#messages()) {
@@ -128,7 +142,7 @@ export class SocketSession {
     this.#socket.resume();
   }
 
-  /** One at a time, because a frame can have thousands of empty lines. */
+  /** Splits the frames into messages lazily, because a frame can contain thousands of empty lines. */
   *#messages(): Generator<string, void> {
     const hasLines = this.#socket.protocol === SOCKET_PROTOCOL;
     for (const frame of this.#frames) {
@@ -141,7 +155,7 @@ export class SocketSession {
     }
   }
 
-  /** An unknown caller has one call at a time. */
+  /** True if no further call can start until a working call ends. An unknown caller gets one call at a time. */
   get #isWindowFull(): boolean {
     const { count, chars } = this.#working;
     return (
@@ -149,7 +163,7 @@ export class SocketSession {
     );
   }
 
-  /** A bug costs one connection, not the process. */
+  /** Closes the socket after an unexpected error, so that a bug ends only one connection, and not the process. */
   #fail(error: unknown): void {
     this.#parts.dispatcher.refuse(this.#caller, SOCKET_ROUTE, error);
     this.#socket.terminate();
@@ -210,7 +224,10 @@ export class SocketSession {
     this.#identified(account.caller);
   }
 
-  /** Without room for a lasting connection, the socket still has its calls, but no waits, and new connections can displace it. */
+  /**
+   * Moves the socket into its caller's account as a long-lived connection. If there is no room, the socket can still make calls,
+   * but cannot wait, and new connections can displace it.
+   */
   #identified(account: AccountKey): void {
     if (account === UNKNOWN_CALLER || account === this.#account || this.#isEnded) return;
     this.#account = account;
@@ -240,7 +257,7 @@ export class SocketSession {
   }
 }
 
-/** Parameters are validated as those of a URL. Converts in place. */
+/** Converts the numbers in a query to strings, in place, because parameters are validated like those of a URL. */
 function withNumbersAsText(query: unknown): unknown {
   if (typeof query !== "object" || query === null) return query;
   const fields = query as Record<string, unknown>;

@@ -10,11 +10,11 @@ import { SOCKET_ROUTE, SocketSession, type SocketSessionParts } from "./socket-s
 
 /** Interval of pings. A connection without a reply to the last one is closed. */
 const PING_MS = 20_000;
-/** Frames or reads of one message: enough for the largest one in packets of 512 bytes. */
+/** Maximum number of frames or reads that make up one message. This is enough for the largest message in packets of 512 bytes. */
 const PIECES_MAX = 512;
-/** Pings and pongs in one read at which a socket is closed: each ping costs a write. */
+/** A socket is closed if one read contains this many pings and pongs, because each ping costs a write. */
 const CONTROL_FRAMES_MAX = 100;
-/** Shortest and longest header of a frame of a client. */
+/** The shortest and the longest possible header of a frame from a client. */
 const [HEADER_BYTES_MIN, HEADER_BYTES_MAX] = [6, 14];
 
 interface SocketParts extends SocketSessionParts {
@@ -31,7 +31,7 @@ export class Sockets {
     noServer: true,
     perMessageDeflate: false,
     maxPayload: LIMITS.socketMessageBytesMax,
-    // Each piece of a message uses a hundred bytes more than its content.
+    // The pieces of a message are limited, because each uses about a hundred bytes more than its content.
     maxFragments: PIECES_MAX,
     maxBufferedChunks: PIECES_MAX,
     handleProtocols: (offered) => offered.has(SOCKET_PROTOCOL) && SOCKET_PROTOCOL,
@@ -100,7 +100,10 @@ export class Sockets {
   }
 }
 
-/** After each read, reports about how many bytes of an incomplete message `ws` holds. Ends a flood of pings. */
+/**
+ * After each read, reports roughly how many bytes of an incomplete message `ws` has buffered. Also closes a socket that floods
+ * pings.
+ */
 function countPartialBytes(socket: WebSocket, connection: Duplex, report: (bytes: number) => void): void {
   let [bytes, lastRead, controlFrames] = [0, 0, 0];
   const subtractControlFrame = (data: Buffer): void => {

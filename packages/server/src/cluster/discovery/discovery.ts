@@ -9,7 +9,7 @@ import type { HelloAddress } from "./peer-address.ts";
 import type { KnownPeer, PeerDirectory } from "./peer-directory.ts";
 import { PeerNames } from "./peer-names.ts";
 
-/** Milliseconds between two searches: without a cluster, and in one. */
+/** Milliseconds between two searches while the node has no cluster. `SEARCH_MS_FORMED` applies once it has one. */
 const SEARCH_MS = 100;
 const SEARCH_MS_FORMED = 250;
 
@@ -39,8 +39,8 @@ export class Discovery {
   #stopped = false;
 
   /**
-   * @param options - `peers` are the configured addresses. `scan` enables the scan of the local network. `hasCluster`
-   *   ends the search; by default, it is true for a member of a cluster.
+   * @param options - `peers` are the configured addresses. `scan` enables the scan of the local network. The scan stops when
+   * `hasCluster` returns true, which by default means that this node is a member of a cluster.
    */
   constructor(
     parts: DiscoveryParts,
@@ -70,7 +70,7 @@ export class Discovery {
     return this.#names.lookedUp && this.#hellos.isTried && (this.#scan?.finishedOnce ?? true);
   }
 
-  /** The address and the configured names that resolve to it. They stay the same when a node is replaced. */
+  /** Returns the address together with the configured names that resolve to it. These aliases outlast a replacement of the node. */
   aliasesOf(address: HelloAddress): string[] {
     return [`${address.host} ${address.raftPort}`, ...this.#names.namesOf(address)];
   }
@@ -95,7 +95,7 @@ export class Discovery {
     await Promise.allSettled(directory.all().map(refresh));
   }
 
-  /** Returns this node and all known ones. */
+  /** Answers a peer's request for nodes: records the caller, and returns this node and all known nodes. */
   peersFor(from: NodeInfo): NodeInfo[] {
     const { directory, self } = this.#parts;
     directory.observeIndirectly(from); // The caller is a known node, too.

@@ -12,7 +12,7 @@ interface Target extends HelloAddress {
   isTried: boolean;
   /** The address belongs to this node. */
   isItself: boolean;
-  /** Id in the last answer. */
+  /** The id of the node that last answered at this address. */
   node: NodeId | null;
 }
 
@@ -33,7 +33,7 @@ export class HelloRound {
     this.#isUp = parts.isUp;
   }
 
-  /** Replaces the addresses; remaining ones keep their backoff. */
+  /** Replaces the set of addresses. Addresses that stay in the set keep their backoff. */
   setAddresses(addresses: readonly HelloAddress[]): void {
     const wanted = new Map(addresses.map((address) => [keyOf(address), address]));
     for (const key of this.#targets.keys()) if (!wanted.has(key)) this.#targets.delete(key);
@@ -71,7 +71,7 @@ export class HelloRound {
       target.node = id;
       target.waitMs = HELLO_MS_MAX;
     } catch (error) {
-      // `Peers` can contain the node's own address; it gets no more hellos.
+      // `Peers` can contain the node's own address. That address gets no more hellos.
       target.isItself = isDisterError(error, "DISTER_ERR_HANDSHAKE") && error.details["itself"] === true;
       target.waitMs = Math.min(HELLO_MS_MAX, target.waitMs * 2);
     } finally {

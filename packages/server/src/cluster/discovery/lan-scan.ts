@@ -11,7 +11,7 @@ const ROUND_REST_MS = 60_000;
 const ANSWER_MS = 1_000;
 /** Maximum number of concurrent attempts. */
 const UNDER_WAY_MAX = 64;
-/** Maximum number of scanned networks; machines with more usually have them for containers. */
+/** Maximum number of networks that are scanned. If a machine has more, they usually belong to containers. */
 const NETWORKS_MAX = 16;
 
 export interface LanScanParts {
@@ -34,7 +34,7 @@ export class LanScan {
   #stopped = true;
   #finishedOnce = false;
   #underWay = 0;
-  /** Networks in the last log message. */
+  /** The list of networks that was last logged, so that it is logged again only when it changes. */
   #loggedNetworks: string | undefined;
   #targets: Iterator<string> | null = null;
 
@@ -54,7 +54,7 @@ export class LanScan {
     this.#timer?.cancel();
   }
 
-  /** True after the first round. */
+  /** True once the first round is complete. */
   get finishedOnce(): boolean {
     return this.#finishedOnce;
   }

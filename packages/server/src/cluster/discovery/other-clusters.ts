@@ -2,7 +2,7 @@ import type { Clock, ClusterId, Logger, NodeId, NodeInfo } from "@dister/types";
 import type { Self } from "../identity/self.ts";
 import { addressOf } from "./peer-address.ts";
 
-/** Time after which a silent cluster is forgotten, in milliseconds: longer than between two hellos. */
+/** Time after which a silent cluster is forgotten, in milliseconds. It is longer than the interval between two hellos. */
 const FORGET_MS = 30_000;
 
 /** Another cluster of the same group. */
@@ -39,7 +39,7 @@ export class OtherClusters {
     return own !== "" && cluster !== "" && cluster !== own && id !== this.#self.id;
   }
 
-  /** Records a node of another cluster of the group; false for any other node. */
+  /** Records the node and returns true if it belongs to another cluster of the group. Otherwise, returns false. */
   take(info: NodeInfo): boolean {
     if (!this.isOther(info)) {
       this.#nodes.delete(info.id);

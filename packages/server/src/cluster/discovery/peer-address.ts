@@ -1,7 +1,7 @@
 import { isIPv6 } from "node:net";
 import { DEFAULT_PORTS, DisterError, type NodeInfo, type PeerAddress } from "@dister/types";
 
-/** Target address of a hello. */
+/** The address to which a node sends a hello, the first message by which two nodes introduce themselves. */
 export interface HelloAddress {
   readonly host: string;
   readonly raftPort: number;
@@ -14,7 +14,7 @@ export function addressOf(info: NodeInfo): PeerAddress {
 
 const PATTERN = /^(?:\[([^\]]+)\]|([\p{L}\p{N}._-]+))(?::(\d{1,5}))?$/u;
 
-/** Length of a name of 253 characters, brackets and a port. */
+/** Maximum length of an address: a host name of 253 characters, plus brackets and a port. */
 const HOST_CHARS_MAX = 270;
 
 /**

@@ -16,9 +16,9 @@ import { PeerRoute } from "./peer-route.ts";
 /** Time after which a disconnected non-member is forgotten, in milliseconds: wiped nodes return with other ids. */
 const FORGET_MS = 600_000;
 
-/** A node with known information. */
+/** A node whose `NodeInfo` this node has received. */
 export interface KnownPeer {
-  /** Its last information; `ip` is the configured address or, without one, the address in use. */
+  /** The latest information about the node. `ip` is its configured address or, without one, the address in use. */
   readonly info: NodeInfo;
   /** Address of the current connection or connection attempt. */
   readonly address: PeerAddress;
@@ -27,23 +27,23 @@ export interface KnownPeer {
 }
 
 interface Entry {
-  /** Null for a member without information yet. */
+  /** Null for a member that is known only from the log so far. */
   info: NodeInfo | null;
   named: string;
-  /** Its last reported ports. */
+  /** The ports that the node last reported. */
   ports: Ports;
   readonly route: PeerRoute;
   isMember: boolean;
-  /** Last time it was connected or reported, in milliseconds. */
+  /** When the node was last connected, or reported by another node, in milliseconds. */
   seenMs: number;
   /** Address that the transport uses. */
   address: PeerAddress;
 }
 
 /**
- * All known nodes of the group, members or not. A node is identified by its id; it can have several addresses, and they
- * can change. The last working address is used, and a working connection is never moved: peers can see a node with
- * several addresses at one and reach it at another.
+ * All known nodes of the group, members or not. A node is identified by its id; it can have several addresses, and they can
+ * change. The directory uses the last address that worked, and never moves a working connection, because a node may connect from
+ * one address and be reachable only at another.
  */
 export class PeerDirectory {
   readonly #self: NodeId;
@@ -92,7 +92,7 @@ export class PeerDirectory {
     this.#connect(info.id, entry);
   }
 
-  /** Records the address of a member in the log. Information from the node itself is newer. */
+  /** Records the address that the log contains for a member. Information from the node itself takes precedence. */
   addMember({ id, address }: Member): void {
     if (id === this.#self) return;
     const entry = this.#entry(id, address);
@@ -169,7 +169,7 @@ export class PeerDirectory {
     return made;
   }
 
-  /** Connects to every known node: calls need it before the node is a member. */
+  /** Connects to a known node even if it is not a member, because founding and joining need calls between non-members. */
   #connect(id: NodeId, entry: Entry): void {
     if (this.#transport.isUp(id)) return;
     entry.address = { host: entry.route.current, ports: entry.ports };
@@ -182,7 +182,7 @@ function known({ info, address, named }: Entry): KnownPeer | undefined {
   return { info: { ...info, ip: named === "" ? address.host : named }, address, named };
 }
 
-/** Client nodes only make calls: other nodes neither connect to them nor report them. */
+/** True for a client node. Client nodes only make calls, so other nodes neither connect to them nor report them. */
 function isClient({ role }: NodeInfo): boolean {
   return role === ROLE.client;
 }

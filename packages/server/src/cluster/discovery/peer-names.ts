@@ -3,21 +3,21 @@ import { type Clock, LIMITS, type Logger } from "@dister/types";
 import type { HostNetwork } from "./host-network.ts";
 import type { HelloAddress } from "./peer-address.ts";
 
-/** Time between two lookups of a name, in milliseconds: at first and after a change, and at most. */
+/** Shortest and longest time between two lookups of a name, in milliseconds. The shortest applies at first and after a change. */
 const LOOKUP_MS_MIN = 1_000;
 const LOOKUP_MS_MAX = 30_000;
 
 interface Peer {
   readonly configured: HelloAddress;
-  /** Addresses from the last successful lookup; for an address, itself. */
+  /** The addresses from the last successful lookup. If the peer is configured as an IP address, only that address. */
   hosts: readonly string[];
   isName: boolean;
   nextMs: number;
   waitMs: number;
   underWay: boolean;
-  /** The first lookup has succeeded or failed. */
+  /** True once the first lookup has succeeded or failed. */
   lookedUp: boolean;
-  /** The current failure is logged. */
+  /** True if the current series of failures has been logged. */
   isFailureLogged: boolean;
 }
 
@@ -67,7 +67,7 @@ export class PeerNames {
     return leading.map(({ configured }) => `${configured.host} ${raftPort}`);
   }
 
-  /** Starts the lookups that are due, except for names whose addresses are all settled. */
+  /** Starts the lookups that are due. A name is skipped if `isSettled` is true for all its addresses. */
   refresh(isSettled: (address: HelloAddress) => boolean): void {
     const nowMs = this.#clock.nowMs();
     for (const peer of this.#peers) {

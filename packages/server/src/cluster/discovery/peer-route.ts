@@ -1,23 +1,26 @@
 /** Shortest time for which a host is tried, in milliseconds: enough for a few handshakes. */
 const TRY_MS_MIN = 1_000;
 /**
- * Longest time, reached after rounds without an answer: each change of the host resets the backoff of the transport.
+ * Longest time for which a host is tried, in milliseconds. The time grows with each round without an answer, because each change
+ * of the host resets the backoff of the transport.
  */
 const TRY_MS_MAX = 8_000;
 /** Maximum number of hosts per node; the oldest is dropped. */
 const HOSTS_MAX = 8;
 
 /**
- * The possible hosts of a node and the one in use. That host stays in use while it works and for a short time
- * afterwards. Then the others are tried, starting with the last one where the node was observed.
+ * The hosts at which a node may be reachable, and the host in use. The host in use stays so while it works, and for a short time
+ * afterwards. Then the other hosts are tried in turn, starting with the host at which the node was last observed.
  */
 export class PeerRoute {
-  /** Oldest first. */
+  /** All candidate hosts, oldest first. */
   readonly #hosts: string[] = [];
+  /** For each host, when it last stopped being the host in use. */
   readonly #leftMs = new Map<string, number>();
   #current: string;
   /** Last observed host, tried next. */
   #next: string | undefined;
+  /** When the host in use was chosen, or last worked. */
   #sinceMs: number;
   #tryMs = TRY_MS_MIN;
   #triedCount = 0;
@@ -48,8 +51,8 @@ export class PeerRoute {
   }
 
   /**
-   * Records the host where the node was observed. It is tried at once if the node is disconnected and the host has not
-   * just failed, otherwise next.
+   * Records the host at which the node was observed. If the node is disconnected and this host has not just failed, the host is
+   * tried at once. Otherwise, it is the next host to be tried.
    */
   prefer(host: string, { isUp, nowMs }: { isUp: boolean; nowMs: number }): void {
     this.offer(host);

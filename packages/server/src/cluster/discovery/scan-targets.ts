@@ -8,7 +8,7 @@ const PRIVATE: readonly (readonly [string, number])[] = [
   ["192.168.0.0", 16],
 ];
 
-/** A scan covers at most the 254 neighbors of an own address. */
+/** Limits a scan to the /24 around an address of this machine, which has 254 hosts. */
 const PREFIX_LENGTH_MIN = 24;
 /** A network to scan; `name` is for logs, for example `10.1.2.0/24`. */
 export interface ScanNetwork {
@@ -18,9 +18,9 @@ export interface ScanNetwork {
 }
 
 /**
- * The networks to scan: that of each private IPv4 interface or, if it is larger, the /24 around the own address. This
- * excludes loopback, public networks, and 169.254.0.0/16: its addresses are temporary, and clouds serve credentials
- * there.
+ * Returns the networks to scan: the network of each private IPv4 interface or, if that is larger, the /24 around the interface's
+ * address. This excludes loopback, public networks, and 169.254.0.0/16, whose addresses are temporary and where clouds serve
+ * credentials.
  */
 export function scanNetworks(interfaces: readonly InterfaceAddress[]): ScanNetwork[] {
   const networks = new Map<string, ScanNetwork>();
@@ -46,7 +46,7 @@ export function* scanTargets(
   const done = new Set(interfaces.filter(({ address }) => isIPv4(address)).map(({ address }) => numberOf(address)));
   for (const { first, last } of networks) {
     for (let number = first; number <= last; number++) {
-      if (done.has(number)) continue; // An own address, or one in overlapping networks.
+      if (done.has(number)) continue; // Skips the addresses of this machine, and repetitions from overlapping networks.
       done.add(number);
       yield textOf(number);
     }

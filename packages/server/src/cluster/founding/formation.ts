@@ -21,7 +21,10 @@ import type { FoundingProposal, IdentityFile } from "../identity/identity.ts";
 import type { Self } from "../identity/self.ts";
 import { decideFounding, foundersLost, isFounded, missingFounders } from "./founding-decision.ts";
 
-/** The delay between steps doubles: the first search for peers usually ends within milliseconds. */
+/**
+ * The first delay between two steps, which doubles up to `STEP_MS`. It is short because the first search for peers usually ends
+ * within milliseconds.
+ */
 const FIRST_STEP_MS = 10;
 const STEP_MS = 100;
 
@@ -30,7 +33,13 @@ export function memberOf(info: NodeInfo, voter: boolean): Member {
   return { id, name, role, voter, address: addressOf(info) };
 }
 
-/** Founds a cluster with the agreement of all founders, or joins an existing one. Discovery finds the candidates. */
+/**
+ * Founds a cluster with the agreement of all founders, or joins an existing cluster. Discovery finds the candidates.
+ *
+ * The state is stored in the identity file. A node is *free* (no proposal and no cluster), has *accepted* a proposal and waits
+ * for the other founders, or is *in a cluster*. It never moves backward: a node accepts at most one proposal, and after that it
+ * can enter only the proposed cluster.
+ */
 export class Formation {
   readonly #identity: IdentityFile;
   readonly #self: Self;
@@ -97,7 +106,10 @@ export class Formation {
     return this.state;
   }
 
-  /** True if this node would accept a proposal of `lowest`. Checked first because an acceptance is permanent. */
+  /**
+   * True if this node would accept a proposal from the node `lowest`. The proposer asks this first, because an acceptance is
+   * permanent.
+   */
   isReadyFor(lowest: NodeId): boolean {
     const { clusterId, accepted } = this.#identity.current;
     if (clusterId !== "" || accepted !== null || this.#self.role !== ROLE.server) return false;
@@ -172,7 +184,7 @@ export class Formation {
     await this.#completeFounding(proposal);
   }
 
-  /** This node's address as seen by its peers, unless `Ip` is configured. */
+  /** Returns the configured `Ip` or, without one, the address at which a peer sees this node. */
   async #ownAddress(others: readonly NodeId[]): Promise<string> {
     const configured = this.#self.info().ip;
     if (configured !== "") return configured;

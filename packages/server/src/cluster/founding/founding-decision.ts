@@ -8,9 +8,9 @@ export type FoundingStep =
   | { readonly do: "propose"; readonly founders: readonly NodeId[] };
 
 /**
- * Decides the next step of a server without an accepted proposal. Only the server with the lowest id proposes, so that
- * there is normally one proposal. This is not guaranteed: therefore, a founder accepts only one proposal, and all
- * founders must accept it.
+ * Decides the next step of a server that has not accepted a proposal. Only the server with the lowest id proposes, so there is
+ * normally one proposal. Because several are still possible, each founder accepts only one proposal, and a proposal needs all its
+ * founders.
  */
 export function decideFounding(parts: {
   self: NodeId;
@@ -39,7 +39,7 @@ export function decideFounding(parts: {
   return { do: "propose", founders };
 }
 
-/** True if all founders have accepted the proposal. A founder that is already in the cluster implies this. */
+/** True if all founders have accepted the proposal, or if one founder is already in the cluster, which proves that they have. */
 export function isFounded(proposal: FoundingProposal, states: ReadonlyMap<NodeId, FounderState>): boolean {
   const founders = proposal.membership.members.map((member) => member.id);
   const formed = founders.some((id) => states.get(id)?.clusterId === proposal.clusterId);

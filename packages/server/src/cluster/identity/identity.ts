@@ -20,7 +20,10 @@ export interface FoundingProposal {
   readonly membership: Membership;
 }
 
-/** Permanent identity of a node and its founding promise. Every field is durable before another node receives it. */
+/**
+ * The permanent identity of a node, and the founding proposal that it has accepted. Each field is on disk before another node
+ * sees it.
+ */
 export interface Identity {
   readonly nodeId: NodeId;
   readonly group: string;
@@ -28,9 +31,9 @@ export interface Identity {
   readonly clusterId: ClusterId;
   /** The only founding proposal that the node ever accepts. */
   readonly accepted: FoundingProposal | null;
-  /** The log was created. From now on, an empty log folder means lost votes and entries. */
+  /** True once the log has been created. From then on, an empty log folder means that votes and entries were lost. */
   readonly logMade: boolean;
-  /** The secret with which the node proves to be one agent; absent until it first needs to. */
+  /** The secret with which the node proves its identity as an agent. It is absent until it is first needed. */
   readonly agentKey?: string;
 }
 
@@ -118,17 +121,17 @@ export class IdentityFile {
     });
   }
 
-  /** Keeps an existing key. */
+  /** Stores the key of the agent, unless a key is already stored. */
   setAgentKey(agentKey: string): Promise<void> {
     return this.#update((identity) => (identity.agentKey === undefined ? { ...identity, agentKey } : identity));
   }
 
-  /** Blocks until it is durable; for the start. */
+  /** Records that the log exists. It blocks until the file is durable, so it is only for the start of the node. */
   setLogMade(): void {
     if (!this.#identity.logMade) this.#save({ ...this.#identity, logMade: true });
   }
 
-  /** As {@link #save} for a running node, after all earlier updates. */
+  /** Changes the file as {@link #save} does, but without blocking. Updates run one after the other. */
   #update(change: (identity: Identity) => Identity): Promise<void> {
     const done = this.#lastUpdate.then(async () => {
       const identity = change(this.#identity);

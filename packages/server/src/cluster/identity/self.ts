@@ -14,7 +14,7 @@ import {
 } from "@dister/types";
 import type { IdentityFile } from "./identity.ts";
 
-/** Information about this node, built on each call. */
+/** Provides the `NodeInfo` that this node reports about itself. The information is built anew for each call. */
 export class Self {
   readonly #identity: IdentityFile;
   readonly #fixed: Pick<NodeInfo, "name" | "ip" | "role" | "version" | "stateVersion" | "boot">;

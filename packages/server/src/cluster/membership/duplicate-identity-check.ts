@@ -13,7 +13,7 @@ export class DuplicateIdentityCheck {
   readonly #directory: PeerDirectory;
   readonly #peers: Peers;
   readonly #onDuplicate: (error: DisterError) => void;
-  /** Peers that were asked since they connected. */
+  /** The peers that have been asked since they last connected. */
   #asked: ReadonlySet<NodeId> = new Set();
 
   /**
@@ -37,7 +37,7 @@ export class DuplicateIdentityCheck {
   }
 
   async #ask(peer: NodeId): Promise<void> {
-    // An older version or a stopping peer; the next connection repeats the request.
+    // The call fails if the peer runs an older version or is stopping. It is repeated at the next connection.
     const other = await this.#peers.call(peer, "identity.duplicate", null).catch(() => null);
     if (other === null) return;
     const { id } = this.#self;
@@ -47,7 +47,10 @@ export class DuplicateIdentityCheck {
     this.#onDuplicate(new DisterError("DISTER_ERR_IDENTITY", { reason }));
   }
 
-  /** Address of another process that uses the id of `from`, as seen on this node's own connection; null for none. */
+  /**
+   * Returns the address of another process with the node id of `from`, if this node is connected to such a process. Otherwise,
+   * null.
+   */
   async findDuplicate(from: NodeInfo): Promise<PeerAddress | null> {
     const current = await this.#peers.call(from.id, "node.info", null).catch(() => undefined);
     if (current === undefined || current.boot === from.boot) return null;

@@ -1,7 +1,9 @@
 import { tokenOfNode } from "@dister/model";
 import { type Access, type Logger, type Member, type NodeId, type NodeInfo, ROLE, roleName } from "@dister/types";
 
-/** Holds members to their invitations: a change of the configuration gives them neither a vote nor another name. */
+/**
+ * Enforces the name and role with which a member was invited. Editing its configuration gives it neither a vote nor another name.
+ */
 export class InvitedMembers {
   readonly #access: () => Access;
   readonly #logger: Logger;
@@ -19,7 +21,7 @@ export class InvitedMembers {
     const isUnchanged = member?.role === info.role && name === info.name;
     const invited = isUnchanged ? undefined : tokenOfNode(name, this.#access())?.node?.role;
     if (invited === undefined) return info;
-    // A server can become a monitor, and a server again.
+    // A node that was invited as a server, or is a server now, can choose its role. Any other node keeps the invited role.
     const role = invited === ROLE.server || member?.role === ROLE.server ? info.role : invited;
     if ((role !== info.role || name !== info.name) && !this.#logged.has(info.id)) {
       this.#logged.add(info.id);

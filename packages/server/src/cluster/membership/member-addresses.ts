@@ -17,9 +17,9 @@ interface Check {
 }
 
 /**
- * Finds wrong member addresses in the log, for the leader. An address that a node has configured is right. Another
- * address is wrong only if the node is connected elsewhere and does not answer at the address in the log. Thus, two
- * working addresses never alternate, whichever node leads and however nodes see each other.
+ * Lets the leader find member addresses in the log that are wrong. An address that the member has configured is always right. Any
+ * other address counts as wrong only if the member is connected at another address and does not answer at the address in the log.
+ * The log therefore never alternates between two working addresses, whichever node leads.
  */
 export class MemberAddresses {
   readonly #self: Self;
@@ -36,15 +36,15 @@ export class MemberAddresses {
   }
 
   /**
-   * The address that should replace that of the member in the log; null if the address in the log is right or not yet
-   * known to be wrong.
+   * Returns the address that should replace the member's address in the log. Returns null if the address in the log is right, or
+   * is not yet known to be wrong.
    */
   correction(member: Member): PeerAddress | null {
     const seen = member.id === this.#self.id ? this.#own() : this.#other(member.id);
     if (seen === null) return null;
     const { named, host, ports } = seen;
     if (named !== "") return correct(member, { host: named, ports });
-    // The node itself reports its ports.
+    // The ports need no check, because the node itself reports them.
     if (host === member.address.host) return correct(member, { host, ports });
     const check = this.#check(member, host);
     const isWrong = check.isRight === false && check.better !== "";
@@ -57,7 +57,7 @@ export class MemberAddresses {
     return { named: known.named, host: known.address.host, ports: known.info.ports };
   }
 
-  /** Without a configured address, only the peers know this node's host. */
+  /** Returns this node's configured address and its ports. `host` is empty, because only the peers can observe it. */
   #own(): { named: string; host: string; ports: Ports } {
     const { ip, ports } = this.#self.info();
     return { named: ip, host: "", ports: { ...ports, ...this.#peers.ports() } };
@@ -86,8 +86,8 @@ export class MemberAddresses {
   }
 
   /**
-   * Checks whether any peer reaches this node at the address in the log. Otherwise, the most frequent address is
-   * better.
+   * Checks whether any peer reaches this node at the address in the log. If none does, `better` is the address that most peers
+   * see.
    */
   async #observedByOthers(host: string): Promise<Pick<Check, "isRight" | "better">> {
     const peers = this.#directory.all().filter(({ info }) => this.#directory.isUp(info.id));

@@ -8,14 +8,14 @@ const KNOWN_MAX = 1_000;
 
 interface Finding {
   readonly atMs: number;
-  /** Null until the first answer of a member. */
+  /** Null until the members have been asked for the first time and the result is known. */
   isMember: boolean | null;
 }
 
 /**
- * Decides whether to accept Raft messages and snapshots from a node that is in no membership known here. It can be a
- * stranger, or a member that joined while this node was down, so the known members are asked. Until they answer, its
- * messages are dropped; Raft repeats them.
+ * Decides whether to accept Raft messages and snapshots from a sender that is missing from this node's membership. The sender can
+ * be a stranger, or a member that joined while this node was down, so the known members are asked. Until they answer, the
+ * sender's messages are dropped; Raft repeats them.
  */
 export class MemberCheck {
   readonly #peers: Peers;
@@ -31,7 +31,10 @@ export class MemberCheck {
     this.#logger = parts.logger;
   }
 
-  /** @param known - the newest membership of this node, without `id`. */
+  /**
+   * True if a member has confirmed that `id` is a member. Asks in the background if there is no recent answer.
+   * @param known - the newest membership of this node, which does not contain `id`.
+   */
   accepts(id: NodeId, known: Membership): boolean {
     const finding = this.#findings.get(id);
     const nowMs = this.#clock.nowMs();

@@ -33,16 +33,22 @@ import { answering, assertQuorum } from "./quorum.ts";
 import { RoleReconciler } from "./role-reconciler.ts";
 
 const RECONCILE_MS = 100;
-/** The interval in a cluster with a leader: every timer wakes an idle node. */
+/**
+ * Milliseconds between two rounds of membership work while there is a leader. It is longer because every timer wakes an idle
+ * node.
+ */
 const STEADY_RECONCILE_MS = 250;
-/** Time for which a change waits for the end of an earlier one. */
+/** How long a membership change waits for an earlier change to finish, in milliseconds. */
 const CHANGE_WAIT_MS = 5_000;
-/** Milliseconds between two checks for a removal of this node, without a leader. */
+/** While there is no leader, a node asks the other members this often whether it was removed, in milliseconds. */
 const ASK_MS = 1_000;
 
 /**
- * Manages the membership: adds nodes as learners, promotes servers that have caught up to voters, and removes members.
- * The leader makes every change through the log.
+ * Manages the membership: adds nodes as learners, promotes servers that have caught up to voters, and removes members. The leader
+ * makes every change through the log.
+ *
+ * A timer runs on every member. On the leader, it makes at most one automatic change per round. On other members, it checks
+ * whether this node was removed. Changes run one at a time, and each is computed from the membership at its turn.
  */
 export class MembershipManager {
   readonly #raft: RaftNode<CommandOutcome>;
@@ -59,13 +65,16 @@ export class MembershipManager {
   readonly #logger: Logger;
   #timer: Timer | null = null;
   #stopped = false;
+  /** The value of `isRemoved` in the previous round, so that a removal is logged once. */
   #wasRemoved = false;
-  /** Index of a membership without this node, as reported by other members; 0 for none. */
+  /** The log index of a committed membership that lacks this node, as other members reported it. 0 if none was reported. */
   #removedAt = 0;
   #removalCheckedMs = Number.NEGATIVE_INFINITY;
+  /** The members whose log is damaged or has lost entries, as last logged. */
   #damaged: ReadonlyMap<NodeId, "damaged" | "lost data"> = new Map();
   /** Removed nodes that may not have received their removal yet. */
   readonly #leaving = new Set<NodeId>();
+  /** The end of the queue of membership changes. */
   #changes: Promise<unknown> = Promise.resolve();
 
   constructor(
@@ -128,9 +137,9 @@ export class MembershipManager {
   }
 
   /**
-   * Forwards the request of a node to join to the leader; `from.ip` is its observed address.
-   * @returns the membership, because a node that contacted a follower may know no other member, and the log comes from
-   *   the leader.
+   * Forwards a node's request to join to the leader. `from.ip` is the address at which the node was observed.
+   * @returns the membership. The joining node needs it to reach the leader, because it may know only the follower that it
+   * contacted.
    */
   join(joining: NodeInfo, from: NodeInfo): Promise<Membership> {
     return this.#peers.atLeader("members.add", { ...joining, ip: joining.ip === "" ? from.ip : joining.ip });
@@ -160,7 +169,7 @@ export class MembershipManager {
    */
   async remove(names: readonly string[], beforeRemoval: (member: Member) => Promise<void>): Promise<void> {
     const ids = new Set(names.map((name) => findMember(this.#raft.status().membership, name).id));
-    // This node comes last: only the leader can remove members.
+    // Remove this node last, because it must stay the leader to remove the others.
     if (ids.delete(this.#self.id)) ids.add(this.#self.id);
     for (const id of ids) {
       const without = (membership: Membership): Membership => {
@@ -198,8 +207,8 @@ export class MembershipManager {
   }
 
   /**
-   * Disconnects from removed nodes after Raft has sent them their removal or given up; earlier, they would never
-   * receive it.
+   * Disconnects from removed nodes once Raft has sent them their removal or has given up. An earlier disconnect would keep the
+   * removal from reaching them.
    */
   #disconnectRemoved(status: CoreStatus): void {
     for (const id of this.#leaving) {
@@ -209,7 +218,9 @@ export class MembershipManager {
     }
   }
 
-  /** A node that was down during its removal receives no messages from the leader, so it asks other members. */
+  /**
+   * Asks the other members whether this node was removed. A node that was down during its removal hears nothing from the leader.
+   */
   async #checkRemoval(status: CoreStatus): Promise<void> {
     const nowMs = this.#clock.nowMs();
     if (status.leader !== null || this.isRemoved || nowMs - this.#removalCheckedMs < ASK_MS) return;
@@ -307,7 +318,7 @@ export class MembershipManager {
     if (!this.#stopped) this.#timer = this.#clock.setTimer(delayMs, () => void this.#reconcile());
   }
 
-  /** Makes the next change; it is dropped if the membership changes first. */
+  /** Makes the next automatic membership change, if one is due. The change is dropped if another change comes first. */
   async #updateMembership(status: CoreStatus): Promise<void> {
     const accepted = (info: NodeInfo) => this.#invited.accepted(info, status.membership.members);
     const connectedPeer = (id: NodeId) => {
@@ -331,8 +342,10 @@ export class MembershipManager {
   }
 
   /**
-   * A node that has lost its data returns with a new id at the address of its old one. It is added, but gets no vote
-   * before the old member is removed: that one would count towards the majority forever.
+   * Throws if a node cannot be added: its software is too old, a connected member uses its address, or the cluster is full.
+   *
+   * A node that has lost its data returns with a new id at its old address. It is added, but gets no vote until its old identity
+   * is removed, because the old identity would count toward the majority forever.
    */
   #assertRoomFor(info: NodeInfo, membership: Membership): void {
     const required = stateVersionOf(membership);

@@ -32,7 +32,7 @@ export interface MembershipFacts {
   readonly connectedPeer: (id: NodeId) => { readonly info: NodeInfo } | undefined;
   /** True for members that the leader can count on for its next commit, including itself. */
   readonly answers: (id: NodeId) => boolean;
-  /** The address that should replace the one in the log; null if that is right. */
+  /** Returns the address that should replace the member's address in the log, or null if that address is right. */
   readonly corrected: (member: Member) => PeerAddress | null;
   readonly cleanup: CleanupPolicy;
 }
@@ -41,13 +41,13 @@ type RaftView = Pick<CoreStatus, "membership" | "progress" | "lastIndex">;
 
 /** A membership change that the leader starts itself. */
 export interface MembershipUpdate {
-  /** Log message. */
+  /** The message that is logged for the change. */
   readonly message: string;
   readonly fields: Readonly<Record<string, string | number>>;
   readonly to: Membership;
 }
 
-/** The next change, the most useful first; null for none. */
+/** Returns the most urgent membership change that the leader should make by itself, or null if none is needed. */
 export function nextMembershipUpdate(status: RaftView, facts: MembershipFacts): MembershipUpdate | null {
   return (
     otherRole(status, facts) ??
@@ -59,14 +59,12 @@ export function nextMembershipUpdate(status: RaftView, facts: MembershipFacts): 
   );
 }
 
-/**
- * Time after which a disconnected member is replaced by a new one with its name but another address, in milliseconds.
- */
+/** How long a member must be silent before a new node with the same name but another address replaces it, in milliseconds. */
 const SAME_NAME_MS = 60_000;
 
 /**
- * The former identity of a learner, whose machine returned without its data. It has the address of the learner, or its
- * name and no connection. As a voter beside the learner, it would count towards the majority forever.
+ * Returns the member that a learner used to be, before its machine lost its data. That member has the learner's address, or it
+ * has the learner's name and is not connected. If it stayed a voter, it would count toward the majority forever.
  */
 export function formerMember(
   learner: Member,
@@ -80,7 +78,7 @@ export function formerMember(
   );
 }
 
-/** Removes the former member of a learner that has caught up; the learner is promoted next. */
+/** Removes the former identity of a learner that has caught up. The learner is promoted in the next change. */
 function superseded(status: RaftView, { connectedPeer, answers }: MembershipFacts): MembershipUpdate | null {
   const { membership, progress } = status;
   for (const learner of learnersCaughtUp(status)) {
@@ -109,7 +107,7 @@ function isSameAddress(a: PeerAddress, b: PeerAddress): boolean {
   return a.host === b.host && a.ports.raft === b.ports.raft;
 }
 
-/** A member was restarted with another role. Checked first, so that a new monitor is not promoted. */
+/** Updates the role of a member that was restarted with another role. This runs first, so that a new monitor is not promoted. */
 function otherRole({ membership }: RaftView, facts: MembershipFacts): MembershipUpdate | null {
   const { next } = roleChanges(membership, facts);
   if (next === null) return null;
@@ -141,7 +139,7 @@ function moved({ membership }: RaftView, { corrected }: MembershipFacts): Member
   return null;
 }
 
-/** Updates the name in the log, which commands show and accept, to the configured one. */
+/** Updates a member's name in the log to its configured name. Commands show and accept the name in the log. */
 function renamed({ membership }: RaftView, { self, connectedPeer }: MembershipFacts): MembershipUpdate | null {
   for (const member of membership.members) {
     const name = (member.id === self.id ? self : connectedPeer(member.id)?.info)?.name;
@@ -152,9 +150,9 @@ function renamed({ membership }: RaftView, { self, connectedPeer }: MembershipFa
 }
 
 /**
- * The membership with the newest state version of its members; the same object if that is active.
- * @param infoOf - undefined without a connection: the software of such a member can have been replaced.
- * @throws DisterError `DISTER_ERR_STATE_VERSION` with the members that could not follow.
+ * Returns the membership with the newest state version that its members support, or the same object if that version is active.
+ * @param infoOf - returns undefined for a member that is not connected, because its software may have been replaced.
+ * @throws DisterError `DISTER_ERR_STATE_VERSION` with the members that are not connected or do not support the version.
  */
 export function withNewestVersion(membership: Membership, infoOf: (id: NodeId) => NodeInfo | undefined): Membership {
   const required = stateVersionOf(membership);

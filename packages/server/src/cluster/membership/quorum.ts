@@ -2,12 +2,12 @@ import type { CoreStatus } from "@dister/raft";
 import { DisterError, type NodeId } from "@dister/types";
 
 /**
- * A voter is active if its last message is not older than this, in milliseconds. Its connection can outlive a network
- * partition.
+ * A voter is active if its last message is not older than this, in milliseconds. An open connection is not enough, because it can
+ * outlive a network partition.
  */
 export const ACTIVE_WITHIN_MS = 1_000;
 
-/** The reachable voters and the majority. */
+/** Tells whether the reachable voters form a majority. */
 export interface Quorum {
   readonly reached: readonly NodeId[];
   /** Size of a majority of all voters. */
@@ -16,7 +16,10 @@ export interface Quorum {
   readonly isMajority: boolean;
 }
 
-/** @param isReached - must be true for this node itself. */
+/**
+ * Counts the reachable voters.
+ * @param isReached - must be true for this node itself.
+ */
 export function quorumOf(voters: readonly NodeId[], isReached: (id: NodeId) => boolean): Quorum {
   const reached = voters.filter(isReached);
   const needed = Math.floor(voters.length / 2) + 1;

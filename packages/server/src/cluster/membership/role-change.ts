@@ -11,13 +11,13 @@ export interface RoleFacts {
   readonly answers: (id: NodeId) => boolean;
 }
 
-/** Actions for members whose role differs from the log. */
+/** What the leader has to do about members whose configured role differs from their role in the log. */
 export interface RoleChanges {
   /** The next member to update, with its new values; null for none. */
   readonly next: Member | null;
-  /** New monitors that keep their votes because the reachable servers would otherwise have no majority. */
+  /** Servers that have become monitors, but keep their votes because the reachable servers would otherwise have no majority. */
   readonly held: readonly Member[];
-  /** True if the leader is a new monitor and must transfer leadership first. */
+  /** True if the leader itself has become a monitor, and must transfer leadership first. */
   readonly leaderLeaves: boolean;
 }
 
@@ -40,8 +40,8 @@ export function roleChanges(membership: Membership, facts: RoleFacts): RoleChang
 }
 
 /**
- * Voters to which a leader that became a monitor can transfer leadership: connected servers that remain servers.
- * Otherwise, leadership could alternate between two new monitors.
+ * Returns the voters that can take over from a leader that has become a monitor: the connected voters that are still servers.
+ * Without that restriction, leadership could alternate between two new monitors.
  */
 export function stayingVoters({ members }: Membership, facts: RoleFacts): NodeId[] {
   return members

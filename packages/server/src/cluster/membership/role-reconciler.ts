@@ -34,7 +34,7 @@ export class RoleReconciler {
   }
 }
 
-/** The possible leader with the most complete log. */
+/** Returns the voter with the most complete log among the voters that can take over. */
 function transferTargetOf({ membership, progress }: RaftView, facts: RoleFacts): NodeId | undefined {
   const matchOf = (id: NodeId): number => progress.find((peer) => peer.id === id)?.match ?? 0;
   return stayingVoters(membership, facts).sort((a, b) => matchOf(b) - matchOf(a))[0];

@@ -16,9 +16,9 @@ import type { Peers } from "../../peers/peers.ts";
 
 /** Time between two comparisons. */
 export const COMPARE_MS = 10_000;
-/** Time between two requests of a member for a digest of the complete state. Each is an entry in the log. */
+/** How often a member requests a digest of the complete state, in milliseconds. Each request is an entry in the log. */
 export const REQUEST_MS = 600_000;
-/** Time until a request is repeated whose digest too few members have. */
+/** A request is repeated after this many milliseconds if too few members had its digest for a comparison. */
 const REPEAT_MS = 60_000;
 
 interface Parts {
@@ -33,16 +33,16 @@ interface Parts {
 }
 
 /**
- * Compares the state of this node with that of the other members. Equal logs lead to equal states, unless memory, a disk, or
- * the software is faulty. Digests are due after a number of entries, which an idle cluster never reaches, so each member also
- * requests one after its start and by time.
+ * Compares digests of this node's state with those of the other members. Equal logs lead to equal states, unless memory, a disk,
+ * or the software is faulty. Members compute a digest after a fixed number of entries. An idle cluster never reaches that number,
+ * so each member also requests a digest after its start and at intervals.
  */
 export class StateComparison {
   readonly #parts: Parts;
   readonly #onDifferent: (error: DisterError) => void;
-  /** Indexes of the own digests that are compared. */
+  /** The log indexes of this node's digests that have already been compared. */
   #compared = new Set<number>();
-  /** The last request of this member; it is repeated until its digest is compared. */
+  /** The log index of the last digest that this member requested, and the time of its next request. */
   #requested: { readonly index: number; nextMs: number } | undefined;
   #timer: Timer | undefined;
   #stopped = false;

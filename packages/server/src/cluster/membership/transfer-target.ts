@@ -5,11 +5,11 @@ import { hasCaughtUp } from "./caught-up.ts";
 type RaftView = Pick<CoreStatus, "id" | "membership" | "progress" | "lastIndex">;
 
 /**
- * Chooses the next leader for a transfer. It is the voter that was started last, because in a rolling restart, that one
- * is already done: leadership moves at most twice.
+ * Chooses the next leader for a transfer: the voter that was started last. In a rolling restart, that voter has already been
+ * restarted, so leadership moves at most twice.
  */
 export class TransferTarget {
-  /** Process id per node, ordered by the first contact with the current process. */
+  /** The boot id of each node. The node whose current process was seen first comes first. */
   readonly #boots = new Map<NodeId, string>();
 
   observe({ id, boot }: Pick<NodeInfo, "id" | "boot">): void {
@@ -18,7 +18,7 @@ export class TransferTarget {
     this.#boots.set(id, boot);
   }
 
-  /** The target voter; undefined if Raft should choose the one with the most complete log. */
+  /** Returns the voter that should become the leader, or undefined if Raft should choose the voter with the most complete log. */
   of({ id: self, membership, progress, lastIndex }: RaftView, isUp: (peer: NodeId) => boolean): NodeId | undefined {
     const fit = progress.filter((peer) => {
       const { id } = peer;

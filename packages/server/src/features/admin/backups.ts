@@ -30,13 +30,13 @@ interface BackupsParts {
   readonly logger: Logger;
 }
 
-/** Backups of the state that a member has applied itself. */
+/** Creates backups from the state that this member has applied. */
 export class Backups {
   readonly #parts: BackupsParts;
   readonly #secret: string;
   #underWay = 0;
 
-  /** @param secret - encrypts the secrets of checks; empty: they are left out. */
+  /** @param secret - the key that encrypts the secrets of checks. If it is empty, those secrets are left out of backups. */
   constructor(parts: BackupsParts, secret = "") {
     this.#parts = parts;
     this.#secret = secret;
@@ -50,7 +50,7 @@ export class Backups {
     const { state, reads, member, logger } = this.#parts;
     await reads.ready(consistency);
     if (consistency === "local" && member.freshness.isBehind) throw behindError();
-    // Each backup holds a read transaction, so the WAL grows.
+    // The number is limited because each backup holds a read transaction open, during which SQLite's WAL grows.
     if (this.#underWay >= LIMITS.backupsAtOnceMax) {
       throw new DisterError("DISTER_ERR_BUSY", { what: "sending backups", limit: LIMITS.backupsAtOnceMax });
     }
@@ -75,7 +75,7 @@ export class Backups {
     }
   }
 
-  /** What a backup of a stale state can lack. */
+  /** For a backup of a stale state, returns the age of that state and the number of log entries that it lacks. */
   #missing(consistency: Consistency): Pick<BackupFacts, "stale"> {
     const { freshness, status } = this.#parts.member;
     if (consistency === "linearizable" || !freshness.isStale) return {};
@@ -95,7 +95,7 @@ export class Backups {
 }
 
 function hasSecrets({ node }: Service): boolean {
-  // Not `checksOf`, which takes 20 ms for 10,000 instances.
+  // This avoids `checksOf`, which takes 20 ms for 10,000 instances.
   const isSecret = (fields: Pick<Check, (typeof SECRET_NODE_FIELDS)[number]>) =>
     SECRET_NODE_FIELDS.some((field) => splitSecret(field, fields[field]) !== undefined);
   return node.some((instance) => isSecret(instance) || instance.checks?.some(isSecret));

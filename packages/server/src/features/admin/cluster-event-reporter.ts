@@ -80,7 +80,7 @@ export class ClusterEventReporter {
   }
 
   #reportLeader(status: CoreStatus): void {
-    // The reason in the status is that of the last role change, which can have another cause than the loss of the leader.
+    // The reason in the status belongs to the last role change, which may have another cause. So it is only a fallback.
     const endReason = this.#endReason(status) ?? status.reason;
     const { lost, elected } = this.history.observe(status, this.#now(), endReason);
     if (lost !== null) {
@@ -97,7 +97,7 @@ export class ClusterEventReporter {
     if (!isSelf) void this.#fetchReason(elected);
   }
 
-  /** Requests the election reason from the leader, with a few attempts: it is only informative. */
+  /** Asks the leader why it was elected. The answer is only informative, so this gives up after a few attempts. */
   async #fetchReason({ term, leader }: Leadership): Promise<void> {
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       if (this.#stopped || this.history.current?.term !== term) return;

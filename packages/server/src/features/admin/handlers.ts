@@ -10,7 +10,7 @@ import type { Backups } from "./backups.ts";
 import { membersReport } from "./members-report.ts";
 import { type StatusReportParts, statusReport } from "./status-report.ts";
 
-/** Time for which the reply to a removal waits until this node has applied it, in milliseconds. */
+/** How long the reply to a member's removal waits for this node to apply the removal, in milliseconds. */
 const REMOVAL_APPLIED_MS = 500;
 
 interface AdminParts extends StatusReportParts {
@@ -48,7 +48,7 @@ export function adminHandlers(parts: AdminParts): Handlers<"member" | "cluster">
   };
 }
 
-/** Contacts nodes, which then join by themselves. */
+/** Sends a hello to each address. The nodes there then join by themselves. Throws if one belongs to another cluster. */
 async function addMembers(texts: readonly string[], { discovery, otherClusters, identity }: AdminParts): Promise<void> {
   const addresses = texts.map((text, position) => parsePeerAddress(text, String(position)));
   for (const info of await Promise.all(addresses.map((address) => discovery.hello(address)))) {

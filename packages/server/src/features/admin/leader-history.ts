@@ -10,19 +10,19 @@ export interface Timestamp {
   readonly wallMs: number;
 }
 
-/** A leadership, as observed by this node. */
+/** The period in which one node was the leader, as observed by this node. */
 export interface Leadership {
   readonly term: number;
   readonly leader: NodeId;
-  /** Why it was elected, as observed by this node, later as reported by the leader. */
+  /** Why the leader was elected. This is first the view of this node, and is later replaced by the leader's own report. */
   readonly reason: string;
   /** Start of the leadership, or when this node first observed it. */
   readonly since: Timestamp;
-  /** When and why it ended; null for the current leader. */
+  /** When and why the leadership ended; null for the current leader. */
   readonly ended: { readonly at: Timestamp; readonly reason: string } | null;
 }
 
-/** Leader change due to a new status. */
+/** The leadership that ended and the one that began with a new Raft status. Either can be null. */
 export interface LeaderChange {
   readonly lost: Leadership | null;
   readonly elected: Leadership | null;
@@ -49,7 +49,7 @@ export class LeaderHistory {
     return last === undefined ? { at: this.#startedAt, reason: "start" } : last.ended;
   }
 
-  /** Newest first. */
+  /** All recorded leaderships, newest first. */
   get all(): readonly Leadership[] {
     return [...this.#entries].reverse();
   }

@@ -29,7 +29,7 @@ export interface MembersReportParts {
   readonly member: MemberState;
 }
 
-/** @param status - of the leader. */
+/** Returns the leader's view of its term and of the progress of the members. @param status - the leader's Raft status. */
 export function leaderView(status: CoreStatus, clock: Pick<Clock, "nowMs">): LeaderView {
   const { term, reason, roleSinceMs, lastIndex, progress } = status;
   return { term, reason, ledForMs: clock.nowMs() - roleSinceMs, lastIndex, progress };
@@ -63,7 +63,7 @@ export async function membersReport(parts: MembersReportParts): Promise<NodeView
     const silentMs = id === status.leader ? status.leaderSilentMs : (known?.silentMs ?? null);
     return {
       ...info,
-      // A monitor that calls itself a server stays a monitor until the leader agrees.
+      // A monitor that was restarted as a server is shown as a monitor until the leader has changed its role.
       ...(role === ROLE.monitor && { role }),
       voter,
       lag: stored === null ? null : Math.max(0, lastIndex - stored),
@@ -76,7 +76,7 @@ export async function membersReport(parts: MembersReportParts): Promise<NodeView
 async function infoOf(member: Member, parts: MembersReportParts): Promise<NodeInfo> {
   const { self, transport, identity, directory, peers } = parts;
   const { id, name, role, address } = member;
-  // Name and address of the replicated membership identify a member in requests, so they replace those of the node.
+  // Show the name and address from the membership, not those that the node reports, because requests identify a member by them.
   const replicated = { name, ip: address.host, ports: address.ports };
   if (id === self.id) return { ...self.info(), ...replicated };
   try {

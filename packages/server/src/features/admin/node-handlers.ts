@@ -9,7 +9,7 @@ export interface Health {
   readonly leader: NodeId | null;
   /** Why the node is not ready; null if it is. */
   readonly reason: string | null;
-  /** Error code for the reason. */
+  /** The error code of the readiness probe while the node is not ready. */
   readonly code: ErrorCode;
 }
 
@@ -19,7 +19,10 @@ interface NodeParts {
   readonly self: Pick<Self, "info">;
 }
 
-/** The operations about a node itself, whatever its role. The probes use only local memory, so that they are always fast. */
+/**
+ * Returns the handlers for the operations about a node itself, in any role. The health probes use only local memory, so they are
+ * always fast.
+ */
 export function nodeHandlers({ health, metrics, self }: NodeParts): Handlers<"node"> {
   let document: Record<string, unknown> | undefined;
   return {

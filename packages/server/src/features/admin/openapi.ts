@@ -14,7 +14,7 @@ const STREAM_TYPES = { events: "text/event-stream", bytes: "application/octet-st
 
 type Schema = AnyOperation["reply"];
 
-/** Creates the OpenAPI 3.1 document of the table of operations. Those with the same route are joined. */
+/** Creates the OpenAPI 3.1 document from the table of operations. Operations with the same route are merged into one. */
 export function openApiDocument(version: string): Record<string, unknown> {
   const describer = new Describer();
   const paths: Record<string, Record<string, object>> = {};
@@ -48,7 +48,7 @@ export function openApiDocument(version: string): Record<string, unknown> {
 }
 
 class Describer {
-  /** Schemas with an id. */
+  /** The schemas that have an id, which go into `components.schemas`. */
   readonly named: Record<string, JsonSchema> = {};
 
   route(method: string, path: string, names: readonly OperationName[]): object {
@@ -79,7 +79,7 @@ class Describer {
     return json;
   }
 
-  /** A parameter is required if all operations of the route require it. */
+  /** Lists the parameters of a route. A parameter is required if all operations of the route require it. */
   #parameters(operations: readonly AnyOperation[], path: string): object[] {
     const queries = operations.map(({ query }) => this.schema(query));
     const properties = new Map(queries.flatMap((query) => Object.entries(query.properties ?? {})));

@@ -14,7 +14,9 @@ interface AgentsChecks {
   readonly checks: readonly KnownCheck[];
 }
 
-/** The id of an agent. It includes the name, because machines that are made from one image have the same key. */
+/**
+ * Derives the id of an agent from its key and name. The name is included because machines made from one image have the same key.
+ */
 export function agentIdOf({ key, name }: Pick<AgentCredentials, "key" | "name">): string {
   return hexIdOf(
     createHash("sha256")
@@ -24,7 +26,9 @@ export function agentIdOf({ key, name }: Pick<AgentCredentials, "key" | "name">)
   );
 }
 
-/** The instances and the checks of each agent, from the state of a member. */
+/**
+ * Looks up the instances and the checks of each agent in the state of a member. The checks are cached until an instance changes.
+ */
 export class AgentRegistry {
   readonly #state: AgentState;
   readonly #checks = new Map<string, AgentsChecks>();
@@ -40,13 +44,16 @@ export class AgentRegistry {
     ];
   }
 
-  /** Omits absent instances, which an agent neither checks nor removes. */
+  /** Returns the instances of an agent. Absent instances are left out, because an agent neither checks nor removes them. */
   instancesOf(agent: string): (InstanceName & { readonly instance: ServiceInstance })[] {
     const all = this.#state.instancesOfAgent(agent).map((name) => ({ ...name, instance: this.#state.instance(name)! }));
     return all.filter(({ instance }) => !isAbsent(instance));
   }
 
-  /** The checks that an agent runs, and their version: the same on every member, and independent of their results. */
+  /**
+   * Returns the checks that an agent runs, and a hash of them as their version. The version is the same on every member, and does
+   * not depend on the results of the checks.
+   */
   checksOf(agent: string): AgentsChecks {
     const known = this.#checks.get(agent);
     if (known !== undefined) return known;
@@ -64,7 +71,7 @@ export class AgentRegistry {
     return all;
   }
 
-  /** One of {@link checksOf} with its current status, from which an agent continues after its restart. */
+  /** Adds the current status to a check from {@link checksOf}. After a restart, the agent continues from that status. */
   assigned({ key, type, definition, service, instance: { id, definedIndex } }: KnownCheck): AssignedCheck {
     const { status } = this.#state.instance({ service, id })!.checkStates.find((one) => one.id === definition.id)!;
     return { key, type, definition, instance: { definedIndex }, published: { status } };
@@ -75,7 +82,7 @@ export class AgentRegistry {
   }
 }
 
-/** The agents that had or have one of the instances that were registered or removed. */
+/** Returns the old and new agents of the instances that a change has registered or removed. A change of status returns none. */
 export function agentsIn({ service, previous: before, instances }: ServiceChange): string[] {
   if (service?.definedIndex === before?.definedIndex) return [];
   return instances.flatMap(({ instance, previous }) => [instance?.agent ?? [], previous?.agent ?? []].flat());

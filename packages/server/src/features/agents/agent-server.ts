@@ -33,7 +33,7 @@ import type { AgentChecks, AgentCredentials, AgentInstances } from "../../peers/
 import type { PeerRequest } from "../../peers/peer-calls.ts";
 import { type AgentRegistry, type AgentState, agentIdOf, agentsIn } from "./agent-registry.ts";
 
-/** Checks in one reply. The largest ones fit into a frame. */
+/** Maximum number of checks in one reply. This many checks fit into a frame even at their largest size. */
 const PART_CHECKS = 100;
 
 /** The node that calls. */
@@ -42,7 +42,7 @@ type From = Pick<NodeInfo, "ip" | "role">;
 interface AgentServerParts extends LeaderCaller {
   readonly state: AgentState;
   readonly agents: AgentRegistry;
-  /** Of this member. */
+  /** Returns the address of this member. */
   readonly address: () => string | undefined;
   readonly members: () => readonly Member[];
   readonly reads: Pick<Reads, "ready">;
@@ -53,10 +53,13 @@ interface AgentServerParts extends LeaderCaller {
   readonly logger: Logger;
 }
 
-/** Serves the calls of agents on a member. A client node needs the right `agent` for its name; members trust each other. */
+/**
+ * Serves the calls of agents on a member. The agent of a client node needs the right `agent` for its name. The agent of a member
+ * needs no token, because members trust each other.
+ */
 export class AgentServer {
   readonly #parts: AgentServerParts;
-  /** Ends the wait of each agent that has one: it has at most one. */
+  /** For each agent with a pending `agent.sync`, the function that ends its wait. An agent has at most one such wait. */
   readonly #waiting = new Map<string, () => void>();
   readonly #stopListening: readonly (() => void)[];
   #isStopped = false;
@@ -71,7 +74,7 @@ export class AgentServer {
     ];
   }
 
-  /** An agent as a node of the catalog. */
+  /** Describes the calling agent as a node of the catalog: its id, name, and address, and any conflict with another machine. */
   identify(request: AgentCredentials, from: From): AgentNode {
     const claim = this.#claim(request, from);
     return { id: claim.agent, name: claim.name, address: claim.address, conflict: this.#conflict(claim) };
@@ -84,13 +87,13 @@ export class AgentServer {
     const auth = await this.#authorize(request, from);
     const claim = this.#claim(request, from);
     const { agent, name, address } = claim;
-    // The state machine decides this too, but a refused agent asks again and again.
+    // The state machine checks this too. Checking here avoids a log entry for each retry of a refused agent.
     const reason = this.#conflict(claim);
     if (reason !== undefined) throw new DisterError("DISTER_ERR_CONFLICT", { reason });
     const old = state.machine(name);
     const lease = this.#leaseOf(old);
     if (isRecordOf(request, claim, old) && lease?.ttlMs === request.leaseMs && !lease.isInherited) return agent;
-    // The name and the address become part of instances, so they must be valid there.
+    // Called only to validate: the name and the address become part of instances, so they must be valid there.
     checksInstance(claim, undefined);
     const keepsAddress = !hasLost(request, previousAddress(claim, old));
     await writes.write(
@@ -101,7 +104,10 @@ export class AgentServer {
     return agent;
   }
 
-  /** Handles `agent.sync`. @throws DisterError `DISTER_ERR_LEASE_NOT_FOUND` if the agent must join again. */
+  /**
+   * Handles `agent.sync`: renews the lease of the agent, and returns its next checks or waits for them to change.
+   * @throws DisterError `DISTER_ERR_LEASE_NOT_FOUND` if the agent must join again.
+   */
   async sync(request: PeerRequest<"agent.sync">, from: From): Promise<AgentChecks> {
     const { agents, reads, clock } = this.#parts;
     const [id, endMs] = [agentIdOf(request), clock.nowMs() + request.waitMs];
@@ -158,7 +164,7 @@ export class AgentServer {
     this.#wakeAll();
   }
 
-  /** Adds what this member sees of an agent to what the agent says. */
+  /** Combines what an agent says about itself with the address at which this member sees it. */
   #claim(request: AgentCredentials, from: From): AgentClaim {
     const { name, ip, addresses, place, isCopy, knownAddress } = request;
     const isMember = from.role !== ROLE.client;
@@ -166,9 +172,9 @@ export class AgentServer {
     const seen = (isOwnMachine(from.ip) ? this.#parts.address() : undefined) ?? from.ip;
     const isOwn = (address: string): boolean =>
       addresses.includes(address) || (isOwnMachine(address) && isOwnMachine(seen));
-    // Two servers can see a machine at different addresses, so it keeps its address for as long as it has it.
+    // Two servers can see a machine at different addresses. So keep the recorded address for as long as the machine still has it.
     const address = ip || (!isMember && knownAddress && isOwn(knownAddress) ? knownAddress : seen);
-    // Behind NAT, the address of the connection is that of another machine.
+    // Use the observed address as an alias only if the machine has it. Behind NAT, it belongs to another machine.
     const aliases = isOwn(seen) ? [seen] : [];
     return { agent: agentIdOf(request), name, address, aliases, place, isMember, isCopy, knownAddress };
   }
@@ -204,7 +210,7 @@ export class AgentServer {
       return auth;
     } catch (cause) {
       if (!isDisterError(cause, "DISTER_ERR_TOKEN") && !isDisterError(cause, "DISTER_ERR_DENIED")) throw cause;
-      // A client node without a token asks again and again, and would displace the other lines of the audit trail.
+      // Audit the denial only if a token was sent. A client node without one keeps retrying, and would flood the audit trail.
       if (secret !== undefined) auth.end(cause.code);
       const got = cause.details["got"] ?? "one without it";
       const reason = `the client node ${name} needs an Agent.token with the rule 'agent ${name.toLowerCase()}', and has ${String(got)}`;
@@ -242,8 +248,8 @@ function isRecordOf(
 }
 
 /**
- * The definition of the instance with the checks of an agent's node.
- * @param old - its checks and metadata remain.
+ * Returns the definition of the instance that holds the checks of an agent's machine itself.
+ * @param old - the stored instance, whose checks and metadata are kept.
  * @throws DisterError `DISTER_ERR_INVALID` for a name or address that no instance can have.
  */
 function checksInstance(

@@ -3,10 +3,10 @@ import type { Accounts } from "../../dispatch/accounts.ts";
 import { CallAccount } from "../../dispatch/call-account.ts";
 import type { Dispatcher } from "../../dispatch/dispatcher.ts";
 
-/** Runs an operation of the API with the token of the agent. @throws DisterError of its reply. */
+/** Runs an operation of the API with the token of the agent. @throws DisterError if the reply is an error. */
 export type AgentWrite = (operation: "instance.set" | "instance.delete", body: unknown) => Promise<void>;
 
-/** The agent as a caller on loopback, with the same rights, limits, and audit trail as any other. */
+/** Lets the agent write through the dispatcher like a caller on loopback, with the same rights, limits, and audit trail. */
 export function agentWrite(
   dispatcher: () => Pick<Dispatcher, "dispatch">,
   accounts: Accounts,

@@ -19,35 +19,44 @@ import { ReportSender } from "../health/report-sender.ts";
 import type { AgentWrite } from "./agent-write.ts";
 import { type ServiceFiles, ServiceFolder } from "./service-folder.ts";
 
-/** Renewals in the time of one lease: two can fail. */
+/** How often the lease is renewed per TTL. Two renewals in a row can fail without ending the lease. */
 const RENEWALS = 4;
 const WAIT_MS_MAX = 30_000;
 /** Delays after a failure of a server. They stay short, because the lease of the agent is running out. */
 const BACKOFF: Backoff = { firstMs: 100, maxMs: 400 };
 /** Time for which a registration waits for a server, in milliseconds. */
 const JOIN_HOLD_MS = 4_000;
-/** An agent that is refused for this many lease times is a copy of a running agent: the lease of a stopped agent ends within two. */
+/**
+ * An agent whose name stays taken for this many lease periods is a clone of a running agent. The lease of a stopped agent would
+ * have ended within two periods.
+ */
 const COPY_LEASES = 3;
 
 export interface AgentOptions {
-  /** For a client node in a cluster with tokens. */
+  /** The token of the agent. A client node needs it in a cluster with tokens. */
   readonly token?: string | undefined;
-  /** Time without contact after which its instances are critical and its sessions end; default: that of `Agent.leaseMs`. */
+  /**
+   * Time without contact after which the agent's instances become critical and its sessions end. Default: that of
+   * `Agent.leaseMs`.
+   */
   readonly leaseMs?: number;
-  /** Without it, the cluster cannot tell a copy of the data folder from a restart. */
+  /**
+   * Identifies the data folder and the boot of the machine. Without it, the cluster cannot tell a copy of the folder from a
+   * restart.
+   */
   readonly place?: AgentPlace;
-  /** Its service files; default: it leaves the instances of files as they are. */
+  /** The folder of service files. Without this option, instances that came from files are left as they are. */
   readonly folder?: {
-    /** Lets the agent join at its start. */
+    /** True if a folder is configured. The agent then joins as soon as it starts. */
     readonly isSet: boolean;
-    /** @throws Error if the folder cannot be read. */
+    /** Reads the service files. @throws Error if the folder cannot be read. */
     readonly read: () => Promise<ServiceFiles>;
   };
 }
 
-/** The way of an agent to the cluster. */
+/** How an agent calls the cluster. */
 export interface AgentLink {
-  /** One attempt at one member. */
+  /** Calls one member once, without retries. */
   call<N extends AgentCall>(name: N, request: PeerRequest<N>, timeoutMs?: number): Promise<PeerReply<N>>;
 }
 
@@ -63,9 +72,12 @@ export interface AgentParts {
 }
 
 /**
- * A node of any role as the agent of its machine: it keeps a lease, runs the checks of the instances that belong to it, and reports
- * their results. It stores nothing but its key: the cluster has its instances. It does nothing until it first joins.
- * Every call says who and where it is. If the record of its machine differs, the call is refused, and the agent joins again.
+ * The agent of a machine, on a node of any role. It keeps a lease, runs the checks of its instances, and reports their results.
+ * It stores only its key; its instances are stored in the cluster.
+ *
+ * The agent is *idle* until it first joins, or until {@link start} finds that it is needed. It then runs a loop that is either
+ * *joining* or *joined* (renewing its lease and receiving its checks), until it is *stopped*. Every call carries the agent's
+ * identity and address. If they differ from the record of its machine, the call is refused, and the agent joins again.
  */
 export class Agent {
   readonly #parts: AgentParts;
@@ -74,13 +86,18 @@ export class Agent {
   readonly #folder: ServiceFolder | undefined;
   readonly #stopped = new AbortController();
   #sender: ReportSender | undefined;
-  /** The last attempt to join, while it runs or its lease is believed to last. */
+  /**
+   * The current or last attempt to join, which resolves with the agent's id. It is cleared when the attempt fails or a call is
+   * refused.
+   */
   #joined: Promise<string> | undefined;
+  /** True once the loop has started. The loop runs until the agent is stopped. */
   #isRunning = false;
+  /** The message of the refusal that was last logged; undefined after a successful renewal. */
   #problem: string | undefined;
   /** The addresses of this machine, read before each renewal. */
   #addresses: string[] = [];
-  /** Whether the machine has had its configured address. If it never has, it is behind NAT. */
+  /** True if an interface of the machine has ever had the configured `Ip`. If none has, the machine is behind NAT. */
   #hasHadIp = false;
   /** The address that the cluster had recorded for this machine when the agent last renewed its lease. */
   #knownAddress: string | undefined;
@@ -105,15 +122,15 @@ export class Agent {
   }
 
   /**
-   * Continues as the agent that this node was before its restart.
-   * @param isNeeded - joins also if it never was one.
+   * Starts the agent if this node was an agent before its restart, or has a service folder.
+   * @param isNeeded - starts the agent in any case.
    */
   start(isNeeded = false): void {
     const wasAgent = this.#parts.identity.current.agentKey !== undefined;
     if (isNeeded || wasAgent || this.#options.folder?.isSet) void this.#run();
   }
 
-  /** Reads its service files again. */
+  /** Reads the service files again. */
   reload(): void {
     this.#folder?.reload();
   }
@@ -125,8 +142,9 @@ export class Agent {
   }
 
   /**
-   * Returns the id of this agent, after it has a lease and is a node of the catalog.
-   * @throws DisterError `DISTER_ERR_FORBIDDEN` without the right, `DISTER_ERR_CONFLICT` if another agent has its name, and as a write.
+   * Joins the cluster if necessary. Returns the id of this agent once it has a lease and is a node of the catalog.
+   * @throws DisterError `DISTER_ERR_FORBIDDEN` without the right, `DISTER_ERR_CONFLICT` if another agent has its name, and the
+   * errors of a write.
    */
   async join(): Promise<string> {
     const { clock } = this.#parts;
@@ -137,7 +155,7 @@ export class Agent {
     return id;
   }
 
-  /** What a member needs to let this agent join. The key is durable on return. */
+  /** Returns the identity that the agent sends with every call. At the first use, this creates the key and writes it to disk. */
   async credentials(): Promise<AgentCredentials> {
     const { identity, self, rng } = this.#parts;
     const { name, ip } = self.info();
@@ -151,7 +169,7 @@ export class Agent {
     };
   }
 
-  /** Statistics of its checks. */
+  /** Statistics of the checks that this agent runs. */
   stats(): ReturnType<Checker["stats"]> {
     return this.#checker.stats();
   }
@@ -235,7 +253,7 @@ export class Agent {
     for (const key of [...this.#checker.keys()]) if (!keys.has(key)) this.#checker.delete(key);
   }
 
-  /** Logs a refusal and its end once. */
+  /** Logs each new refusal once, and logs when the refusals have ended. `error` is undefined after a success. */
   #report(error: unknown): void {
     const { logger } = this.#parts;
     const problem = error === undefined ? undefined : (error as Error).message;

@@ -6,18 +6,21 @@ import type { AgentInstances } from "../../peers/agent-messages.ts";
 
 /** A difference between the service files and the cluster. */
 export type Change = {
-  /** Of the instance. */
+  /** The key of the instance. */
   readonly key: string;
-  /** Those that define it now, and those that have defined it before. */
+  /** The files that define the instance now, and those that defined it before. */
   readonly files: readonly string[];
   isDone?: true;
 } & ({ readonly set: ServiceConfig } | { readonly remove: { readonly name: string; readonly id: string } });
 
-/** `CATALOG_META.file` of an instance, so that an agent needs no record of its own. */
+/**
+ * The mark that is stored in an instance's `CATALOG_META.file`. It records which files defined the instance, so that the agent
+ * needs no record of its own.
+ */
 const MarkSchema = z.object({
   digest: z.string(),
   files: z.array(z.string()).min(1),
-  /** Of the node: the ids of its checks from files. */
+  /** Only for the instance with the checks of the node itself: the ids of the checks that come from files. */
   checks: z.array(z.string()).optional(),
 });
 type Mark = z.output<typeof MarkSchema>;
@@ -26,7 +29,10 @@ export function keyOf({ name, node }: ServiceConfig): string {
   return instanceKey({ service: name, id: node[0]!.id });
 }
 
-/** @param secret - keys the digests, which cover the passwords of checks. */
+/**
+ * Compares the instances in the files with the marks in the cluster, and returns the changes that make the cluster match.
+ * @param secret - the HMAC key for the digests in the marks, which are computed over the passwords of checks, too.
+ */
 export function changesOf(
   instances: readonly FileInstance[],
   { cluster, node, marks }: AgentInstances,
@@ -62,7 +68,10 @@ export function changesOf(
   return changes;
 }
 
-/** The node without its mark, and with other checks from files. Those from the API remain. */
+/**
+ * Returns the instance with the node's own checks, without its mark, and with the checks from files replaced by those of `given`.
+ * Checks that were registered through the API remain.
+ */
 function withChecks(node: InstanceConfig, old: Mark | undefined, given?: InstanceConfig): InstanceConfig {
   const { [CATALOG_META.file]: _mark, ...meta } = node.meta ?? {};
   const added = given?.checks ?? [];
@@ -72,7 +81,7 @@ function withChecks(node: InstanceConfig, old: Mark | undefined, given?: Instanc
   return { ...node, meta, checks: [...kept, ...added], start: isCritical ? "critical" : "passing" };
 }
 
-/** Undefined for other text, which the API accepts too. */
+/** Returns undefined if the text is not a valid mark. Callers of the API can write any text into that field. */
 function parseMark(text: string): Mark | undefined {
   try {
     return MarkSchema.parse(JSON.parse(text));

@@ -19,7 +19,7 @@ import type { Reads } from "../../gateway/reads.ts";
 import { withPropagation } from "../services/handlers.ts";
 import type { PropagationTracker } from "../watches/propagation.ts";
 
-/** Addresses of one member that are stored with its drain. */
+/** Maximum number of resolved addresses of one member that are stored when its machine is drained. */
 const RESOLVED_MAX = 16;
 
 interface MachineParts {
@@ -70,7 +70,8 @@ export function machineHandlers(parts: MachineParts): Omit<Handlers<"machine">, 
         reason,
         member,
       });
-      // A repeated drain changes nothing, but must wait for the same callers.
+      // Collect all instances of the machine, not only changed ones: a repeated drain changes nothing, but must wait for the same
+      // callers.
       const byKey = await instancesByKey(state, call);
       const changes = machineKeys({ name, aliases: [], ...state.machine(name), ...member })
         .flatMap((key) => byKey.get(key) ?? [])
@@ -80,7 +81,7 @@ export function machineHandlers(parts: MachineParts): Omit<Handlers<"machine">, 
   };
 }
 
-/** Sorted by name. */
+/** Returns all machines that are known from tokens, the table of machines, or the membership, sorted by name. */
 async function knownMachines(parts: MachineParts): Promise<KnownMachine[]> {
   const { self, state, members, transport } = parts;
   const byName = new Map<string, KnownMachine>();
@@ -117,7 +118,9 @@ function knownMachine(machine: Machine): KnownMachine {
   return { ...common, role: "client", state: isAway(machine) ? "away" : "alive" };
 }
 
-/** A member can have a host name as its address, while its programs register with an IP address. */
+/**
+ * Returns the machine of a member, with its host name resolved. Its programs may register with an IP address instead of the name.
+ */
 async function resolvedMachine(member: Member, { network }: MachineParts) {
   const { host } = member.address;
   const resolved = host === "" || isIP(host) !== 0 ? [] : await network.lookup(host).catch(() => []);

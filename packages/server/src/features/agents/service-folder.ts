@@ -15,11 +15,11 @@ import { instanceKeyOf } from "../health/instances.ts";
 import type { AgentWrite } from "./agent-write.ts";
 import { type Change, changesOf, keyOf } from "./folder-changes.ts";
 
-/** The files as they were read. Their instances depend on the name and the address of the node. */
+/** The service files as they were read. It is a function, because the instances depend on the name and the address of the node. */
 export type ServiceFiles = (node: CatalogNode) => FolderContent;
 
 interface ServiceFolderParts {
-  /** @throws Error if the folder cannot be read. */
+  /** Reads the service files. @throws Error if the folder cannot be read. */
   readonly read: () => Promise<ServiceFiles>;
   readonly credentials: () => Promise<Pick<AgentCredentials, "name" | "key">>;
   readonly stored: () => Promise<AgentInstances>;
@@ -30,15 +30,24 @@ interface ServiceFolderParts {
   readonly logger: Logger;
 }
 
-/** Keeps the instances that an agent has from service files equal to these files. */
+/**
+ * Keeps the instances in the cluster in line with the service files of an agent.
+ *
+ * A *pass* compares the files with the cluster, and writes the difference. At most one pass runs at a time (`#isRunning`). A
+ * request during a pass sets `#isDue`, which causes one more pass. No pass runs before the agent has joined (`#hasJoined`).
+ */
 export class ServiceFolder {
   readonly #parts: ServiceFolderParts;
-  /** Undefined if the folder has never been readable. */
+  /** The files from the last successful read. Undefined if the folder has never been readable. */
   #files: Promise<ServiceFiles | undefined>;
-  /** The commands in the files, by the key of their instance. They never come from the cluster, where any caller could write them. */
+  /**
+   * The script commands in the files, by the key of their instance. They are never taken from the cluster, where any caller could
+   * write them.
+   */
   readonly #scripts = new Map<string, Set<string>>();
+  /** Resolves when the first pass has ended, successfully or not. */
   readonly #firstPass = Promise.withResolvers<void>();
-  /** The warnings since the files were read. */
+  /** The warnings that have been logged since the files were last read, so that each is logged once. */
   readonly #warned = new Set<string>();
   #isDue = false;
   #isRunning = false;
@@ -55,13 +64,16 @@ export class ServiceFolder {
     if (this.#hasJoined) this.apply();
   }
 
-  /** Writes the difference between the files and the cluster, which can have lost instances in a restore. */
+  /**
+   * Starts a pass that writes the difference between the files and the cluster. This is needed after each reconnect, because the
+   * cluster may have lost instances in a restore.
+   */
   apply(): void {
     [this.#hasJoined, this.#isDue] = [true, true];
     if (!this.#isRunning) void this.#run();
   }
 
-  /** Whether a file has the whole command of a check for its instance. After a start, it waits until the files are applied. */
+  /** True if the files define exactly this check's command for its instance. After a start, it waits for the first pass. */
   async hasScript({ key, definition: { script = "" } }: AssignedCheck): Promise<boolean> {
     await this.#firstPass.promise;
     return this.#scripts.get(instanceKeyOf(key))?.has(script) ?? false;
@@ -87,7 +99,7 @@ export class ServiceFolder {
         await retry(() => this.#pass(), { clock, rng, signal, isRepeated: (error) => !isRefusal(error) });
       } catch (error) {
         if (signal.aborted) break;
-        // The agent is refused too, and applies the files when it has joined again.
+        // No retry is needed: the agent's own calls are refused too, and it applies the files when it has joined again.
         logger.warn("service files not applied", { reason: (error as Error).message });
       }
       this.#firstPass.resolve();
@@ -117,7 +129,8 @@ export class ServiceFolder {
   }
 
   /**
-   * Registers the instances of each file atomically, and then removes the others. Nothing changes in which a refused file has a part.
+   * Registers the instances of each file atomically, and then removes the instances that no file defines. A change that involves
+   * a refused file is skipped.
    * @returns the numbers of registered and of removed instances.
    */
   async #write(changes: readonly Change[], refused: Set<string>): Promise<[number, number]> {

@@ -23,23 +23,26 @@ interface ClientNodesParts {
 /** The client nodes that send their heartbeats to this server. */
 export class ClientNodes {
   readonly #parts: ClientNodesParts;
-  /** By connection, because a client node can claim the id of another one. */
+  /** The client nodes by their connection. The id is no safe key, because a client node can claim the id of another one. */
   readonly #clients = new Map<AbortSignal, { readonly client: ConnectedClient; readonly seenMs: number }>();
   readonly #stopped = new AbortController();
-  /** Tokens and roles, and the log id at which a heartbeat has first found them. */
+  /** The current tokens and roles, and the log id at which a heartbeat first saw them. */
   #rules: { readonly access: Access; readonly logId: LogId } | undefined;
 
   constructor(parts: ClientNodesParts) {
     this.#parts = parts;
   }
 
-  /** Sorted by id. */
+  /** The client nodes that have sent a heartbeat recently, sorted by id. */
   get connected(): ConnectedClient[] {
     this.#removeGone();
     return [...this.#clients.values()].map(({ client }) => client).sort((a, b) => (a.id < b.id ? -1 : 1));
   }
 
-  /** @throws DisterError if this server can lack changes: `DISTER_ERR_NO_LEADER`, `DISTER_ERR_BEHIND`, `DISTER_ERR_STOPPED`. */
+  /**
+   * Handles `client.heartbeat`.
+   * @throws DisterError if this server may lack changes: `DISTER_ERR_NO_LEADER`, `DISTER_ERR_BEHIND`, `DISTER_ERR_STOPPED`.
+   */
   async heartbeat(
     { waits }: PeerRequest<"client.heartbeat">,
     { id, name, ip, version }: ConnectedClient,
@@ -51,7 +54,7 @@ export class ClientNodes {
     if (!this.#clients.has(closed)) this.#removeGone();
     this.#clients.set(closed, { client: { id, name, ip, version }, seenMs });
     if (waits) await sleep(clock, HEARTBEAT_MS, this.#stopped.signal);
-    // Not `rulesIndex`, which a revocation does not change.
+    // Compare the objects, not `rulesIndex`, because revoking a token does not change `rulesIndex`.
     if (this.#rules?.access !== state.access()) this.#rules = { access: state.access(), logId: state.appliedLogId() };
     return {
       leader: this.#leader(),
@@ -62,7 +65,7 @@ export class ClientNodes {
     };
   }
 
-  /** Makes the client nodes continue at another server. */
+  /** Fails the pending heartbeats, so that the client nodes continue at another server. */
   stop(): void {
     this.#stopped.abort();
   }

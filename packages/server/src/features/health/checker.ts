@@ -25,7 +25,7 @@ export interface CheckerOptions {
   readonly openMax: number;
   /** Maximum random delay of each check as a fraction of its interval, 0 to 0.5. An instance can override it. */
   readonly jitter: number;
-  /** For simulations: replaces all probes. */
+  /** A function that replaces all real probes, for simulations. */
   readonly probe?: (check: Check) => Promise<ProbeResult>;
 }
 
@@ -37,7 +37,7 @@ export const CHECKER_DEFAULTS: CheckerOptions = Object.freeze({
   openMax: LIMITS.checksOpenMax,
 });
 
-/** Whether this node has the command of a check from its own files, so that it needs no permission. */
+/** Tells whether the command of a script check comes from this node's own service files. Such a command runs without permission. */
 type IsOwnScript = (check: AssignedCheck) => Promise<boolean> | undefined;
 
 interface Target extends CheckTarget {
@@ -85,7 +85,7 @@ export class Checker {
     const target = targetOf(known);
     this.#targets.set(known.key, target);
     this.#scheduler.update([target], []);
-    // A check without a result continues from the published status.
+    // Until the check has a result of its own, it continues from the published status.
     this.#scheduler.setCurrentStatus(known.key, target.status);
   }
 

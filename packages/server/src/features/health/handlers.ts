@@ -11,7 +11,7 @@ interface ReportParts extends LeaderCaller {
 export function healthHandlers(parts: ReportParts): Handlers<"check"> {
   return {
     "check.list": async ({ query: { name } }, call) => {
-      // The results come from the leader, so the rights that are checked before the reply must be as new.
+      // Catch up first. The results come from the leader, so the rules that are checked before the reply must be just as new.
       await parts.reads.ready("linearizable");
       const results = await atAnyLeader(parts, "health.checks", { name });
       if (results.protected) call.metadata = { protected: true };
@@ -24,7 +24,7 @@ export function healthHandlers(parts: ReportParts): Handlers<"check"> {
   };
 }
 
-/** Sends reports of applications to the leader, and resolves with a log id when the state of this node has them. */
+/** Sends the reports of applications to the leader. Resolves with a log id once this node has applied them. */
 export async function sendReports(parts: ReportParts, reports: readonly ServiceReport[]): Promise<LogId> {
   const logId = await atAnyLeader(parts, "health.report", reports);
   await parts.reads.applied(logId);

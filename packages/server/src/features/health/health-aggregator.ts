@@ -31,11 +31,11 @@ export interface HealthAggregatorParts {
   readonly logger: Logger;
   readonly instances: Instances;
   readonly checker: Pick<Checker, "vote">;
-  /** Observers of a check. */
+  /** Returns the nodes that run a check. */
   readonly observersOf: (known: KnownCheck) => readonly NodeId[];
-  /** Silence of the other members. */
+  /** Returns how long each other member has been silent. */
   readonly peers: () => readonly Pick<PeerProgress, "id" | "silentMs">[];
-  /** Whether a check waits for a log time. */
+  /** True if a `ttl` check has a deadline in log time, so that the leader must keep writing the time to the log. */
   readonly waitsForLogTime: () => boolean;
 }
 
@@ -74,16 +74,17 @@ export class HealthAggregator {
     this.#protection.serviceChanged(name, service && (this.#parts.state.service(name) ?? null), change);
   }
 
-  /** Call this with the key of a check that has changed, or whose observers have. */
+  /** Call this when the definition or the observers of a check have changed. */
   assignmentChanged(key: string): void {
     const known = this.#parts.instances.check(key);
     this.#reports.keep(key, known === undefined ? [] : this.#parts.observersOf(known));
-    // The same reports can now be a majority.
+    // With other observers, the same reports may now form a majority.
     this.schedule(key);
   }
 
   /**
-   * @param isAgent - it is not trusted: its reports of unknown checks are dropped.
+   * Records the reports of an observer, and schedules decisions about their checks.
+   * @param isAgent - true for an agent. Agents are not trusted, so their reports about unknown checks are dropped.
    * @returns true if the observer should send all its reports, because the previous ones are not known here.
    */
   record(observer: NodeId, votes: readonly ObserverReport[], isAgent = false): boolean {
@@ -91,7 +92,7 @@ export class HealthAggregator {
     this.#reportedMs.set(observer, this.#parts.clock.nowMs());
     const { instances, observersOf } = this.#parts;
     for (const vote of votes) {
-      // A former observer continues a check until it has assigned all of them again.
+      // Ignore former observers. They keep running a check until they have worked through all their new assignments.
       const known = instances.check(vote.key);
       if (known === undefined ? isAgent : !observersOf(known).includes(observer)) continue;
       this.#reports.record(observer, vote);
@@ -143,8 +144,8 @@ export class HealthAggregator {
   }
 
   /**
-   * An instance that only one member can check is critical while that member is down, because both are on the same
-   * machine.
+   * Decides a check without a majority. If its only observer is down or removed, the check is critical, because the instance is
+   * on the same machine. Otherwise, the check stays undecided (null).
    */
   #uncheckedOf([observer, ...others]: readonly NodeId[]): Decision | null {
     if (others.length > 0) return null;

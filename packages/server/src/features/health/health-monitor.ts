@@ -30,7 +30,7 @@ import { isRanked, isSamePool, type ObserverPool, observersOf, poolOf } from "./
 import { ReportSender } from "./report-sender.ts";
 import { TtlChecks } from "./ttl-checks.ts";
 
-/** The status of a check after a report, and the start of its output. */
+/** For each status that an application can report: the resulting status of the check, and the text with which its output begins. */
 const REPORTED = Object.freeze({
   1: { status: "passing", text: "reported alive" },
   warning: { status: "warning", text: "reported a warning" },
@@ -67,8 +67,11 @@ export interface HealthParts {
 }
 
 /**
- * Checks the instances that are assigned to this node. On the leader, it also replicates the results of all observers,
- * but only changes.
+ * Runs the health checks that are assigned to this member. On the leader, it also collects the results of all observers, and
+ * writes changes of status to the log.
+ *
+ * The monitor is either *following* (`#term` is 0, and results are sent to the leader) or *leading* (`#term` is the current
+ * term). `#aggregator` and `#ttlChecks` exist exactly while it is leading, and are created anew for each term.
  */
 export class HealthMonitor {
   readonly #parts: HealthParts;
@@ -127,7 +130,7 @@ export class HealthMonitor {
 
   /** Call this after a change of Raft's status: the leader or the observers may have changed. */
   statusChanged(): void {
-    // Raft stops after the checks; ignore its last changes.
+    // Ignore changes after the stop. Raft stops later than the checks, and can still report some.
     if (this.#stopped) return;
     const { leader, membership } = this.#parts.raft.status();
     const before = this.#pool;
@@ -148,9 +151,9 @@ export class HealthMonitor {
   }
 
   /**
-   * Handles `health.report`: records reports of applications about themselves, and resolves when the state has them.
-   * @throws DisterError without recording any: `DISTER_ERR_SERVICE_NOT_FOUND`, or `DISTER_ERR_INVALID` if it is not an
-   *   instance of type `ttl`. Otherwise as {@link TtlChecks.report}.
+   * Handles `health.report`: records reports of applications about themselves, and resolves when they have been applied.
+   * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`, or `DISTER_ERR_INVALID` if a report names no check of type `ttl`. In both
+   * cases, no report is recorded. Otherwise as {@link TtlChecks.report}.
    */
   async report(reports: readonly ServiceReport[]): Promise<void> {
     const ttlChecks = this.#ttlChecks;
@@ -169,7 +172,10 @@ export class HealthMonitor {
     );
   }
 
-  /** Latency of the first probe of each instance of a service, as known by this node. */
+  /**
+   * Returns the mean latency of the first probing check of each instance, in milliseconds, by instance id. Empty except on the
+   * leader.
+   */
   latenciesOf(service: Service): ReadonlyMap<string, number> {
     const aggregator = this.#aggregator;
     const latenciesMs = new Map<string, number>();
@@ -230,7 +236,9 @@ export class HealthMonitor {
     return role === "leader" && !this.#stopped ? term : 0;
   }
 
-  /** @param term - 0: this node is not the leader. */
+  /**
+   * Replaces the parts that exist only on the leader. @param term - the term that this node leads, or 0 if it is not the leader.
+   */
   #startTerm(term: number): void {
     this.#aggregator?.stop();
     this.#ttlChecks?.stop();
@@ -253,7 +261,7 @@ export class HealthMonitor {
     );
   }
 
-  /** The leader receives the reports, so it is shown as their observer. */
+  /** Returns the results of a `ttl` check. The leader is shown as the observer, because it receives the reports. */
   #reportedResults(known: KnownCheck): CheckResults {
     const { id, status: state, output } = known.published;
     const reports = { checks: this.#ttlChecks!.reportCount(known.key), silentMs: this.#ttlChecks!.silentMs(known) };

@@ -17,13 +17,13 @@ export interface KnownInstance {
   readonly service: string;
   readonly checks: readonly KnownCheck[];
   readonly instance: ServiceInstance;
-  /** Time of the last status change by its checks, in this node's monotonic time; -Infinity before the first. */
+  /** When the checks last changed the status of the instance, in this node's monotonic time. -Infinity before the first change. */
   readonly changedMs: number;
 }
 
-/** A check of an instance. Each has its own observers and results. */
+/** One check of an instance. Each check has its own observers and results. */
 export interface KnownCheck {
-  /** Key of the instance; for one of its `checks`, followed by a space and the id of the check. */
+  /** The key of the instance. If the instance has a list of `checks`, a space and the id of the check follow. */
   readonly key: string;
   readonly service: string;
   readonly type: ServiceType;
@@ -32,7 +32,7 @@ export interface KnownCheck {
   readonly instance: ServiceInstance;
 }
 
-/** Key of the instance of a check: names and ids contain no spaces. */
+/** Returns the instance key with which a check key begins. It ends at the first space, because names and ids contain no spaces. */
 export function instanceKeyOf(checkKey: string): string {
   const end = checkKey.indexOf(" ");
   return end < 0 ? checkKey : checkKey.slice(0, end);
@@ -71,7 +71,7 @@ export class Instances {
     for (const { checks } of this.#byKey.values()) yield* checks;
   }
 
-  /** @returns the keys of the checks that the changed instances had or have. */
+  /** Applies a change of a service. @returns the keys of all old and new checks of the changed instances. */
   update({ name, service, instances }: ServiceChange): Set<string> {
     const checkKeys = new Set<string>();
     for (const { id, instance } of instances) {
@@ -86,7 +86,7 @@ export class Instances {
     return checkKeys;
   }
 
-  /** @param changedMs - time of the change if the status differs from that of `before`. */
+  /** Stores an instance. @param changedMs - recorded as the time of the last change if the status differs from that of `before`. */
   #put(
     service: ServiceSettings,
     instance: ServiceInstance,
@@ -95,7 +95,7 @@ export class Instances {
   ): void {
     const key = instanceKey({ service: service.name, id: instance.id });
     const isUnchanged = before !== undefined && isSameChoice(before.instance, instance);
-    // A redefined check has no result yet, whatever the previous one had.
+    // A redefined check starts without a result, even if its previous definition had one.
     const isOther = before !== undefined && before.instance.definedIndex !== instance.definedIndex;
     const decidedMs = isUnchanged ? before.changedMs : changedMs;
     this.#byKey.set(key, {
@@ -108,7 +108,7 @@ export class Instances {
   }
 
   /**
-   * Estimates the time of a change before the load by the wall clock; it depends on synchronized clocks but is never in
+   * Estimates from the wall clock when a loaded instance last changed. The result depends on synchronized clocks, but is never in
    * the future.
    */
   #estimateChangeMs({ sinceMs }: ServiceInstance): number {
@@ -116,7 +116,7 @@ export class Instances {
   }
 }
 
-/** Returns no checks for an absent instance. @param key - of the instance. */
+/** Returns the checks of an instance, or none if the instance is absent. @param key - the key of the instance. */
 export function knownChecks(key: string, service: ServiceSettings, instance: ServiceInstance): KnownCheck[] {
   if (isAbsent(instance)) return [];
   return checksOf(service, instance).map((definition, at) => ({
@@ -130,8 +130,8 @@ export function knownChecks(key: string, service: ServiceSettings, instance: Ser
 }
 
 /**
- * True if the status is unchanged. Log time can stand still after a change of leader, so it cannot distinguish two
- * results on its own. A first result is no change if it equals the initial status.
+ * True if the status of an instance is unchanged. Comparing the time of the last change is not enough, because log time can stand
+ * still after a change of leader. A first result that equals the initial status counts as no change.
  */
 function isSameChoice(before: ServiceInstance, after: ServiceInstance): boolean {
   if (before.status !== after.status || before.warning !== after.warning) return false;

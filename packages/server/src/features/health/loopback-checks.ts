@@ -11,8 +11,9 @@ import {
 } from "@dister/types";
 
 /**
- * Adds the checking member to each instance in a command that is checked at a loopback address, because the address
- * means a different machine on every other member. An instance keeps a given member; one with another address or an agent has none.
+ * Sets `member` on each instance in a command that is checked at a loopback address. Only that member can run the check, because
+ * the address means a different machine on every other member. A `member` that such an instance already names is kept. Instances
+ * with another address, or with an agent, get no `member`.
  * @param member - the member on the machine that received the command; undefined for none.
  * @throws DisterError `DISTER_ERR_INVALID` for a loopback address without a member.
  */
@@ -38,7 +39,7 @@ export function checkedLoopback(service: ServiceSettings, instance: InstanceConf
     .find((one) => one !== undefined && isOwnMachine(one));
 }
 
-/** Host of the check; for a script, that of its instance. */
+/** Returns the host that a check contacts. For a script, this is the host of its instance; for a `ttl` check, undefined. */
 function checkedHost({ type, host, url }: Check): string | undefined {
   if (type === "ttl") return undefined;
   return type === "web" ? (instanceAddress({ url }).host ?? undefined) : host;

@@ -19,7 +19,7 @@ export class ObserverReports {
   }
 
   /**
-   * Removes the reports of former observers: they may be outdated when the instance is assigned to them again.
+   * Keeps only the reports of a check's current observers. An old report would be outdated if its observer got the check again.
    * @param observers - empty for a removed check.
    */
   keep(key: string, observers: readonly NodeId[]): void {
@@ -39,7 +39,10 @@ export class ObserverReports {
 
 export type NamedReport = readonly [observer: NodeId, vote: ObserverReport];
 
-/** The status that more than half of all observers report, including silent ones in the total; null for none. */
+/**
+ * Returns the status that more than half of the observers report, or null if there is none. Silent observers count toward the
+ * total.
+ */
 export function majorityStatus(votes: readonly NamedReport[], observerCount: number): Status | null {
   for (const status of [STATUS.dead, STATUS.alive]) {
     if (2 * votes.filter(([, vote]) => vote.status === status).length > observerCount) return status;

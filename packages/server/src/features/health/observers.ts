@@ -2,16 +2,16 @@ import { rankByKey } from "@dister/balance";
 import { type Membership, type NodeId, voterIds } from "@dister/types";
 import type { KnownCheck } from "./instances.ts";
 
-/** The possible observers. */
+/** The members from which the observers of a check are chosen. */
 export interface ObserverPool {
-  /** Voters, in any order: a learner may not know all services yet. */
+  /** The voters, in any order. Learners are left out, because they may not know all services yet. */
   readonly members: readonly NodeId[];
   readonly leader: NodeId | null;
   /** Number of observers per instance; 1: only the leader. */
   readonly observers: number;
   /**
-   * All members if they are on several machines; null if they share one, where a loopback address means the same for
-   * all.
+   * The ids of all members, if they are on several machines. Null if all share one machine, where any member can check a loopback
+   * address.
    */
   readonly machines: ReadonlySet<NodeId> | null;
 }
@@ -20,20 +20,20 @@ type CheckedInstance = Pick<KnownCheck, "key" | "type"> & {
   readonly instance: Pick<KnownCheck["instance"], "member" | "agent">;
 };
 
-/** Members with the same address are assumed to be on one machine. */
+/** Builds the pool from the membership. Members with the same host are assumed to be on one machine. */
 export function poolOf(membership: Membership, leader: NodeId | null, observers: number): ObserverPool {
   const hosts = new Set(membership.members.map(({ address }) => address.host));
   const machines = hosts.size > 1 ? new Set(membership.members.map(({ id }) => id)) : null;
   return { members: voterIds(membership), leader, observers, machines };
 }
 
-/** True if both have the same members, regardless of the leader. */
+/** True if both pools have the same members, regardless of the leader. */
 export function isSamePool(a: ObserverPool, b: ObserverPool): boolean {
   const membersOf = ({ members, machines }: ObserverPool): string => JSON.stringify([members, [...(machines ?? [])]]);
   return membersOf(a) === membersOf(b);
 }
 
-/** True if a check has its own observers. */
+/** True if the observers of a check are chosen by hashing its key, rather than being the leader, an agent, or one fixed member. */
 export function isRanked(
   { instance }: Pick<CheckedInstance, "instance">,
   { observers, machines }: ObserverPool,
@@ -42,10 +42,12 @@ export function isRanked(
 }
 
 /**
- * Selects the observers of a check: the leader, or the configured number of members by rendezvous hashing, which
- * has the same result on all members with the same list, whichever node is the leader. A loopback address is checked by
- * the member at which it was registered, which is on the same machine, or by none if that member was removed. An agent checks
- * its own instances. A `ttl` check has none.
+ * Selects the observers of a check.
+ * - A `ttl` check has no observers.
+ * - An agent checks its own instances.
+ * - A loopback address is checked by the member on the same machine, or by nobody if that member was removed.
+ * - Any other check is run by the leader or, if several observers are configured, by that many voters. They are chosen by
+ *   rendezvous hashing, so all members get the same result, whichever node leads.
  */
 export function observersOf(checked: CheckedInstance, pool: ObserverPool): NodeId[] {
   const { members, leader, observers, machines } = pool;

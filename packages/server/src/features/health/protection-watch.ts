@@ -12,7 +12,7 @@ import type { Clock, Logger, Service, ServiceChange, ServiceInstance, StateReade
 import type { LeaderGateway } from "../../gateway/leader-timers.ts";
 
 const CHECK_MS = 1_000;
-/** Sooner, because the term can be short. */
+/** Delay of the first round, in milliseconds. It is shorter than later ones, because the leader's term can be short. */
 const FIRST_CHECK_MS = 100;
 
 interface WatchParts {
@@ -22,18 +22,20 @@ interface WatchParts {
   readonly logger: Logger;
   /** Called periodically for each retained instance, which may be reachable again. */
   readonly recheck: (key: string) => void;
-  /** Whether a check waits for a log time. */
+  /** True if a `ttl` check has a deadline in log time, so that the leader must keep writing the time to the log. */
   readonly waitsForLogTime: () => boolean;
 }
 
 /**
- * Logs the start and end of protections. Lets the state machine, which has no clock of its own, end them after their time
- * limit, end last resorts, and remove instances and machines that have been gone for too long. While any of this waits, it logs the time.
+ * Runs on the leader, and triggers the time limits of services, because the state machine has no clock. When a limit is due, it
+ * writes an empty command that carries the time. The state machine then ends protections and last resorts, and removes instances
+ * and machines that have been gone for too long. While a limit is pending, it writes the time at intervals. It also reports the
+ * start and end of each protection to the logger.
  */
 export class ProtectionWatch {
   readonly #parts: WatchParts;
   readonly #protected = new Map<string, Service>();
-  /** The instances that have a deadline, by the name of their service and their id. A check reads no other instances. */
+  /** The instances that have a deadline, by the name of their service and their id. Each round looks only at these instances. */
   readonly #withDeadline = new Map<string, { service: Service; instances: Map<string, ServiceInstance> }>();
   #timer: Timer;
   #stopped = false;
@@ -44,7 +46,7 @@ export class ProtectionWatch {
     this.#timer = parts.clock.setTimer(FIRST_CHECK_MS, () => void this.#check());
   }
 
-  /** @param change - without it, all instances are read. */
+  /** Updates the deadlines and the protection of a service. @param change - without it, all instances of the service are read. */
   serviceChanged(name: string, service: Service | null, change?: ServiceChange): void {
     const { logger } = this.#parts;
     if (service === null) this.#withDeadline.delete(name);

@@ -4,12 +4,12 @@ import type { ObserverReport } from "./observer-reports.ts";
 
 /** Time in which changes are batched, in milliseconds. */
 const COALESCE_MS = 20;
-/** Time to the next call after one with too many reports, and after a failed one, in milliseconds. */
+/** Delay before the next call while reports are left over, in milliseconds. `RETRY_MS` is the delay after a failed call. */
 const MORE_MS = 20;
 const RETRY_MS = 500;
 /** Maximum number of reports in one call. */
 const VOTES_MAX = 1_000;
-/** Time after which all reports are repeated, for latencies and outputs, in milliseconds. */
+/** How often all reports are sent again, so that the leader has current latencies and outputs, in milliseconds. */
 const ALL_EVERY_MS = 5 * VOTES_EVERY_MS;
 
 interface SenderParts {
@@ -24,8 +24,9 @@ interface SenderParts {
 /** Sends the check results of this node to the leader: changes at once, all results periodically. */
 export class ReportSender {
   readonly #parts: SenderParts;
+  /** The keys of the checks whose reports are waiting to be sent. */
   readonly #changed = new Set<string>();
-  /** The keys that are left while all reports are sent. */
+  /** While all reports are being sent, the keys that have not been taken yet. */
   #rest: Iterator<string> | undefined;
   #timer: Timer | null = null;
   /** Due time of the timer. */
@@ -46,7 +47,7 @@ export class ReportSender {
     this.#plan(COALESCE_MS);
   }
 
-  /** Sends all reports, for a new leader. */
+  /** Sends all reports again. A new leader needs this, because it has none. */
   sendAll(): void {
     this.#addAll();
     this.#plan(COALESCE_MS);
@@ -97,7 +98,7 @@ export class ReportSender {
     this.#rest = this.#parts.keys()[Symbol.iterator]();
   }
 
-  /** The keys of the next call: changed ones first. */
+  /** Removes and returns the keys of the reports for the next call. Changed reports come first. */
   #takeKeys(): string[] {
     while (this.#rest !== undefined && this.#changed.size < VOTES_MAX) {
       const next = this.#rest.next();

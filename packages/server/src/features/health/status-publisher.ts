@@ -15,18 +15,19 @@ import type { Instances, KnownCheck, KnownInstance } from "./instances.ts";
 
 /** Time in which decisions are batched, in milliseconds. */
 const COALESCE_MS = 20;
-/**
- * Time between two attempts for decisions that are not published yet, in milliseconds: damped, or lost with a proposal.
- */
+/** Milliseconds between two attempts to publish the decisions that were damped, or whose write was lost. */
 const AGAIN_MS = 100;
-/** Instances in one write. With all their checks and the longest names and outputs, they fit into an entry. */
+/**
+ * Maximum number of instances in one write. They fit into a log entry even with all their checks and the longest names and
+ * outputs.
+ */
 export const WRITE_INSTANCES = 250;
 
 /** The status of a check and its reason. */
 export interface Decision {
   readonly status: Exclude<CheckStatus, "unknown">;
   readonly output: string;
-  /** The check is critical but its target is reachable, so that protection does not retain the instance. */
+  /** True if the check is critical although its target is reachable. Protection does not retain such an instance. */
   readonly reachable?: boolean;
 }
 
@@ -36,29 +37,31 @@ export interface PublisherParts {
   readonly scheduler: Scheduler;
   readonly logger: Logger;
   readonly instances: Pick<Instances, "get">;
-  /** Null while undecided. */
+  /** Returns the decision of the observers about a check, or null while they are undecided. */
   readonly decide: (check: KnownCheck) => Decision | null;
 }
 
-/** A check with its decision or, until it has one, with its published status. */
+/** A check with the decision of its observers or, while they are undecided, with its published status. */
 interface Result extends Omit<Decision, "status"> {
   readonly status: CheckStatus;
   readonly check: KnownCheck;
 }
 
 /**
- * Replicates decisions of observers on the leader: only changes, those of one instance together, and simultaneous ones in one write. The
- * status of an instance changes at most once per damping window. Changes of its checks that do not affect that status have a
- * window of their own. Lost and damped decisions are evaluated again until they are published or obsolete.
+ * Runs on the leader, and writes the decisions of observers to the log. Only changes are written. The changes of one instance are
+ * written together, and simultaneous changes share one write.
+ *
+ * The status of an instance changes at most once per damping window. Changes of its checks that do not affect that status have a
+ * separate window. An instance stays in `#open`, and is evaluated again, until its decisions are published or obsolete.
  */
 export class StatusPublisher {
   readonly #parts: PublisherParts;
   readonly #dampingMs: number;
   /** Keys of instances to evaluate. */
   readonly #open = new Set<string>();
-  /** The result that decides the last written status of an instance, until that is logged. */
+  /** For each instance whose new status was written but not yet reported to the logger, the check result that caused the change. */
   readonly #pending = new Map<string, Result>();
-  /** Time of the last write for an instance that did not affect its status. */
+  /** For each instance, the time of the last write that changed checks without changing the status of the instance. */
   readonly #minorWriteMs = new Map<string, number>();
   #timer: Timer | null = null;
   #stopped = false;
@@ -102,7 +105,7 @@ export class StatusPublisher {
   async #write(changes: readonly StatusChange[]): Promise<void> {
     const { gateway, logger } = this.#parts;
     await gateway.writeAsLeader({ type: "serviceStatus", changes }).catch((error: unknown) => {
-      // The next evaluation by this or the next leader repeats it.
+      // The next evaluation, by this leader or the next, repeats the write.
       if (!this.#stopped) logger.warn("cannot replicate a status change, retrying", { error });
     });
   }
@@ -125,7 +128,7 @@ export class StatusPublisher {
     }
     const status = worstStatus(results);
     if (status !== "unknown" && status !== publishedStatus(known.instance)) {
-      // The window starts when this node applies a change, whichever leader made it, and not with a failed write.
+      // The damping window starts when this node applies a change, whichever leader made it. A failed write does not start it.
       if (clock.nowMs() - known.changedMs < this.#dampingMs) return [];
       this.#pending.set(key, results[0]!);
     } else if (changed.every(({ check }) => check.published.status !== "unknown")) {
@@ -135,13 +138,13 @@ export class StatusPublisher {
     return changed.map((result) => statusChange(result.check, result));
   }
 
-  /** The worst first: applied in this order, they give the instance no status in between. */
+  /** Returns the results of an instance's checks, worst first. Applied in this order, they cause no intermediate status. */
   #results({ checks }: KnownInstance): Result[] {
     const results = checks.map((check) => ({ ...(this.#parts.decide(check) ?? check.published), check }));
     return results.sort((a, b) => CHECK_STATUSES.indexOf(b.status) - CHECK_STATUSES.indexOf(a.status));
   }
 
-  /** Logs each change once after it is published: a write can fail, or succeed with an unknown outcome. */
+  /** Logs a change of status once the state shows it. The result of the write is no proof, because its outcome can be unknown. */
   #logPublished({ key, instance }: KnownInstance): void {
     const written = this.#pending.get(key);
     if (written === undefined) return;
@@ -164,7 +167,10 @@ export function logChange(logger: Logger, { service, instance, definition }: Kno
   });
 }
 
-/** Protection can retain an instance that was unreachable when it failed; this must end when it is reachable. */
+/**
+ * True if a result must be written: its status is new, or an instance that failed as unreachable is reachable again, so that
+ * protection must stop retaining it.
+ */
 function isChange({ check, status, reachable = false }: Result): boolean {
   return status !== check.published.status || (reachable && check.instance.failedAtMs > 0);
 }

@@ -24,17 +24,20 @@ interface TtlChecksParts extends LeaderTerm {
 interface Countdown {
   readonly definedIndex: number;
   timer: Timer;
-  /** Reports in this term. */
+  /** The number of reports in this term. */
   reportCount: number;
   /** When the last report of this term arrived. */
   reportedMs?: number;
-  /** The last write, until it has succeeded: the state may not have it yet. */
+  /** The last write, until it has succeeded. While it is set, the state may be outdated. */
   pending?: StatusChange | undefined;
 }
 
 /**
- * The `ttl` checks during one term of the leader. A report is a statement of the application, so `rise`, `fall`, and damping do
- * not apply. One that changes nothing only restarts a timer.
+ * Runs the `ttl` checks during one term of the leader. Each check has a countdown, which a report restarts, and whose end makes
+ * the check critical. A report is the application's own statement, so `rise`, `fall`, and damping do not apply. A report that
+ * changes nothing is not written to the log.
+ *
+ * Reports are refused until the deadlines of the new term are in the log (`#isStarted`), and again after {@link stop}.
  */
 export class TtlChecks {
   readonly #parts: TtlChecksParts;
@@ -53,7 +56,7 @@ export class TtlChecks {
     void this.#start();
   }
 
-  /** Whether a check waits for a log time. */
+  /** True if a check has a deadline in log time, so that the leader must keep writing the time to the log. */
   get hasLoggedDeadlines(): boolean {
     return this.#logged.size > 0;
   }
@@ -92,7 +95,7 @@ export class TtlChecks {
   }
 
   /**
-   * Records a report, and resolves when the state of this node has it.
+   * Records a report, and resolves when this node has applied it.
    * @throws DisterError `DISTER_ERR_NO_LEADER`, and as {@link BatchedWrites.write}.
    */
   async report(known: KnownCheck, decision: Decision): Promise<void> {
@@ -107,7 +110,7 @@ export class TtlChecks {
     const { status, output, endsAtMs } = this.#stored(known);
     if (status === change.status && output === change.output && endsAtMs === undefined && !countdown.pending) return;
     await this.#write(known, countdown, change);
-    // The state machine ignores a change for an earlier definition.
+    // If the check was redefined in the meantime, the state machine has ignored the change, so report again.
     const current = this.#parts.instances.check(known.key);
     const isRedefined = current?.type === "ttl" && current.instance.definedIndex !== change.definedIndex;
     if (isRedefined) await this.report(current, decision);
@@ -122,7 +125,10 @@ export class TtlChecks {
     for (const { key } of all()) this.update(key);
   }
 
-  /** Deadlines change without an event, so only the state has them. While it delivers events, it can lack the check. */
+  /**
+   * Reads a check from the state, because its deadline changes without an event. Falls back to the published copy, because the
+   * state may already lack the check while it delivers events.
+   */
   #stored({ service, instance: { id }, published }: KnownCheck): CheckState {
     return this.#parts.state.instance({ service, id })?.checkStates.find((one) => one.id === published.id) ?? published;
   }

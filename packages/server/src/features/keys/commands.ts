@@ -1,7 +1,9 @@
 import { type Command, type Comparison, NEW_LEASE } from "@dister/types";
 import type { KvConditions, KvWriteQuery } from "@dister/types/schemas";
 
-/** Command that sets pairs, under conditions and with a lease if the query has them. */
+/**
+ * Builds the command that sets keys to values. If the query has conditions, a lease, or attributes, the command is a transaction.
+ */
 export function setCommand(pairs: readonly (readonly [string, string])[], query: KvWriteQuery): Command {
   if (Object.keys(query).length === 0) return { type: "kvSet", pairs };
   const {
@@ -23,7 +25,7 @@ export function setCommand(pairs: readonly (readonly [string, string])[], query:
   return { type: "txn", compare, then, else: [], ...(ttlMs === undefined ? {} : { ttlMs }) };
 }
 
-/** Command that deletes keys, under conditions if the query has them. */
+/** Builds the command that deletes keys. If the query has conditions, the command is a transaction. */
 export function deleteCommand(keys: readonly string[], conditions: KvConditions): Command {
   if (Object.keys(conditions).length === 0) return { type: "kvDelete", keys };
   const then = keys.map((key) => ({ type: "delete", key }) as const);

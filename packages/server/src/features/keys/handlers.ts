@@ -40,14 +40,15 @@ export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" 
     const waiting = watches.beforeRead(target, query, call);
     if (waiting !== undefined) await waiting;
     await reads.ready(query.consistency, query.maxStale);
-    // One change can wake thousands of long polls, which all find time before the first has used it.
+    // Long polls always take a turn. One change can wake thousands of them, and all would see an idle node before the first has
+    // run.
     if (query.index !== undefined || call.isBusy) await call.turn();
     return call.accept(reads.answer(take(), query.consistency), query.maxStale);
   };
   const readKey = async (query: KeyQuery, call: Call) =>
     found(await read({ type: "key", name: query.k }, query, call, () => state.kv(query.k)), query.k);
   const polled = new WeakValues<Shared<unknown>>();
-  /** Long polls with the same large result send the same bytes. @param version - differs for different results. */
+  /** Lets long polls with the same large result send the same bytes. @param version - returns values that identify the result. */
   const shared = <T>(value: T, { index }: ReadQuery, version: () => unknown[]): T | Shared<unknown> => {
     if (index === undefined || isSmall(value)) return value;
     const name = JSON.stringify(version());
@@ -60,7 +61,7 @@ export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" 
   const readKeys = (page: KvPageQuery, query: ReadQuery, call: Call) =>
     read({ type: "prefix", name: page.prefix }, query, call, () => readPage(state, page));
 
-  /** Needs neither a log entry nor a request id. */
+  /** Runs a transaction that only reads. It needs neither a log entry nor a request id. */
   const readTxn = async (txn: TxnCommand, call: Call) => {
     await reads.ready("linearizable");
     if (call.isBusy) await call.turn();
@@ -114,7 +115,7 @@ export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" 
 
     "counter.add": async ({ body }, call) => {
       const { logId: logid, changed, records } = await call.write({ type: "kvAdd", ...body });
-      // A repeated request id returns the outcome of its first write, which can have been of another kind.
+      // A reused request id returns the outcome of its first write, which may not have been a counter at all.
       const value = Number(records?.[0]?.value);
       if (Number.isSafeInteger(value)) return { logid, changed, value };
       throw new DisterError("DISTER_ERR_CONFLICT", { reason: "the request id was used for another write" });
@@ -131,13 +132,13 @@ export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" 
   };
 }
 
-/** @throws DisterError `DISTER_ERR_KEY_NOT_FOUND`. */
+/** Returns the record of a key. @throws DisterError `DISTER_ERR_KEY_NOT_FOUND` if there is none. */
 export function found(record: KvRecord | undefined, key: string): KvRecord {
   if (record === undefined) throw new DisterError("DISTER_ERR_KEY_NOT_FOUND", { key });
   return record;
 }
 
-/** Returns the value of a key, and marks the reply if it is bytes. */
+/** Returns the value of a key. If the value is binary, adds its `encoding` to the reply. */
 export function replyWithValue({ value, encoding }: KvRecord, call: Call): string {
   if (encoding !== undefined) call.metadata = { ...call.metadata, encoding };
   return value;
@@ -157,7 +158,10 @@ function viewPage({ records, more, examined }: KvPage, query: KvPageQuery, withM
   return { items, folders: records.flatMap(({ key }) => folderOf(key, query) ?? []), next };
 }
 
-/** A new or changed key raises the highest index. A deletion changes the number of keys, or the last one. */
+/**
+ * Returns values that change whenever the page does. A new or changed key raises the highest index, and a deletion changes the
+ * number of keys or the last key.
+ */
 function pageVersion({ records, more, examined }: KvPage): unknown[] {
   const newest = records.reduce((index, { modifyIndex }) => Math.max(index, modifyIndex), 0);
   return [newest, records.length, records.at(-1)?.key, more, examined];

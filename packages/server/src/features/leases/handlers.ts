@@ -30,7 +30,7 @@ interface LeaseParts extends LeaderCaller {
 }
 
 export function leaseHandlers({ state, reads, claims, member, peers, clock }: LeaseParts): Handlers<"lease" | "lock"> {
-  /** Generates each lease that still exists when the reply reaches it. */
+  /** Yields the details of each lease while the reply is sent. Leases that have ended in the meantime are skipped. */
   function* detailsOf(times: PeerReply<"lease.left">, policy: Policy) {
     for (const [id, left] of times) {
       const lease = state.lease(id);
@@ -42,7 +42,7 @@ export function leaseHandlers({ state, reads, claims, member, peers, clock }: Le
   }
   const details = async (id: LeaseId | null, call: Call) => {
     const times = await atAnyLeader({ peers, clock }, "lease.left", id);
-    // The state must have the leases of the leader's reply.
+    // Catch up, so that the local state contains all leases in the leader's reply.
     await reads.ready("linearizable");
     return detailsOf(times, call.auth.confirm());
   };
@@ -88,7 +88,7 @@ export function leaseHandlers({ state, reads, claims, member, peers, clock }: Le
   };
 }
 
-/** Generated while they are sent, because there can be 100,000. */
+/** Yields the locks with a prefix lazily, while the reply is sent, because there can be 100,000. */
 function* viewLocks(locks: readonly Lock[], prefix: string) {
   for (const lock of locks) if (lock.name.startsWith(prefix)) yield viewLock(lock);
 }

@@ -17,12 +17,15 @@ import { UnpausedClock } from "../../gateway/unpaused-clock.ts";
 
 /** Shortest time between two searches for expired leases, which limits their cost. */
 const SEARCH_MS = 100;
-/** Keys after which the other expired leases end later: deleting this many takes about 2 ms. */
+/** One write ends no further leases once they hold this many keys. Deleting this many keys takes about 2 ms. */
 const KEYS_MAX = 1_000;
-/** The same for instances, which take about 20 ms. */
+/** One write ends no further leases once they hold this many instances. Ending this many takes about 20 ms. */
 const INSTANCES_MAX = 2_500;
 
-/** Expiry of a lease that cannot be renewed: it has lost its member or an instance, or its end was proposed. */
+/**
+ * The expiry time of a lease that can no longer be renewed, because it has lost its member or an instance, or its end was
+ * proposed.
+ */
 const OVER = Number.NEGATIVE_INFINITY;
 
 export interface LeaseKeeperParts extends LeaderCaller {
@@ -36,10 +39,15 @@ export interface LeaseKeeperParts extends LeaderCaller {
 }
 
 /**
- * Ends leases that are not renewed in time or have lost their member, their agent, or an instance, and the delays of locks. Only the leader
- * does this. Only the first renewal of a lease at each leader is in the log, see `gateway/leader-timers.ts`. So a lease ends at
- * the earliest one TTL after its last renewal, and at the latest after about two, however often the leader changes. A pause
- * of the leader does not count.
+ * Ends leases that are not renewed in time, or that have lost their member, their agent, or an instance. It also ends the delays
+ * of locks. Only the leader does this.
+ *
+ * Only the first renewal of a lease at each leader is written to the log; see `gateway/leader-timers.ts`. A lease therefore ends
+ * at the earliest one TTL after its last renewal, and at the latest after about two, however often the leader changes. Time in
+ * which the leader's process is paused does not count.
+ *
+ * The keeper is *inactive* (`#term` is 0), *starting* (it leads, but `#expiresMs` is null until the deadlines are in the log), or
+ * *active*. Only an active keeper accepts renewals. A lease whose expiry is `OVER` is never renewed again in that term.
  */
 export class LeaseKeeper {
   readonly #parts: LeaseKeeperParts;
@@ -53,7 +61,7 @@ export class LeaseKeeper {
   readonly #delays = new Map<string, number>();
   /** Leases that depend on instances or an agent. */
   readonly #dependent = new Map<LeaseId, Lease>();
-  /** The same by the key of each instance. */
+  /** The ids of the leases that depend on an instance, by the key of that instance. */
   readonly #ofInstance = new Map<string, Set<LeaseId>>();
   /** Leases whose end is being written. */
   readonly #ending = new Set<LeaseId>();
@@ -100,9 +108,10 @@ export class LeaseKeeper {
   }
 
   /**
-   * Renews leases from any member.
-   * @returns the leases, each valid for its TTL from the call on, whichever node leads then.
-   * @throws DisterError `DISTER_ERR_LEASE_NOT_FOUND` if one has ended or is inherited, then none is renewed; `DISTER_ERR_NO_LEADER`.
+   * Renews leases through the leader. This can be called on any member.
+   * @returns the leases. Each is valid for its TTL from the time of the call, even if the leader changes.
+   * @throws DisterError `DISTER_ERR_LEASE_NOT_FOUND` if a lease has ended or is inherited, in which case none is renewed;
+   * `DISTER_ERR_NO_LEADER`.
    */
   renew(ids: readonly LeaseId[]): Promise<readonly Lease[]> {
     return atAnyLeader(this.#parts, "lease.renew", ids);
@@ -120,13 +129,13 @@ export class LeaseKeeper {
     });
     for (const { id, ttlMs } of leases)
       expiresMs.set(id, Math.max(expiresMs.get(id) ?? 0, this.#clock.nowMs() + ttlMs));
-    // The next leader would end these at their old deadlines.
+    // Write the renewal of each lease that has a deadline in the log. Otherwise, the next leader would end it at that deadline.
     const logged = leases.filter(({ endsAtMs }) => endsAtMs !== undefined);
     await Promise.all(logged.map(({ id }) => this.#renewals!.write(id)));
     return leases;
   }
 
-  /** Handles `lease.left`. @param only - null: all leases. */
+  /** Handles `lease.left`: returns the time that each lease has left. @param only - the id of one lease, or null for all leases. */
   leftAsLeader(only: LeaseId | null): [id: LeaseId, leftMs: number | null][] {
     const [expiresMs, nowMs] = [this.#started(), this.#clock.nowMs()];
     const ids = only === null ? [...expiresMs.keys()] : [only].filter((id) => expiresMs.has(id));
@@ -158,7 +167,7 @@ export class LeaseKeeper {
     for (const lease of state.leases())
       this.#add(lease, lease.endsAtMs ? timeLeftMs(lease.endsAtMs, logTimeMs) : lease.ttlMs);
     for (const { name, delayedUntilMs } of state.locks()) this.#lockChanged(name, delayedUntilMs);
-    // At once, because the term can be short.
+    // Search for expired leases at once, because this term can be short.
     await this.#endDue();
   }
 
@@ -199,7 +208,7 @@ export class LeaseKeeper {
 
   #endIfOrphaned({ id, member, agent, needsAgent, isInherited, instances = [] }: Lease): void {
     const { raft, state } = this.#parts;
-    // A restore replaces all members, and the holder of such a lease counts on its TTL.
+    // An inherited lease outlives its member: a restore replaces all members, and the holder still relies on the TTL.
     const hasMember =
       member === undefined || isInherited || raft.status().membership.members.some((one) => one.id === member);
     const hasInstances = instances.every((one) => isDependencyMet(one, state.instance(one)));
@@ -246,7 +255,7 @@ export class LeaseKeeper {
     }
     for (const id of leases) {
       this.#ending.add(id);
-      // Also after the write has failed: its entry can still be committed.
+      // The lease stays unrenewable even if the write fails, because its entry can still be committed.
       this.#expiresMs!.set(id, OVER);
     }
     try {
@@ -261,7 +270,7 @@ export class LeaseKeeper {
     }
   }
 
-  /** Returns the expired leases for one entry, and schedules the search for the others. */
+  /** Returns as many expired leases as one log entry can end, and schedules the next search for the remaining leases. */
   #findExpired(): LeaseId[] {
     const { state } = this.#parts;
     const nowMs = this.#clock.nowMs();
@@ -281,7 +290,7 @@ export class LeaseKeeper {
     return leases;
   }
 
-  /** Returns whether the delay of a lock is over, and schedules the search for the others. */
+  /** Returns whether the delay of any lock is over, and schedules the next search for the delays that are still running. */
   #findDelayOver(): boolean {
     const [nowMs, logTimeMs] = [this.#clock.nowMs(), this.#parts.gateway.logClock.nowMs()];
     let isOver = false;

@@ -16,7 +16,7 @@ import type { LeaseKeeper } from "./lease-keeper.ts";
 
 /** The lease of a waiting client is renewed this many times per TTL. */
 const RENEWALS = 3;
-/** Interval in which a waiting caller is checked for a revoked token, and its node for a lost leader. */
+/** While a caller waits for a lock, its token and the node's leader are checked at this interval, in milliseconds. */
 const CHECK_MS = 5_000;
 
 /** A lock that a request has acquired. */
@@ -64,25 +64,26 @@ export class LockClaims {
     const written = (await this.#isClaimed(request, call))
       ? undefined
       : await call.write({ type: "txn", compare: [], then: [claim], else: [], ...ttlMs });
-    // Only the new lease, which has ended at once without its claim.
+    // Only one change means that the lease was created but the claim was refused. That lease has already ended.
     if (ttl !== undefined && written?.changed === 1) throw new DisterError("DISTER_ERR_LOCK_HELD", { name });
     const lease = request.lease ?? written!.logId;
     const token = await this.#wait({ name, lease, ttl }, deadlineMs, call).catch(async (error: unknown) => {
-      // With its own lease or request id, a caller that is gone can continue the claim at another node.
+      // A caller that has disconnected keeps its claim if it has its own lease or request id. It can continue at another node.
       const isAbandoned = ttl !== undefined && call.request.requestId === undefined;
       const isOver = call.signal.aborted ? isAbandoned : isDisterError(error, "DISTER_ERR_LOCK_HELD") && !isKept;
       const granted = isOver ? await this.#giveUp(name, lease) : undefined;
       if (granted === undefined) throw error;
       return granted;
     });
-    // The caller left at the moment of the grant. Without a request id, also one of a client node, it cannot come back.
+    // The caller left just as the lock was granted. Without any request id it cannot come back, so end the lease to free the
+    // lock.
     if (call.signal.aborted && ttl !== undefined && call.requestId === undefined) {
       await this.#parts.writes.write({ type: "leaseEnd", leases: [lease], isExpiry: false });
     }
     return { lease, token, logid: this.#parts.state.appliedLogId() };
   }
 
-  /** A caller that continues its wait needs no log entry. */
+  /** True if the same claim already exists. A caller that only continues its wait then needs no log entry. */
   async #isClaimed({ name, lease, value, delay }: LockRequest, call: Call): Promise<boolean> {
     const { state, reads } = this.#parts;
     const hasClaim = (): boolean =>
@@ -120,8 +121,8 @@ export class LockClaims {
   }
 
   /**
-   * Ends a claim that has not been granted, and with it an implicit lease.
-   * @returns the token if it has been.
+   * Withdraws a claim that has not been granted. A lease that was created for the claim ends with it.
+   * @returns the fencing token if the claim was granted in the meantime.
    */
   async #giveUp(name: string, lease: LeaseId): Promise<LogId | undefined> {
     const { state, writes } = this.#parts;
@@ -131,14 +132,15 @@ export class LockClaims {
         const claim = claims.find((one) => one.lease === lease);
         if (claim === undefined) break;
         if (claim.token > 0) return claim.token;
-        // This node can be late: while the lock has the same holder, the claim has not been granted.
+        // This node may be behind. So withdraw only if the lock still has the same holder, which proves that the claim was not
+        // granted.
         const compare = [{ field: "token", name, is: "=", to: claims[0]!.token }] as const;
         const unlock = { type: "unlock", name, lease } as const;
         const { failed } = await writes.write({ type: "txn", compare, then: [unlock], else: [] });
         if (failed === undefined) break;
       }
     } catch (error) {
-      // Otherwise the claim ends with its lease.
+      // If the withdrawal fails, the claim ends with its lease.
       if (!isDisterError(error)) throw error;
     }
     return undefined;

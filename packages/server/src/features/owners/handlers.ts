@@ -3,7 +3,7 @@ import { LIMITS, type StateReader } from "@dister/types";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import type { Reads } from "../../gateway/reads.ts";
 
-/** Names of each kind in the reply of `owner.end`. */
+/** Maximum number of names of each kind (keys, instances, locks) in the reply of `owner.end`. */
 const NAMES_MAX = 20;
 
 export function ownerHandlers({

@@ -60,7 +60,7 @@ function machineAddresses({ channel, address }: Caller, network: BalanceParts["n
   return channel === "loopback" ? network.interfaces().map((one) => one.address) : [address.replace(/^::ffff:/, "")];
 }
 
-/** Excludes the credentials of candidates. */
+/** Converts an explanation into the reply of `balance.explain`, without the credentials of the candidates. */
 function shown({
   policy,
   chosen,

@@ -41,7 +41,7 @@ function labelsOf({ name, type }: Service, instance: ServiceInstance): Record<st
   const url = checkUrl === undefined ? null : URL.parse(checkUrl);
   if (url !== null) {
     labels["__meta_dister_scheme"] = url.protocol.slice(0, -1);
-    // Without the query, which can include keys.
+    // The query of the URL is left out, because it can contain secrets.
     labels["__meta_dister_path"] = url.pathname;
   }
   return labels;

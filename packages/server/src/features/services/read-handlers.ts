@@ -13,7 +13,7 @@ const FEW_INSTANCES = 50;
 type ServiceQuery = OperationInput<"service.all">["query"];
 type ServiceRead = "service.targets" | "service.get" | "service.list" | "service.all";
 
-/** @param watches - absent on a client node, which forwards reads that wait. */
+/** Returns the handlers that read services. @param watches - absent on a client node, which forwards long polls. */
 export function serviceReadHandlers(
   reads: ServiceReads,
   watches?: Pick<MemberWatches, "beforeRead">,
@@ -72,7 +72,7 @@ function filtered(service: Service, { passing, tag }: ServiceQuery): Service {
   return { ...service, node: service.node.filter(isChosen) };
 }
 
-/** A page is limited by the number of services and of instances. */
+/** Returns the first page of services. A page ends at `limit` services, or when it reaches the limit of instances. */
 function firstPage(services: readonly Service[], limit: number): { items: readonly Service[]; next: string | null } {
   let instances = 0;
   const full = services.findIndex(({ node }, at) => {
@@ -83,7 +83,7 @@ function firstPage(services: readonly Service[], limit: number): { items: readon
   return { items, next: items.length < services.length ? items.at(-1)!.name : null };
 }
 
-/** A long list of instances is converted while it is encoded. */
+/** Returns the API view of a service. A long list of instances is converted lazily, while it is encoded. */
 function lazyView(service: Service): Lazy<ServiceView> {
   if (service.node.length <= FEW_INSTANCES) return viewService(service);
   const retained = service.node.filter((instance) => instance.retained);

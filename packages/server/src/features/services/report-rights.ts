@@ -4,7 +4,7 @@
 import { configReports, grantedPrefixes, isReportMeta } from "@dister/model";
 import type { Rule, ServiceConfig } from "@dister/types";
 
-/** It is shorter than any valid report, so `meta` stays within its size limit. */
+/** The note that replaces a forbidden report. It is shorter than any valid report, so `meta` stays within its size limit. */
 const REFUSED = "ignored: needs kv:read";
 
 /** Replaces the reports about forbidden keys with a note. Refusing the whole registration would take a healthy instance out of use. */

@@ -2,7 +2,7 @@ import { RecoveryTimes, type Selection, ServiceBalancer, selectionKey } from "@d
 import { ServiceCache } from "@dister/model";
 import type { Clock, Rng, Service, ServiceChange, ServiceInstance } from "@dister/types";
 
-/** Cached balancers of one service: each change of the service visits all of them. */
+/** Maximum number of cached balancers per service. It is limited because each change of the service must reach all of them. */
 const SELECTIONS_MAX = 64;
 
 /**
@@ -12,7 +12,7 @@ const SELECTIONS_MAX = 64;
 export class ServiceBalancers {
   readonly #rng: Rng;
   readonly #clock: Pick<Clock, "nowMs" | "wallMs">;
-  /** Of the services with slow start, with the version of the service that they include. */
+  /** For each service with slow start: when its instances recovered, and the version of the service that these times reflect. */
   readonly #recoveries = new Map<string, { readonly times: RecoveryTimes; readonly modifyIndex: number }>();
   readonly #cache = new ServiceCache<ServiceBalancer<ServiceInstance>>((balancer) => balancer.count);
 
@@ -40,7 +40,7 @@ export class ServiceBalancers {
     });
   }
 
-  /** Updates a service; null if it was deleted. */
+  /** Reports a change of a service. `service` is null if it was deleted. */
   changed(name: string, service: Service | null, change?: ServiceChange): void {
     this.#trackRecoveries(name, service, change);
     if (service === null) this.#cache.delete(name);

@@ -3,14 +3,15 @@ import type { Call } from "../../dispatch/call.ts";
 import type { Answer, Reads } from "../../gateway/reads.ts";
 
 /**
- * @param service - the newest state; null for a deleted one.
- * @param change - absent after a reload.
+ * Receives the changes of services.
+ * @param service - the newest state of the service; null if it was deleted.
+ * @param change - what has changed; absent if the whole state was loaded again.
  */
 export type ServiceListener = (name: string, service: Service | null, change?: ServiceChange) => void;
 
 /** Reads of services, on a member or a client node. */
 export interface ServiceReads {
-  /** Sorted by name. */
+  /** Returns all services, sorted by name. */
   services(consistency: Consistency, call: Call, maxStale?: number): Promise<Answer<readonly Service[]>>;
   service(name: string, consistency: Consistency, call: Call, maxStale?: number): Promise<Answer<Service | undefined>>;
   onServiceChanged(listener: ServiceListener): void;
@@ -34,13 +35,13 @@ export function memberServiceReads(state: StateReader, reads: Reads): ServiceRea
   };
 }
 
-/** @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`. */
+/** Returns the service in an answer. @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND` if there is none. */
 export function foundService(name: string, { value }: Answer<Service | undefined>): Service {
   if (value === undefined) throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name });
   return value;
 }
 
-/** Marks a reply about services that keep critical instances in use. */
+/** Sets `protected` in the reply if one of the services is protected, and thus keeps critical instances in use. */
 export function markProtection(call: Call, services: readonly Service[]): void {
   if (services.some(({ protectedMs }) => protectedMs > 0)) call.metadata = { ...call.metadata, protected: true };
 }

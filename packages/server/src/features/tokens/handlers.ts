@@ -48,7 +48,7 @@ export function tokenHandlers({
       if (requiresTokens) throw forbidden("dister init creates the first token; if it is lost, run dister token reset");
       if (auth.caller.channel !== "loopback")
         throw forbidden("bootstrap needs the loopback address of a server, without a proxy");
-      // Any local program can send this request, which must not fill the log.
+      // Refuse before writing. Any local program can send this request, and must not be able to fill the log with it.
       if ((await currentAccess()).tokens.size > 0) throw forbidden("the cluster already has tokens");
       const { token, secret } = newToken(rng);
       auth.isAudited = true;
@@ -99,7 +99,10 @@ export function forbidden(reason: string): DisterError {
   return new DisterError("DISTER_ERR_FORBIDDEN", { reason });
 }
 
-/** From the membership, because a node without `Ip` has no address of its own. */
+/**
+ * Returns the host of a member that is not on loopback, or else 127.0.0.1. It is taken from the membership, because a node
+ * without `Ip` does not know its own address.
+ */
 function memberHost(members: readonly Member[]): string {
   const hosts = members.map(({ address }) => address.host);
   return hosts.find((host) => host !== "" && !isOwnMachine(host)) ?? "127.0.0.1";

@@ -23,14 +23,17 @@ import { newToken, tokenWith } from "../../dispatch/token-secret.ts";
 import type { Reads } from "../../gateway/reads.ts";
 import { forbidden, viewToken } from "./handlers.ts";
 
-/** Time in which a node can complete its join: it gets the secrets, and need not be a member yet. */
+/**
+ * How long a node counts as joining after it has used its invitation, in milliseconds. In this time, it gets the secrets of the
+ * group, and gets certificates without being a member.
+ */
 const JOINING_MS = 3_600_000;
 /** Default lifetime of an invitation that works once. */
 const INVITATION_MS = 3_600_000;
-/** Addresses in a join token, which must fit a command line. */
+/** Maximum number of server addresses in a join token, which must fit on a command line. */
 const SERVERS_MAX = 5;
 
-/** The keys of the configuration with these names. */
+/** The secrets of the group: the values of the configuration settings `Secret` and `ClientSecret`. */
 export interface GroupSecrets {
   readonly Secret: readonly string[];
   readonly ClientSecret: readonly string[];
@@ -48,10 +51,13 @@ interface NodeTokenParts {
   readonly clock: Pick<Clock, "wallMs">;
 }
 
-/** An invitation is a token without rights. Its only use is to become the token of a node, which gets certificates. */
+/**
+ * Returns the handlers for invitations and certificates. An invitation is a token without rights. A new node exchanges it for a
+ * token of its own, with which it requests certificates.
+ */
 export function nodeTokenHandlers(parts: NodeTokenParts): Handlers<"invitation" | "certificate"> {
   const { members, state, writes, rng, clock } = parts;
-  /** @param isGone - true for the unused invitations to remove. */
+  /** Deletes the unused invitations for which `isGone` is true. */
   const removeInvitations = async (isGone: (token: Token) => boolean): Promise<void> => {
     const gone = [...state.access().tokens.values()].filter((token) => token.node?.joinedMs === 0 && isGone(token));
     const ids = gone.map(({ id }) => id);
@@ -110,14 +116,17 @@ export function nodeTokenHandlers(parts: NodeTokenParts): Handlers<"invitation" 
       const { nextAuthority } = await import("@dister/certificates/signing");
       const authority = await nextAuthority(authorityOf(state), signerOf(parts));
       await call.write({ type: "authoritySet", authority });
-      // They name the old CA.
+      // The unused invitations are no longer valid, because their join tokens name the old CA.
       await removeInvitations(() => true);
       return { generation: authority.generation, ca: authority.cert };
     },
   };
 }
 
-/** `checks` is safe here, because all instances of this token belong to its own agent, which runs their checks. */
+/**
+ * Returns the rules of a node's token. Granting `checks` is safe, because the node's own agent runs the checks of all its
+ * instances.
+ */
 function nodeRules(name: string, { invitation }: Token): Rule[] {
   if (invitation === undefined) return [`agent ${name}`];
   const writes = [...invitation.services, NODE_CHECKS_SERVICE].map((service): Rule => `service:write ${service}`);
@@ -133,12 +142,12 @@ function issueCertificate(parts: NodeTokenParts): Handler<"certificate.issue"> {
     const client = token.node.role === ROLE.client;
     const isJoining = clock.wallMs() < token.node.joinedMs + JOINING_MS;
     const isMember = (): boolean => !client && members().some((member) => member.name === name);
-    // The cluster can lack a leader just because this member has no certificate.
+    // A member skips the read barrier, because its missing certificate may be the very reason why there is no leader.
     if (!isMember()) await reads.ready("linearizable");
     if (!client && !isJoining && !isMember()) throw forbidden(`${name} is not a member`);
     const { issueCredentials } = await import("@dister/certificates/signing");
-    // The address of the caller can be that of a proxy on a server, and would let it pose as that server to applications.
-    // The certificate therefore has no address. A member signs its own addresses when it starts.
+    // The certificate contains no address. The caller's address can be that of a proxy on a server, and would let the caller pose
+    // as that server to applications. A member signs its own addresses when it starts.
     const node = { name, client, hosts: [], publicKey: query.key };
     const { authority, ...credentials } = await issueCredentials(authorityOf(state), signerOf(parts), node);
     auth.isAudited = true;

@@ -19,7 +19,10 @@ interface LeaveParts extends Omit<RemovalParts, "membership"> {
   readonly transport: Pick<Transport, "isUp">;
 }
 
-/** Lets a node remove itself. No rule allows this: only the token from its join proves which node the caller is. */
+/**
+ * Lets a node remove itself. This needs the token from the node's join, not a right, because only that token proves which node is
+ * calling.
+ */
 export function leaveHandler(parts: LeaveParts): Handler<"machine.leave"> {
   const { self, members, peers, transport } = parts;
   return async ({ body: { dryRun } }, call) => {
@@ -34,7 +37,7 @@ export function leaveHandler(parts: LeaveParts): Handler<"machine.leave"> {
     }
     if (dryRun) return null;
     call.auth.changed = [name];
-    // The leader gets ids, because it would also accept an address, and a node can have the address of a server as its name.
+    // Send ids, not the name. The leader also matches addresses, and a node could have chosen a server's address as its name.
     if (ids.length > 0) call.logId = await peers.atLeader("members.remove", ids);
     else await forget(name, parts);
     return null;
@@ -49,7 +52,7 @@ export async function removeNodes(names: readonly string[], parts: RemovalParts)
   const { membership, members, state } = parts;
   const isMember = (name: string): boolean => members().some((one) => one.name.toLowerCase() === name.toLowerCase());
   const others = names.filter((name) => (tokenOfNode(name, state.access()) ?? state.machine(name)) && !isMember(name));
-  // The token goes first, because a leader that has removed itself cannot write.
+  // Revoke a member's token before removing the member, because a leader that has removed itself can no longer write.
   await membership.remove(
     names.filter((name) => !others.includes(name)),
     async ({ id, name }) => {
@@ -60,7 +63,7 @@ export async function removeNodes(names: readonly string[], parts: RemovalParts)
   for (const name of others) await forget(name, parts);
 }
 
-/** The token goes before the machine, so that the agent of a client node cannot join again. */
+/** Deletes the token and the machine of a node. The token goes first, so that the agent of a client node cannot join again. */
 async function forget(name: string, { state, writes }: Pick<RemovalParts, "state" | "writes">): Promise<void> {
   const token = tokenOfNode(name, state.access());
   if (token !== undefined) await writes.write({ type: "tokenDelete", ids: [token.id] });

@@ -1,13 +1,16 @@
 import { type Clock, LIMITS } from "@dister/types";
 
 const PERIOD_MS = 3_600_000;
-/** A drain asks several times per second, so a longer gap between two questions is not time in which a drain has waited. */
+/**
+ * At most this many milliseconds are charged between two calls of `use`. A waiting drain asks several times per second, so a
+ * longer gap means that no drain was waiting.
+ */
 const GAP_MS_MAX = 1_000;
 
 /**
- * Limits how long the followers of each token can hold up drains without naming a request that is still running. Any reader of a
- * service can become a follower, under any number of names, so the time is counted by the name of its token. The allowance
- * per hour is as long as drains wait for one stalled process. Drains and followers that overlap in time count once.
+ * Limits how long the subscribers of each token can delay drains without naming a request that is still running. The time is
+ * counted per token name, because any reader of a service can subscribe under any number of names. Each token can use as much
+ * time per hour as a drain waits for one stalled process. Delays that overlap in time count once.
  */
 export class DelayAllowances {
   readonly #clock: Pick<Clock, "nowMs">;
@@ -18,7 +21,7 @@ export class DelayAllowances {
     this.#clock = clock;
   }
 
-  /** Records that a drain is waiting for a follower of this token. Returns false if the allowance of the token is used up. */
+  /** Records that a drain is waiting for a subscriber with this token. Returns false if the token has used up its allowance. */
   use(token: string): boolean {
     const nowMs = this.#clock.nowMs();
     if (nowMs >= this.#periodEndMs) {

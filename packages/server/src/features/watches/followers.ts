@@ -15,7 +15,7 @@ import type { ApiRequest } from "../../dispatch/request.ts";
 import type { Acknowledgments, PendingFollower } from "../../peers/member-messages.ts";
 import { DelayAllowances } from "./delay-allowances.ts";
 
-/** Memory of a follower without the name of its target. */
+/** Estimated memory of one subscriber, without the name of its target. */
 const FOLLOWER_BYTES = 2 * 1024;
 
 export type ListedTarget = Extract<WatchTarget, { type: "key" | "service" }>;
@@ -26,37 +26,43 @@ interface Call {
   readonly signal: AbortSignal;
 }
 
-/** What a call states about its follower. */
+/** How a call identifies its subscriber. */
 export interface FollowerQuery {
   readonly target: WatchTarget;
   readonly name: string;
-  /** Without an id, the calls of one name from one address are one follower. */
+  /** The id of the subscriber. Without an id, all calls with the same name from the same address count as one subscriber. */
   readonly follower?: string | undefined;
 }
 
-/** What a caller of a service has applied, and the instances out of use to which it still has requests. */
+/**
+ * What a subscriber of a service reports: the log id that it has applied, and (`busy`) the drained instances to which it still
+ * has open requests.
+ */
 interface Acknowledgment {
   readonly logid: LogId;
   readonly busy: string;
 }
 
 interface Follower extends Pick<FollowerView, "name" | "token" | "address"> {
-  /** The same at every member. It includes the name of the token, so that no other token can act for it. */
+  /**
+   * Identifies the subscriber, equally at every member. It includes the name of the token, so that no other token can act for the
+   * subscriber.
+   */
   readonly key: string;
   readonly holding: Holding;
   openCount: number;
-  /** Removes it, while it has no open call. */
+  /** Removes the subscriber after a while. It runs only while the subscriber has no open call. */
   timer?: Timer;
-  /** Its watch has been sent the changes up to this log id. */
+  /** The subscriber's watch has been sent all changes up to this log id. */
   sentLogId: LogId;
   acknowledged?: Acknowledgment | undefined;
-  /** When its acknowledgment expires, even if its watch remains. */
+  /** When the subscriber's acknowledgment expires, even if its watch stays open. */
   expiresAtMs: number;
-  /** Answers its waiting acknowledgment with the log id that is needed. */
+  /** Set while an acknowledgment request is waiting. Answers that request with the log id that the subscriber must reach. */
   wake?: ((logId: LogId) => void) | undefined;
 }
 
-/** An open call of a follower. */
+/** An open watch request of a subscriber. */
 export interface FollowerCall {
   sent(logId: LogId): void;
   end(): void;
@@ -70,10 +76,16 @@ interface FollowersParts {
   readonly clock: Clock;
 }
 
-/** The followers at one member. Each is listed while it has an open call, and for `LIMITS.followerAbsenceMsMax` after the last one. */
+/**
+ * The subscribers (named watches, which the API calls followers) at one member.
+ *
+ * A subscriber is *connected* while it has an open call. After its last call, it stays listed as *absent* for
+ * `LIMITS.followerAbsenceMsMax`, so that it can reconnect or move to another member. Drains wait only for subscribers that have a
+ * valid acknowledgment: one whose request is still waiting, or that has not expired yet.
+ */
 export class Followers {
   readonly #parts: FollowersParts;
-  /** By target, then by key. */
+  /** The subscribers by target, then by key. */
   readonly #byTarget = new Map<string, Map<string, Follower>>();
   readonly #allowances: DelayAllowances;
   #isStopped = false;
@@ -83,7 +95,7 @@ export class Followers {
     this.#allowances = new DelayAllowances(parts.clock);
   }
 
-  /** Lists the follower of a watch. @throws DisterError `DISTER_ERR_ACCOUNT`, `DISTER_ERR_STOPPED`. */
+  /** Registers the subscriber of a watch request. @throws DisterError `DISTER_ERR_ACCOUNT`, `DISTER_ERR_STOPPED`. */
   open(query: FollowerQuery, call: Call): FollowerCall {
     const follower = this.#open(query, call);
     return {
@@ -95,14 +107,15 @@ export class Followers {
   }
 
   /**
-   * Records the position of a caller, and waits until a drain needs a later one: other changes cost no acknowledgment.
-   * @param acknowledged - undefined if drains no longer have to wait for it.
-   * @returns the log id that it needs for every change of the service.
+   * Records the position of a subscriber, and waits until a drain needs a later position. Other changes need no acknowledgment.
+   * @param acknowledged - undefined if drains no longer have to wait for the subscriber.
+   * @returns the log id that the subscriber must reach to have every change of the service.
    * @throws DisterError as {@link open}.
    */
   async acknowledge(query: FollowerQuery, acknowledged: Acknowledgment | undefined, call: Call): Promise<LogId> {
     const follower = this.#open(query, call);
-    // If this call was overtaken by the one that waits, the caller then sends its position again.
+    // End the request that is already waiting. If that request is in fact the newer one, the subscriber then sends its position
+    // again.
     follower.wake?.(0);
     follower.acknowledged = acknowledged;
     const needed = await this.#wait(follower, call);
@@ -112,8 +125,8 @@ export class Followers {
   }
 
   /**
-   * Returns which callers have the changes of some services up to a log id, and requests an acknowledgment from the others.
-   * @param absent - keys of followers that another member waits for, although they can have moved here.
+   * Reports which subscribers of the services have acknowledged a log id, and asks the others for an acknowledgment.
+   * @param absent - keys of subscribers that are absent at some member, and may have moved to this member.
    * @param waitedMs - how long the drain has been waiting.
    */
   request(services: readonly string[], logId: LogId, absent: ReadonlySet<string>, waitedMs: number): Acknowledgments {
@@ -147,14 +160,14 @@ export class Followers {
     return { acknowledged, pending, omitted, moved, overdue: [...overdue.values()] };
   }
 
-  /** The followers whose watches include a key or a service, each with its key. */
+  /** Lists the subscribers whose watches cover a key or a service, each with its identifying key. */
   *list(target: ListedTarget): Generator<[key: string, view: Omit<FollowerView, "node">]> {
     const changedIndex = logIdIndex(this.#changedAt(target) ?? 0);
     for (const watched of targetsWith(target)) {
       for (const follower of this.#of(watched)) {
         const { key, name, token, address, openCount, sentLogId, wake } = follower;
         const position = this.#acknowledgment(follower);
-        // A caller that owes an acknowledgment can be stalled, whatever it has been sent.
+        // A subscriber that owes an acknowledgment may be stalled, so count only what it has acknowledged, not what it was sent.
         const isDue = position !== undefined && wake === undefined;
         const logId = Math.max(isDue ? 0 : sentLogId, position?.logid ?? 0);
         const behind = Math.max(0, changedIndex - logIdIndex(logId));
@@ -163,7 +176,7 @@ export class Followers {
     }
   }
 
-  /** Ends all waits. The followers remain listed, because they have not reached another member yet. */
+  /** Ends all waits. The subscribers remain listed, because they have not reached another member yet. */
   stop(): void {
     this.#isStopped = true;
     for (const followers of this.#byTarget.values()) {
@@ -174,7 +187,10 @@ export class Followers {
     }
   }
 
-  /** Every follower gets the time that it may need to reach another member. Further time comes from the allowance of its token. */
+  /**
+   * True if a drain should stop waiting for a subscriber. Every subscriber gets the time that it may need to reach another
+   * member. Any further time is charged to the allowance of its token.
+   */
   #isOverdue({ token }: Follower, waitedMs: number): boolean {
     return token !== null && waitedMs > LIMITS.followerAbsenceMsMax && !this.#allowances.use(token);
   }
@@ -187,7 +203,7 @@ export class Followers {
     return wake !== undefined || this.#parts.clock.nowMs() < expiresAtMs ? acknowledged : undefined;
   }
 
-  /** The lowest log id of the entry with the last change. */
+  /** Returns the lowest possible log id of the entry that last changed a target, or undefined if the target does not exist. */
   #changedAt(target: WatchTarget): LogId | undefined {
     const { state } = this.#parts;
     if (!("name" in target)) return state.serviceLogId();
@@ -216,7 +232,7 @@ export class Followers {
 
   #close(follower: Follower, call: Call): void {
     if (--follower.openCount > 0 || this.#isStopped) return;
-    // Only a drain needs a follower whose connection has ended.
+    // After a disconnect, keep the subscriber only if it sends acknowledgments, because only drains need an absent subscriber.
     if (follower.acknowledged === undefined && call.signal.aborted) follower.holding.end();
     else follower.timer = this.#parts.clock.setTimer(LIMITS.followerAbsenceMsMax, follower.holding.end);
   }
@@ -224,7 +240,7 @@ export class Followers {
   #remove(text: string, key: string, holding: Holding): void {
     const followers = this.#byTarget.get(text);
     const follower = followers?.get(key);
-    // A displaced follower can have returned while a call of it was still open.
+    // Compare the holding: a displaced subscriber may have been registered again while one of its old calls was still open.
     if (followers === undefined || follower?.holding !== holding) return;
     holding.release();
     follower.timer?.cancel();
@@ -251,7 +267,7 @@ export class Followers {
   }
 }
 
-/** A follower chooses its own name, but neither its address nor the name of its token. */
+/** Describes a subscriber for messages. The address and the token are included because, unlike the name, it cannot choose them. */
 function describe({ name, address, token }: Follower): string {
   return token === null ? `${name} at ${address}` : `${name} at ${address} with the token ${token}`;
 }

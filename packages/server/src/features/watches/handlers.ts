@@ -10,8 +10,9 @@ import type { PropagationTracker } from "./propagation.ts";
 type Events = readonly WatchEvent[];
 
 /**
+ * Returns the handlers of the watch operations.
  * @param watchesOf - returns the watches for a call; their waits end with the signal.
- * @param followers - absent on a client node, whose servers list its followers.
+ * @param followers - the list of subscribers. Absent on a client node, because the servers list its subscribers.
  */
 export function watchHandlers(
   watchesOf: (call: Call, signal: AbortSignal) => Watches,
@@ -20,7 +21,7 @@ export function watchHandlers(
   const open = ({ target, name, follower }: WatchQuery, call: Call): FollowerCall | undefined =>
     name === undefined ? undefined : followers?.open({ target, name, follower }, call);
   const sharedLists = new WeakMap<Events, Shared<Events>>();
-  /** Watches that get the same list send the same bytes. */
+  /** Lets watches that get the same list of events share its encoded bytes. */
   const shared = (events: Events): Events | Shared<Events> => {
     const list = sharedLists.get(events) ?? share(events);
     if (list instanceof Shared) sharedLists.set(events, list.addReply());

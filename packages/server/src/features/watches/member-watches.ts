@@ -37,14 +37,14 @@ import {
   watchEventsOf,
 } from "./watch-events.ts";
 
-/** Changes that are searched at once. */
+/** Maximum number of changes that are fetched from the history in one step. */
 const SEARCHED_MAX = 1_000;
 const PAGE_KEYS = 500;
 const PAGE_INSTANCES = 200;
-/** Characters of values after which the other changes are returned later. */
+/** A reply ends once its values have about this many characters. The remaining changes follow in later replies. */
 const CHARS_MAX = 512 * 1024;
 const INSTANCE_CHARS = 200;
-/** Woken watches that continue in one slice. */
+/** How many woken watches continue in one time slice. */
 const GROUP_WATCHES = 32;
 
 type StatePart = Omit<WatchState, "cluster">;
@@ -65,7 +65,7 @@ interface MemberWatchesParts {
   readonly scheduler: Scheduler;
 }
 
-/** Watches of a member: of the state that it has applied itself. */
+/** Answers the watch requests at a member from the state that the member has applied. */
 export class MemberWatches {
   readonly #parts: MemberWatchesParts;
   readonly #waiting: WaitingWatches;
@@ -80,7 +80,7 @@ export class MemberWatches {
     parts.state.onReset((logId) => this.#waiting.wakeAll(logId));
   }
 
-  /** The watches of a call, whose waits end with a signal. */
+  /** Returns the watch functions for one call. Their waits end when the signal aborts. */
   of(call: Turns, signal: AbortSignal): Watches {
     return {
       changes: (query, from, waitMs) => this.changes(query, from, waitMs, signal),
@@ -91,7 +91,7 @@ export class MemberWatches {
     };
   }
 
-  /** Waits until the state is recent enough for a read: a long poll is a read after the next change. */
+  /** Waits until a read can proceed: until `minIndex` is applied and, for a long poll, until the target changes after `index`. */
   beforeRead(target: WatchTarget, { index, minIndex }: WaitingRead, call: Call): Promise<unknown> | undefined {
     const applied = minIndex === undefined ? undefined : this.#parts.reads.applied(minIndex);
     if (index === undefined) return applied;
@@ -108,18 +108,19 @@ export class MemberWatches {
     const found = position === undefined ? undefined : this.#since(query, position);
     const { cluster } = self;
     if (found === undefined) return { compacted: true, logid: state.appliedLogId(), cluster };
-    // A change that no reply shows has no events, but a drain can wait for its log id.
+    // Return the log id even without events. An invisible change produces none, but a drain may wait for its log id.
     return { compacted: false, events: this.#events(query, found.changes), logid: found.logid, cluster };
   }
 
   /**
-   * Waits for a change of a target after a log id.
-   * @returns a log id up to which it has not changed; undefined if that is unknown.
+   * Waits until a target changes after a log id, or until the wait is over.
+   * @returns a log id up to which the target has not changed; undefined if that is unknown.
    */
   async #wait(query: WatchQuery, from: LogId, waitMs: number, signal?: AbortSignal): Promise<LogId | undefined> {
     const { reads, state, self } = this.#parts;
     const isOwnCluster = (): boolean => (query.cluster ?? self.cluster) === self.cluster;
-    // A node that has not joined yet, or is left over from a replaced cluster, must not make a watch start again.
+    // Before reporting another cluster, confirm that this node is current. A node that has not joined yet, or is left over from a
+    // replaced cluster, must not make a watch start again.
     if (!isOwnCluster()) await reads.ready("linearizable");
     if (!isOwnCluster()) return undefined;
     if (from > state.appliedLogId() && !(await reads.includes(from))) return undefined;
@@ -129,7 +130,7 @@ export class MemberWatches {
     // The target has not changed up to this log id, so it does not matter whether the history still has that part.
     const woken = waitMs === 0 ? found.logid : await this.#waiting.next(waitTargets(query), waitMs, signal);
     const unchanged = Math.max(found.logid, woken);
-    // Only a current node can report that nothing has changed.
+    // If nothing has changed, first confirm that this node is current. A stale node may have missed a change.
     const confirming = unchanged < state.appliedLogId() ? undefined : reads.current();
     if (confirming !== undefined) await confirming;
     await this.#pace();
@@ -160,7 +161,10 @@ export class MemberWatches {
     this.#waiting.stop();
   }
 
-  /** A part of the services after a name, because all of them can have many thousands of instances. */
+  /**
+   * Returns the page of services that follows a name. Services are paged because together they can have many thousands of
+   * instances.
+   */
   #services(query: WatchQuery, after: string): StatePart {
     const { state } = this.#parts;
     const logId = state.appliedLogId();
@@ -177,7 +181,7 @@ export class MemberWatches {
     return { events, logid: logId, next: null };
   }
 
-  /** A part of the locks with a prefix, after a name. */
+  /** Returns the page of the locks with a prefix that follows a name. */
   #locks(prefix: string, after: string): StatePart {
     const { state } = this.#parts;
     const logId = state.appliedLogId();
@@ -223,7 +227,7 @@ export class MemberWatches {
     this.#group = undefined;
   };
 
-  /** Returns the next changes of a target, about as many as fit into a reply; undefined if the history does not have them. */
+  /** Returns the next changes of a target, about as many as fit into a reply. Undefined if the history no longer contains them. */
   #since(query: WatchQuery, from: LogId): Found | undefined {
     const { state } = this.#parts;
     const changes: WatchedEvent[] = [];
@@ -234,7 +238,8 @@ export class MemberWatches {
       const searched = state.changesSince(start, SEARCHED_MAX, (key) => isWatchedKey(query.target, key));
       if (searched.compacted) return undefined;
       const intact = searched.events.filter((event) => !isErased(event, query, state));
-      // Skipping an erased change would show a state that never existed. Only a display of recent changes can do without it.
+      // Give up if a change was purged, because skipping it would show a state that never existed. Only a list of recent changes
+      // can skip it.
       if (intact.length < searched.events.length && !query.recent) return undefined;
       for (const event of intact) {
         if (chars > CHARS_MAX && event.logId > logid) return { changes, logid };
@@ -248,7 +253,10 @@ export class MemberWatches {
     }
   }
 
-  /** Returns the log id after which the changes of a target are in the history, and about as many as fit into a reply. */
+  /**
+   * Returns the log id from which to list recent changes: the history must still contain them, and they must fit into about one
+   * reply.
+   */
   #recentStart(query: WatchQuery, from: LogId): LogId {
     const all = this.#parts.state.changesSince(from, Number.POSITIVE_INFINITY, (key) =>
       isWatchedKey(query.target, key),
@@ -262,11 +270,11 @@ export class MemberWatches {
     return from;
   }
 
-  /** The watches of a target get the same list for the same changes. */
+  /** Builds the events for some changes. Watches with the same query and the same changes get the same array. */
   #events(query: WatchQuery, changes: readonly WatchedEvent[]): readonly WatchEvent[] {
     if (changes.length === 0) return [];
     const { cluster } = this.#parts.self;
-    // The length distinguishes a list from before a purge, which contains the erased changes.
+    // The count is part of the cache key, so that a list from before a purge, which contains the erased changes, is not reused.
     const range = [changes[0]!.logId, changes.at(-1)!.logId, changes.length];
     const name = JSON.stringify([cluster, range, query.target, query.previous, query.records, query.recent]);
     const known = this.#built.get(name);
@@ -280,10 +288,10 @@ function waitTargets({ target, records }: WatchQuery): WaitTarget[] {
   return target.type === "services" && records ? [target, { type: "machines" }] : [target];
 }
 
-/** Whether the history has lost something that the watch would receive with this change. */
+/** True if a purge has erased something from this change that the watch would have received. */
 function isErased(event: ChangeEvent, { target, previous }: WatchQuery, state: StateReader): boolean {
   if (event.type === "gap") {
-    // A key that is older than the gap was not deleted in it, even if its neighbors were.
+    // A key that was created before the gap, and still exists, was not deleted during the gap, even if its neighbors were.
     const record = target.type === "key" ? state.kv(target.name) : undefined;
     return isInGap(target, event) && (record === undefined || record.createIndex >= logIdIndex(event.logId));
   }

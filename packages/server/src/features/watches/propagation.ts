@@ -25,12 +25,17 @@ type RoundCall = PeerRequest<"followers.acknowledged">;
 
 /** Additional time for the answer of a member, in milliseconds. */
 const ANSWER_MS = 500;
-/** Longest wait of one call, so that the calls end soon after their caller. */
+/**
+ * Longest wait of one call to a member, in milliseconds. It is short so that the calls end soon after the drain's caller leaves.
+ */
 const ROUND_MS = 1_000;
 /** The pause between two rounds doubles within this range, in milliseconds. */
 const PAUSE_MS_MIN = 10;
 const PAUSE_MS_MAX = 250;
-/** Services in open calls. Further calls wait for a later round, because forwarded writes and renewals need the same connections. */
+/**
+ * Limit for the number of services in all open calls to other members. Further calls wait for a later round, because forwarded
+ * writes and renewals need the same connections.
+ */
 const ASKED_MAX = LIMITS.peerCallsMax / 10;
 
 export interface PropagationParts {
@@ -43,13 +48,13 @@ export interface PropagationParts {
     };
   };
   readonly followers: Pick<Followers, "request" | "list">;
-  /** True if this member has run before: it has lost the followers of that time. */
+  /** True if this member has run before. It has then lost the list of the subscribers that it had. */
   readonly isRestarted: boolean;
   readonly scheduler: Scheduler;
   readonly clock: Clock;
 }
 
-/** A written change of modes. */
+/** A change of the modes of instances, and the log id at which it was written. */
 export interface ModeChanges {
   readonly logId: LogId;
   readonly changes: readonly { readonly service: string; readonly id: string; readonly mode: InstanceMode }[];
@@ -57,15 +62,18 @@ export interface ModeChanges {
 
 export interface PropagationOptions {
   readonly waitMs: number;
-  /** Shortest wait if an instance is taken out of use, for callers that are no followers. */
+  /** Minimum wait if an instance is taken out of use, in milliseconds. It gives time to callers that do not subscribe. */
   readonly minWaitMs: number;
   readonly signal: AbortSignal;
 }
 
-/** Collects the followers of all members: their list, and their acknowledgments of a change. */
+/** Gathers information about subscribers from all members: who they are, and whether they have acknowledged a change. */
 export class PropagationTracker {
   readonly #parts: PropagationParts;
-  /** Until this time, former followers of this member can be on their way to another one. */
+  /**
+   * Until this time, this member reports itself as pending, because subscribers from before its restart may still be moving to
+   * another member.
+   */
   readonly #completeAtMs: number;
   #askedCount = 0;
 
@@ -75,8 +83,9 @@ export class PropagationTracker {
   }
 
   /**
-   * Waits until no member has anything pending in the same round: a follower can move to a member that has answered before.
-   * Unreachable members are pending. Rejects with the reason of the signal.
+   * Waits until all members and their subscribers have acknowledged a change, or `waitMs` is over. All members must be done in
+   * the same round, because a subscriber can move to a member that has already answered. An unreachable member counts as pending.
+   * Rejects with the reason of the signal.
    */
   async waitUntilAcknowledged({ logId, changes }: ModeChanges, options: PropagationOptions): Promise<Propagation> {
     const { clock, member } = this.#parts;
@@ -113,7 +122,7 @@ export class PropagationTracker {
     }
   }
 
-  /** This member counts as one: its later replies include the change. */
+  /** Returns the acknowledgments at this member. The member itself counts as one, because its later replies include the change. */
   async acknowledgedHere({ logId, services, absent, waitMs, waitedMs = 0 }: RoundCall): Promise<Acknowledgments> {
     const { followers, member, scheduler, clock, self } = this.#parts;
     await member.services.gateway.applied(logIdIndex(logId), waitMs);
@@ -124,7 +133,7 @@ export class PropagationTracker {
     return { ...callers, pending: [{ name }, ...callers.pending] };
   }
 
-  /** Returns the followers at all members, sorted by name. */
+  /** Returns the subscribers of a key or service at all members, sorted by name. */
   async list(target: ListedTarget): Promise<FollowerList> {
     const { member, peers, self } = this.#parts;
     const byKey = new Map<string, FollowerView>();
@@ -153,7 +162,10 @@ export class PropagationTracker {
     return { followers: listed, omitted: all.length - listed.length };
   }
 
-  /** A member that does not answer is pending: a restarting or disconnected one can return at any moment. */
+  /**
+   * Asks one member for its acknowledgments. A member that does not answer counts as pending, because it can return at any
+   * moment.
+   */
   async #ask({ id, name }: Member, call: RoundCall): Promise<Acknowledgments> {
     const { peers, self } = this.#parts;
     try {
@@ -161,7 +173,7 @@ export class PropagationTracker {
       const send = () => peers.call(id, "followers.acknowledged", call, call.waitMs + ANSWER_MS);
       return await this.#limited(call.services.length + call.absent.length, send);
     } catch (error) {
-      // The caller can repeat its request at another member.
+      // If this node is stopping, fail the request, so that the caller can repeat it at another member.
       if (id === self && isDisterError(error, "DISTER_ERR_STOPPED")) throw error;
       return { acknowledged: 0, pending: [{ name }], omitted: 0, moved: [] };
     }
@@ -176,7 +188,10 @@ export class PropagationTracker {
 
 type Drained = ReadonlyMap<string, ReadonlySet<string>>;
 
-/** The instances that are taken out of use, by service. An id counts up to its first comma, which separates those in `busy`. */
+/**
+ * Returns the ids of the instances that are taken out of use, by service. An id is cut at its first comma, because commas
+ * separate the ids in `busy`.
+ */
 function drainedInstances(changes: ModeChanges["changes"]): Drained {
   const drained = new Map<string, Set<string>>();
   for (const { service, id, mode } of changes) {
@@ -185,7 +200,10 @@ function drainedInstances(changes: ModeChanges["changes"]): Drained {
   return drained;
 }
 
-/** Requests to other instances do not delay a drain, and a follower that has moved counts only at its new member. */
+/**
+ * Merges the answers of all members. Open requests to instances that are not being drained are ignored, and a subscriber that has
+ * moved counts only at its new member.
+ */
 function merge(answers: readonly Acknowledgments[], drained: Drained): Propagation {
   const moved = new Set(answers.flatMap((answer) => answer.moved));
   const isPending = ({ requests }: PendingFollower): boolean =>
@@ -201,7 +219,7 @@ function merge(answers: readonly Acknowledgments[], drained: Drained): Propagati
   };
 }
 
-/** A follower can have calls at two members, or have left one of them. */
+/** Merges two views of one subscriber, which can have calls at two members, or have just left one of them. */
 function joined(one: FollowerView, other = one): FollowerView {
   return {
     ...(one.connected ? one : other),

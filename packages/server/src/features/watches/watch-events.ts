@@ -44,7 +44,7 @@ export function isWatchedKey(target: WatchTarget, key: string): boolean {
 
 const CHANGE_TYPES = { key: "kv", prefix: "kv", service: "service", services: "service", lock: "lock", locks: "lock" };
 
-/** Returns whether a gap can stand for a change of a target. */
+/** True if a gap in the history may hide a change of the target. */
 export function isInGap(target: WatchTarget, { of, ranges }: ChangeGap): boolean {
   if (target.type === "members" || CHANGE_TYPES[target.type] !== of) return false;
   if (target.type === "services") return true;
@@ -62,7 +62,7 @@ export function watchEventsOf(event: WatchedEvent, query: WatchQuery): WatchEven
   return event.service === null ? [...instances, ...settings] : [...settings, ...instances];
 }
 
-/** A service as a part of the current state. */
+/** Returns the events that describe a service in the initial state of a watch. */
 export function serviceEvents(service: Service, logid: LogId, query: WatchQuery): WatchEvent[] {
   const { node, ...record } = service;
   const { name } = record;
@@ -99,7 +99,7 @@ function withoutWriters<T extends Writers>(record: T | null) {
   return rest;
 }
 
-/** An event for each instance that differs for the watch. */
+/** Returns an event for each instance whose change is visible to the watch. */
 function instanceEvents(change: ServiceChange, query: WatchQuery): WatchEvent[] {
   const { name, logId: logid, instances, isExpiry } = change;
   return instances.flatMap(({ id, instance, previous }): WatchEvent[] => {
@@ -139,7 +139,7 @@ function shown(instance: ServiceInstance | null, query: WatchQuery) {
   return instance.expired ? { instance: null, lastResort: view, balancing } : { instance: view, balancing };
 }
 
-/** Only the watches from which a caller chooses need the instances that were removed but are still a last resort. */
+/** True if the watch receives expired instances that are still a last resort. Only watches that feed load balancing need them. */
 function showsLastResorts({ target, recent }: WatchQuery): boolean {
   return target.type === "service" && !recent;
 }
@@ -152,7 +152,7 @@ function settingsEvents(change: ServiceChange, withPrevious: boolean): WatchEven
   return [{ type: "settings", name: change.name, settings, ...(withPrevious && { previous }), logid: change.logId }];
 }
 
-/** Converts a change for people and programs. */
+/** Converts a change of the state into the event that the API sends. */
 export function watchEventOf(event: Exclude<WatchedEvent, ServiceChange>, withPrevious = false): WatchEvent {
   const { logId: logid } = event;
   switch (event.type) {

@@ -37,24 +37,29 @@ export interface ConsulComponents {
   readonly clock: Clock;
   readonly rng: Pick<Rng, "next">;
   readonly logger: Logger;
-  /** Without it, the routes to reload and to leave do not exist. */
+  /**
+   * The process that serves the API. Without it, the routes `agent/reload`, `agent/leave`, and `agent/force-leave` do not exist.
+   */
   readonly daemon?: Daemon;
 }
 
 export interface ConsulOptions {
   /** Name of the only datacenter; default: `dc1`. */
   readonly datacenter?: string;
-  /** Accepts GET to deregister and to report checks, as Consul before 1.0; default: false, because a link could send it. */
+  /**
+   * Accepts GET to deregister and to report checks, as Consul before 1.0 did. Default: false, because a mere link could send such
+   * a request.
+   */
   readonly legacyGet?: boolean;
 }
 
 export const LEGACY_GET = /^agent\/(?:service|check)\/(?:deregister|pass|warn|fail)\/$/;
 const RENEWAL = /\/(?:session\/renew|check\/(?:pass|warn|fail|update))\/$/;
-/** Routes for every caller, whatever its token. */
+/** Routes that every caller can use, even without a valid token. */
 const OPEN = /^GET \/v1\/(?:status\/|catalog\/datacenters)/;
 /** Routes with lists, which are empty for a caller without a token. */
 const LISTS = /^GET \/v1\/(?:kv\/|catalog\/|health\/|session\/|agent\/(?:services|checks|members|dister-briefing)$)/;
-/** Parameters that would change the result. */
+/** Query parameters that are refused, because ignoring them would give a wrong result. */
 const UNSUPPORTED = ["hash", "peer", "sameness-group"];
 
 /** The HTTP API of Consul as a translation to a backend (docs/reference/consul.md). */
@@ -62,7 +67,7 @@ export class ConsulApi implements HttpAdapter {
   readonly #components: ConsulComponents;
   readonly #queries: BlockingQueries;
   readonly #catalog: Catalog;
-  /** By path and method. */
+  /** The handlers by path, then by method. */
   readonly #handlers = new Map<string, Map<string, Routes[keyof Routes]>>();
 
   constructor(components: ConsulComponents, { datacenter = "dc1", legacyGet = false }: ConsulOptions = {}) {
@@ -101,7 +106,7 @@ export class ConsulApi implements HttpAdapter {
       const { route, handler, name, query } = this.#match(request);
       const secret = secretOf(request, query);
       access = backend.open({ ...request.caller, secret }, route);
-      // Another machine always needs a token for a list.
+      // A caller on another machine always needs a token for a list.
       const isOpen =
         OPEN.test(route) || (LISTS.test(route) && secret === undefined && request.caller.channel !== "tls");
       await request.admit(isOpen ? accountOrAnonymous(access) : access.identify(), effectOf(route));
@@ -182,14 +187,14 @@ async function accountOrAnonymous(access: BackendCall): Promise<AccountName> {
   }
 }
 
-/** Where Consul redirects a path with `//`, `/./`, or `/../`; undefined for any other. */
+/** Returns the URL to which Consul redirects a path with `//`, `/./`, or `/../`. Undefined for any other path. */
 function cleanedUrl(url: string): string | undefined {
   const [path = ""] = url.split("?", 1);
   const cleaned = posix.normalize(path);
   return cleaned !== path && cleaned.startsWith("/v1/") ? cleaned + url.slice(path.length) : undefined;
 }
 
-/** The token of a request, from any of its three places. */
+/** Returns the token of a request: from `?token`, the header `X-Consul-Token`, or the header `Authorization`. */
 export function secretOf({ headers, caller }: AdapterRequest, query: URLSearchParams): string | undefined {
   return query.get("token") || headers["x-consul-token"]?.toString() || caller.secret;
 }

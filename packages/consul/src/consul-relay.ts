@@ -13,16 +13,19 @@ import { WAIT_MS_MAX, waitMsOf } from "./calls/blocking-queries.ts";
 import { type ConsulOptions, effectOf, LEGACY_GET, secretOf } from "./consul-api.ts";
 import { type Daemon, LEAVE_WAIT_MS } from "./services/daemon-routes.ts";
 
-/** Writes that have the same result if they are executed twice in a row. A second removal would be answered with 404. */
+/**
+ * Writes that are safe to repeat, because a second execution has the same result. Deregistering at the agent is excluded, because
+ * the second attempt would get a 404.
+ */
 const REPEATABLE = /^\/v1\/(?:agent\/(?!\w+\/deregister)|catalog\/|session\/(?:renew|destroy)\/)/;
 /** The start of a path that continues with the id of a session, a service, or a check. */
 const NAMED_ROUTE = /^\/v1\/(?:session|agent\/\w+)\/\w+\//;
-/** Requests that would let the agent join again. */
+/** Requests that would make the agent join again. They are refused while the node is leaving. */
 const JOINING = /^PUT \/v1\/(?:agent\/|session\/create)/;
 const TOKEN = /(?<=[?&])token=[^&]*&?/g;
 const WAIT = /(?<=[?&])wait=[^&]*&?/g;
 
-/** The HTTP API of Consul on a client node: a server answers each request, for the node that has relayed it. */
+/** The HTTP API of Consul on a client node. It relays each request to a server, which answers on behalf of the client node. */
 export class ConsulRelay implements HttpAdapter {
   readonly #relay: AdapterRelay;
   readonly #legacyGet: boolean;
@@ -37,7 +40,7 @@ export class ConsulRelay implements HttpAdapter {
   }
 
   async handle(request: AdapterRequest): Promise<AdapterReply> {
-    // The token travels separately, and only where it cannot be read.
+    // Remove the token from the URL. It is sent separately, and only over connections where others cannot read it.
     const url = request.url.replaceAll(TOKEN, "");
     const [path = ""] = url.split("?", 1);
     const route = NAMED_ROUTE.exec(path)?.[0] ?? path;
@@ -81,7 +84,7 @@ export class ConsulRelay implements HttpAdapter {
     this.#stopped.abort();
   }
 
-  /** Relays a request, and acts on the daemon once a server has accepted the rights of the caller. */
+  /** Relays a request. For a reload or a leave, also acts on the daemon, once a server has confirmed the caller's rights. */
   async #send(line: string, request: RelayedRequest): Promise<AdapterReply> {
     if (this.#isLeaving && JOINING.test(line)) throw new DisterError("DISTER_ERR_STOPPED", { what: "the agent" });
     const reply = await this.#relay.send(request);
@@ -95,7 +98,7 @@ export class ConsulRelay implements HttpAdapter {
   }
 }
 
-/** A wait of 0 would mean the default. */
+/** Replaces the parameter `wait` in a URL. The value is at least 1 ms, because 0 would select the default. */
 function withWait(url: string, waitMs: number): string {
   return url.replaceAll(WAIT, "").replace("?", `?wait=${Math.max(1, Math.round(waitMs))}ms&`);
 }

@@ -1,6 +1,6 @@
 import { type AdapterReply, DisterError, type ErrorCode, isDisterError } from "@dister/types";
 
-/** An error with the status and the text of Consul, on which its clients depend. */
+/** An error with the HTTP status and the text that Consul would return. Consul's clients depend on both. */
 export class ConsulError extends DisterError {
   readonly consulStatus: number;
 
@@ -22,13 +22,22 @@ const NO_LEADER: ReadonlySet<ErrorCode> = new Set([
   "DISTER_ERR_PEER_UNREACHABLE",
 ]);
 
-/** Marks an error that ends by itself, which its status does not show. An agent then repeats a kept request. */
+/**
+ * A header that marks an error as temporary, which the status alone does not show. An agent then repeats a request that it has
+ * kept during an outage.
+ */
 export const RETRYABLE_HEADER = "X-Dister-Retryable";
 
-/** The start of the reply to an agent whose name is taken. After a reboot at another address, that ends with the old lease. */
+/**
+ * The text with which the error begins if an agent's name is taken. After a reboot at another address, the error lasts until the
+ * old lease ends.
+ */
 export const CANNOT_JOIN = "This agent cannot join";
 
-/** Every failure of the cluster is a 500: Patroni repeats a request after that, but demotes its primary after a 503. */
+/**
+ * Converts an error into a reply as Consul would send it. Every failure of the cluster becomes a 500, because Patroni repeats a
+ * request after a 500, but demotes its primary after a 503.
+ */
 export function errorReply(error: unknown): AdapterReply {
   if (error instanceof ConsulError) return text(error.consulStatus, error.message);
   if (!isDisterError(error)) return text(500, "internal error");
@@ -36,7 +45,8 @@ export function errorReply(error: unknown): AdapterReply {
   if (status === 401 || status === 403)
     return text(403, `Permission denied: ${message.replace(/^permission denied: /, "")}`);
   if (status === 405) return text(status, message, { Allow: String(details["allowed"]) });
-  // A full state or disk needs an operator, and must not hold up the reports that wait behind a registration.
+  // A full state or disk (507) is not marked as retryable. It needs an operator, and retrying would block the reports that are
+  // queued behind a registration.
   const marks = error.retryable && status !== 507 ? { [RETRYABLE_HEADER]: "true" } : {};
   if (status === 400 || status === 404 || status === 413 || status === 429) return text(status, message, marks);
   if (code === "DISTER_ERR_UNKNOWN_OUTCOME")

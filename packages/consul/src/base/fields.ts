@@ -11,9 +11,9 @@ export function parseJson(text: string): unknown {
   }
 }
 
-/** A JSON object as Consul reads it: names without regard to case and `_`, and null as the zero value. */
+/** Reads a JSON object as Consul does: field names ignore case and `_`, and null counts as the zero value. */
 export class Fields {
-  /** Position in the input, for errors. */
+  /** The path of this object in the input, for error messages. */
   readonly path: string;
   readonly #values = new Map<string, { name: string; value: unknown; isRead: boolean }>();
   readonly #children: Fields[] = [];
@@ -28,14 +28,14 @@ export class Fields {
     }
   }
 
-  /** Undefined for a missing field, and for null, false, and empty texts, lists, and objects. */
+  /** Returns the value of a field. Undefined if it is missing, null, false, or an empty string, list, or object. */
   value(name: string): unknown {
     const field = this.#values.get(normalized(name));
     if (field !== undefined) field.isRead = true;
     return field?.value;
   }
 
-  /** For a list whose default is not empty. */
+  /** True if the field is an explicitly empty list. This matters for lists whose default is not empty. */
   isEmptyList(name: string): boolean {
     return this.#emptyLists.has(normalized(name));
   }
@@ -59,7 +59,7 @@ export class Fields {
     throw this.invalid(name, "true or false");
   }
 
-  /** Whole milliseconds, rounded up, of a text or of a number of nanoseconds. */
+  /** Reads a duration, given as a string or as a number of nanoseconds. Returns whole milliseconds, rounded up. */
   durationMs(name: string): number | undefined {
     const value = this.value(name);
     if (value === undefined) return undefined;
@@ -74,14 +74,14 @@ export class Fields {
     throw this.invalid(name, "an array of strings");
   }
 
-  /** An object whose names are data. */
+  /** Reads a field that is a map with arbitrary keys, such as `Meta`, and returns its entries. */
   entries(name: string): [string, unknown][] {
     const value = this.value(name) ?? {};
     if (typeof value === "object" && !Array.isArray(value)) return Object.entries(value as object);
     throw this.invalid(name, "an object");
   }
 
-  /** A list of objects or a single one, without the empty ones. */
+  /** Reads a field that is a list of objects or a single object. Empty objects are left out. */
   objects(name: string): Fields[] {
     const value = this.value(name);
     const path = this.pathOf(name);
@@ -99,7 +99,7 @@ export class Fields {
     return [...own, ...this.#children.flatMap((child) => child.unread())];
   }
 
-  /** The first field with a value whose name is not in the list. */
+  /** Returns the name of the first field that has a value and is not in `names`. */
   otherThan(names: readonly string[]): string | undefined {
     const known = new Set(names.map(normalized));
     return [...this.#values].find(([name, { value }]) => !known.has(name) && value !== 0)?.[1].name;

@@ -1,9 +1,9 @@
-// A registration with any other field is refused, so that none is dropped in silence.
+// The fields that a registration can contain. Any other field is refused, so that nothing is dropped silently.
 
 import { unsupported } from "./errors.ts";
 import type { Fields } from "./fields.ts";
 
-/** Without an effect: programs send back what they have read. */
+/** Fields of replies, which are accepted and ignored, because programs send back what they have read. */
 const OF_REPLIES = ["CreateIndex", "ModifyIndex", "ContentHash", "Datacenter", "Namespace", "Partition", "Token"];
 
 const KNOWN = {
@@ -24,7 +24,7 @@ const KNOWN = {
   ],
 };
 
-/** @throws ConsulError for a field that dister would not store, also in the checks. */
+/** @throws ConsulError if the object or one of its checks contains a field that dister would not store. */
 export function assertKnownFields(fields: Fields, kind: keyof typeof KNOWN): void {
   const other = fields.otherThan([...KNOWN[kind], ...OF_REPLIES]);
   if (other !== undefined) throw unsupported(fields.pathOf(other));

@@ -9,7 +9,7 @@ import { VisibleNames } from "./visible-names.ts";
 
 const WAIT_MS = 5 * 60_000;
 export const WAIT_MS_MAX = 10 * 60_000;
-/** Random extension of a wait. Clients hang up after a fifteenth. */
+/** A wait is extended by a random fraction up to this. It must stay below 1/15, after which clients hang up. */
 const JITTER = 1 / 20;
 
 interface Components {
@@ -18,7 +18,10 @@ interface Components {
   readonly rng: Pick<Rng, "next">;
 }
 
-/** Answers reads, with `index` after the next change of their result. A waiting one costs a timer and nothing else. */
+/**
+ * Answers reads. A read with the parameter `index` (a blocking query) is answered after the next change of its result. A waiting
+ * query costs only a timer.
+ */
 export class BlockingQueries {
   readonly indexes: ChangeIndexes;
   readonly #components: Components;
@@ -32,7 +35,7 @@ export class BlockingQueries {
     this.#waiting = new WaitingWatches(components.clock, () => state.appliedLogId());
     let access = state.access();
     this.#stopListening = [
-      // Each query verifies its token again.
+      // Wake all queries when tokens or roles change, so that each checks its token again.
       state.onCommands(() => {
         if (access !== state.access()) this.#waiting.wakeAll(state.appliedLogId());
         access = state.access();
@@ -60,18 +63,19 @@ export class BlockingQueries {
     const sync = () => backend.sync(isStale && backend.freshness().ageMs <= maxStaleMs ? "local" : "linearizable");
     await sync();
     if (isStale && known > this.indexes.applied) await backend.sync("linearizable").catch(() => undefined);
-    // An index beyond the log is from another cluster, or from before a restore. A lower one makes the client start again.
+    // Do not wait for an index beyond the log, which comes from another cluster or from before a restore. The lower index in the
+    // reply makes the client start again.
     const waits = known > 0 && known <= this.indexes.applied;
     if (waits) request.hold();
     let index: number;
     let visible: VisibleNames;
     for (;;) {
       if (!query.isSmall?.()) await request.turn();
-      // Fails for a revoked token.
+      // This throws if the token has been revoked.
       visible = new VisibleNames(access, query.right);
-      // A list changes with the roles too.
+      // The content of a list depends on the caller's rights, so a change of the rules raises its index too.
       const rulesIndex = query.needs === undefined ? backend.state.access().rulesIndex : 0;
-      // Clients take any other index than their own for a change.
+      // Never return less than the client's index while waiting, because clients treat any different index as a change.
       index = Math.max(query.index(visible), rulesIndex, waits ? known : 1);
       if (!waits || index > known || clock.nowMs() >= endMs) break;
       await this.#waiting.next(query.targets, endMs - clock.nowMs(), request.signal);
@@ -94,7 +98,10 @@ export class BlockingQueries {
     return { ...reply, headers: { ...reply.headers, ...headers } };
   }
 
-  /** Equal for queries with the same body. The index of keys covers all of it; that of the catalog omits some fields. */
+  /**
+   * Returns a name that is equal for queries with the same reply body, so that they can share it. The index of keys identifies
+   * their content. The index of the catalog ignores some fields, so the applied index is used there.
+   */
   #bodyName({ targets }: Query, url: string, index: number, { prefixes }: VisibleNames): string {
     const isExact = targets.every(({ type }) => type === "key" || type === "prefix");
     const common = url.replaceAll(/(?<=[?&])(?:index|wait|token)=[^&]*&?/g, "");
@@ -107,7 +114,7 @@ export class BlockingQueries {
   }
 }
 
-/** How long a blocking query waits; undefined if its `wait` is invalid. */
+/** Returns how long a blocking query waits, in milliseconds; undefined if its parameter `wait` is invalid. */
 export function waitMsOf(parameters: URLSearchParams): number | undefined {
   const waitMs = durationMs(parameters.get("wait") || "0");
   return waitMs === undefined ? undefined : Math.min(waitMs || WAIT_MS, WAIT_MS_MAX);

@@ -24,11 +24,11 @@ import { allCheckIdsOf, type Entry } from "../definitions/checks.ts";
 import type { Call } from "./route.ts";
 import type { VisibleNames } from "./visible-names.ts";
 
-/** Identifies an instance by its own id or that of a check. */
+/** Identifies an instance by its Consul service id, or by the id of one of its checks. */
 export interface Lookup {
   readonly kind: "service" | "check";
   readonly id: string;
-  /** Default: any. */
+  /** The name of the node to search. Default: all nodes. */
   readonly node?: string;
 }
 
@@ -63,13 +63,13 @@ export class Catalog {
     if (name && name !== this.datacenter) throw new ConsulError(500, "No path to datacenter");
   }
 
-  /** That of the servers, and the registered ones by name. */
+  /** Returns the visible services: first the built-in service of the servers, then the registered services by name. */
   services(visible: VisibleNames): Service[] {
     const all = [...this.#servers(), ...this.#backend.state.services()];
     return all.filter(({ name }) => name !== NODE_CHECKS_SERVICE && visible.has(name));
   }
 
-  /** The name in dister of the service that a query means, whatever its case. Rights apply to this name. */
+  /** Returns the name in dister of the service that a query names, ignoring case. Rights apply to the returned name. */
   storedName(name: string): string {
     const { state } = this.#backend;
     if (state.service(name) !== undefined) return name;
@@ -77,7 +77,10 @@ export class Catalog {
     return (state.service(folded) ?? this.#index.get(`name ${folded}`)[0])?.name ?? name;
   }
 
-  /** The name in dister for a registration. It keeps its case for a service that has it, or if the rights of the caller do. */
+  /**
+   * Returns the name in dister under which a service is registered. The name is lowercased, unless the service already exists
+   * with another spelling, or the caller can write only the given spelling.
+   */
   registeredName(name: string, access: BackendCall): string {
     const folded = foldedName(name);
     const mayWrite = (one: string): boolean => access.allows({ right: "service:write", name: one });
@@ -86,7 +89,7 @@ export class Catalog {
     return mayWrite(folded) || !mayWrite(name) ? folded : name;
   }
 
-  /** In the order of their registration. */
+  /** Returns the instances of a service, in the order of their registration. */
   ofService(name: string): Entry[] {
     const stored = this.storedName(name);
     const service = stored === NODE_CHECKS_SERVICE ? undefined : this.#backend.state.service(stored);
@@ -99,7 +102,7 @@ export class Catalog {
     return this.ofService(service).filter(({ instance }) => nodeKey(nodeNameOf(instance)) === nodeKey(node));
   }
 
-  /** The instance that a server has without a registration. */
+  /** Returns the built-in instance that represents a server, if the node is a server and the caller can see it. */
   ofServer(node: string, visible: VisibleNames): Entry[] {
     return visible.has(SERVERS_SERVICE) && this.#servers().length > 0 ? this.atNode(SERVERS_SERVICE, node) : [];
   }
@@ -107,7 +110,7 @@ export class Catalog {
   /** The registered instances of a node. @param visible - default: all. */
   ofNode(name: string, visible?: VisibleNames): Iterable<Entry> {
     const key = nodeKey(name);
-    // The index has found the only instance of a service already.
+    // If a service has only one instance, the index has already matched that instance.
     const has = ({ service, instance }: Entry): boolean =>
       service.node.length === 1 || this.#keysOf(service.name, instance).includes(key);
     const services = this.#index
@@ -123,7 +126,8 @@ export class Catalog {
   }
 
   /**
-   * Finds the instance that a caller means. Its own services come first, because another team can choose the same id.
+   * Finds the instance that a caller means by an id. Services that the caller can write take precedence, because another team can
+   * choose the same id.
    * @throws DisterError if the id is ambiguous, or belongs to a service that the caller must not see.
    */
   find(lookup: Required<Lookup>, access: BackendCall): Entry | undefined {
@@ -136,8 +140,8 @@ export class Catalog {
   }
 
   /**
-   * Finds an instance of this node, or else the only one on the machine of the caller, whichever node has registered it. Others
-   * do not count: the same id on another machine is usually another instance.
+   * Finds an instance for a request to the agent API. It looks on this node first, and then for a single match on the caller's
+   * machine, whichever node registered it. Other machines are ignored, because the same id there is usually another instance.
    */
   findForAgent(
     lookup: Omit<Lookup, "node">,
@@ -161,7 +165,10 @@ export class Catalog {
     return this.#backend.state.service(SERVERS_SERVICE) === undefined ? [this.nodes.servers()] : [];
   }
 
-  /** @throws ConsulError if another node has its name: the instances of that one are not its own. */
+  /**
+   * Returns the catalog node of a client node.
+   * @throws ConsulError if another node uses the same name, because the client node must not act on that node's instances.
+   */
   #clientNode({ name, address, conflict }: AgentNode): CatalogNode {
     if (conflict !== undefined) throw new ConsulError(500, `${CANNOT_JOIN}: ${conflict}`);
     return { ...this.nodes.get(name), name, address };
@@ -178,12 +185,12 @@ export class Catalog {
   }
 }
 
-/** Omits local and absent instances, which do not exist for Consul's clients. */
+/** Returns the instances of a service, without local and absent ones, which Consul's clients must not see. */
 export function entriesOf(service: Service): Entry[] {
   return service.node.filter(isAdvertised).map((instance) => ({ service, instance }));
 }
 
-/** Finds the instances during each iteration, because 10,000 at once would stop the event loop. */
+/** Returns the matching instances of some services lazily, because collecting 10,000 at once would block the event loop. */
 export function entriesIn(services: readonly Service[], has: (entry: Entry) => boolean = () => true): Iterable<Entry> {
   return {
     *[Symbol.iterator]() {
@@ -194,7 +201,7 @@ export function entriesIn(services: readonly Service[], has: (entry: Entry) => b
   };
 }
 
-/** Those that the caller can write, or else those that it can read. */
+/** Returns the entries that the caller can write or, if there are none, the entries that it can read. */
 function visible(entries: readonly Entry[], access: BackendCall): Entry[] {
   const own = entries.filter(({ service }) => access.allows({ right: "service:write", name: service.name }));
   return own.length > 0

@@ -4,21 +4,22 @@ import { type BackendState, type ChangeEvent, logIdIndex, type ServiceChange } f
 import { foldedName } from "../base/ids.ts";
 import { checksOfEntry } from "../definitions/checks.ts";
 
-/** Deletions of each kind that are remembered. */
+/** How many deletions are remembered for each kind of name (keys, services, nodes). */
 const MARKS_MAX = 10_000;
-/** A prefix with more keys has the index of the last change of any key, which limits the time of a scan. */
+/** At most this many keys are scanned for the index of a prefix. A larger prefix gets the index of the last change of any key. */
 const SCANNED_KEYS_MAX = 20_000;
-/** A change of more instances counts without a comparison of their checks. */
+/** A change of more instances than this always counts as visible, without comparing their checks. */
 const COMPARED_INSTANCES_MAX = 100;
 
 /**
- * The log index of the last change of each result. Records have their own; this adds the changes that leave none. What happened
- * before the start of this node has the index of the start, which is later than necessary and never too early.
+ * Computes the log index of the last change of each query result, for `X-Consul-Index`. Existing records carry their own index;
+ * this class also remembers changes that leave no record, such as deletions. Anything that happened before this node started gets
+ * the index of the start, which may be later than necessary, but is never too early.
  */
 export class ChangeIndexes {
   readonly #state: BackendState;
   #known: ReturnType<typeof nothingAfter>;
-  /** The last prefix, because all of its queries wake together. */
+  /** The result of the last scan of a prefix. It is cached because all queries of a prefix wake together. */
   #scanned: { readonly prefix: string; index: number } | undefined;
 
   constructor(state: BackendState) {
@@ -30,7 +31,7 @@ export class ChangeIndexes {
     return logIdIndex(this.#state.appliedLogId());
   }
 
-  /** The last change of anything of a kind. `health` includes `definitions` and `nodes`. */
+  /** The index of the last change of each kind of data. `health` includes `definitions` and `nodes`. */
   get last(): Readonly<Record<"keys" | "leases" | "definitions" | "nodes" | "health", number>> {
     return this.#known.last;
   }
@@ -49,7 +50,7 @@ export class ChangeIndexes {
     return index === undefined ? this.last.keys : Math.max(index, this.#known.keys.ofPrefix(prefix));
   }
 
-  /** Includes the nodes of its instances. */
+  /** Returns the index of the last change of a service, including changes of the nodes of its instances. */
   service(name: string, field: "definedIndex" | "modifyIndex", catalog: { readonly nodes: CatalogNodes }): number {
     const { services, shown } = this.#known;
     const service = this.#state.service(name);
@@ -62,8 +63,9 @@ export class ChangeIndexes {
   }
 
   /**
-   * The restart of a server is no change of a client node, whose record has an index. The members have none: if the node was
-   * one of them, the end of its lease follows its removal.
+   * Returns the index of the last change of a node. A client node can use the index in its record, so that a restart of this
+   * server does not count as its change. Members have no such index. If the node used to be a member, its lease ended after its
+   * removal, so its record covers that too.
    */
   #node({ name, member, machine }: CatalogNode): number {
     const { start, nodes } = this.#known;
@@ -132,7 +134,7 @@ export class ChangeIndexes {
 
 function nothingAfter(index: number) {
   const last = { keys: index, leases: index, definitions: index, nodes: index, health: index };
-  /** The index of the last change that is not hidden, for the services with a later one that is. */
+  /** For each service whose latest change is hidden from replies, the index of its last visible change. */
   const shown = new Map<string, number>();
   return {
     start: index,
@@ -144,9 +146,9 @@ function nothingAfter(index: number) {
   };
 }
 
-/** Indexes of the most recently added names; all other names have a floor. */
+/** Remembers the index of the last change for the most recently added names. All other names share one index, the floor. */
 class Tombstones {
-  /** Oldest first. */
+  /** The index of each name, oldest first. */
   readonly #indexes = new Map<string, number>();
   #floor: number;
 
@@ -157,7 +159,7 @@ class Tombstones {
   add(name: string, index: number): void {
     this.#indexes.delete(name);
     if (this.#indexes.set(name, index).size <= MARKS_MAX) return;
-    // Half at once, because every rise of the floor answers some queries without a change.
+    // Drop half of the names at once. Each rise of the floor wakes some queries without a change, so it should be rare.
     for (const [oldest, floor] of [...this.#indexes].slice(0, MARKS_MAX / 2)) {
       this.#indexes.delete(oldest);
       this.#floor = floor;

@@ -14,9 +14,9 @@ export interface Call {
   /** The token as it was sent. */
   readonly secret: string | undefined;
   readonly access: BackendCall;
-  /** The node at which the request has arrived, as it is now. */
+  /** Returns the current record of the node at which the request has arrived. */
   readonly node: () => CatalogNode;
-  /** The id of the agent of that node, after it has joined; undefined for a caller on another machine than a member. */
+  /** Lets the agent of that node join, and returns its id. Returns undefined if a member was called from another machine. */
   readonly joinAgent: () => Promise<string | undefined>;
   body(bytesMax: number): Promise<Buffer>;
   /** The body as a JSON object. */
@@ -25,23 +25,23 @@ export interface Call {
 
 /** A read that can wait for a change of its result. */
 export interface Query {
-  /** Without these, the read is refused. Absent for a list, which is shortened instead. */
+  /** The permissions without which the read is refused. Absent for a list, which is filtered instead. */
   readonly needs?: readonly Permission[];
   /** The right that makes a name visible. */
   readonly right: Right;
-  /** Everything that can raise the index. */
+  /** The targets whose changes can raise the index. */
   readonly targets: readonly WaitTarget[];
-  /** A log index from the last change of the result up to the current one. */
+  /** Returns a log index that lies between the last change of the result and the current index. */
   index(visible: VisibleNames): number;
-  /** True if index and reply take so little time that they need not wait for those of other queries. */
+  /** True if computing the index and the reply is so cheap that the query need not wait for its turn. */
   isSmall?(): boolean;
-  /** It must not depend on anything else of the caller: queries with the same URL and visible names share its bytes. */
+  /** Builds the reply. It must depend only on the URL and the visible names, because queries that agree in both share its bytes. */
   reply(visible: VisibleNames): AdapterReply;
 }
 
 /**
- * Handlers by method and path after `/v1/`; a path that ends with `/` is a prefix. A handler returns a query, or requires the
- * rights of the caller itself.
+ * Handlers by method and path after `/v1/`; a path that ends with `/` is a prefix. A handler either returns a query, or checks
+ * the caller's rights itself.
  */
 export type Routes = Record<`${"GET" | "PUT" | "DELETE"} ${string}`, (call: Call) => Query | Promise<AdapterReply>>;
 
@@ -62,17 +62,17 @@ export function jsonText(body: Iterable<string>, status = 200): AdapterReply {
   return { status, headers: { "Content-Type": "application/json" }, body };
 }
 
-/** A list that is encoded while it is sent, with any number of elements for each item. */
+/** Returns a JSON list that is encoded while it is sent. Each item can produce any number of elements. */
 export function jsonList<T>(items: Iterable<T>, elementsOf: (item: T) => readonly unknown[]): AdapterReply {
   return jsonText(enclosed(["[", "]"], items, (item) => elementsOf(item).map((one) => JSON.stringify(one))));
 }
 
-/** One list with the elements of all lists. */
+/** Returns one JSON list with the elements of all the given lists. */
 export function jsonJoined(lists: Iterable<readonly unknown[]>): AdapterReply {
   return jsonList(lists, (list) => list);
 }
 
-/** As {@link jsonList}, for the text of an object. Only the first field with a name counts. */
+/** As {@link jsonList}, but for a JSON object. If a name occurs twice, only its first field is sent. */
 export function jsonFields<T>(
   items: Iterable<T>,
   fieldsOf: (item: T) => readonly (readonly [name: string, value: unknown])[],
@@ -86,7 +86,7 @@ export function jsonFields<T>(
   return jsonText(enclosed(brackets, items, textsOf));
 }
 
-/** Texts with commas between them. */
+/** Yields `start`, the texts of all items separated by commas, and `end`. */
 export function* enclosed<T>(
   [start, end]: [string, string],
   items: Iterable<T>,
@@ -96,7 +96,7 @@ export function* enclosed<T>(
   yield start;
   for (const item of items) {
     const texts = textsOf(item);
-    // The server can pause only between two texts.
+    // Yield an empty text for an item without output, because the server can pause only between two texts.
     if (texts.length === 0) yield "";
     for (const text of texts) {
       yield comma + text;
@@ -106,7 +106,7 @@ export function* enclosed<T>(
   yield end;
 }
 
-/** A boolean of Go; undefined for other text. */
+/** Parses a boolean as Go does. Returns undefined for any other text. */
 export function booleanOf(text: string): boolean | undefined {
   if (/^(?:1|t|true)$/i.test(text)) return true;
   return /^(?:0|f|false)$/i.test(text) ? false : undefined;

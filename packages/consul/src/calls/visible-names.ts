@@ -1,9 +1,9 @@
 import { compareText } from "@dister/model";
 import type { BackendCall, Right } from "@dister/types";
 
-/** The names that a caller may see in a list, as at its creation: the body of a reply is generated later. */
+/** The names that a caller can see in a list. The rights are captured at construction, because the reply is generated later. */
 export class VisibleNames {
-  /** Sorted; none starts with another. */
+  /** The prefixes of the visible names, sorted. No prefix starts with another. */
   readonly prefixes: string[] = [];
 
   /** @throws DisterError for a token that is no longer valid. */
@@ -18,7 +18,7 @@ export class VisibleNames {
     return this.prefixes.some((prefix) => name.startsWith(prefix));
   }
 
-  /** The sorted prefixes of the visible names that start with a prefix. */
+  /** Returns the sorted prefixes that cover the visible names below `prefix`. */
   below(prefix: string): string[] {
     return this.has(prefix) ? [prefix] : this.prefixes.filter((one) => one.startsWith(prefix));
   }

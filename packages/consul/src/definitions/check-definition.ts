@@ -15,16 +15,18 @@ export interface CheckInput {
 /** A check that dister runs. */
 export interface CheckDefinition {
   readonly check: CheckInput;
-  /** Until its first result. */
+  /** The status that the check has until its first result. */
   readonly status: CheckStatus;
   readonly forgetMs: number | undefined;
 }
 
-/** In one request or file; an instance can have fewer. */
+/** Maximum number of checks in one request or file. The limit for an instance can be lower. */
 const CHECKS_MAX = 64;
 const TIMEOUT_MS = 10_000;
 const REDIRECTS = 10;
-/** Consul raises shorter times to these. */
+/**
+ * Minimum values for a check's interval and for `DeregisterCriticalServiceAfter`. As in Consul, shorter times are raised to them.
+ */
 const INTERVAL_MS_MIN = 1_000;
 const FORGET_MS_MIN = 60_000;
 
@@ -50,7 +52,7 @@ export function checksIn(service: Fields): [check: Fields, defaultId: string][] 
   return checks.map((check, at) => [check, defaultCheckId(id, at, checks.length)]);
 }
 
-/** Translates a check of an agent. */
+/** Translates a check definition of Consul's agent API into a check that dister runs. */
 export function checkDefinitionOf(fields: Fields, defaultId: string): CheckDefinition {
   const other = UNSUPPORTED.find((name) => fields.value(name) !== undefined);
   if (other !== undefined) throw unsupported(fields.pathOf(other));
@@ -69,7 +71,7 @@ export function checkDefinitionOf(fields: Fields, defaultId: string): CheckDefin
   return { check, status: statusIn(fields), forgetMs: forgetMs && Math.max(forgetMs, FORGET_MS_MIN) };
 }
 
-/** Translates a check of `catalog/register`. */
+/** Translates a check of `catalog/register`. Such a check is never run, and keeps its registered status. */
 export function fixedCheckOf(fields: Fields): CheckState {
   const name = fields.text("Name") ?? "";
   const id = fields.text("CheckID") ?? name;
@@ -112,14 +114,14 @@ function timingOf(fields: Fields) {
 function webTarget(fields: Fields): CheckInput {
   const url = fields.text("HTTP")!;
   const lines = fields.entries("Header").flatMap(([name, given]) => {
-    // Each request has a connection of its own.
+    // Drop the header `Connection`, because each check request uses a connection of its own.
     if (name.toLowerCase() === "connection") return [];
     const values: unknown[] = [given].flat();
     if (values.every((value) => typeof value === "string")) return `${name}: ${values.join(", ")}`;
     throw fields.invalid("Header", "lists of texts");
   });
   const serverName = url.startsWith("https:") ? fields.text("TLSServerName") : undefined;
-  // The name in the certificate is that of the header.
+  // dister verifies the certificate against the header `Host`, so `TLSServerName` becomes that header.
   if (serverName !== undefined) lines.unshift(`Host: ${serverName}`);
   return {
     type: "web",

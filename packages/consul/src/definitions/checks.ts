@@ -2,7 +2,7 @@ import { CATALOG_META } from "@dister/model";
 import type { InstanceConfig, Service, ServiceInstance, ServiceNode } from "@dister/types";
 import { defaultCheckId, serviceIdOf, serviceNameOf, unescapedId } from "../base/ids.ts";
 
-/** From best to worst. */
+/** The statuses of a check, from best to worst. */
 export const STATUSES = ["passing", "warning", "critical"] as const;
 export type CheckStatus = (typeof STATUSES)[number];
 
@@ -22,7 +22,7 @@ export interface CheckState {
   readonly output: string;
 }
 
-/** Of a node whose agent has a lease, or that has no agent. */
+/** The `serfHealth` check of a healthy node: one whose agent has a lease, or that has no agent. */
 export const SERF_CHECK: CheckState = Object.freeze({
   id: "serfHealth",
   name: "Serf Health Status",
@@ -38,11 +38,11 @@ export const FAILED_SERF_CHECK: CheckState = Object.freeze({
   output: "Agent not live or unreachable",
 });
 
-/** The id of the check for the maintenance of a node, and the start of that of a service. */
+/** The id of the maintenance check of a node, and the prefix of the id of the maintenance check of a service. */
 export const MAINTENANCE_ID = Object.freeze({ node: "_node_maintenance", service: "_service_maintenance:" });
 
 const TYPES: Readonly<Record<string, string>> = { web: "http", custom: "script" };
-/** What dister puts before the note of an application. */
+/** Matches the text that dister puts before an application's note in the output of a `ttl` check. */
 const REPORTED = /^reported [a-z ]+(?:: |$)/;
 
 /** The status of an instance, without its mode. */
@@ -59,12 +59,12 @@ export function checkIdsOf({ instance }: { readonly instance: InstanceConfig }):
   );
 }
 
-/** With those from `catalog/register`. */
+/** Returns the ids of all checks of an instance, including the fixed checks from `catalog/register`. */
 export function allCheckIdsOf(instance: InstanceConfig): string[] {
   return [...checkIdsOf({ instance }), ...fixedChecksOf(instance).map(({ id }) => id)];
 }
 
-/** The status of one check. Without a result, it has that of its instance. */
+/** Returns the status of one check. A check without a result has the status of its instance. */
 export function checkStatus(instance: ServiceInstance, at: number): CheckStatus {
   const { status = "unknown" } = instance.checkStates[at] ?? {};
   return status === "unknown" ? statusOf(instance) : status;
@@ -88,8 +88,8 @@ export function checksOfEntry(entry: Entry): CheckState[] {
     };
   });
   checks.push(...fixedChecksOf(instance));
-  // The checks of its node show an agent that is away, and a drained machine. But an instance from the API of dister is shown on the
-  // node of its address, which has no such checks.
+  // Normally, the checks of the node show that an agent is away or a machine is drained. An instance from dister's own API is
+  // listed under a node without such checks, so it gets them itself.
   const [id, hasNode] = [serviceIdOf(instance), instance.meta?.[CATALOG_META.node] !== undefined];
   if (instance.away && !hasNode) checks.push({ ...FAILED_SERF_CHECK, id: `${SERF_CHECK.id}:${id}` });
   const isDrained = instance.mode !== "active" && !(instance.machineDrained && hasNode);
@@ -97,7 +97,7 @@ export function checksOfEntry(entry: Entry): CheckState[] {
   return isOff ? [...checks, maintenanceCheck(id, instance.meta?.[CATALOG_META.reason])] : checks;
 }
 
-/** @param serviceId - undefined for the maintenance of a node. */
+/** Returns the critical check by which Consul shows a maintenance. @param serviceId - undefined for the maintenance of a node. */
 export function maintenanceCheck(serviceId: string | undefined, reason = ""): CheckState {
   const names =
     serviceId === undefined
@@ -124,7 +124,7 @@ export function fixedChecksMeta(checks: readonly CheckState[]): [string, string]
   ]);
 }
 
-/** Undefined for other text, which the API of dister accepts too. */
+/** Parses a metadata value as JSON. Returns undefined if it is not JSON, because dister's own API accepts any text there. */
 export function metaJson(text: string): unknown {
   try {
     return JSON.parse(text);

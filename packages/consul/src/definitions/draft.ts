@@ -18,14 +18,19 @@ import { assertKnownFields } from "../base/known-fields.ts";
 import type { CheckDefinition, CheckInput } from "./check-definition.ts";
 import { type CheckState, checkIdsOf, type Entry, fixedChecksMeta, fixedChecksOf } from "./checks.ts";
 
-/** An instance while a request defines or changes it. */
+/**
+ * An instance under construction, while a request defines or changes it. {@link validated} turns it into a definition for dister.
+ *
+ * A draft has either checks that dister runs (`#checks`), or fixed checks from `catalog/register` (`#fixed`). Validation refuses
+ * a draft with both kinds.
+ */
 export class Draft {
   readonly service: string;
   readonly id: string;
   readonly meta = new Map<string, unknown>();
-  /** The checks of the request. */
+  /** The checks that the current request has added. */
   readonly given: CheckDefinition[] = [];
-  /** Id of the agent that runs its checks; without one, the servers do. */
+  /** The id of the agent that runs the checks of the instance. Without an agent, the servers run them. */
   agent: string | undefined;
   readonly #fields: object;
   readonly #checks = new Map<string, CheckInput>();
@@ -35,7 +40,7 @@ export class Draft {
 
   /**
    * Translates a service of Consul, without its checks.
-   * @param nameField - differs between the agent and the catalog.
+   * @param nameField - the field with the service name, which differs between the agent API and the catalog API.
    * @param storedName - returns the name of the service in dister.
    */
   static ofService(fields: Fields, node: CatalogNode, nameField: "Name" | "Service", storedName = foldedName): Draft {
@@ -61,7 +66,7 @@ export class Draft {
     return draft;
   }
 
-  /** The instance for the checks of a node itself. */
+  /** Returns a draft of the instance that holds the checks of a node itself. */
   static ofNode(node: CatalogNode): Draft {
     const draft = new Draft(NODE_CHECKS_SERVICE, { id: nodeInstanceId(node.name), host: node.address });
     draft.agent = node.machine?.agent;
@@ -69,7 +74,10 @@ export class Draft {
     return draft;
   }
 
-  /** The metadata of a node in `catalog/register`. Its name, address, and metadata have the same limits as those of an instance. */
+  /**
+   * Returns the validated metadata of a node in `catalog/register`. A node's name, address, and metadata have the same limits as
+   * those of an instance.
+   */
   static nodeMeta(node: CatalogNode, fields: Fields): Record<string, string> {
     const draft = Draft.ofNode(node);
     draft.#describe(node, fields.entries("NodeMeta"), fields.entries("TaggedAddresses"));
@@ -94,7 +102,10 @@ export class Draft {
     this.#fields = fields;
   }
 
-  /** Without their secrets: the state machine adds those again, unless the check now goes to another address. */
+  /**
+   * Copies the checks of a stored instance into the draft, without their secrets. The state machine restores the secrets, unless
+   * a check now goes to another address.
+   */
   keepChecks(instance: ServiceInstance): void {
     const { checks, start, forget } = redactNode(instance);
     if (checks === undefined)
@@ -131,7 +142,7 @@ export class Draft {
   }
 
   /**
-   * The service with this one instance.
+   * Returns the validated definition: the service with this one instance.
    * @throws DisterError `DISTER_ERR_INVALID`, with the names that the fields have in dister.
    */
   validated(): ServiceConfig {
@@ -171,7 +182,7 @@ export class Draft {
   }
 }
 
-/** @throws ConsulError for the service mesh of Consul, and for other fields that dister would not store. */
+/** @throws ConsulError if a service uses Consul's service mesh, or has other fields that dister would not store. */
 export function assertPlainService(fields: Fields): void {
   assertKnownFields(fields, "service");
   const mesh = meshFieldOf(fields);
@@ -193,7 +204,10 @@ function weightsIn(fields: Fields): { passing: number; warning: number } {
   return { passing, warning };
 }
 
-/** Clients send these objects with zero values, but an empty sidecar requests one. */
+/**
+ * True if `Proxy` or `Connect` contains real settings. Clients send these objects with only zero values, which do not count. An
+ * empty sidecar object does count, because it requests a sidecar.
+ */
 function hasMeshSettings(fields: Fields, name: string): boolean {
   return (
     fields.objects(name).length > 0 ||

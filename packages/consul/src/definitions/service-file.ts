@@ -6,24 +6,24 @@ import { type CheckDefinition, type CheckInput, checkDefinitionOf, checksIn } fr
 import { Draft } from "./draft.ts";
 
 export interface ImportedServices {
-  /** One instance each. */
+  /** The imported services, each with one instance. */
   readonly services: readonly ServiceConfig[];
-  /** Paths of the fields without an equivalent, some with a reason. */
+  /** The paths of the fields that were left out because dister has no equivalent. Some are followed by a reason. */
   readonly omitted: readonly string[];
 }
 
 /**
  * Translates a configuration file of a Consul agent, or the body of a registration.
  * @param file - its parsed JSON.
- * @param address - of the machine of the agent: for services without an address, and in place of loopback in checks.
- *   Default: that of each service.
+ * @param address - the address of the agent's machine. It is used for services without an address, and replaces loopback in
+ * checks. Default: the address of each service.
  * @throws DisterError `DISTER_ERR_INVALID`.
  */
 export function servicesOfFile(file: unknown, address?: string): ImportedServices {
   const root = new Fields(file);
   const listed = [...root.objects("service"), ...root.objects("services")];
   const separate = listed.length === 0 ? [] : checksIn(root).map(([check]) => check);
-  /** Reasons by the path of a check. */
+  /** For each check that is left out, by its path, the reason. */
   const refused = new Map(separate.map(({ path }) => [path, "it belongs to no service of this file"]));
   const services = (listed.length === 0 ? [root] : listed).map((fields) => {
     const machine = address ?? fields.text("address");
@@ -63,7 +63,9 @@ export function servicesOfFile(file: unknown, address?: string): ImportedService
   return { services, omitted: [...[...refused].map(([path, reason]) => `${path} (${reason})`), ...unread] };
 }
 
-/** Servers run the checks, so that loopback would be another machine. */
+/**
+ * Replaces a loopback address in a check with `address`. The servers run these checks, so loopback would mean the wrong machine.
+ */
 function movedTo(address: string, check: CheckInput): CheckInput {
   const { host, url } = check;
   if (typeof host === "string" && isLoopback(host)) return { ...check, host: address };

@@ -9,16 +9,16 @@ import { assertPlainService, Draft } from "./draft.ts";
 
 /** An instance, or the node, to which files can add checks. */
 interface Target {
-  /** Its id in Consul; empty for the node, and undefined for the format of dister. */
+  /** The service id in Consul. Empty for the node, and undefined for an instance in dister's own format. */
   readonly id?: string;
-  /** @throws DisterError if it is invalid with these checks. */
+  /** Returns the definition with these additional checks. @throws DisterError if the result is invalid. */
   readonly withChecks: (checks: readonly CheckDefinition[]) => ServiceConfig;
 }
 
 interface ServiceFile {
   readonly name: string;
   readonly targets: readonly Target[];
-  /** The checks outside of a service, with the id of their target. */
+  /** The checks that are defined outside of a service, each with the id of its target. */
   readonly checks: readonly { readonly target: string; readonly path: string; readonly check: CheckDefinition }[];
   readonly omitted: readonly string[];
 }
@@ -40,7 +40,7 @@ export function instancesOfFolder(files: ReadonlyMap<string, unknown>, node: Cat
     }
   };
   const parsed = [...files].flatMap(([name, json]) => attempt(name, () => fileOf(name, json, node)) ?? []);
-  // Without a file, the checks that others have for its services are errors too.
+  // Repeat until no new error occurs. If a file is dropped, other files with checks for its services become invalid too.
   for (;;) {
     const valid = parsed.filter(({ name }) => !errors.has(name));
     const [instances, errorCount] = [new Instances(node), errors.size];
@@ -61,7 +61,7 @@ interface Instance {
 
 /** Joins the instances and the checks of several files. */
 class Instances {
-  /** By their id in Consul, or else by service and id. */
+  /** The instances by their Consul id or, in dister's own format, by service and id. */
   readonly #byId = new Map<string, Instance>();
 
   constructor(node: CatalogNode) {
@@ -114,7 +114,8 @@ function fileOf(name: string, json: unknown, node: CatalogNode): ServiceFile {
     const check = at(fields.path, () => checkDefinitionOf(fields, id));
     return { target: fields.text("ServiceID") ?? "", path: fields.path, check };
   });
-  // Settings of Consul itself; within a service or a check, another field is an error.
+  // Top-level fields are settings of Consul itself, and are only reported. An unknown field in a service or check has already
+  // caused an error.
   return { name, targets, checks, omitted: root.unread().filter((path) => !path.includes(".")) };
 }
 
@@ -127,7 +128,10 @@ function consulTarget(id: string, newDraft: () => Draft, own: readonly CheckDefi
   return { id, withChecks };
 }
 
-/** The same file can be on many machines, so each instance gets the name of the node, and by default its address. */
+/**
+ * Reads instances in dister's own format. The same file can be on many machines, so each instance gets the node's name in its id,
+ * and by default the node's address.
+ */
 function ownTargets(given: readonly unknown[], { name, address }: CatalogNode): Target[] {
   const withHost = (one: unknown) => (isObject(one) && !("url" in one) ? { host: address, ...one } : one);
   const withHosts = given.map((one) =>
@@ -146,7 +150,7 @@ function isObject(value: unknown): value is Record<string, unknown> {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** Adds the place in the file to an error that lacks it. */
+/** Runs `read`, and adds the path in the file to an error that does not name it. */
 function at<T>(path: string, read: () => T): T {
   try {
     return read();

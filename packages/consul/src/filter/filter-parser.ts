@@ -22,7 +22,10 @@ export function invalidFilter(reason: string): ConsulError {
   return new ConsulError(500, `Failed to create boolean expression evaluator: ${reason}`);
 }
 
-/** Reads the language of Consul's `filter` in one pass. Its caller limits the length, and with it the depth. */
+/**
+ * Parses an expression of Consul's `filter` language in one pass. The caller limits the length, which also limits the recursion
+ * depth.
+ */
 export class FilterParser {
   readonly #text: string;
   #at = 0;
@@ -38,7 +41,7 @@ export class FilterParser {
     return expression;
   }
 
-  /** One method for both operators, so that a parenthesis takes little of the stack. */
+  /** Parses both `or` and `and` in one method, so that each level of parentheses uses few stack frames. */
   #or(): Expression {
     const alternatives: Expression[] = [];
     do {
@@ -70,7 +73,7 @@ export class FilterParser {
     }
     if (this.#takes("contains")) return { type: "contains", isNegated, path, value: this.#value() };
     if (this.#takes("in")) return { type: "contains", isNegated, path: this.#term(), value: path.join(".") };
-    // A short pattern can stop the event loop, even in an engine with linear time.
+    // Regular expressions are refused, because a short pattern can block the event loop, even in an engine with linear time.
     if (this.#takes("matches")) throw unsupported('The operator "matches" of ?filter', 'use "contains" or "=="');
     throw this.#expected('"==", "!=", "in", "contains", or "is empty"');
   }
@@ -79,7 +82,7 @@ export class FilterParser {
     return this.#term().join(".");
   }
 
-  /** The parts of a selector, or a literal as the only part. */
+  /** Parses a selector and returns its parts. A literal is returned as a single part. */
   #term(): string[] {
     this.#match(SPACE);
     const literal = this.#match(NUMBER) ?? this.#quoted();
@@ -109,7 +112,7 @@ export class FilterParser {
     }
   }
 
-  /** Skips a sign or a whole word, if it is next. */
+  /** If the next token is the given symbol or whole word, skips it and returns true. */
   #takes(token: string): boolean {
     this.#match(SPACE);
     const start = this.#at;

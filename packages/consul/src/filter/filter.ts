@@ -6,10 +6,13 @@ import { ANY_KEY, type Selectors } from "./selectors.ts";
 
 type Test = (value: unknown) => boolean;
 
-/** Visited fields, characters, and elements of lists that take about as long as the encoding of one element of a reply. */
+/**
+ * The filter lets the server pause after this many steps (visited fields, characters, and list elements). They take about as long
+ * as encoding one element of a reply.
+ */
 const PAUSE_STEPS = 200;
 
-/** The parameter `filter` of one request. */
+/** Applies the query parameter `filter` of one request to the elements of a reply. */
 export class Filter {
   readonly #test: Test | undefined;
   #steps = 0;
@@ -22,8 +25,8 @@ export class Filter {
   }
 
   /**
-   * Iterates over lists with the matching elements of all items. Empty lists stand for work, so that the server can pause.
-   * @param viewOf - returns the fields of an element that is not a part of the reply itself.
+   * Yields the matching elements of all items, in small lists. Empty lists are yielded in between, so that the server can pause.
+   * @param viewOf - returns the object to test, for an element that is not itself part of the reply.
    */
   *select<Item, Element>(
     items: Iterable<Item>,
@@ -57,7 +60,10 @@ export class Filter {
     return (value) => tests[method]((test) => test(value));
   }
 
-  /** As in Consul, one element of a list is enough, also for `!=`, and a missing key of a map passes only negated comparisons. */
+  /**
+   * Compiles a comparison along the path of its selector. As in Consul, a list matches if any element does, even for `!=`, and a
+   * missing key of a map passes only negated comparisons.
+   */
   #descend(comparison: Comparison, selectors: Selectors, [field, ...rest]: readonly string[]): Test {
     if (field === undefined) {
       const test = testOf(comparison, selectors);
@@ -105,7 +111,7 @@ function isMap(selectors: Selectors): boolean {
   return fieldOf(selectors, ANY_KEY) !== undefined;
 }
 
-/** What a field counts as if a reply omits it. */
+/** Returns the value that a field is assumed to have if a reply omits it. */
 function emptyOf(selectors: Selectors): unknown {
   if (isList(selectors)) return [];
   return typeof selectors === "object" ? {} : selectors;

@@ -1,4 +1,7 @@
-/** The fields that a filter can select, each with its empty value. A list has one element, a map the field {@link ANY_KEY}. */
+/**
+ * Describes the fields that a filter can select, each by its empty value. A list is described by one element, and a map by the
+ * field {@link ANY_KEY}.
+ */
 export type Selectors = string | number | boolean | readonly [Selectors] | { readonly [field: string]: Selectors };
 
 export const ANY_KEY = "*";
@@ -15,7 +18,7 @@ const SERVICE_FIELDS = {
   Port: 0,
   Weights: { Passing: 0, Warning: 0 },
   EnableTagOverride: false,
-  // Always empty, but programs use them to exclude the proxies of a mesh.
+  // These fields are always empty, but programs filter on them to exclude the proxies of a service mesh.
   Kind: "",
   Connect: { Native: false },
   Proxy: { DestinationServiceName: "", DestinationServiceID: "" },
@@ -28,7 +31,7 @@ const check = {
   ...{ ServiceID: "", ServiceName: "", ServiceTags: TAGS },
 };
 
-/** For each kind of element of a list. */
+/** The selectable fields for each kind of list element. */
 export const SELECTORS = {
   node,
   service,

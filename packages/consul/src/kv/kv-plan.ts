@@ -4,7 +4,7 @@ import { type BackendState, type Comparison, type KvRecord, LIMITS, type TxnOper
 import { ConsulError } from "../base/errors.ts";
 import { leaseIdOf } from "../base/session-id.ts";
 
-/** The verbs of Consul's transactions with their rights. A condition counts as a read. */
+/** The verbs of Consul's transactions, with the rights that each needs. A condition counts as a read. */
 export const VERBS = {
   set: ["kv:write"],
   cas: ["kv:write", "kv:read"],
@@ -26,7 +26,7 @@ export interface KvOperation {
   readonly verb: keyof typeof VERBS;
   readonly key: string;
   readonly value: Buffer;
-  /** Decimal. */
+  /** The 64-bit flags of the key, as a decimal string. */
   readonly flags: string;
   readonly index: number;
   readonly session: string;
@@ -37,12 +37,13 @@ export interface KvError {
   readonly What: string;
 }
 
-/** In results, the index of the entry that will have the writes. */
+/** A placeholder in results for the log index of the transaction, which is not known until it is written. */
 export const PENDING = -1;
 
 /**
- * Runs operations on top of a state without changing it. Each sees the effect of the earlier ones, whereas the comparisons of
- * dister precede all operations. The plan has the writes, and comparisons for everything on which they and the results depend.
+ * Translates a Consul transaction into a dister transaction by simulating it on a state, without changing that state. This is
+ * needed because each Consul operation sees the effect of earlier ones, whereas dister evaluates all comparisons first. The plan
+ * consists of the writes, and of comparisons for everything on which the writes and the results depend.
  */
 export class KvPlan {
   readonly compare: Comparison[] = [];
@@ -62,7 +63,7 @@ export class KvPlan {
     }
   }
 
-  /** @returns the reason of a failure, as do the methods for the verbs. */
+  /** Simulates one operation. @returns the reason if it fails, as do the methods for the verbs. */
   #run(operation: KvOperation): string | undefined {
     const { verb, key, index } = operation;
     switch (verb) {
@@ -115,7 +116,7 @@ export class KvPlan {
     const old = this.#holder(key);
     if (old?.lease === lease) return this.#put(operation, old);
     if (old?.lease !== undefined) return `failed to lock key "${key}", lock is already held`;
-    // Only the state machine has the time.
+    // Leave the lock delay to a comparison, because only the state machine knows the time.
     this.#expect("delay", key, 0);
     return this.#put(operation, { lease, lockIndex: (old?.lockIndex ?? 0) + 1 });
   }
@@ -168,7 +169,7 @@ export class KvPlan {
     const stored = this.#state.kvPage({ prefix, after: "", limit: max + 1 });
     this.#treeKeys += stored.length;
     if (this.#treeKeys > max) throw new ConsulError(413, `get-tree reads more than ${max} keys`);
-    // While all of these keys exist, their number proves that there is no other.
+    // Compare each key and the count. If all of these keys still exist, an equal count proves that no key was added.
     for (const { key, modifyIndex } of stored) this.#expect("modifyIndex", key, modifyIndex);
     this.#expect("count", prefix, stored.length);
     const keys = new Set(
@@ -177,7 +178,7 @@ export class KvPlan {
     this.results.push(...[...keys].sort(compareText).flatMap((key) => this.#peek(key) ?? []));
   }
 
-  /** Reads a key, of which the plan needs neither value nor version: concurrent plain writes do not conflict. */
+  /** Reads who holds a key. The plan depends on neither its value nor its version, so concurrent plain writes cause no conflict. */
   #holder(key: string): KvRecord | undefined {
     return this.#read(key, ["createIndex", "lease", "lockIndex"]);
   }

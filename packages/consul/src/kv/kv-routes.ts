@@ -18,7 +18,7 @@ import {
 import { type KvOperation, VERBS } from "./kv-plan.ts";
 import { transact } from "./kv-transaction.ts";
 
-/** A listing is read in pages while its client receives it. */
+/** Keys per page. A listing is read page by page while its client receives it. */
 const PAGE_KEYS = 200;
 const SMALL_CHARS = 4_096;
 
@@ -79,7 +79,8 @@ function prefixQuery({ name: prefix, query }: Call, { backend: { state }, indexe
     targets: [{ type: "prefix", name: prefix }],
     index: (visible) => {
       const [first, second] = visible.below(prefix);
-      // One scan, however many rules the caller has.
+      // With several visible parts, use the index of the whole prefix, so that one scan suffices however many rules the caller
+      // has.
       return first === undefined ? 1 : indexes.prefix(second === undefined ? first : prefix);
     },
     reply: (visible) => {
@@ -95,7 +96,7 @@ function prefixQuery({ name: prefix, query }: Call, { backend: { state }, indexe
   };
 }
 
-/** The keys with one of some sorted prefixes. With a separator, only the first key of each folder. */
+/** Yields the keys that start with any of the sorted prefixes. With a separator, yields only the first key of each folder. */
 function* recordsOf(
   keys: Pick<BackendState, "kvPage">,
   prefixes: readonly string[],
@@ -109,7 +110,7 @@ function* recordsOf(
       const folder = records.findIndex(({ key }) => folderOf(key, first) !== undefined);
       yield* folder < 0 ? records : records.slice(0, folder + 1);
       after = afterFolder(records.at(folder)!.key, first);
-      // The rest of a page is wasted if another folder follows.
+      // After a folder, read only one key, because the rest of a page is wasted if another folder follows.
       limit = folder < 0 ? Math.min(2 * limit, first.limit) : 1;
     }
   }
@@ -135,7 +136,7 @@ function entryJson({
     CreateIndex: createIndex,
     ModifyIndex: modifyIndex,
   });
-  // The locks of Go's client compare all 64 bits of the flags, which no number of JavaScript has.
+  // Write the flags as text, because they do not fit a JavaScript number, and the locks of Go's client compare all 64 bits.
   return `{"LockIndex":${lockIndex},"Key":${JSON.stringify(key)},"Flags":${flags},${rest.slice(1)}`;
 }
 
@@ -146,7 +147,7 @@ function verbOf({ query }: Call, verbs: VerbsByFlag): KvOperation["verb"] | unde
 }
 
 function operationsOf(body: string): KvOperation[] {
-  // Keeps all digits. Inside a JSON text, the second quote would have a backslash.
+  // Quote the flags before parsing, to keep all their digits. This cannot match inside a JSON string, where quotes are escaped.
   const list = parseJson(body.replaceAll(/("flags"\s*:\s*)(\d+)/gi, '$1"$2"'));
   if (!Array.isArray(list)) throw new DisterError("DISTER_ERR_BODY", { reason: "expected a list of operations" });
   const max = LIMITS.consulOperationsMax;

@@ -11,16 +11,19 @@ import {
 import { leaseIdOf } from "../base/session-id.ts";
 import { type KvError, type KvOperation, KvPlan, PENDING, VERBS } from "./kv-plan.ts";
 
-/** Each failed attempt is the success of another writer. */
+/** Maximum number of attempts for a transaction. An attempt fails only because another writer has succeeded. */
 const ATTEMPTS_MAX = 100;
 
 export interface KvResult {
   readonly results: readonly KvRecord[];
-  /** With any, nothing was written. */
+  /** The operations that have failed. If there are any, nothing was written. */
   readonly errors: readonly KvError[];
 }
 
-/** Runs operations as one linearizable transaction: plans on the local state, and again if that has changed. */
+/**
+ * Runs operations as one linearizable transaction. It makes a plan from the local state, and plans again if that state turns out
+ * to be outdated.
+ */
 export async function transact(
   backend: Backend,
   access: BackendCall,
@@ -34,7 +37,7 @@ export async function transact(
       const result = await commit(plan, access, operations);
       if (result !== undefined) return result;
     } else if (attempt > 0) return plan;
-    // Nothing verifies a result without a write, so it needs a state that is newer than the request.
+    // No write verifies this result, so catch up with the leader, and plan again on a current state.
     else await backend.sync("linearizable");
   }
   throw new DisterError("DISTER_ERR_BUSY", { what: "the number of conflicts with other writes", limit: ATTEMPTS_MAX });
@@ -45,7 +48,7 @@ function needsOf({ verb, key: name, session }: KvOperation): Permission[] {
   return [...VERBS[verb].map((right) => ({ right, name })), ...(usesSession ? leaseNeeds(leaseIdOf(session)) : [])];
 }
 
-/** @returns undefined if the plan is outdated. */
+/** Writes the transaction of a plan. @returns undefined if the plan is outdated. */
 async function commit(
   { compare, writes, results }: KvPlan,
   access: BackendCall,

@@ -18,7 +18,7 @@ import { type Call, json, jsonList, type Query, type RouteParts, type Routes } f
 import { checkIdsOf, checkStatus, type Entry, SERF_CHECK } from "../definitions/checks.ts";
 
 export const SESSION_TTL_MS = Object.freeze({ min: 10_000, max: 86_400_000 });
-/** Consul ends a session after twice its TTL, and Patroni relies on it. */
+/** A session's lease lasts this many times its TTL. Consul also ends a session after twice its TTL, and Patroni relies on that. */
 const TTL_FACTOR = 2;
 const LOCK_DELAY_MS = 15_000;
 const LOCK_DELAY_MS_MAX = 60_000;
@@ -35,7 +35,7 @@ export function sessionRoutes(parts: RouteParts): Routes {
     index: () => indexes.last.leases,
     reply: (visible) => jsonList(needs || visible.has("") ? leases() : [], (lease) => [viewSession(lease, parts)]),
   });
-  // The lease of an agent is its `serfHealth`, and programs that remove old sessions must not find it.
+  // Hide the leases of agents. They stand for `serfHealth`, and programs that remove old sessions must not end them.
   const sessions = (): Lease[] => [...state.leases()].filter((lease) => !isOfAgent(lease));
   return {
     "PUT session/create": async (call) => {
@@ -51,7 +51,7 @@ export function sessionRoutes(parts: RouteParts): Routes {
       const id = leaseIdOf(name);
       const gone = () => new ConsulError(404, `Session id '${name}' not found`);
       if (id === undefined) throw gone();
-      // A renewal is no command, so the state machine cannot refuse a revoked token.
+      // Catch up before checking the token. A renewal is not a command, so the state machine cannot refuse a revoked token.
       await backend.sync("linearizable");
       await access.require(leaseNeeds(id));
       const lease = await backend.renew(id).catch((error: unknown) => {
@@ -131,7 +131,7 @@ function dependencies(fields: Fields, find: (id: string) => Entry | undefined): 
   });
 }
 
-/** Only sessions and the leases of agents have names, and a session has a node. */
+/** True for the lease of an agent. Only sessions and agents' leases have names, and only sessions have a member or an agent. */
 function isOfAgent({ name, member, agent }: Lease): boolean {
   return name !== undefined && member === undefined && agent === undefined;
 }

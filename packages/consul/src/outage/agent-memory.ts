@@ -17,7 +17,9 @@ const REPORT_ROUTE = /^check\/(?:pass|warn|fail|update)\//;
 const EXPIRED = { Status: "critical", Output: "TTL expired" } as const;
 
 export interface MemoryComponents {
-  /** Only the user of the daemon may be able to read it, because kept requests contain tokens. */
+  /**
+   * The file in which the memory is stored. Only the daemon's user must be able to read it, because kept requests contain tokens.
+   */
   readonly file: {
     /** Returns undefined if the file does not exist. */
     read(): Promise<string | undefined>;
@@ -34,25 +36,27 @@ export interface Sent {
   readonly secret?: string | undefined;
 }
 
-/** A PUT that the agent has acknowledged, and that no server has answered yet. */
+/** A PUT that the agent has acknowledged during an outage, and keeps until a server has answered it. */
 export interface KeptRequest extends Sent {
-  /** The name of its token. */
+  /** The name of the token that sent the request. */
   readonly owner: string;
-  /** The service that it changes; empty for the machine, and absent for a report. */
+  /** The id of the service that the request changes. Empty if it changes the machine, and absent for a report. */
   readonly serviceId?: string;
-  /** For the report of a TTL check. Its time is that of the wall clock, which continues during a restart. */
+  /** Set for the report of a TTL check. The time is wall-clock time, because it must stay valid across a restart. */
   readonly report?: { readonly checkId: string; readonly wallMs: number; readonly ttlMs: number };
 }
 
 /**
- * What the agent of a client node needs during an outage, and its file. `inventory` is the last one from a server, with all later
- * changes through this agent, including the `kept` ones. `kept` is in the order of acknowledgment, and has at most one report for
- * each check. `rights` are stored by the hash of a token, so the file contains a token only while one of its requests is kept.
+ * The data from which the agent of a client node answers during an outage, and the file that stores it.
+ *
+ * - `inventory` is the last inventory from a server, plus all later changes through this agent, including the `kept` ones.
+ * - `kept` holds the writes that wait for a server, in the order of their acknowledgment, with at most one report per check.
+ * - `rights` are stored by the hash of a token, so the file contains a token only while one of its requests is kept.
  */
 export class AgentMemory {
   inventory: Inventory | undefined;
   kept: readonly KeptRequest[] = [];
-  /** `rules` is the version of the cluster's access rules from which they were derived. */
+  /** The rights of each token, by its hash. `rules` is the version of the cluster's access rules from which they were derived. */
   rights = new Map<string, Rights & { readonly rules: number }>();
   readonly #components: MemoryComponents;
   #savedText = this.#text();
@@ -62,7 +66,7 @@ export class AgentMemory {
     this.#components = components;
   }
 
-  /** An unusable file is logged, and counts as empty. */
+  /** Loads the file. An unusable file is logged, and counts as empty. */
   async load(): Promise<void> {
     try {
       const text = await this.#components.file.read();
@@ -88,7 +92,7 @@ export class AgentMemory {
     return this.#saving;
   }
 
-  /** Returns undefined for a token that no server has confirmed to this agent. */
+  /** Returns the stored rights of a token, or undefined if no server has confirmed the token to this agent. */
   rightsOf(secret: string | undefined): Rights | undefined {
     const anonymous = this.rights.get(keyOf(undefined));
     return anonymous?.hasTokens === false ? anonymous : this.rights.get(keyOf(secret));
@@ -98,7 +102,7 @@ export class AgentMemory {
     return this.inventory !== undefined && this.rightsOf(secret) !== undefined;
   }
 
-  /** Answers in place of a server, and keeps a write. {@link canAnswer} must be true. */
+  /** Answers a request in place of a server. A write is stored for later delivery. {@link canAnswer} must be true. */
   async answer(request: LocalRequest, sent: Sent): Promise<AdapterReply> {
     const rights = this.rightsOf(sent.secret)!;
     const { token, prefixes } = rights;
@@ -139,7 +143,7 @@ export class AgentMemory {
 
   #keptAfter(call: LocalCall, request: KeptRequest, isReport: boolean): KeptRequest[] {
     const { serviceId, reported, inventory } = call;
-    // Many programs repeat their registration periodically.
+    // A repetition of the last kept request is not kept again. Many programs repeat their registration periodically.
     const last = this.kept.findLast((one) => one.serviceId === serviceId);
     const isRepeated = last?.url === request.url && last.body === request.body && last.secret === request.secret;
     const isNeeded = !isReport && !(isRepeated && checkOwners(inventory) === checkOwners(this.inventory!));
@@ -160,7 +164,7 @@ export class AgentMemory {
     };
   }
 
-  /** After the clock was set back, the age of a report is unknown. */
+  /** True if a kept report is older than the TTL of its check, or if the clock was set back, so that its age is unknown. */
   #isOutdated({ report }: KeptRequest): boolean {
     const wallMs = this.#components.clock.wallMs();
     return report !== undefined && (wallMs < report.wallMs || wallMs >= report.wallMs + report.ttlMs);

@@ -1,4 +1,5 @@
-// What a client node asks of a server in advance, so that it can answer under `/v1/agent` while no server does.
+// The briefing: the data that a client node fetches from a server in advance, so that it can answer requests under `/v1/agent`
+// while no server is reachable.
 
 import { type CatalogNode, NODE_CHECKS_SERVICE, NODES_SCOPE } from "@dister/model";
 import { machineNeeds, RIGHTS, type Right, tokenIdOf } from "@dister/types";
@@ -15,16 +16,16 @@ export interface Rights {
   readonly prefixes: Readonly<Partial<Record<Right, readonly string[]>>>;
   /** The rules from the invitation of a node, which name whole services and not prefixes. */
   readonly exactRules?: readonly string[] | undefined;
-  /** True if it may drain the machine of the client node. */
+  /** True if the token can drain the machine of the client node. */
   readonly ownsMachine: boolean;
 }
 
 /** A service or a check as the Consul API shows it. */
 export interface Listed<Shown> {
   readonly shown: Shown;
-  /** The name of its service in dister, to which rights apply. */
+  /** The name of the service in dister. Rights apply to this name. */
   readonly scope: string;
-  /** Only for a TTL check. */
+  /** The TTL in milliseconds, if this is a TTL check. */
   readonly ttlMs?: number | undefined;
 }
 
@@ -40,7 +41,7 @@ export interface Inventory {
 
 export interface Briefing {
   readonly rights: Rights;
-  /** Only with the parameter `inventory`, for the token of the agent. */
+  /** Present only if the request has the parameter `inventory`, and uses the token of the agent. */
   readonly inventory?: Inventory | undefined;
 }
 
@@ -73,7 +74,7 @@ export function hasRight({ prefixes, exactRules }: Rights, right: Right, name = 
   return prefixes[right]?.some((prefix) => needed.startsWith(prefix)) ?? false;
 }
 
-/** Adds to a check what only its definition says. @param entry - the instance that has the check. */
+/** Adds the service name and the TTL from its definition to the view of a check. @param entry - the instance of the check. */
 export function listedCheck(shown: ListedCheck["shown"], entry: Entry | undefined): ListedCheck {
   const ttl = entry?.instance.checks?.[checkIdsOf(entry).indexOf(shown.CheckID)]?.ttl;
   return { shown, scope: entry?.service.name ?? NODE_CHECKS_SERVICE, ttlMs: Number(ttl) || undefined };

@@ -5,14 +5,17 @@ import { AgentMemory, keyOf, type MemoryComponents, type Sent } from "./agent-me
 import type { Briefing } from "./briefing.ts";
 import { localRequestOf } from "./local-call.ts";
 
-/** Time between two rounds of the background work, and between two looks of a waiting request at the connection. */
+/** Milliseconds between two rounds of background work. A waiting request looks at the connection every `POLL_MS`. */
 const ROUND_MS = 1_000;
 const POLL_MS = 100;
-/** A shorter time without a server is only a change of the server, or the start of this node. */
+/**
+ * An outage begins after this many milliseconds without a server. A shorter gap is only a change of server, or the start of this
+ * node.
+ */
 const OUTAGE_MS_MIN = 1_500;
-/** Longest wait of a request for the delivery of the kept ones. After that, it is kept too. */
+/** How long a new request waits for the kept requests to be delivered, in milliseconds. After that, it is kept too. */
 const DELIVERY_WAIT_MS = 2_000;
-/** Largest age of the inventory while a server answers. */
+/** How often the inventory is refreshed while a server answers, in milliseconds. */
 const BRIEFING_MS = 10_000;
 
 export interface KeepingComponents extends MemoryComponents {
@@ -33,13 +36,16 @@ export class KeepingRelay implements AdapterRelay {
   readonly #agentToken: string | undefined;
   readonly #memory: AgentMemory;
   readonly #stopped = new AbortController();
-  /** The tokens that have rights in the memory and were used since the start, by their keys. */
+  /** The secrets of the tokens that have rights in the memory and were used since the start, by their hash. */
   readonly #secrets = new Map<string, string | undefined>([[keyOf(undefined), undefined]]);
-  /** Attempts that were open when their requests were kept. They must not arrive after the delivery of later requests. */
+  /**
+   * Attempts that were still open when their requests were kept. Delivery waits for them, so that they cannot overtake later
+   * requests.
+   */
   readonly #abandoned = new Set<Promise<unknown>>();
   #connectedMs: number;
   #briefingDueMs = 0;
-  /** Number of the writes that a server has accepted at once. */
+  /** The number of writes that a server has accepted directly, without being kept. */
   #writeCount = 0;
 
   constructor(components: KeepingComponents, agentToken: string | undefined) {
@@ -59,7 +65,7 @@ export class KeepingRelay implements AdapterRelay {
     await this.#save();
   }
 
-  /** Needs no server for the account of a known token. */
+  /** Identifies a caller. For a token with stored rights, the name of its account is known without a server. */
   identify: AdapterRelay["identify"] = (caller) => {
     const { account, secret } = this.#components.relay.identify(caller);
     return { secret, account: this.#memory.rightsOf(secret)?.token?.name ?? account };
@@ -145,10 +151,10 @@ export class KeepingRelay implements AdapterRelay {
     }
     if (clock.nowMs() < this.#briefingDueMs) return;
     const writeCount = this.#writeCount;
-    // Without TLS, this refuses to send the token of the agent.
+    // `identify` throws here if the token of the agent would be sent without TLS.
     const { secret } = this.identify({ secret: this.#agentToken, address: "127.0.0.1", channel: "loopback" });
     const briefing = await this.#brief(secret, "?inventory");
-    // The briefing can lack a write that was acknowledged in the meantime.
+    // Discard the briefing if a write was acknowledged in the meantime, because the briefing may lack it.
     if (this.#writeCount !== writeCount || memory.kept.length > 0) return;
     memory.inventory = briefing?.inventory;
     this.#briefingDueMs = clock.nowMs() + BRIEFING_MS;

@@ -50,12 +50,15 @@ export function localRequestOf(method: string, url: string): LocalRequest | unde
   return { route, id: decodedPath(id!), query: new URLSearchParams(url.slice(path.length)) };
 }
 
-/** One request with the rights of its caller. It changes only its own fields, which are its result unless it throws. */
+/**
+ * Executes one request on a copy of the inventory, with the rights of its caller. It changes only its own fields, which hold the
+ * result unless {@link run} throws.
+ */
 export class LocalCall {
   inventory: Inventory;
   /** The TTL checks to which the request has given a status. */
   readonly reported: ListedCheck[] = [];
-  /** The id of the service that it has changed; empty for the machine. */
+  /** The id of the service that the request has changed; empty if it has changed the machine. */
   serviceId = "";
   readonly #rights: Rights;
   readonly #node: CatalogNode;
@@ -66,7 +69,7 @@ export class LocalCall {
     this.#node = { name: inventory.self.Member.Name, address: inventory.self.Member.Addr };
   }
 
-  /** @throws DisterError with the status that a server would return. */
+  /** Executes the request, and returns its reply. @throws DisterError with the status that a server would return. */
   run({ route, id, query }: LocalRequest, body: string): AdapterReply {
     const fields = () => new Fields(parseJson(body));
     const note = query.get("note") ?? "";
@@ -150,7 +153,9 @@ export class LocalCall {
     this.#dropChecks(({ CheckID }) => CheckID === id);
   }
 
-  /** Without `serviceId`, it is the maintenance of the machine. Without `reason`, the maintenance ends. */
+  /**
+   * Starts or ends the maintenance of a service or, without `serviceId`, of the machine. Without `reason`, the maintenance ends.
+   */
   #setMaintenance(serviceId: string | undefined, reason: string | undefined): void {
     if (serviceId === undefined && !this.#rights.ownsMachine) throw denied("the right operate");
     const entry = serviceId === undefined ? undefined : this.#entryOf(this.#draftOf(serviceId));
@@ -167,7 +172,7 @@ export class LocalCall {
     this.reported.push(check);
   }
 
-  /** Returns the ids of the checks. A check that is registered again keeps its status. */
+  /** Adds the checks of an instance to the inventory, and returns their ids. A check that is registered again keeps its status. */
   #addChecks(entry: Entry): string[] {
     return checksOfEntry(entry).map((state) => {
       const old = this.inventory.checks.find(({ shown }) => shown.CheckID === state.id);
@@ -190,7 +195,7 @@ export class LocalCall {
     this.inventory = { ...this.inventory, checks: this.inventory.checks.filter(({ shown }) => !isDropped(shown)) };
   }
 
-  /** Returns a registered service, or else the machine, without its checks. */
+  /** Returns a draft of a registered service or, without `serviceId`, of the machine. The draft has no checks. */
   #draftOf(serviceId: string | undefined): Draft {
     if (serviceId === undefined) return Draft.ofNode(this.#node);
     const { shown, scope } = this.#service(serviceId, "service:write");
@@ -221,7 +226,7 @@ export class LocalCall {
     return check;
   }
 
-  /** The error does not name the service, which the caller may not be allowed to see. */
+  /** Throws unless the caller has a right. The error does not name the service, which the caller may not be allowed to see. */
   #require(right: Right, name?: string): void {
     if (!hasRight(this.#rights, right, name)) throw denied(`the right ${right} for this request`);
   }

@@ -31,7 +31,7 @@ import { SELECTORS } from "../filter/selectors.ts";
 import { nameOf, type Registrar, reportOf, writeNeeds } from "./registrar.ts";
 import { CheckViews, viewService } from "./views.ts";
 
-/** For load balancers, which only read the status of a reply. */
+/** The HTTP status for each health status, for load balancers that read only the status of a reply. */
 const HTTP_STATUS = { passing: 200, warning: 429, critical: 503 } as const;
 
 /** `/v1/agent`: the instances and checks that were registered at this node. */
@@ -128,7 +128,7 @@ function readRoutes(parts: RouteParts): Routes {
       const services = filter.select(entries, (entry) => [view(entry)]);
       return jsonFields(services, (some) => some.map((one) => [one.ID, one]));
     },
-    // After the other routes with this prefix.
+    // This route must come after the other routes with the same prefix, because the first match wins.
     "GET agent/service/": async (call) => {
       await sync(parts);
       const entry = found(catalog, "service", call);
@@ -181,7 +181,9 @@ function worstOf(entries: readonly Entry[]): CheckStatus {
   return STATUSES.findLast((status) => statuses.has(status)) ?? "passing";
 }
 
-/** The replies of an agent have no header for their age. */
+/**
+ * Allows a local read, unless this node is known to be behind. Replies of the agent API have no header that could show their age.
+ */
 function sync({ backend }: RouteParts): Promise<void> {
   return backend.sync(backend.freshness().isBehind ? "linearizable" : "local");
 }
@@ -210,7 +212,7 @@ export function updatedStatus(fields: Fields): CheckStatus {
   return statusIn(fields);
 }
 
-/** Undefined for the end of a maintenance. */
+/** Returns the reason of a maintenance request, or undefined if the request ends the maintenance. */
 export function reasonOf({ query }: Pick<Call, "query">): string | undefined {
   const enable = booleanOf(query.get("enable") ?? "");
   if (enable === undefined)

@@ -53,7 +53,8 @@ function tagsByService(call: Call, parts: RouteParts): Query {
   const { catalog, indexes } = parts;
   const filter = new Filter(call, SELECTORS.catalogService);
   return {
-    // Every instance counts as a change, although the reply has only names and tags: APISIX follows nothing else.
+    // Any change of an instance raises the index, although the reply has only names and tags. APISIX watches only this route to
+    // find changes.
     ...allServices(() => indexes.last.definitions),
     reply: (visible) => {
       const [services, isSelected, view] = [catalog.services(visible), selector(call, catalog), flatViews(parts)];
@@ -72,7 +73,7 @@ function tagsByService(call: Call, parts: RouteParts): Query {
   };
 }
 
-/** The instances of one service can have several spellings of its name. */
+/** Collects the tags for each spelling of a service's name. The instances of one service can use several spellings. */
 function tagsByName(entries: readonly Entry[]): [string, string[]][] {
   const byName = new Map<string, Set<string>>();
   for (const entry of entries) {
@@ -107,7 +108,7 @@ function nodeServices(call: Call, { catalog, indexes }: RouteParts, form: "objec
   };
 }
 
-/** Shows an instance and its node in one object, with the nodes as they are now. */
+/** Returns a function that shows an instance and its node in one flat object. It uses the nodes as they are at this call. */
 function flatViews({ catalog: { nodes, datacenter } }: RouteParts): (entry: Entry) => object {
   return (entry) => {
     const { Meta: NodeMeta, ...node } = viewNode(nodes.nodeOf(entry.instance), datacenter);

@@ -48,7 +48,7 @@ export function catalogRoutes(parts: RouteParts, registrar: Registrar): Routes {
   };
 }
 
-/** A member or an agent has its address and its health from the cluster. */
+/** True for a node that is a member or has an agent. Its address and health come from the cluster, and not from a registration. */
 function isLive(node: CatalogNode | undefined): boolean {
   return (node?.member ?? node?.machine?.agent) !== undefined;
 }
@@ -57,7 +57,7 @@ function nodeNeeds(node: CatalogNode | undefined): Permission[] {
   return isLive(node) ? machineNeeds(node!.name) : [{ right: "service:write", name: NODES_SCOPE }];
 }
 
-/** The node of a `catalog/register`, and its change unless the request leaves it alone. */
+/** Returns the node that a `catalog/register` names, and the change to its record unless the request leaves the node alone. */
 function registeredNode(fields: Fields, name: string, catalog: Catalog): { node: CatalogNode; change?: NodeChange } {
   const known = catalog.nodes.get(name);
   if (known && (fields.flag("SkipNodeUpdate") || (isLive(known) && !fields.value("NodeMeta")))) return { node: known };
@@ -70,14 +70,17 @@ function registeredNode(fields: Fields, name: string, catalog: Catalog): { node:
   return { node, change: { needs: nodeNeeds(known), command } };
 }
 
-/** The instances that `catalog/register` changes: that of its service, those of its checks, and those that move with the node. */
+/**
+ * Returns drafts of the instances that a `catalog/register` changes: the instance of its service, the instances of its checks,
+ * and the instances whose address follows that of the node.
+ */
 function draftsOf(
   fields: Fields,
   node: CatalogNode,
   { catalog, registrar, access }: { catalog: Catalog; registrar: Registrar; access: BackendCall },
 ): Draft[] {
   const { name } = node;
-  /** By the id of the service; empty for the checks of the node. */
+  /** The drafts by their Consul service id. The empty id stands for the checks of the node. */
   const drafts = new Map<string, Draft>();
   for (const service of fields.objects("Service").slice(0, 1)) {
     assertPlainService(service);

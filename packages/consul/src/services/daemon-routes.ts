@@ -11,7 +11,7 @@ export const LEAVE_WAIT_MS = 10_000;
 
 /** The process that serves the Consul API. */
 export interface Daemon {
-  /** Has the effect of SIGHUP. */
+  /** Reloads the daemon, as SIGHUP does. */
   reload(): void;
   /** Stops the agent so that it cannot join again, runs `remove`, and then stops the node, also if `remove` has failed. */
   leave<T>(remove: () => Promise<T>): Promise<T>;
@@ -27,7 +27,8 @@ export function daemonRoutes({ backend, catalog }: RouteParts, daemon: Daemon): 
     "PUT agent/leave": async (call) => {
       await backend.sync("linearizable");
       const { name, member } = call.node();
-      // A token with plain `agent` can be on every machine, and must not stop the servers from there.
+      // A remote caller needs `operate`. A token with an unrestricted `agent` right can be on every machine, and must not stop
+      // servers from there.
       const isRemote = member !== undefined && !isLoopback(call.address);
       await call.access.require(isRemote ? [{ right: "operate" }] : machineNeeds(name));
       if (member !== undefined) await daemon.leave(() => removeOwnMachine(backend, call));
@@ -49,8 +50,9 @@ export function daemonRoutes({ backend, catalog }: RouteParts, daemon: Daemon): 
 }
 
 /**
- * The removal takes the instances out of use, so no drain is stored that a crash could leave behind. A machine that an operator has
- * drained keeps its record, because that drain must outlast a restart.
+ * Removes the machine of the agent, and waits for the callers of its instances. The removal itself takes the instances out of
+ * use, so no drain is stored that a crash could leave behind. A machine that an operator has drained keeps its record, because
+ * that drain must outlast a restart.
  */
 async function removeOwnMachine(backend: Backend, { access, node }: Call): Promise<void> {
   const { name, machine } = node();

@@ -27,11 +27,11 @@ export interface NodeChange {
   readonly command: MachineSetCommand | undefined;
 }
 
-/** Changes instances and nodes for the agent and the catalog. */
+/** Writes the changes of instances and nodes that the agent API and the catalog API request. */
 export class Registrar {
   readonly #parts: RouteParts;
   #last: Promise<unknown> = Promise.resolve();
-  /** The last change of each token that has an open one. */
+  /** For each token with pending changes, the last of them. */
   readonly #lastOf = new Map<Call["secret"], Promise<void>>();
 
   constructor(parts: RouteParts) {
@@ -39,8 +39,8 @@ export class Registrar {
   }
 
   /**
-   * Runs the changes of this node one at a time and on a current state, because each replaces whole instances. Tokens take turns,
-   * so that a long queue of one does not delay the others.
+   * Runs the changes that arrive at this node one at a time and on a current state, because each replaces whole instances. Tokens
+   * take turns, so that the long queue of one token does not delay the others.
    */
   async serialize({ secret }: Call, change: () => Promise<void>): Promise<void> {
     await this.#parts.backend.sync("linearizable");
@@ -60,10 +60,10 @@ export class Registrar {
   }
 
   /**
-   * Registers instances; unchanged ones wake no query. The id of an instance or a check is unique on its node, so that it is
-   * removed where it was before.
+   * Registers instances. Unchanged instances are not written, so they wake no query. The id of an instance or a check is unique
+   * on its node, so any earlier instance or check with that id is removed.
    * @param node - a change of their node, which is written first.
-   * @throws DisterError `DISTER_ERR_DENIED` if a new id is that of a service which the caller cannot write.
+   * @throws DisterError `DISTER_ERR_DENIED` if a new id is in use by a service that the caller cannot write.
    */
   async save(access: BackendCall, given: readonly Draft[], node?: NodeChange): Promise<void> {
     const drafts = [...given];
@@ -101,7 +101,7 @@ export class Registrar {
     return this.save(access, [draft]);
   }
 
-  /** @param reason - undefined ends the maintenance. */
+  /** Starts or ends the maintenance of an instance. @param reason - undefined ends the maintenance. */
   async setMaintenance(access: BackendCall, entry: Entry, reason: string | undefined): Promise<void> {
     const { service, instance } = entry;
     await access.require(writeNeeds([entry]));
@@ -114,7 +114,7 @@ export class Registrar {
     await access.write({ type: "instanceMode", changes: [{ ...nameOf(entry), mode }] });
   }
 
-  /** Drains the machine at which a call has arrived. @param reason - undefined resumes it. */
+  /** Drains the machine at which a call has arrived. @param reason - undefined ends the drain. */
   async setNodeMaintenance({ access, node, joinAgent }: Call, reason: string | undefined): Promise<void> {
     const { name, member } = node();
     await access.require(machineNeeds(name));
@@ -131,13 +131,14 @@ export class Registrar {
 
   #isStored({ name: service, node: [given] }: ServiceConfig): boolean {
     const old = this.stored({ service, id: given!.id });
-    // A node that has joined again under its name has another id, and must check its loopback addresses again.
+    // Compare the checking member too. A node that has rejoined under its name has a new id, and must take over its loopback
+    // checks.
     const member = old?.member && (given!.member ?? this.#parts.backend.self);
     const stored = old === undefined ? [] : [definitionOf(old), redactNode(definitionOf(old))];
     return stored.some((one) => isDeepStrictEqual(one, { ...given, ...(member && { member }) }));
   }
 
-  /** The other instances of its node that have the id of a draft, or that of one of its new checks. */
+  /** Returns the other instances on a draft's node that use the draft's id, or the id of one of its new checks. */
   #displacedBy(access: BackendCall, draft: Draft) {
     const { catalog } = this.#parts;
     const instance = draft.validated().node[0]!;
@@ -154,7 +155,7 @@ export class Registrar {
       .filter((id) => !known.includes(id))
       .flatMap((id) => others("check", id).map((entry) => [id, entry] as const))
       .filter(([, entry]) => entry.instance.checks !== undefined && entry.instance.id !== draft.id);
-    // An instance that has its id already keeps it, whatever others register through the API of dister.
+    // An instance that is already registered keeps its id, even if others have registered the same id through dister's own API.
     if (![...(old === undefined ? instances : []), ...checks.map(([, entry]) => entry)].every(isWritable)) {
       const need = "the rights for the service that has this ID on the node";
       throw new DisterError("DISTER_ERR_DENIED", { caller: "the caller", need });
@@ -162,7 +163,10 @@ export class Registrar {
     return { instances: instances.filter(isWritable), checks };
   }
 
-  /** A new TTL check has its status at once, while dister would wait for a report. */
+  /**
+   * Returns a first report for each new TTL check. In Consul, such a check has its status at once, while dister would wait for a
+   * report.
+   */
   #firstReports(draft: Draft): ServiceReport[] {
     const known = this.stored(draft)?.checks?.map(({ id, type }) => type === "ttl" && id);
     const added = draft.given.filter(({ check }) => check.type === "ttl" && !known?.includes(check.id));

@@ -6,12 +6,12 @@ import type { Call, Query, RouteParts } from "../calls/route.ts";
 import type { VisibleNames } from "../calls/visible-names.ts";
 import type { Entry } from "../definitions/checks.ts";
 
-/** The scope of a query for all services. */
+/** Returns the right, the targets, and the index of a query that covers all services. */
 export function allServices(index: () => number): Omit<Query, "reply"> {
   return { right: "service:read", targets: [{ type: "services" }, { type: "members" }, { type: "machines" }], index };
 }
 
-/** The scope of a query for one service and the nodes of its instances. */
+/** Returns the right, the targets, and the index of a query that covers one service and the nodes of its instances. */
 export function oneService(
   { indexes, catalog }: RouteParts,
   name: string,
@@ -26,18 +26,18 @@ export function oneService(
     targets: [...services, { type: "members" }, { type: "machines" }],
     index: (visible) => {
       const stored = catalog.storedName(name);
-      // A service that is gone has no stored name.
+      // Try the lowercase name too, because a deleted service no longer has a stored name.
       return visible.has(stored) || visible.has(foldedName(name)) ? indexes.service(stored, field, catalog) : 1;
     },
   };
 }
 
-/** The filter of the parameters `tag` and `node-meta`. */
+/** Returns a predicate for the query parameters `tag` and `node-meta`. */
 export function selector({ query }: Call, { nodes }: Catalog): (entry: Entry) => boolean {
   const tags = [...new Set(query.getAll("tag").map((tag) => tag.toLowerCase()))];
   if (tags.length === 0 && !query.has("node-meta")) return () => true;
   return ({ instance }) => {
-    // One pass, because an instance can have a thousand tags.
+    // Go through the instance's tags only once, because it can have a thousand.
     const missing = new Set(tags);
     for (const tag of instance.tags ?? []) missing.delete(tag.toLowerCase());
     return missing.size === 0 && hasMeta(nodes.nodeOf(instance), query);
@@ -50,7 +50,7 @@ export function selected(call: Call, catalog: Catalog, visible: VisibleNames): E
   return entries[0] && visible.has(entries[0].service.name) ? entries.filter(selector(call, catalog)) : [];
 }
 
-/** The nodes that a caller may list, with the metadata of the parameter `node-meta`. */
+/** Returns the nodes that the caller can list and that match the parameter `node-meta`. */
 export function selectedNodes({ query }: Call, { nodes }: Catalog, visible: VisibleNames): CatalogNode[] {
   return visible.has(NODES_SCOPE) ? nodes.all().filter((node) => hasMeta(node, query)) : [];
 }

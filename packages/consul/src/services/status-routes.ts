@@ -6,12 +6,12 @@ import { VisibleNames } from "../calls/visible-names.ts";
 import { SESSION_TTL_MS } from "../kv/session-routes.ts";
 import { nodeIdOf } from "./views.ts";
 
-/** The version of Consul whose API this is; clients select features by it. */
+/** The version of Consul that this API reports. Clients select features by it. */
 const VERSION = "1.15.0";
 const REVISION = "dister";
 const MEMBER_STATUS = { alive: 1, failed: 4 } as const;
 
-/** What clients ask about the cluster. Any token can read what they need in order to start. */
+/** The routes that describe the cluster. Any token can read those that clients need in order to start. */
 export function statusRoutes(parts: RouteParts): Routes {
   const { backend, catalog } = parts;
   return {
@@ -96,7 +96,7 @@ function isServer({ member }: CatalogNode): boolean {
   return member?.role === ROLE.server;
 }
 
-/** Empty without a leader. */
+/** Returns the Raft address of the leader, or an empty string if there is no leader. */
 function leaderAddress({ backend }: RouteParts): string {
   const leader = backend.members().find(({ id }) => id === backend.leader());
   return leader === undefined ? "" : raftAddress(leader);

@@ -20,7 +20,7 @@ export function nodeIdOf({ member, machine }: Pick<CatalogNode, "member" | "mach
 export function viewNode(node: CatalogNode, datacenter: string) {
   const { name, address, machine } = node;
   const family = address.includes(":") ? "ipv6" : "ipv4";
-  // An agent of Consul has these, and templates and relabeling rules read them.
+  // A Consul agent always has these tagged addresses, and templates and relabeling rules read them.
   const tags = (node.member ?? machine?.agent) ? ["lan", `lan_${family}`, "wan", `wan_${family}`] : [];
   return {
     ID: nodeIdOf(node),
@@ -55,7 +55,10 @@ export function viewService({ service, instance }: Entry) {
   };
 }
 
-/** Only values of the right type, because a client in Go fails on a whole list for a single wrong one. */
+/**
+ * Returns the stored tagged addresses that have the right type. A single wrong value would make a Go client fail on the whole
+ * list.
+ */
 function taggedAddresses(
   record: Pick<ServiceInstance, "meta"> | undefined,
   isValid: (value: unknown) => boolean,
@@ -69,7 +72,7 @@ function isServiceAddress(value: unknown): boolean {
   return isHost(Address) && Number.isSafeInteger(Port);
 }
 
-/** Shows checks as they were at its creation. */
+/** Builds the Consul views of checks. It uses the nodes as they were when this object was created. */
 export class CheckViews {
   readonly nodes: Catalog["nodes"];
 

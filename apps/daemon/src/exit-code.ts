@@ -9,7 +9,10 @@ const PERMANENT: ReadonlySet<string> = new Set([
   ...["EACCES", "EPERM", "EINVAL", "ENOTFOUND", "EAFNOSUPPORT"],
 ]);
 
-/** The exit code after a fatal error of a running node. Most errors, also a damaged log, are repaired by a restart. */
+/**
+ * Returns the exit code after a fatal error of a running node. It is usually 1, because a restart repairs most errors, even a
+ * damaged log.
+ */
 export function stoppedCodeOf(error: unknown): number {
   const isPermanent = isDisterError(error, "DISTER_ERR_ENTRY") || isDisterError(error, "DISTER_ERR_NEWER");
   return isPermanent ? EXIT.data : EXIT.failed;

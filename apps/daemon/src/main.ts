@@ -13,7 +13,7 @@ import { type Outputs, openNode, type RunningNode } from "./node/node.ts";
 import { openTerminal } from "./offline/terminal.ts";
 import { VERSION } from "./version.ts";
 
-/** Time limit of a graceful stop; the process then ends. */
+/** Time limit of a graceful stop, in milliseconds. After that, the process exits anyway. */
 const STOP_MS = 8_000;
 
 async function main(): Promise<void> {
@@ -54,11 +54,11 @@ async function main(): Promise<void> {
   let running = await opening;
   stopOnSignals(() => running.stop(), left.promise, log);
   notifyStarted();
-  // It runs on every machine, and is idle on most.
+  // Save memory on a client node, because one runs on every machine, and most of them are idle.
   if (config.Role === ROLE.client) shrinkHeap();
   for (;;) {
     const error = await running.failed.catch((reason: unknown) => reason);
-    // Closing the node would write to the disk, which can be the cause of other errors.
+    // After other errors, exit without closing the node. Closing would write to the disk, which may be the cause.
     if (!isDisterError(error, "DISTER_ERR_OUTDATED") && !isDisterError(error, "DISTER_ERR_DIVERGED")) {
       process.stderr.write(`disterd: stopped after a fatal error: ${(error as Error).message}\n`);
       process.exit(stoppedCodeOf(error));
@@ -68,7 +68,10 @@ async function main(): Promise<void> {
   }
 }
 
-/** A failed output must not end a command halfway, or make it look as if it had changed nothing. */
+/**
+ * Handles errors of standard output and standard error. A failed output must not end a command halfway, or make it look as if the
+ * command had changed nothing.
+ */
 function reportLostOutput(): void {
   process.stderr.on("error", () => {});
   process.stdout.on("error", ({ code, message }: NodeJS.ErrnoException) => {
@@ -83,7 +86,8 @@ async function joinAgain(config: Config, outputs: Outputs, cause: DisterError): 
   const { moveDataAside } = await import("./node/member.ts");
   const { aside } = await moveDataAside(config.SavePath);
   outputs.logger.error("data directory moved aside, joining as a new member", { reason: cause.message, aside });
-  // The first node of a cluster can have no peers and `MinNode` 1, and would found an empty cluster.
+  // Add the leader to `Peers`, and raise `MinNode`. The first node of a cluster can have no peers and `MinNode` 1, and would
+  // otherwise found an empty cluster.
   const { leader } = cause.details;
   const Peers = typeof leader === "string" ? [...config.Peers, leader] : config.Peers;
   return openNode({ ...config, Peers, MinNode: Math.max(config.MinNode, 3) }, outputs);
@@ -93,7 +97,7 @@ function stopOnSignals(stopNode: () => Promise<void>, left: Promise<void>, log: 
   let stopping = false;
   let hasLeft = false;
   const stop = (reason: string): void => {
-    // After `ExecStop=consul leave`, systemd sends SIGTERM too.
+    // Ignore a signal while leaving. After `ExecStop=consul leave`, systemd sends SIGTERM too.
     if (stopping && hasLeft) return;
     if (stopping) return process.exit(EXIT.failed);
     stopping = true;

@@ -1,6 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
-// Not by name: older versions of Node.js lack getCACertificates, and could not load the module that reports this.
+// A default import, because older versions of Node.js lack `getCACertificates`. With a named import, they would fail to load the
+// program before it can report that they are too old.
 import tls, { type SecureContext } from "node:tls";
 import type { NodeOptions } from "@dister/server";
 import { DisterError, LIMITS } from "@dister/types";
@@ -13,7 +14,7 @@ import type { Config } from "@dister/types/schemas";
 export function checkOptions({
   Checks: { ca, ...checks },
 }: Pick<Config, "Checks">): NonNullable<NodeOptions["checks"]> {
-  // The other descriptors are for peers, clients, and files.
+  // Checks get at most a quarter of the file descriptors. The others are for peers, clients, and files.
   const openMax = Math.min(LIMITS.checksOpenMax, Math.ceil(descriptorsMax() / 4));
   return { ...checks, secureContext: ca === "" ? null : trust(ca), openMax };
 }
@@ -22,7 +23,7 @@ export function checkOptions({
 function trust(path: string): SecureContext {
   try {
     const pem = readFileSync(path, "utf8");
-    // `createSecureContext` ignores text without certificates.
+    // Parse the text only to validate it, because `createSecureContext` silently ignores text without certificates.
     new X509Certificate(pem);
     return tls.createSecureContext({ ca: [...tls.getCACertificates("default"), pem] });
   } catch (cause) {

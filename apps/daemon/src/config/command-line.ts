@@ -2,7 +2,7 @@ import { DisterError } from "@dister/types";
 import { CONFIG_FLAGS, isBooleanFlag } from "./config.ts";
 import { nearest } from "./nearest.ts";
 
-/** Commands for a stopped node or a backup, with their flags; true for flags with a value. */
+/** The commands for a stopped node or a backup, each with its flags. A flag is `true` if it takes a value. */
 const COMMANDS = {
   restore: { from: true, othergroup: false, withoutpasswords: false, above: true, force: false, json: false },
   inspect: { from: true, json: false },
@@ -16,11 +16,11 @@ const SHORT: Readonly<Record<string, string>> = { h: "help", v: "version" };
 export type OfflineCommand = keyof typeof COMMANDS;
 
 export interface CommandLine {
-  /** Undefined to run a node. */
+  /** The offline command to run, or undefined to run a node. */
   readonly command: OfflineCommand | undefined;
   /** Flags of the command, `cfg`, `help`, and `version`, in lower case; flags without a value map to an empty string. */
   readonly options: ReadonlyMap<string, string>;
-  /** Configuration keys in lower case. */
+  /** The flags that set configuration keys, by their name in lower case. */
   readonly config: ReadonlyMap<string, string>;
 }
 

@@ -80,8 +80,8 @@ export function isBooleanFlag(flag: string): boolean {
 }
 
 /**
- * Loads the configuration from the file, the environment, and the flags. Keys are case-insensitive, so that a file of the
- * system of 2018 loads unchanged.
+ * Loads the configuration from the file, the environment, and the flags. Keys are case-insensitive, so that a file written for
+ * the original system of 2018 loads unchanged.
  * @throws DisterError `DISTER_ERR_CONFIG` with a one-line message that names the key, the value, and the expected values.
  */
 export function loadConfig(sources: ConfigSources): Config {
@@ -134,7 +134,10 @@ export function fileWithSecret(sources: Pick<ConfigSources, "cfg" | "env">): str
   return set ? (path ?? "dister.json") : undefined;
 }
 
-/** Parses JSON with comments. @param refuse - returns the error for a problem, which has its line but none of the text. */
+/**
+ * Parses JSON with comments.
+ * @param refuse - builds the error for a syntax problem. The description contains the line number, but none of the text.
+ */
 export function parseJsonc(text: string, refuse: (problem: string) => Error): unknown {
   const errors: ParseError[] = [];
   const tree: unknown = parse(text, errors, { allowTrailingComma: true });

@@ -28,7 +28,7 @@ export function assertReachable({ Listen, Scan, Peers, Ip, Role }: Config): void
   }
 }
 
-/** `0.0.0.0` is unreachable on a machine that has only IPv6 addresses. */
+/** Warns if the node listens on `0.0.0.0` although the machine has only IPv6 addresses, so that no peer can reach it. */
 export function warnIfNoIpv4({ Listen, Role }: Config, network: Pick<HostNetwork, "interfaces">, logger: Logger): void {
   if (Listen !== "0.0.0.0" || Role === ROLE.client) return;
   const addresses = network.interfaces().filter(({ internal }) => !internal);
@@ -44,7 +44,8 @@ export function assertSecured(config: Config): void {
 }
 
 /**
- * A node cannot verify that its cluster has tokens before it has joined. With TLS, it refuses other machines until then.
+ * Requires TLS for an API that other machines can reach. Tokens cannot be required here, because a node learns only after joining
+ * whether its cluster has any. With TLS, it refuses other machines until then.
  * @throws DisterError `DISTER_ERR_CONFIG` if the API would be open to the network without TLS.
  */
 export function assertApiSecured(config: Config): void {
@@ -61,7 +62,7 @@ export function exposedApis(config: Config): ("Api" | "Consul")[] {
   return keys.filter((key) => !isLoopback(config[key].host));
 }
 
-/** True if the connections that this node opens can be read on a network. */
+/** True if the connections that this node opens can cross a network without TLS. */
 export function dialsUnencrypted({ Tls, Scan, Peers }: Config): boolean {
   if (Tls.cert !== "") return false;
   return Scan || Peers.some((peer) => !isLoopback(parsePeerAddress(peer, "Peers").host));
@@ -71,7 +72,10 @@ function refuse(got: string, allowed: string): DisterError {
   return new DisterError("DISTER_ERR_CONFIG", { key: "Listen", got, allowed });
 }
 
-/** The address that a node gives its peers; empty: they use that of its connections, which can be another one than it listens on. */
+/**
+ * Returns the address that a node tells its peers. If it is empty, peers use the address from which the node connects, which can
+ * differ from the address on which it listens.
+ */
 export function advertisedIp({ Ip, Listen, Role }: Config): string {
   const isChosen = isIP(Listen) !== 0 && !["0.0.0.0", "::", CONFIG_DEFAULTS.Listen].includes(Listen);
   return Ip || (isChosen && Role !== ROLE.client ? Listen : "");

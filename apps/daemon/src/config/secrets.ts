@@ -3,15 +3,17 @@ import { DisterError, type Logger, ROLE } from "@dister/types";
 import { type Config, ConfigSchema } from "@dister/types/schemas";
 import { type TlsFiles, warnIfReadable } from "./tls-files.ts";
 
-/** Keys with a secret. For each one, there is a key with the suffix `File` for the path of a file with the secret. */
+/**
+ * The configuration keys that contain a secret. Each has a second key with the suffix `File`, which names a file with the secret.
+ */
 export const SECRET_KEYS = ["Secret", "ClientSecret"] as const;
 
-/** The keys in a `Secret` or `ClientSecret`. */
+/** Returns the secrets in a `Secret` or `ClientSecret` as a list. The setting can hold none, one, or several. */
 export function secretList(value: Config["Secret"]): readonly string[] {
   return value === "" ? [] : [value].flat();
 }
 
-/** What the connections between nodes need to prove and verify membership of the group. */
+/** Returns the credentials with which nodes prove to each other that they belong to the group. */
 export function peerCredentials(config: Config, tls: TlsFiles | undefined) {
   return {
     group: config.Group,
@@ -69,7 +71,10 @@ function refusal(key: string) {
     new DisterError("DISTER_ERR_CONFIG", { key, got, allowed }, { cause });
 }
 
-/** The secret of client nodes must not give access to the connections between servers. */
+/**
+ * Requires that `ClientSecret` differs from `Secret`, and that a client node does not have both. The secret of client nodes must
+ * not give access to the connections between servers.
+ */
 function assertSeparate({ Role, Secret, ClientSecret }: Config): void {
   const isShared = secretList(ClientSecret).some((one) => secretList(Secret).includes(one));
   if (ClientSecret === "" || (Role === ROLE.client ? Secret === "" : Secret !== "" && !isShared)) return;

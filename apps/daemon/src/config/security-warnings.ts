@@ -5,10 +5,10 @@ import { pathProblem } from "@dister/types/system";
 import { exposedApis } from "./listen-rules.ts";
 import { requiresCredentials, SECRET_KEYS, secretList } from "./secrets.ts";
 
-/** Shorter secrets can be guessed: every host that a node connects to can try them offline. */
+/** Secrets shorter than this cause a warning. Any host to which a node connects can try to guess its secret offline. */
 const SECRET_CHARS_MIN = 16;
 
-/** Warns about paths that other users control. This is only a warning, because everyone can write to many volumes of containers. */
+/** Warns about paths that other users can change. This is not an error, because many container volumes are writable by everyone. */
 export function warnOpenPaths(config: Config, logger: Logger): void {
   const { SavePath, LogPath, SecretFile, ClientSecretFile, Backups, Agent, Tls, Checks } = config;
   const folders = [SavePath, LogPath, Backups.folder, Agent.folder];

@@ -5,13 +5,14 @@ import type { Logger } from "@dister/types";
 import { parseJsonc } from "./config.ts";
 
 /**
- * Reads the `*.json` files of `Agent.folder`. Without a folder there are none, so that the agent removes what an earlier one defined.
+ * Reads the `*.json` files of `Agent.folder`. If no folder is set, the result is empty, so that the agent removes the instances
+ * of a folder that was set earlier.
  * @throws Error if the folder cannot be listed.
  */
 export async function readServiceFiles(folder: string, logger: Logger): Promise<ServiceFiles> {
   if (folder === "") return () => ({ instances: [], errors: new Map(), omitted: new Map() });
   const [files, unreadable] = [new Map<string, unknown>(), new Map<string, string>()];
-  // Editors keep their copies in hidden files.
+  // Skip hidden files, because editors keep their working copies in them.
   for (const file of (await readdir(folder)).filter((name) => !name.startsWith(".")).sort()) {
     if (file.endsWith(".hcl"))
       logger.warn("service file ignored", { file, reason: "HCL is not read: convert it to JSON" });
@@ -30,7 +31,7 @@ export async function readServiceFiles(folder: string, logger: Logger): Promise<
 }
 
 async function jsonAt(path: string): Promise<unknown> {
-  // Reading a pipe would never end.
+  // Refuse anything but a regular file, because reading a pipe would never end.
   if (!(await stat(path)).isFile()) throw new Error("not a regular file");
   const text = (await readFile(path, "utf8")).replace(/^\uFEFF/, "");
   return parseJsonc(text, (got) => new Error(`invalid JSON: ${got}`));

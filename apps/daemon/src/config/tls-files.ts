@@ -80,7 +80,10 @@ export class TlsFiles {
     if (!this.#isClosed) this.#timer = this.#parts.clock.setTimer(CHECK_MS, () => void this.#check());
   }
 
-  /** Certificate and key are separate files: changes are loaded after one check interval without further changes. */
+  /**
+   * Reloads changed files once they have stayed the same for one check interval. The certificate and the key are separate files,
+   * and must not be read halfway through an update.
+   */
   async #check(): Promise<void> {
     const before = this.#checked;
     this.#checked = await fingerprintOf(this.#config.Tls);
@@ -132,7 +135,7 @@ async function readCredentials({ Tls, Group, Role }: TlsConfig, clock: Clock): P
   return TlsCredentials.of(pem, { group: Group, client: Role === ROLE.client, wallMs: clock.wallMs() });
 }
 
-/** Changes when a file changes, appears, or disappears. */
+/** Returns a text that changes whenever one of the files changes, appears, or disappears. */
 async function fingerprintOf(paths: Config["Tls"]): Promise<string> {
   const states: string[] = [];
   for (const field of FIELDS) {

@@ -2,11 +2,14 @@
 export interface Output {
   /** Appends complete lines without blocking the event loop; one call at a time. Never rejects. */
   write(lines: string): Promise<void>;
-  /** Blocking `write` for the end of the process. @throws the system error. */
+  /** Writes like `write`, but blocks. It is for the end of the process. @throws the system error. */
   writeNow(lines: string): void;
 }
 
-/** Characters that wait for one output. Further lines are lost: a blocked disk must not exhaust the memory. */
+/**
+ * Maximum number of characters that wait for one output. Further lines are dropped, so that a blocked disk cannot exhaust the
+ * memory.
+ */
 export const PENDING_CHARS_MAX: number = 16 * 1024 * 1024;
 
 /** Passes lines to their outputs, one write at a time, so that a blocked disk occupies only one thread. */
@@ -21,7 +24,7 @@ export class LogQueue {
     this.#report = report;
   }
 
-  /** The lines of one turn of the event loop are written together. */
+  /** Queues a line. The lines of one turn of the event loop are written together. */
   add(output: Output, line: string): void {
     const lines = this.#pending.get(output) ?? "";
     if (lines.length >= PENDING_CHARS_MAX) this.#lost++;
@@ -34,13 +37,13 @@ export class LogQueue {
     await this.#running;
   }
 
-  /** Writes the waiting lines before it returns: the last ones before a crash explain it. */
+  /** Writes the waiting lines synchronously. It is called at exit, because the last lines before a crash explain that crash. */
   flushNow(): void {
     for (const [output, lines] of this.#pending) {
       try {
         output.writeNow(lines);
       } catch {
-        // An error would change the exit code.
+        // Ignore the error, because throwing at exit would change the exit code.
       }
     }
     this.#pending.clear();

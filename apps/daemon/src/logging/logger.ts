@@ -26,11 +26,14 @@ export interface LoggerOptions {
 }
 
 const FILES = { bytesMax: 20_000_000, filesMax: 10 };
-/** Audit lines in ten seconds for one read, such as `GET /certificate`, by one name of a token. Further calls are only counted. */
+/**
+ * Maximum number of audit lines in ten seconds for one kind of read, such as `GET /certificate`, per token name. Further calls
+ * are only counted.
+ */
 const READ_LINES_MAX = 5;
 const STANDARD_OUTPUT = 1;
 const STANDARD_ERROR = 2;
-/** Pause while a pipe is full. */
+/** Milliseconds to wait before writing again to a full pipe. */
 const RETRY_MS = 10;
 
 const writeAsync = promisify(write);
@@ -41,7 +44,7 @@ const writeAsync = promisify(write);
  * @throws DisterError `DISTER_ERR_CONFIG` if the folder cannot be written.
  */
 export async function openLogger({ folder, level, fields }: LoggerOptions): Promise<OpenLogger> {
-  // Standard error can be on the blocked disk, too.
+  // Write reports through the queue, because standard error can be on the blocked disk, too.
   const errors = descriptorOutput(STANDARD_ERROR, () => {});
   const report = (text: string): void => queue.add(errors, `disterd: ${text}\n`);
   const queue = new LogQueue(report);
@@ -50,7 +53,7 @@ export async function openLogger({ folder, level, fields }: LoggerOptions): Prom
     report(`cannot write the log to standard output, lines are lost: ${message}`),
   );
   const open = async (name: string): Promise<Output> => (folder === "" ? standard : logFiles({ folder, name }, report));
-  // Refusals have files of their own: any caller can cause them, and must not be able to displace the lines of writes.
+  // Refusals go to separate files. Any caller can cause them, and must not be able to push the lines of writes out of the files.
   const [events, calls, refusals] = [await open("disterd"), await open("audit"), await open("refused")];
   const root = pino(
     {
@@ -64,7 +67,7 @@ export async function openLogger({ folder, level, fields }: LoggerOptions): Prom
   );
   const limiter = new LineLimiter(LIMITS.auditRefusalsMax);
   const readLimiter = new LineLimiter(READ_LINES_MAX);
-  // Each name of a token has limits of its own, so that no caller can hide the lines of another. Every write gets its line.
+  // Each token name has its own limits, so that no caller can hide the lines of another. Writes are never limited.
   const admit = ({ isRefused, tokenName = "", outcome, call }: AuditRecord): LogFields | null => {
     if (isRefused) return limiter.admit(`${outcome} ${tokenName}`, performance.now());
     return call.startsWith("GET ") ? readLimiter.admit(`${call} ${outcome} ${tokenName}`, performance.now()) : {};
@@ -80,7 +83,10 @@ export async function openLogger({ folder, level, fields }: LoggerOptions): Prom
   return { logger: adapt(root), audit, flush: () => queue.flush() };
 }
 
-/** Not `process.stdout`, which blocks for files and terminals. @param onFailure - called for the first failure. */
+/**
+ * Returns an output that writes to a file descriptor. It avoids `process.stdout`, which blocks for files and terminals.
+ * @param onFailure - called for the first failure.
+ */
 function descriptorOutput(descriptor: number, onFailure: (error: Error) => void): Output {
   let hasFailed = false;
   return {

@@ -35,7 +35,10 @@ function bounded(logger: Logger, clock: Pick<Clock, "nowMs">, limiter: LineLimit
   };
 }
 
-/** Limits the lines of each kind in ten seconds. There must be few kinds: each keeps its window. */
+/**
+ * Limits the number of lines of each kind within ten seconds. There must be only a few kinds, because the counter of a kind is
+ * never removed.
+ */
 export class LineLimiter {
   readonly #windows = new Map<string, Window>();
   readonly #linesMax: number;
@@ -44,7 +47,7 @@ export class LineLimiter {
     this.#linesMax = linesMax;
   }
 
-  /** Additional fields of a line, or null to suppress it. */
+  /** Counts a line. Returns the fields to add to it, or null if the line must be suppressed. */
   admit(kind: string, nowMs: number): LogFields | null {
     const known = this.#windows.get(kind);
     if (known === undefined || nowMs >= known.endMs) {

@@ -38,9 +38,10 @@ export class RollingFile implements Output {
   #file: FileHandle | null = null;
   #number = 0;
   #bytes = 0;
-  /** The last line is incomplete: the next one starts with a newline. */
+  /** True if the last line in the file is incomplete. The next write then starts with a newline. */
   #isPartial = false;
   #checkMs = 0;
+  /** Set while writing fails: the number of lost lines, and the time of the next attempt. */
   #failing: { lost: number; retryMs: number } | null = null;
 
   /**
@@ -79,7 +80,7 @@ export class RollingFile implements Output {
     appendFileSync(this.#path(this.#number), lines, { mode: 0o600 });
   }
 
-  /** The next write opens the file again. */
+  /** Closes the file. The next write opens it again. */
   async close(): Promise<void> {
     const file = this.#file;
     this.#file = null;
@@ -87,7 +88,7 @@ export class RollingFile implements Output {
     await file?.close().catch(() => undefined);
   }
 
-  /** Closes a deleted file: lines in it would be lost. */
+  /** Closes the file if it has been deleted, because lines written to it would be lost. */
   async #closeIfDeleted(nowMs: number): Promise<void> {
     if (this.#file === null || nowMs < this.#checkMs) return;
     this.#checkMs = nowMs + CHECK_MS;

@@ -4,11 +4,11 @@ import type { AgentPlace } from "@dister/types";
 /** Identifies a data folder and the running system, so that the cluster can tell a restart of an agent from a copy of its folder. */
 export function agentPlace(folder: string): AgentPlace {
   const { dev, ino } = statSync(folder, { bigint: true });
-  // The number of a device can change at a reboot.
+  // The device number belongs to `boot`, not to `folder`, because it can change at a reboot.
   return { folder: String(ino), boot: `${bootId()} ${dev}` };
 }
 
-/** Empty on systems other than Linux. */
+/** Returns the kernel's id of the current boot. Empty on systems other than Linux. */
 function bootId(): string {
   try {
     return readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();

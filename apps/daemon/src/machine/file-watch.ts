@@ -6,7 +6,7 @@ const CHECK_MS = 1_000;
 
 interface FileWatchParts {
   readonly clock: Clock;
-  /** Changes whenever the node has replaced a file itself; undefined while it does so. */
+  /** Returns a number that changes whenever the node itself replaces a file; undefined while it is doing so. */
   readonly version: () => number | undefined;
   /** Called once, for the first removed or replaced file. */
   readonly onLost: (error: DisterError) => void;
@@ -23,7 +23,7 @@ export class FileWatch {
   #timer: Timer | undefined;
   #isClosed = false;
 
-  /** Accepts the current files at the paths as the open ones. */
+  /** Starts watching. The files that are at the paths now are taken to be the open files. */
   static async start(paths: readonly string[], parts: FileWatchParts): Promise<FileWatch> {
     const watch = new FileWatch(paths, parts);
     await watch.#check();
@@ -56,7 +56,7 @@ export class FileWatch {
   async #findLost(): Promise<string | undefined> {
     const version = this.#parts.version();
     const files: string[] = [];
-    // One after the other, so that a blocked disk occupies only one thread.
+    // Check the files one after the other, so that a blocked disk occupies only one thread.
     for (const path of this.#paths) files.push(await fileAt(path));
     if (version === undefined || version !== this.#parts.version()) return undefined;
     const known = this.#known?.version === version ? this.#known : { version, files };

@@ -1,17 +1,17 @@
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
-/** The largest young generation of V8. It is part of the heap limit, but holds nothing that lasts. */
+/** The maximum size of V8's young generation. It counts toward the heap limit, but holds no long-lived objects. */
 const YOUNG_BYTES_MAX = 192 * 1024 * 1024;
 
-/** About the old generation, which the limits of a node follow. Node.js does not report its size. */
+/** Estimates the size of V8's old generation, from which the limits of a node are derived. Node.js does not report that size. */
 export function lastingHeapBytes(heapLimitBytes: number): number {
   return Math.max(heapLimitBytes - YOUNG_BYTES_MAX, heapLimitBytes / 2);
 }
 
 /**
- * Returns to the system what the heap has grown by while the modules were loaded, about 14 MiB, in about 30 ms. V8 keeps
- * it in an idle process. Unlike a limit of the young generation, this lets the heap grow again under load.
+ * Returns the memory that the heap gained while loading modules to the operating system: about 14 MiB, in about 30 ms. In an idle
+ * process, V8 would keep that memory. Unlike a limit on the young generation, this lets the heap grow again under load.
  */
 export function shrinkHeap(): void {
   setFlagsFromString("--expose-gc");

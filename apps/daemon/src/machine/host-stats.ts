@@ -3,12 +3,12 @@ import { join, resolve as resolvePath } from "node:path";
 import type { DiskUsage, HostStats } from "@dister/server";
 import { DisterError } from "@dister/types";
 
-/** Metrics and the status must also answer while the disk is blocked. */
+/** Time limit for measuring the disk, in milliseconds. Metrics and the status must answer even while the disk is blocked. */
 const MEASURE_MS = 1_000;
 
 /** Measures the data folder and its file system. */
 export function hostStats(folder: string, connections: () => number): HostStats {
-  // Shared by all callers, so that a blocked disk occupies only one thread.
+  // All callers share one running measurement, so that a blocked disk occupies only one thread.
   let running: Promise<DiskUsage> | undefined;
   return {
     connections,
@@ -36,7 +36,7 @@ async function measure(folder: string): Promise<DiskUsage> {
 export function openFilesMax(): number | undefined {
   const report: NodeJS.ProcessReport & { excludeNetwork?: boolean } = process.report;
   const { excludeNetwork = false } = report;
-  // Avoids DNS lookups for all peers.
+  // Exclude the network from the report, which would otherwise make a DNS lookup for every peer.
   report.excludeNetwork = true;
   const { userLimits } = report.getReport() as { userLimits?: { open_files?: { soft: number | "unlimited" } } };
   report.excludeNetwork = excludeNetwork;

@@ -74,12 +74,12 @@ export async function openMemberAdapters(node: MemberNode, parts: AdapterParts):
   if (Consul.port === 0 && Dns.port === 0) return;
   const running = new AbortController();
   closers.push(() => running.abort());
-  // Without one early sync, a node whose first request comes after the loss of the leader could not answer from its own state.
-  // Only the signal ends the attempts with an error.
+  // Sync once at the start, so that the node can answer from its own state even if the leader is lost before the first request.
+  // The retries fail only when the signal aborts them.
   retry(() => backend.sync("local"), { ...parts, signal: running.signal }).catch(() => undefined);
 }
 
-/** As {@link openMemberAdapters}. With the Consul API, a client node is a node of the catalog from its start. */
+/** As {@link openMemberAdapters}, for a client node. With the Consul API, a client node is a node of the catalog from its start. */
 export async function openClientAdapters(node: ClientNode, parts: AdapterParts): Promise<void> {
   const { Consul, Dns, Agent } = parts.config;
   if (Dns.port > 0) await openDns(node, node.catalog(Agent.token || undefined), parts);

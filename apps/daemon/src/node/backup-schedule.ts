@@ -6,15 +6,15 @@ import { inspectBackup } from "@dister/store";
 import type { Clock, FileSystem, Logger } from "@dister/types";
 import type { Config } from "@dister/types/schemas";
 
-/** Longest time between two looks at the folder, which is also the time until a failed backup is repeated. */
+/** Longest time between two checks of the folder, in milliseconds. A failed backup is also repeated after this time. */
 const LOOK_MS = 60_000;
-/** Until the node belongs to a cluster. */
+/** Milliseconds between two checks while the node does not belong to a cluster yet. */
 const FORMING_MS = 1_000;
 const NAME = /^dister-([\dA-F]{16})-(\d{4}-\d\d-\d\dT\d\d)-(\d\d)-(\d\d)Z\.backup$/;
 
 export interface BackupScheduleParts {
   readonly node: string;
-  /** Empty until the node has one. */
+  /** Returns the id of the node's cluster; empty until it has one. */
   readonly cluster: () => string;
   /** Generates a backup with every acknowledged write. */
   readonly backup: () => AsyncIterable<Uint8Array>;
@@ -24,15 +24,16 @@ export interface BackupScheduleParts {
 }
 
 /**
- * Saves a backup when the newest one in a folder is too old, and removes the oldest ones. The names of the files are its only
- * state. It counts only those of its own cluster, so that a new, empty cluster never displaces the backups of the lost one.
+ * Saves a backup when the newest backup in a folder is too old, and removes the oldest backups. The file names are its only
+ * state. It considers only the backups of its own cluster, so that a new, empty cluster never deletes the backups of a lost
+ * cluster.
  */
 export class BackupSchedule {
   readonly #parts: BackupScheduleParts;
   readonly #options: Config["Backups"];
   readonly #stopped = new AbortController();
   readonly #running: Promise<void>;
-  /** Time of the newest backup; without one, of the start. */
+  /** The wall-clock time of the newest backup or, if there is none, of the start. */
   #newestMs: number;
 
   constructor(parts: BackupScheduleParts, options: Config["Backups"]) {
@@ -50,7 +51,7 @@ export class BackupSchedule {
     return Math.max(0, this.#parts.clock.wallMs() - this.#newestMs);
   }
 
-  /** Abandons a backup that is being written. */
+  /** Stops the schedule, and abandons a backup that is being written. */
   stop(): Promise<void> {
     this.#stopped.abort();
     return this.#running;
@@ -68,7 +69,7 @@ export class BackupSchedule {
     }
   }
 
-  /** @returns the milliseconds until the next one is due. */
+  /** Saves a backup if one is due. @returns the milliseconds until the next backup is due. */
   async #saveIfDue(): Promise<number> {
     const { folder, everyMs, keep } = this.#options;
     if (this.#parts.cluster() === "") return FORMING_MS;
@@ -81,7 +82,10 @@ export class BackupSchedule {
     return everyMs;
   }
 
-  /** Newest first. One from the future, made with a wrong clock, neither delays the next one nor is removed. */
+  /**
+   * Lists the backups of this cluster, newest first. Backups dated in the future by a wrong clock are left out, so they neither
+   * delay the next backup nor get removed.
+   */
   async #list(): Promise<{ name: string; timeMs: number }[]> {
     const { cluster, clock } = this.#parts;
     const backups = (await readdir(this.#options.folder)).flatMap((name) => {
@@ -91,14 +95,15 @@ export class BackupSchedule {
     return backups.filter(({ timeMs }) => timeMs <= clock.wallMs()).sort((a, b) => b.timeMs - a.timeMs);
   }
 
-  /** The file gets its name when it is durable, and has been read back and verified. */
+  /** Saves one backup. The file gets its final name only after it is durable, and has been read back and verified. */
   async #save(): Promise<void> {
     const { node, cluster, backup, fileSystem, clock, logger } = this.#parts;
     const [{ folder }, { signal }, timeMs] = [this.#options, this.#stopped, clock.wallMs()];
     const time = new Date(timeMs).toISOString().slice(0, 19).replaceAll(":", "-");
     const [draft, file] = [join(folder, `${node}.part`), join(folder, `dister-${cluster()}-${time}Z.backup`)];
     try {
-      // An existing file would keep its owner and mode, and may be a link of another user.
+      // Remove an old draft first. An existing file would keep its owner and mode, and may be a link that another user has
+      // planted.
       await rm(draft, { force: true });
       await writeFile(draft, backup(), { flag: "wx", mode: 0o600, flush: true, signal });
       const { head, bytes } = await inspectBackup(createReadStream(draft, { signal }));

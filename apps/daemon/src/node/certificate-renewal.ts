@@ -24,7 +24,7 @@ import { type KnownServer, KnownServers } from "./known-servers.ts";
 
 const TICK_MS = 1_000;
 const BACKOFF: Backoff = { firstMs: TICK_MS, maxMs: 60_000 };
-/** Time after which a node that works notices a new CA, or a new address of its own. */
+/** Milliseconds between two routine reviews. A healthy node notices a new CA, or a new address of its own, within this time. */
 const REVIEW_MS = 300_000;
 
 const DNS_NAME = /^[a-z\d][a-z\d.-]*$/i;
@@ -34,11 +34,11 @@ const UNREACHABLE = /^(?:0\.0\.0\.0$|::$|fe80:)/;
 /** What the renewal uses of a running node. */
 export interface RenewedNode {
   isReady(): boolean;
-  /** The other servers of its cluster. */
+  /** Returns the other servers of the node's cluster. */
   servers(): readonly KnownServer[];
-  /** Uses the new files. */
+  /** Makes the node load the new certificate files. */
   reload(): Promise<void>;
-  /** Absent on a client node. */
+  /** The functions that only a server or monitor has. Absent on a client node. */
   readonly member?: {
     isRemoved(): boolean;
     isLeader(): boolean;
@@ -57,8 +57,12 @@ interface RenewalParts {
 }
 
 /**
- * Keeps the files of `Tls` valid. A client node asks the servers, with its token. A member signs its own certificate with the CA
- * of the cluster, and keeps a copy of that, because after a long stop no server has a certificate with which to answer.
+ * Keeps the certificate files of `Tls` valid. A client node requests its certificate from the servers, with its token. A member
+ * signs its own certificate with the cluster's CA. It keeps a copy of the CA for this, because after a long stop, no server would
+ * have a valid certificate with which to answer.
+ *
+ * {@link prepare} runs before the node starts. After {@link start}, a loop reviews the certificate at intervals, and sooner if
+ * there is a reason. `#key`, `#ca`, `#certificate`, and `#authority` mirror the files.
  */
 export class CertificateRenewal {
   readonly servers: KnownServers;
@@ -69,8 +73,9 @@ export class CertificateRenewal {
   #key = "";
   #ca = "";
   #certificate: X509Certificate | undefined;
+  /** This member's copy of the CA, with its encrypted key. Undefined if the node has none. */
   #authority: Authority | undefined;
-  /** The encrypted key that this node, as the leader, has last found correct in the state. */
+  /** The encrypted CA key that this node, as the leader, last found or stored in the cluster's state. */
   #storedKey = "";
 
   constructor(config: Config, parts: RenewalParts) {
@@ -80,14 +85,14 @@ export class CertificateRenewal {
   }
 
   /**
-   * Resolves when the node has a certificate with which it can start. A client node waits for a server if necessary, and then calls `onWaiting`.
-   * @throws DisterError `DISTER_ERR_CONFIG` if the cluster refuses it.
+   * Resolves when the node has a certificate with which it can start. If it has to wait for a server, it calls `onWaiting`.
+   * @throws DisterError `DISTER_ERR_CONFIG` if the cluster refuses to issue a certificate.
    */
   async prepare(onWaiting?: () => void): Promise<void> {
     const { clock, rng, logger } = this.#parts;
     await this.#readFiles();
     await this.servers.load();
-    // Without them nothing can be renewed, and `TlsFiles` reports that.
+    // Without the key and the CA, nothing can be renewed. `TlsFiles` reports the missing files.
     if (this.#key === "" || this.#ca === "") return;
     for (let failures = 0; !this.#isValid(); failures++) {
       try {
@@ -131,7 +136,7 @@ export class CertificateRenewal {
     }
   }
 
-  /** What cannot wait for the next review. A node that is not ready can have missed a new CA. */
+  /** Returns the reasons for an immediate review. Not being ready is one, because the node may have missed a new CA. */
   #reasons(node: RenewedNode): string[] {
     const reasons = {
       unready: !node.isReady(),
@@ -160,13 +165,16 @@ export class CertificateRenewal {
     }
   }
 
-  /** The copy is newer than the state at the start of a cluster, and after the restore of an older backup. */
+  /**
+   * Returns the newer of the CA in the cluster's state and this node's copy. The copy is newer when a cluster first starts, and
+   * after the restore of an older backup.
+   */
   #newestAuthority(node: RenewedNode): Authority | undefined {
     const stored = node.isReady() ? node.member?.authority() : undefined;
     return stored !== undefined && stored.generation >= (this.#authority?.generation ?? 0) ? stored : this.#authority;
   }
 
-  /** The leader also encrypts the key again when the `Secret` is being changed. */
+  /** On the leader, stores the CA in the cluster's state if it differs. During a change of `Secret`, this re-encrypts its key. */
   async #store({ member }: RenewedNode, authority: Authority): Promise<void> {
     if (!member?.isLeader()) return;
     const wanted = withFirstSecret(authority, secretList(this.#config.Secret));
@@ -174,12 +182,16 @@ export class CertificateRenewal {
     this.#storedKey = wanted.key;
   }
 
-  /** Returns the servers that present another CA, which a request then verifies. One is not enough, because it may have been removed. */
+  /**
+   * Returns the servers that present a different CA; the request for a certificate then verifies that CA. Several are returned,
+   * because any one of them may have been removed from the cluster.
+   */
   async #withOtherAuthority(node: RenewedNode): Promise<string[]> {
     const { signal } = this.#stopped;
     const own = fingerprintOf(this.#ca);
     const found: string[] = [];
-    // Among the servers can be this node, and others that have missed the change too.
+    // A node that is not ready asks all servers, because the list can contain this node, and others that have missed the change
+    // too.
     for (const server of this.servers.issuers) {
       const presented = await fetchAuthority({ servers: [server], signal }).catch(() => undefined);
       if (presented !== undefined && fingerprintOf(presented) !== own) found.push(server);
@@ -206,7 +218,7 @@ export class CertificateRenewal {
     const { Tls, Group: group, Role } = this.#config;
     const { cert, ca, authority } = credentials;
     const { clock, logger } = this.#parts;
-    // The clock of the server can be wrong: the files must not become worse.
+    // Validate the new certificate before saving it, because the clock of the issuing server can be wrong.
     TlsCredentials.of({ cert, ca, key: this.#key }, { group, client: Role === ROLE.client, wallMs: clock.wallMs() });
     await saveCredentials(Tls, credentials);
     [this.#certificate, this.#ca, this.#authority] = [new X509Certificate(cert), ca, authority];
@@ -231,7 +243,7 @@ export class CertificateRenewal {
     return Date.parse(validFrom) <= wallMs && wallMs < Date.parse(validTo);
   }
 
-  /** Also after a crash between the files of one renewal. */
+  /** True if the certificate is missing or due for renewal, or if a crash during a renewal has left files that do not match. */
   #isDue(): boolean {
     const certificate = this.#certificate;
     if (certificate === undefined || (this.#authority !== undefined && this.#authority.cert !== this.#ca)) return true;
@@ -243,7 +255,7 @@ export class CertificateRenewal {
     return this.#hosts().some((host) => !(isIP(host) ? certificate?.checkIP(host) : certificate?.checkHost(host)));
   }
 
-  /** All by which an application can reach the API of this member. */
+  /** Returns all host names and addresses by which an application can reach the API of this member. */
   #hosts(): string[] {
     const { Ip, Api } = this.#config;
     const addresses = this.#parts.network.interfaces().map(({ address }) => address);

@@ -24,7 +24,7 @@ export class FallbackFile {
     this.#logger = logger;
   }
 
-  /** Call it every second while the node is ready. Never rejects. */
+  /** Rewrites the file if the servers or the CA have changed. Call this every second while the node is ready. Never rejects. */
   async update(servers: readonly KnownServer[], { ca, key }: { ca: string; key: string }): Promise<void> {
     const present = servers.map(({ host, api }) => `https://${writtenAddress(host, api)}`);
     this.#recent = [...this.#recent.slice(-KEPT_UPDATES), present];

@@ -13,8 +13,8 @@ export interface KnownServer {
 }
 
 /**
- * The servers that a node has seen last, newest first. Its configuration has only those of the day of its join, which can be one
- * machine that is long gone.
+ * The servers that a node has seen most recently, newest first, stored in a file. The configuration lists only the servers from
+ * the day of the node's join, which may all be gone by now.
  */
 export class KnownServers {
   readonly #tls: Config["Tls"];
@@ -24,19 +24,19 @@ export class KnownServers {
     this.#tls = tls;
   }
 
-  /** A missing or damaged file counts as empty. */
+  /** Loads the file. A missing or damaged file counts as empty. */
   async load(): Promise<void> {
     this.#servers = await readFile(serversPath(this.#tls), "utf8")
       .then((text) => (JSON.parse(text) as KnownServer[]).filter(({ host, raft, api }) => host && raft > 0 && api > 0))
       .catch(() => []);
   }
 
-  /** As in `Peers`. */
+  /** The Raft addresses of the servers, in the format of `Peers`. */
   get peers(): string[] {
     return this.#servers.map(({ host, raft }) => writtenAddress(host, raft));
   }
 
-  /** As in `Tls.issuers`, and including those. */
+  /** The API addresses of the servers, followed by the configured `Tls.issuers`. */
   get issuers(): string[] {
     return [...new Set([...this.#servers.map(apiOf), ...this.#tls.issuers])];
   }
@@ -45,7 +45,7 @@ export class KnownServers {
     return current.some((server) => !isAmong(server, this.#servers));
   }
 
-  /** Puts these first. @throws DisterError `DISTER_ERR_DISK`. */
+  /** Moves the current servers to the front of the list, and saves it if one is new. @throws DisterError `DISTER_ERR_DISK`. */
   async add(current: readonly KnownServer[]): Promise<void> {
     const earlier = this.#servers.filter((server) => !isAmong(server, current));
     const servers = [...current, ...earlier].slice(0, Math.max(SERVERS_MAX, current.length));

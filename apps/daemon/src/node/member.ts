@@ -1,4 +1,5 @@
-// A client node does not load this file, and so neither Raft, nor the log, nor the store.
+// Starts a server or monitor. A client node does not load this file, and therefore loads neither Raft, nor the log, nor the
+// store.
 import { join } from "node:path";
 import { openLog } from "@dister/log";
 import { MemberNode, type NodeComponents, type NodeOptions } from "@dister/server";
@@ -20,7 +21,7 @@ const SCRUB_MS = 3_600_000;
 
 type Parts = Omit<NodeComponents, "log" | "state">;
 
-/** What a node of any role has opened before. */
+/** The parts that `node.ts` has already opened, as it does for a node of any role. */
 interface Start {
   readonly fileSystem: FileSystem;
   /** The data folder. */
@@ -57,7 +58,7 @@ export async function startMember(
   const watch = await watchData(folder, store, (error) => {
     logger.error("the node stops itself", { error });
     fail(error);
-    // An embedding program continues, but the node must not acknowledge further writes.
+    // Close the node, because a program that embeds it keeps running, and the node must not acknowledge further writes.
     setImmediate(() => void close().catch(() => undefined));
   });
   closers.push(() => watch.close());
@@ -77,7 +78,10 @@ export async function startMember(
   return { node, url, failed };
 }
 
-/** For a member that has stopped. It is here because a later import could find the files of a newer version. */
+/**
+ * Moves the data folder of a stopped member aside. This is in a module that is already loaded, because a later import could find
+ * the files of a newer version.
+ */
 export function moveDataAside(savePath: string): ReturnType<typeof reset> {
   return reset(offlineParts(), { savePath, remove: false, confirm: async () => {} });
 }
@@ -104,7 +108,7 @@ async function openData(parts: Parts & Pick<Start, "fileSystem" | "folder">, clo
       options: { path },
     });
   const store = await open().catch(async (error: unknown) => {
-    // A log that was never compacted has the complete state.
+    // A damaged database can be rebuilt only if the log was never compacted, and so still contains every write.
     if (!isDisterError(error, "DISTER_ERR_DAMAGED") || log.base().index > 0) throw error;
     const aside = await moveDatabaseAside(path);
     logger.error("damaged database moved aside, applying the log again", { reason: error.message, aside });
@@ -113,7 +117,7 @@ async function openData(parts: Parts & Pick<Start, "fileSystem" | "folder">, clo
   const scrubs = setInterval(() => void store.scrub(), SCRUB_MS).unref();
   closers.push(async () => {
     clearInterval(scrubs);
-    // The last chance to repair the file from memory.
+    // Verify the database before closing it. This is the last chance to repair the file from memory.
     await store.scrub();
     await store.close();
   });

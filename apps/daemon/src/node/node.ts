@@ -40,9 +40,9 @@ const FOUNDING_MS = 10_000;
 export interface Outputs {
   readonly logger: Logger;
   readonly audit: ApiOptions["audit"];
-  /** Called if the start has to wait for a server, which can take any time. */
+  /** Called if the start has to wait for a server, which can take arbitrarily long. */
   readonly onWaiting?: () => void;
-  /** Called after `consul leave`, and has to stop the node. By default, the node closes itself. */
+  /** Called after `consul leave`. The function must stop the node. By default, the node closes itself. */
   readonly onLeft?: () => void;
 }
 
@@ -50,14 +50,17 @@ export interface Outputs {
 export interface RunningNode {
   /** Address of the API, for example `http://127.0.0.1:4168`. */
   readonly url: string;
-  /** The ports that the node listens on, also if `Ports` has 0. */
+  /** The ports that the node actually listens on, even where `Ports` is configured as 0. */
   readonly ports: Ports;
   /** Unique id of the node. */
   readonly id: string;
   readonly node: MemberNode | ClientNode;
   /** Rejects with the reason if the node stops after a fatal error. Never resolves. */
   readonly failed: Promise<never>;
-  /** Reads the files of `Agent.folder` again, and the certificate files now instead of within seconds of a change. */
+  /**
+   * Reads the files of `Agent.folder` and the certificate files again. Without this call, changed certificates are loaded within
+   * seconds.
+   */
   reload(): void;
   /** Transfers leadership, completes pending requests, and closes the node. */
   stop(): Promise<void>;
@@ -68,7 +71,7 @@ export interface RunningNode {
  * without `Peers` and `Scan`, because such a node would wait for ever.
  */
 export interface CreateNodeOptions extends ConfigInput {
-  /** Default: no log. */
+  /** Receives the log of the node. Default: no log. */
   readonly logger?: Logger;
   /** Receives the audit trail; default: none. */
   readonly audit?: ApiOptions["audit"];
@@ -77,8 +80,9 @@ export interface CreateNodeOptions extends ConfigInput {
 /**
  * Runs a node in this process. A standalone node serves requests as soon as this resolves; others need their peers first.
  * @throws DisterError `DISTER_ERR_INVALID`, `DISTER_ERR_CONFIG` (also for a port in use), `DISTER_ERR_LOCKED`,
- *   `DISTER_ERR_IDENTITY`, `DISTER_ERR_LOG_CORRUPT`, `DISTER_ERR_DAMAGED`, `DISTER_ERR_STORE`; everything is closed in this case. An error
- *   for damage has `details.leader` if the cluster goes on without this node, which can then join again with an empty folder.
+ * `DISTER_ERR_IDENTITY`, `DISTER_ERR_LOG_CORRUPT`, `DISTER_ERR_DAMAGED`, `DISTER_ERR_STORE`. Everything is closed after an error.
+ * An error about damaged data contains `details.leader` if the cluster works without this node, which can then join again with an
+ * empty folder.
  */
 export async function createNode({ logger = NO_LOGGER, audit, ...keys }: CreateNodeOptions = {}): Promise<RunningNode> {
   const config = parseOrThrow(ConfigSchema, keys, "config");
@@ -111,7 +115,7 @@ export async function openNode(config: Config, outputs: Outputs): Promise<Runnin
 async function closeAll(closers: (() => unknown)[]): Promise<void> {
   const failures: unknown[] = [];
   for (const close of closers.splice(0).reverse()) {
-    // After a failure, the remaining ones, such as the lock, must still be closed.
+    // Continue after a failure, because the remaining parts, such as the lock, must still be closed.
     await (async () => close())().catch((error: unknown) => failures.push(error));
   }
   if (failures.length > 0) throw failures[0];
@@ -264,7 +268,7 @@ function apiOptions({ Api, Ports, Insecure, Tls }: Config): ApiOptions {
   return {
     ...Api,
     insecure: Insecure || Api.insecure,
-    // Such a node gets its certificates with a token, so its cluster was never meant to run without tokens.
+    // A node with `Tls.issuers` gets its certificates with a token, so its cluster was never meant to run without tokens.
     requiresTokens: Tls.issuers.length > 0,
     port: Ports.api,
     consoleFolder: consoleFolder(),
@@ -273,7 +277,7 @@ function apiOptions({ Api, Ports, Insecure, Tls }: Config): ApiOptions {
   };
 }
 
-/** A member that restarts as a client node would forget its votes and its acknowledged entries. */
+/** Refuses to start a client node on the data of a member, which would forget its votes and its acknowledged entries. */
 function assertNotMember(identity: IdentityFile, fileSystem: FileSystem, folder: string): void {
   const { clusterId, accepted, logMade, nodeId } = identity.current;
   const isMember = clusterId !== "" || accepted !== null || logMade || fileSystem.exists(join(folder, "state.db"));

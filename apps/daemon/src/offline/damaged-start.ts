@@ -9,17 +9,20 @@ import {
   writtenAddress,
 } from "@dister/types";
 
-/** Members dial a node at least once a second. In a few more, they elect a leader, or one without a majority steps down. */
+/**
+ * How long to wait before looking for a leader, in milliseconds. Members dial a node at least once a second. Within a few more
+ * seconds, they elect a leader, or a leader without a majority steps down.
+ */
 const SETTLE_MS = 5_000;
 
-/** True for data that is not what it was. */
+/** True for an error about a damaged log or database. */
 export function isDamage(error: unknown): error is DisterError {
   return isDisterError(error, "DISTER_ERR_LOG_CORRUPT") || isDisterError(error, "DISTER_ERR_DAMAGED");
 }
 
 /**
- * Decides how a member goes on whose data is too damaged to start. It cannot read its membership, but the other members dial it.
- * If one of them leads, a majority has all committed entries without this node.
+ * Decides what a member should do if its data is too damaged to start. It cannot read its membership, but the other members dial
+ * it. If one of them is the leader, a majority has all committed entries without this node, so the node can safely be reset.
  */
 export class DamagedStart {
   readonly #cluster: string;
@@ -33,7 +36,10 @@ export class DamagedStart {
     if (cluster === this.#cluster) this.#addresses.set(id, { host: ip, raftPort: ports.raft });
   }
 
-  /** Adds the way out to the error of the start. With an address in `details.leader`, the node can be reset to join again. */
+  /**
+   * Adds advice on how to recover to the error of the start. If a leader is found, its address is in `details.leader`, and the
+   * node can be reset to join again.
+   */
   async failure(
     error: DisterError,
     parts: { folder: string; rpc: Pick<PeerRpc, "hello">; clock: Clock },

@@ -33,7 +33,7 @@ export function hasData(fileSystem: FileSystem, folder: string): boolean {
 }
 
 /**
- * Checks that no interrupted restore or recovery exists without a data folder: the node would start empty.
+ * Throws if there is no data folder because a restore or recovery was interrupted. The node would otherwise start empty.
  * @throws DisterError `DISTER_ERR_IDENTITY` with the next step.
  */
 export function assertFinished(fileSystem: FileSystem, place: DataFolders): void {

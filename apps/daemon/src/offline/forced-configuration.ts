@@ -20,12 +20,12 @@ import { advertisedIp } from "../config/listen-rules.ts";
 
 /** Entries that make a node the only member of a new cluster, without an election. */
 export interface ForcedConfiguration {
-  /** Term of these entries; higher than all terms in the log. */
+  /** The term of the new entries. It is higher than all terms in the log. */
   readonly term: number;
-  /** The last entry before them. */
+  /** The position of the last log entry before the new entries. */
   readonly after: LogPosition;
   readonly membership: Membership;
-  /** Commands after the membership. */
+  /** Encoded commands that are appended after the membership entry. */
   readonly commands: readonly Uint8Array[];
 }
 
@@ -61,6 +61,6 @@ export async function forceConfiguration(log: DiskLog, configuration: ForcedConf
   for (let at = 0; at < entries.length; at += LIMITS.appendEntriesMax) {
     await log.append({ entries: entries.slice(at, at + LIMITS.appendEntriesMax) });
   }
-  // Last and separately, because the commit index must never include entries that are not durable.
+  // Write the commit index last and separately, because it must never cover entries that are not durable.
   await log.append({ entries: [], hardState: { term, vote: null, commit: entries.at(-1)!.index } });
 }

@@ -19,7 +19,7 @@ export interface OfflineParts {
 
 const READ_BYTES = 1024 * 1024;
 
-/** Uses the real disk, log, and database. Only this function and `node.ts` name these classes. */
+/** Returns the real disk, log, and database for the offline commands. */
 export function offlineParts(
   fileSystem: FileSystem = new NodeFileSystem(takeFileLock),
   logTuning: Partial<LogTuning> = {},

@@ -47,7 +47,7 @@ const RUN: Readonly<Record<OfflineCommand, Run>> = {
   async keys(line) {
     const lines = backupKeys(offlineParts(), backupOf(line), line.options.get("prefix") ?? "");
     await pipeline(lines, process.stdout, { end: false }).catch((error: NodeJS.ErrnoException) => {
-      // A reader such as `head` has enough.
+      // EPIPE is no error: a reader such as `head` has read enough.
       if (error.code !== "EPIPE") throw error;
     });
   },

@@ -23,8 +23,9 @@ const HELLO_MS = 5_000;
 const ANY_PORTS = { raft: 0, repl: 0, api: 0 };
 
 /**
- * Verifies that no member of a cluster answers at the `Peers` or at the addresses in a backup: a restore beside it would give its
- * users two clusters with different answers. A node that refuses the secret or the certificate counts, because it can be one.
+ * Verifies that no member of a cluster answers at the `Peers` or at the addresses in a backup. A restore next to a running
+ * cluster would leave users with two clusters that give different answers. A node that refuses the secret or the certificate
+ * counts as a member, because it may be one.
  * @throws DisterError `DISTER_ERR_CONFLICT`.
  */
 export async function assertNoCluster(config: Config, head: BackupHead): Promise<void> {
@@ -57,7 +58,10 @@ async function memberAt(peers: TcpPeers, address: HelloAddress): Promise<string 
   }
 }
 
-/** A client node, because a cluster would make a server its member. */
+/**
+ * Returns the identity with which this command greets other nodes. It poses as a client node, because a cluster would add a
+ * server as a member.
+ */
 function visitorOf({ Group: group }: Config): NodeInfo {
   return {
     ...{ group, id: hexIdOf(rng.bytes(8)), boot: hexIdOf(rng.bytes(8)), name: hostname(), ip: "", ports: ANY_PORTS },

@@ -54,7 +54,7 @@ export interface RecoverFound {
 }
 
 export interface Recovered {
-  /** The new cluster. */
+  /** The id of the new cluster. */
   readonly cluster: string;
   readonly node: string;
   readonly folder: string;
@@ -63,11 +63,12 @@ export interface Recovered {
 }
 
 /**
- * Turns a survivor of a lost majority into a new cluster. A new folder gets the state with the log after it applied, higher
- * log ids, a membership with only this node in a new term, and a new cluster id. When it is complete and durable, the old folder is
- * renamed and the new one replaces it. After a crash, either the old node is unchanged, or its start fails with a message on how to continue.
- * @throws DisterError `DISTER_ERR_LOCKED` while the node runs, `DISTER_ERR_IDENTITY` if there is nothing to recover; errors
- *   of the log and the database.
+ * Turns a node that has survived the loss of the majority into a new cluster. A new folder gets the node's state with the rest of
+ * its log applied, higher log ids, a new cluster id, and a membership with only this node in a new term. When that folder is
+ * complete and durable, the old folder is renamed and the new one replaces it. After a crash, either the old node is unchanged,
+ * or its start fails with a message on how to continue.
+ * @throws DisterError `DISTER_ERR_LOCKED` while the node runs, `DISTER_ERR_IDENTITY` if there is nothing to recover; errors of
+ * the log and the database.
  */
 export async function recover(parts: OfflineParts, options: RecoverOptions): Promise<Recovered> {
   const { fileSystem } = parts;
@@ -84,7 +85,7 @@ export async function recover(parts: OfflineParts, options: RecoverOptions): Pro
   if (!hasData(fileSystem, place.folder)) throw unusable(`nothing to recover: ${place.folder} has no data`);
   const unlock = fileSystem.lock(join(place.folder, LOCK_NAME));
   try {
-    // From an interrupted run; its data can be outdated.
+    // Remove the folder of an interrupted run, because its data can be outdated.
     if (fileSystem.exists(place.recovering)) parts.removeTree(place.recovering);
     const identity = identityIn(parts, place, config);
     const cluster = hexIdOf(parts.rng.bytes(8));
@@ -269,7 +270,7 @@ async function completeState(
   }
 }
 
-/** Copies a file durably, except for its name, which requires a sync of the folder. */
+/** Copies a file, and syncs its content. The caller must sync the folder to make the name durable. */
 async function copyFile(fileSystem: FileSystem, { from, to }: { from: string; to: string }): Promise<void> {
   const [source, target] = [fileSystem.open(from, "read"), fileSystem.open(to, "create")];
   try {

@@ -22,11 +22,11 @@ export interface RecoverableData {
 
 /** The retained entries and the removed members. */
 export interface RecoveryPlan {
-  /** The last retained entry: of the log, or of the state if that is further. */
+  /** The last entry that is retained: the end of the log, or the position of the state if the log does not match it. */
   readonly last: LogPosition;
   /** Number of entries after the state. They are retained, although some may never have been acknowledged. */
   readonly tailCount: number;
-  /** Number of these entries that are not known to be committed. */
+  /** How many of the entries in `tailCount` are not known to be committed. */
   readonly unsureCount: number;
   /** Term of the new membership: higher than that of every retained entry. */
   readonly term: number;
@@ -35,8 +35,8 @@ export interface RecoveryPlan {
   readonly self: Member;
   readonly removedMembers: readonly Member[];
   /**
-   * 0 unless the log is damaged: entries after the state, up to this index, can be missing although they were acknowledged, or
-   * present although they were overwritten.
+   * 0 unless the log is damaged. Otherwise, the entries after the state and up to this index are unreliable: acknowledged entries
+   * can be missing, and overwritten entries can still be present.
    */
   readonly lostUpTo: number;
   /** The first dropped entry, which no member can apply, with the reason. */
@@ -66,14 +66,14 @@ export function planRecovery(survivor: RecoverableData): RecoveryPlan | string {
   const isConsistent = survivor.termAtApplied === applied.term;
   const retained = isConsistent ? last : applied;
   const tailCount = retained.index - applied.index;
-  // A damaged log can have overwritten entries in place of committed ones: only the state is reliable.
+  // A damaged log can contain outdated entries in place of committed ones, so only the state is reliable.
   const isDamaged = repairPoint.index > applied.index;
   const known = isDamaged ? applied.index : Math.max(hardState.commit, applied.index);
   return {
     last: retained,
     tailCount,
     unsureCount: Math.max(0, retained.index - known),
-    // Only terms of log entries count: no member of the old cluster can connect to the new one.
+    // Only the terms of log entries matter, because no member of the old cluster can connect to the new one.
     term: Math.max(retained.term, applied.term) + 1,
     membership,
     self,
@@ -83,13 +83,13 @@ export function planRecovery(survivor: RecoverableData): RecoveryPlan | string {
   };
 }
 
-/** Rejects a log and a state that do not match, like the start of a node. */
+/** Returns why the log and the state do not match, or undefined if they do. A starting node makes the same checks. */
 function recoveryObstacle(survivor: RecoverableData): string | undefined {
   const { applied, base, last, hardState, repairPoint, restoredFrom, termAtApplied } = survivor;
   if (hardState.term < applied.term) {
     return `the log was lost: the state has term ${applied.term}, the log only term ${hardState.term}`;
   }
-  // Not caused by a snapshot: after one, the log starts at the state.
+  // A snapshot cannot explain this gap, because after a snapshot the log starts at the state.
   if (applied.index < base.index) {
     return `entries are missing: the state ends at index ${applied.index}, the log starts after ${base.index}`;
   }

@@ -15,7 +15,7 @@ export interface ResetOptions {
 /** The data folder to reset. */
 export interface ResetFound {
   readonly folder: string;
-  /** Null if it cannot be read. */
+  /** The identity of the node in the folder; null if it cannot be read. */
   readonly identity: Identity | null;
   /** Why the identity cannot be read. */
   readonly problem: string | null;

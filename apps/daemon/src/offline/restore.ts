@@ -33,16 +33,16 @@ export interface RestoreOptions {
   readonly withoutPasswords?: boolean;
   /** A log id that the new cluster must start above. */
   readonly above?: LogId | undefined;
-  /** Rejects if the cluster of a backup, or another one, still runs. */
+  /** Verifies that the cluster of the backup no longer runs. It rejects if that cluster, or another one, still answers. */
   readonly assertAlone?: ((head: BackupHead) => Promise<void>) | undefined;
 }
 
 export interface Restored {
-  /** Result for the passwords and headers of checks. */
+  /** What happened to the passwords and headers of checks. */
   readonly passwords: "none" | "restored" | "omitted";
   /** Metadata of the backup. */
   readonly head: BackupHead;
-  /** The new cluster and its first node. */
+  /** The id of the new cluster. `node` is the id of its first node. */
   readonly cluster: string;
   readonly node: string;
   readonly group: string;
@@ -141,7 +141,7 @@ async function build(parts: OfflineParts, folder: string, restored: Restored, op
   }
 }
 
-/** The address that this machine had as a member. */
+/** Returns the address in the backup that belongs to this machine, if the machine was a member. */
 function ownHostIn({ addresses = [] }: BackupHead): string | undefined {
   const own = new Set(machineNetwork.interfaces().map(({ address }) => address));
   return addresses.find(({ host }) => own.has(host))?.host;

@@ -14,7 +14,10 @@ import {
 import { dataFolders, LOCK_NAME, unusable } from "./data-folders.ts";
 import type { OfflineParts } from "./offline-parts.ts";
 
-/** A command that adds a token. Changing the state of one member directly would let it differ from the others. */
+/**
+ * The file that holds a command to add a token. The command goes through the log at the next start, because changing the state of
+ * one member directly would make it differ from the others.
+ */
 const FILE_NAME = "token-reset";
 
 /**
@@ -50,7 +53,10 @@ interface PendingTokenParts {
   readonly audit: ApiOptions["audit"];
 }
 
-/** Adds the tokens that `dister init` and {@link resetToken} have left, as soon as the cluster has a leader. Never rejects. */
+/**
+ * Adds the tokens that `dister init` and {@link resetToken} have left in files, as soon as the cluster has a leader. Never
+ * rejects.
+ */
 export async function addPendingTokens(parts: PendingTokenParts, folder: string, signal: AbortSignal): Promise<void> {
   const { node, clock, logger, audit } = parts;
   const record = (call: string, id: string): void =>

@@ -8,18 +8,18 @@ import type { Ports } from "@dister/types";
 import type { ConfigInput } from "@dister/types/schemas";
 import { daemonCommand, TestFolder } from "./test-folder.ts";
 
-/** A paused node never replies, so the search for a leader goes on to the next node after this time. */
+/** Time limit for a health request, in milliseconds. A paused node never replies, so the search for a leader must move on. */
 const REPLY_MS = 1_000;
 
-/** A node, whether it runs or not. */
+/** One node of the group, whether it is running or not. */
 export interface Slot {
   readonly name: string;
-  /** Its `SavePath`. */
+  /** The `SavePath` of the node. */
   readonly folder: string;
   readonly ports: Ports;
   /** Configuration for its next start. */
   config: ConfigInput;
-  /** Null after {@link DaemonGroup.kill}. */
+  /** The process of the node. Null before its start, and after {@link DaemonGroup.kill}. */
   daemon: Child | null;
 }
 
@@ -149,7 +149,7 @@ export class DaemonGroup {
     for (const reserved of this.#reserved.splice(0)) reserved.release();
   }
 
-  /** The API would require a token for this. */
+  /** Reads the id of a node from its identity file, because the API would require a token. */
   #idOf(i: number): string {
     return JSON.parse(readFileSync(join(this.#slot(i).folder, "dister.db", "identity.json"), "utf8")).nodeId;
   }
@@ -165,7 +165,7 @@ export class DaemonGroup {
   }
 }
 
-/** Undefined unless the node is ready. Does not use `fetch`, which tests replace and jsdom lacks. */
+/** Returns the health of a node, or undefined unless it is ready. Does not use `fetch`, which tests replace and jsdom lacks. */
 function healthOf(url: string): Promise<{ leader: string | null } | undefined> {
   return new Promise((resolve) => {
     const fail = (): void => resolve(undefined);

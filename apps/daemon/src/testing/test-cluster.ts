@@ -9,7 +9,7 @@ export type TestConfig = ConfigInput;
 export interface TestNode extends AsyncDisposable {
   /** Address of the API. */
   readonly url: string;
-  /** Closed by `stop`. */
+  /** A client that is connected to the node. `stop` closes it. */
   readonly client: Client;
   /** Closes the client, kills the node, and removes its data. */
   stop(this: void): Promise<void>;
@@ -19,13 +19,13 @@ export interface TestNode extends AsyncDisposable {
 export interface TestCluster extends AsyncDisposable {
   /** Addresses of the APIs, by node. They never change. */
   readonly urls: readonly string[];
-  /** Uses the first servers; closed by `stop`. */
+  /** A client for the servers with which the cluster was started. `stop` closes it. */
   readonly client: Client;
   /** Waits for a leader, and returns its number. */
   leader(): Promise<number>;
   /** Ends the process of a node, by default with SIGKILL. Its data stays. */
   kill(node: number, signal?: "SIGKILL" | "SIGTERM"): Promise<void>;
-  /** Starts nodes again, after a SIGTERM to those that run, and waits until they are ready. That requires a majority. */
+  /** Starts nodes again, and waits until they are ready, which requires a majority. Running nodes get a SIGTERM first. */
   restart(...nodes: number[]): Promise<void>;
   /** Starts another node, for example with `Role: "client"`, and returns its number when it is ready. */
   add(config?: TestConfig): Promise<number>;
@@ -45,11 +45,11 @@ export async function startTestNode(config: TestConfig = {}): Promise<TestNode> 
 }
 
 /**
- * Starts servers on free ports of loopback with their data in a temporary folder, and waits until they are ready. They do
- * not keep this process alive. Processes and folder are removed when it ends in any way.
- * @param config - for all nodes, or a function of the node's number.
+ * Starts servers on free loopback ports, with their data in a temporary folder, and waits until they are ready. They do not keep
+ * this process alive. The servers and the folder are removed when this process ends, however it ends.
+ * @param config - the configuration of all nodes, or a function of the node's number.
  * @throws Error with the output of a node that has ended. There is no time limit besides that of your test; after 30 s, the last
- *   output of the nodes is printed to standard error.
+ * output of the nodes is printed to standard error.
  */
 export async function startTestCluster(
   count = 3,

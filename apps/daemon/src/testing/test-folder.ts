@@ -4,12 +4,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Child } from "@dister/testing/system";
 
-/** From the sources, this is the bundle that the tests of this repository build. */
+/** The script of `disterd`. When this module runs from its sources, it is the bundle that the tests of this repository build. */
 const DISTERD = import.meta.filename.endsWith(".ts")
   ? join(import.meta.filename, "../../../dist/bundled.js")
   : join(import.meta.filename, "../../bin/disterd.js");
 
-/** Reads lists of process ids. At the end of its input, it kills those of the last list and removes the folder. */
+/**
+ * The script of the cleaner process. It reads lists of process ids from its input. When the input ends, it kills the processes of
+ * the last list, and removes the folder.
+ */
 const CLEANER = `
 let pids = [];
 require("node:readline").createInterface({ input: process.stdin })
@@ -25,8 +28,8 @@ export function daemonCommand(args: readonly string[], program: string = DISTERD
 }
 
 /**
- * A temporary folder and the processes that run in it. Another process removes both when its input is closed, which the
- * system also does after a SIGKILL of this one.
+ * A temporary folder and the processes that run in it. A separate cleaner process removes both when its input is closed, which
+ * also happens if this process gets a SIGKILL.
  */
 export class TestFolder {
   readonly path = join(tmpdir(), `dister-test-${randomUUID()}`);

@@ -15,13 +15,14 @@ const { version } = JSON.parse(textOf("apps/cli/package.json")) as { version: st
 
 const work = mkdtempSync(join(tmpdir(), "dister-programs-"));
 afterAll(() => rmSync(work, { recursive: true, force: true, maxRetries: 5 }));
-mkdirSync(join(work, "tarballs"));
-await pack(await stage(work, "https://example.invalid/dister"), join(work, "tarballs"));
+const tarballs = join(work, "tarballs");
+mkdirSync(tarballs);
+await pack(await stage(work, "https://example.invalid/dister"), tarballs);
 
 /** Installs the package below a new prefix, and returns that folder. */
 async function install(): Promise<string> {
   const prefix = mkdtempSync(join(work, "prefix-"));
-  await run("sh", ["-c", `${installLine} --prefix="${prefix}" --offline --cache="${prefix}/cache"`], work);
+  await run("sh", ["-c", `${installLine} --prefix="${prefix}" --offline --cache="${prefix}/cache"`], tarballs);
   return prefix;
 }
 

@@ -60,7 +60,9 @@ export async function init(options: InitOptions, io: Io, script: string): Promis
     ...[`${machine.name} is running. Each of these lines works once, for an hour; dister invite prints more.`, ""],
     ...["On the second server:", second, "On the third server:", third, "On a client node:", client, ""],
     `Keep a copy of the files in ${configFolder} in a safe place. To manage the cluster from here:`,
-    [`  export DISTER_TOKEN_FILE=${rootToken}`, ...machine.clientVariables].join(" "),
+    machine.clientVariables.length === 0
+      ? `  dister status    # as root, who can read the token in ${rootToken}`
+      : [`  export DISTER_TOKEN_FILE=${rootToken}`, ...machine.clientVariables].join(" "),
   ];
   return {
     data: { name: machine.name, url: `https://${machine.api}`, rootToken, ca, invitations },

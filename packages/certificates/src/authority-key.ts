@@ -21,7 +21,14 @@ export function decrypt(
   const key = secrets.map((secret) => tryDecrypt(encrypted, secret)).find((one) => one !== undefined);
   if (key !== undefined) return { cert, key };
   const [got, allowed] = ["no key that decrypts the key of the CA", "the Secret of the cluster"];
-  throw new DisterError("DISTER_ERR_CONFIG", { key: "Secret", got, allowed });
+  throw new DisterError(
+    "DISTER_ERR_CONFIG",
+    { key: "Secret", got, allowed },
+    {
+      message:
+        "the configured Secret cannot decrypt the private key of the cluster's CA. Add the Secret with which the cluster was created",
+    },
+  );
 }
 
 function tryDecrypt(key: string, passphrase: string): string | undefined {

@@ -40,7 +40,7 @@ export function fetchAuthority({ servers, signal }: Omit<Issuers, "ca">, fingerp
       const { issuerCertificate } = socket.getPeerCertificate(true);
       const ca = issuerCertificate?.raw && new X509Certificate(issuerCertificate.raw).toString();
       if (ca && (fingerprint === undefined || fingerprintOf(ca) === fingerprint)) return ca;
-      throw new Error("it has another CA than the join token");
+      throw new Error("its CA is not the one that the join token names");
     } finally {
       socket.destroy();
     }

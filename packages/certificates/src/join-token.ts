@@ -35,5 +35,11 @@ export function parseJoinToken(text: string): JoinToken {
     return { role: role as RoleName, ...naming, authority, secret, servers: servers.trim().split(" ") };
   const got = text.startsWith(START) ? "an incomplete or changed join token" : "another text";
   const allowed = `${START}…, as printed by dister init or dister invite`;
-  throw new DisterError("DISTER_ERR_INVALID", { field: "token", got, allowed });
+  throw new DisterError(
+    "DISTER_ERR_INVALID",
+    { field: "token", got, allowed },
+    {
+      message: `the join token is incomplete or was changed. Copy all of it (${START}…) from the output of dister init or dister invite`,
+    },
+  );
 }

@@ -126,11 +126,11 @@ test("a certificate ends with its CA at the latest", async () => {
 
 test("the key of a CA needs the secret, and follows a change of it", async () => {
   const withNew = { ...signer, secrets: ["new"] };
-  await expect(issueCredentials(first, withNew, node)).rejects.toThrow("invalid Secret");
+  await expect(issueCredentials(first, withNew, node)).rejects.toThrow("the configured Secret cannot decrypt");
   expect(withFirstSecret(first, ["secret", "new"])).toBe(first);
   const changed = withFirstSecret(first, ["new", "secret"]);
   expect(await issueCredentials(changed, withNew, node)).toMatchObject({ ca: first.cert });
-  await expect(issueCredentials(changed, signer, node)).rejects.toThrow("invalid Secret");
+  await expect(issueCredentials(changed, signer, node)).rejects.toThrow("the configured Secret cannot decrypt");
 });
 
 test("a join token is refused at every shorter length, without being repeated", () => {
@@ -139,6 +139,6 @@ test("a join token is refused at every shorter length, without being repeated", 
   const text = formatJoinToken(parts);
   expect(parseJoinToken(text)).toEqual(parts);
   for (let length = 0; length < text.length; length++) {
-    expect(() => parseJoinToken(text.slice(0, length))).toThrow(/^invalid token: got an[a-z ]+, expected/);
+    expect(() => parseJoinToken(text.slice(0, length))).toThrow(/^the join token is incomplete or was changed\. Copy/);
   }
 });

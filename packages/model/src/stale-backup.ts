@@ -4,5 +4,5 @@ import type { BackupHead } from "@dister/types";
 export function staleBackupText({ ageMs, unappliedEntries }: NonNullable<BackupHead["stale"]>): string {
   const period = ageMs === undefined ? "since its node stopped" : `of the last ${Math.ceil(ageMs / 1_000)} s`;
   const entries = unappliedEntries === 0 ? "" : `; unconfirmed log entries that it lacks: ${unappliedEntries}`;
-  return `no leader has confirmed this state, so it can lack writes ${period}${entries}`;
+  return `no leader has confirmed this state, so it may lack writes ${period}${entries}`;
 }

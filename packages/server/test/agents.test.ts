@@ -77,7 +77,9 @@ it("the name of an agent is taken during its lease, and then goes to a new one w
   await register(first, [{ checks: [] }]);
   const second = await startAgent(9, { name: "web" });
   await expect(second.node.agent.join()).rejects.toThrow("has the name Web: set another Name");
-  await expect((await startAgent(7, { name: "node1" })).node.agent.join()).rejects.toThrow("a member has the name");
+  await expect((await startAgent(7, { name: "node1" })).node.agent.join()).rejects.toThrow(
+    "a member already has the name",
+  );
   await first.stop();
   await request(
     server!,

@@ -283,11 +283,13 @@ describe("a client node whose servers fail", () => {
     for (const call of ["/service?name=new", "/balance?name=new"]) {
       const unknown = await request(client, "GET", call);
       expect(unknown).toMatchObject({ status: 503, body: { code: "DISTER_ERR_BEHIND" } });
-      expect(unknown.body.message).toMatch(/no service named 'new' in its stale state$/);
+      expect(unknown.body.message).toMatch(
+        /it answered "no service named 'new'", but its data is stale\. Try again, or use another node$/,
+      );
     }
     const health = await request(client, "GET", "/health");
     expect(health).toMatchObject({ status: 503, body: { code: "DISTER_ERR_NO_SERVER" } });
-    expect(health.body.message).toMatch(/^connected to no server .* the cache is as of \d+ ms ago$/);
+    expect(health.body.message).toMatch(/^not connected to a server .* the cache was last updated \d+ ms ago$/);
     const refusal = { status: 503, body: { code: "DISTER_ERR_NO_SERVER" } };
     expect(await request(client, "POST", "/kv", { a: "1" })).toMatchObject(refusal);
     expect(await request(client, "GET", "/kv?k=a")).toMatchObject(refusal);

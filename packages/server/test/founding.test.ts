@@ -27,7 +27,8 @@ describe("founding", () => {
     cluster = new MemoryCluster();
     const nodes: TestNode[] = [];
     for (const number of order) {
-      for (const node of nodes) await waitsFor(node, /of the 2 other servers that MinNode requires: start the others/);
+      for (const node of nodes)
+        await waitsFor(node, /of the 2 other servers that MinNode requires: start the other servers/);
       nodes.push(await cluster.start(number, { minNode: 3, peers: [1, 2, 3] }));
     }
     await expectOneCluster(...nodes);
@@ -57,7 +58,7 @@ describe("founding", () => {
     cluster = new MemoryCluster();
     const nodes = await Promise.all([1, 2].map((number) => cluster.start(number, { minNode: 3, peers: [1, 2, 3] })));
     for (const node of nodes)
-      await waitsFor(node, /^found 1 of the 2 other servers that MinNode requires: start the others/);
+      await waitsFor(node, /^found 1 of the 2 other servers that MinNode requires: start the other servers/);
     for (const [method, path, body] of [
       ["POST", "/kv", { k: "v" }],
       ["GET", "/kv?k=k&consistency=local", undefined],
@@ -68,7 +69,7 @@ describe("founding", () => {
       const reply = await request(nodes[0]!, method, path, body);
       expect([path, reply.status, reply.body.code]).toEqual([path, 503, "DISTER_ERR_NOT_FORMED"]);
       expect(reply.body.message).toBe(
-        "this node is not part of a cluster: found 1 of the 2 other servers that MinNode requires: start the others, and list a running one in Peers",
+        "this node is not part of a cluster: found 1 of the 2 other servers that MinNode requires: start the other servers, and list a running one in Peers",
       );
     }
     expect(nodes.map(clusterOf)).toEqual(["", ""]);
@@ -108,7 +109,7 @@ describe("a founding that is interrupted", () => {
     const proposer = nodes[0]!;
     await waitsFor(
       proposer,
-      /^founder node3 \([0-9A-F]{16}, at 127.0.0.1:10003\) to accept cluster [0-9A-F]{16}: restart it or, .*node reset/,
+      /^waiting for the founder node3 \([0-9A-F]{16}, at 127.0.0.1:10003\) to accept cluster [0-9A-F]{16}: restart it or, .*node reset/,
     );
     const free = (): void => held.fileSystem.setCapacity(Number.POSITIVE_INFINITY);
     return { nodes: [...nodes, held], proposer, held, free };

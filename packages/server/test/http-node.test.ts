@@ -214,7 +214,9 @@ describe("DELETE /node", () => {
     await until(() => !leader.node.components.transport.isUp(dead.id));
     const refused = await remove(leader, follower.id);
     expect([refused.status, refused.body.code]).toEqual([409, "DISTER_ERR_MEMBERSHIP"]);
-    expect(refused.body.message).toMatch(/of the 2 voters left, 1 would be reachable and 2 are needed$/);
+    expect(refused.body.message).toMatch(
+      /only 1 of the 2 remaining voters would be reachable, and a majority needs 2$/,
+    );
     expect(memberCount(leader)).toBe(3);
     expect((await remove(follower, dead.id)).status).toBe(200);
     expect((await request(follower, "POST", "/kv", { still: "1" })).status).toBe(200);
@@ -270,7 +272,7 @@ describe("/health", () => {
     const before = await request(waiting, "GET", "/health");
     expect([before.status, before.body.result]).toEqual([503, 0]);
     expect(before.body.message).toBe(
-      "found 0 of the 1 other servers that MinNode requires: start the others, and list a running one in Peers",
+      "found 0 of the 1 other servers that MinNode requires: start the other servers, and list a running one in Peers",
     );
     expect(before.body.data).toEqual({ live: true, ready: false, leader: null, reason: before.body.message });
     expect((await request(waiting, "GET", "/health/live")).body).toEqual({

@@ -74,7 +74,7 @@ describe("POST /service/report", () => {
     await register([{ name: "probed", type: "tcp", node: [dead] }]);
     const { body } = await report([{ name: "probed", host: dead.host, port: dead.port }]);
     expect(body.message).toBe(
-      "invalid 0.host: got an instance of type tcp, expected an instance with a check of type ttl, as registered",
+      "cannot accept the report (0.host): it matches an instance of type tcp. Reports are only for registered instances with a check of type ttl",
     );
     await request(follower, "DELETE", "/service", ["probed", "workers"]);
   });

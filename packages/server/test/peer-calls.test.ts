@@ -91,7 +91,7 @@ it("B15: replies to client nodes never include passwords of checks", async () =>
     const request = encodeForwarded(head, new Uint8Array(0));
     answers.push(await outcomeOf(client, server!, "client.request", request));
   }
-  expect(answers.at(-1)).toContain("client nodes have no backups");
+  expect(answers.at(-1)).toContain("a client node cannot create a backup");
   expect(answers.join("\n")).toContain('"db1"');
   expect(answers.join("\n")).not.toContain("hunter2");
 });

@@ -138,7 +138,11 @@ describe("P5: opening refuses", () => {
   test("P5: opening rejects a newer format and does not modify the database", async () => {
     const path = await changed((db) => db.pragma("user_version = 10"));
     const before = readFileSync(path);
-    await refused(path, /newer release of dister: got version 10, expected at most 9/, "DISTER_ERR_NEWER");
+    await refused(
+      path,
+      /newer release of dister: it has version 10, and this release supports up to version 9/,
+      "DISTER_ERR_NEWER",
+    );
     expect(readFileSync(path).equals(before)).toBe(true);
   });
 

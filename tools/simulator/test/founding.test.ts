@@ -70,7 +70,8 @@ describe("founding", () => {
     await run.advance(5, () => lost.cutPower({}));
     const reasons = run.nodes.flatMap(({ process }) => (process === null ? [] : [process.waitingFor]));
     expect(reasons.length).toBeGreaterThan(0);
-    for (const reason of reasons) expect(reason).toMatch(/^founder n\d .*: restart it or, if .*dister node reset/);
+    for (const reason of reasons)
+      expect(reason).toMatch(/^waiting for the founder n\d .*: restart it or, if .*dister node reset/);
     stop(run);
   });
 });

@@ -104,9 +104,13 @@ export class AgentMemory {
     const { token, prefixes } = rights;
     const isList = request.route === "services" || request.route === "checks";
     if (token !== undefined && isExpired(token, this.#components.clock.wallMs()))
-      throw new DisterError("DISTER_ERR_TOKEN", { got: "an expired token" });
+      throw new DisterError("DISTER_ERR_TOKEN", { got: "an expired token" }, { message: "the token has expired" });
     if (sent.secret === undefined && Object.keys(prefixes).length === 0 && !isList)
-      throw new DisterError("DISTER_ERR_TOKEN", { got: "none" });
+      throw new DisterError(
+        "DISTER_ERR_TOKEN",
+        { got: "none" },
+        { message: "this request needs a token. Send it in the header Authorization: Bearer" },
+      );
     const before = this.#withExpiredChecks();
     const call = new LocalCall(before, rights);
     const reply = call.run(request, sent.body);

@@ -85,7 +85,7 @@ test("the failures of several proxies add up to a proof, which says what was see
 
 test("a comparison says when it had too few requests", () => {
   expect([0, 3, 38, 400].map((requests) => comparisonWarnings(compared({ requests }))[0])).toEqual([
-    "the change got no requests, so only its health check has passed",
+    "the change got no requests, so it was tested only by its health check",
     "the change passed with 3 requests, too few to judge it",
     "the change passed with 38 requests, too few to detect an error rate below 19%",
     undefined,

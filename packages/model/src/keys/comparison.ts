@@ -166,9 +166,9 @@ export function comparisonWarnings(comparison: CanaryComparison): string[] {
 function doubtText(comparison: CanaryComparison): string | undefined {
   const { requests, failures } = comparison.canary;
   if (evidenceOf(comparison) > EVIDENCE.strong || failures > requests / 2) {
-    return `${contrastText(comparison, "failures")}; that does not prove that the change is the cause, so it has passed`;
+    return `${contrastText(comparison, "failures")}; that is not enough evidence against the change, so the change passed`;
   }
-  if (requests === 0) return "the change got no requests, so only its health check has passed";
+  if (requests === 0) return "the change got no requests, so it was tested only by its health check";
   const percent = Math.ceil((100 * FAILURES_FOR_PROOF) / requests);
   if (percent <= 5) return undefined;
   const blindSpot = percent >= 100 ? "to judge it" : `to detect an error rate below ${percent}%`;

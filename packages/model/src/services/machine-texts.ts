@@ -14,5 +14,5 @@ export function machineServices(services: MachineView["services"]): string[] {
 export function lastInstancesWarning({ name, services }: MachineView): string | undefined {
   const last = services.filter((one) => one.inUse > 0 && one.inUseElsewhere === 0 && one.name !== NODE_CHECKS_SERVICE);
   if (last.length === 0) return undefined;
-  return `${name} has the last instance in use of ${last.map((one) => one.name).join(", ")}. After the drain, callers get none`;
+  return `${name} runs the last instance in use of ${last.map((one) => one.name).join(", ")}. After the drain, callers will find no instance`;
 }

@@ -35,8 +35,9 @@ export class ClientOperations {
   #missing(): string | undefined {
     const { heartbeat, servers } = this.#parts;
     if (heartbeat.following !== null) return undefined;
-    const cache = heartbeat.ageMs === null ? "the cache is empty" : `the cache is as of ${heartbeat.ageMs} ms ago`;
-    return `connected to no server that can answer: ${servers.unavailableReason}; ${cache}`;
+    const cache =
+      heartbeat.ageMs === null ? "the cache is empty" : `the cache was last updated ${heartbeat.ageMs} ms ago`;
+    return `not connected to a server that can answer: ${servers.unavailableReason}; ${cache}`;
   }
 
   /** The status without the members. */

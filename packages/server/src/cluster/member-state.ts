@@ -32,7 +32,9 @@ export class MemberState<More extends object = object> {
    */
   get services(): ClusterServices & More {
     if (this.#services !== null && !this.isRemoved) return this.#services;
-    const reason = this.isRemoved ? "it was removed, `dister node reset` lets it join again" : this.#waitingFor();
+    const reason = this.isRemoved
+      ? "it was removed. To let it join again, stop it and run `dister node reset`"
+      : this.#waitingFor();
     throw new DisterError("DISTER_ERR_NOT_FORMED", { reason });
   }
 

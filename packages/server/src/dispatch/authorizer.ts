@@ -38,7 +38,8 @@ interface ClientAuthorizerParts {
   readonly nameOf: (secret: string) => Promise<string>;
 }
 
-const NODE_LIMIT = ". A node has that right only for its own instances of the services in dister invite --service";
+const NODE_LIMIT =
+  ". A node has that right only for its own instances, and only for the services that dister invite --service listed";
 
 /** Names of tokens that a client node retains: more than a cluster can have. */
 const NAMES_MAX = 10_000;
@@ -103,13 +104,13 @@ export class MemberAuthorizer implements Authorizer {
   authorize(secret: string | undefined, needs: readonly Permission[]): Policy {
     const { state, clock, hasOldRules, requiresTokens } = this.#parts;
     if (hasOldRules()) {
-      const reason = "its log can have changes of tokens or roles that it has not applied, so it needs a leader";
+      const reason = "its log may contain changes to tokens or roles that it cannot apply without a leader";
       throw new DisterError("DISTER_ERR_BEHIND", { reason });
     }
     const access = state.access();
     if (requiresTokens && access.tokens.size === 0) {
       const reason =
-        "it has no tokens yet, and does not serve without them. If no server has any, run dister token reset";
+        "it has not received any tokens yet, and refuses requests until it has. If no server has tokens, run dister token reset";
       throw new DisterError("DISTER_ERR_BEHIND", { reason });
     }
     if (access !== this.#access) this.#policies.clear();
@@ -137,8 +138,18 @@ export class MemberAuthorizer implements Authorizer {
   }
 }
 
-function invalidToken(got: string): DisterError {
-  return new DisterError("DISTER_ERR_TOKEN", { got });
+/** The message for each value of `details.got`. */
+const TOKEN_PROBLEMS = {
+  none: "this request needs a token. Send it in the header Authorization: Bearer",
+  "an expired token": "the token has expired",
+  "one for a cluster that has no tokens":
+    "a token was sent, but this cluster has no tokens. Send the request without a token",
+  "a malformed token": "the token is malformed. Check that it was copied completely",
+  "an unknown or revoked token": "the token is unknown to this cluster, or was revoked",
+} as const;
+
+function invalidToken(got: keyof typeof TOKEN_PROBLEMS): DisterError {
+  return new DisterError("DISTER_ERR_TOKEN", { got }, { message: TOKEN_PROBLEMS[got] });
 }
 
 export function describeCaller(token: Token | undefined): string {

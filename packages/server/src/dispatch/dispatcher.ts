@@ -215,7 +215,7 @@ export class Dispatcher {
     let known = isGone ? abortError(request.signal) : this.#known(error, request.route);
     // An error has no mark for a stale state, and what is missing there can have been created since.
     if (metadata?.stale && known.httpStatus === 404) {
-      known = new DisterError("DISTER_ERR_BEHIND", { reason: `${known.message} in its stale state` });
+      known = new DisterError("DISTER_ERR_BEHIND", { reason: `it answered "${known.message}", but its data is stale` });
     }
     try {
       // An error also reveals something, such as a missing key.

@@ -105,7 +105,11 @@ export class RequestAuth {
       throw new DisterError("DISTER_ERR_FORBIDDEN", { reason: "requests from other machines need https" });
     }
     if (channel === "tls" && secret === undefined && !insecure) {
-      throw new DisterError("DISTER_ERR_TOKEN", { got: "none from another machine" });
+      throw new DisterError(
+        "DISTER_ERR_TOKEN",
+        { got: "none from another machine" },
+        { message: "requests from other machines need a token. Send it in the header Authorization: Bearer" },
+      );
     }
     try {
       const policy = authorizer.authorize(secret, this.#needs);

@@ -60,7 +60,7 @@ describe("a write", () => {
       expect(await bench.run(bench.gateway.write(newer, "r1"))).toMatchObject({
         code: "DISTER_ERR_STATE_VERSION",
         message:
-          "the cluster's state version is 1: this needs 2; upgrade all members, then run `dister upgrade finish`",
+          "the cluster's state version is 1: this request needs version 2; upgrade all members, then run `dister upgrade finish`",
       });
       expect(bench.attempts).toEqual([]);
     }

@@ -332,7 +332,7 @@ export class Gateway {
     if (needed > current) {
       throw new DisterError("DISTER_ERR_STATE_VERSION", {
         required: current,
-        reason: `this needs ${needed}; upgrade all members, then run \`dister upgrade finish\``,
+        reason: `this request needs version ${needed}; upgrade all members, then run \`dister upgrade finish\``,
       });
     }
     this.#assertRoom(write);

@@ -104,7 +104,7 @@ export class MemberNode {
     this.#duplicates = new DuplicateIdentityCheck({ self, directory, peers }, (error) => options.onFatal(error));
     this.#formation = new Formation(
       { identity, self, directory, discovery, peers, clock, rng, logger },
-      { minNode: options.minNode, formed: () => this.#enterCluster() },
+      { minNode: options.minNode, isInvited: options.isInvited, formed: () => this.#enterCluster() },
     );
     this.#slowness = new SlownessMonitor({ clock, logger, onDelay: (ms) => metrics.eventLoopDelayed(ms / 1_000) });
     this.#log = new InstrumentedLog(components.log, clock, (write) => {

@@ -11,6 +11,8 @@ import type { ApiOptions } from "../transport/http-api.ts";
 export interface NodeOptions {
   /** Number of servers that found a cluster; 1 for a standalone node. */
   readonly minNode: number;
+  /** True if `dister init` or `dister join` set the node up. It changes only the advice while the node waits for its cluster. */
+  readonly isInvited?: boolean;
   /** Seed addresses for discovery. */
   readonly peers: readonly HelloAddress[];
   /** Searches the local network while the node belongs to no cluster. Default: false. */

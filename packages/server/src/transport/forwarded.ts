@@ -150,7 +150,10 @@ export class ForwardedRequests {
     await applied(head.minLogId);
     await dispatcher.dispatch({
       ...{ operation, route, query, requestId, attemptId, waitMsMax, caller, account },
-      withoutStreams: { events: "client nodes poll for events", bytes: "client nodes have no backups, use a server" },
+      withoutStreams: {
+        events: "client nodes do not stream events; use long polling, or connect to a server",
+        bytes: "a client node cannot create a backup; send the request to a server",
+      },
       get signal() {
         return gone.signal;
       },

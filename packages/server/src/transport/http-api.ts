@@ -70,7 +70,14 @@ export class HttpApi {
       return { url: `http://${writtenAddress(address === "0.0.0.0" ? "127.0.0.1" : address, port)}`, port };
     } catch (cause) {
       const allowed = `a free port: ${(cause as Error).message}`;
-      throw new DisterError("DISTER_ERR_CONFIG", { key: "Ports.api", got: this.#options.port, allowed }, { cause });
+      throw new DisterError(
+        "DISTER_ERR_CONFIG",
+        { key: "Ports.api", got: this.#options.port, allowed },
+        {
+          cause,
+          message: `cannot listen on the API port ${this.#options.port} (${(cause as Error).message}). Stop the program that uses the port, or change Ports.api`,
+        },
+      );
     }
   }
 

@@ -66,7 +66,7 @@ export class HttpExchange implements ApiRequest {
   }
 
   get withoutStreams(): ApiRequest["withoutStreams"] {
-    return this.#request.method === "HEAD" ? { events: "a stream of events needs GET" } : {};
+    return this.#request.method === "HEAD" ? { events: "a stream of events must be requested with GET" } : {};
   }
 
   get signal(): AbortSignal {

@@ -47,7 +47,7 @@ export class SocketCall implements ApiRequest {
   }
 
   get withoutStreams(): ApiRequest["withoutStreams"] {
-    return { bytes: "a backup needs HTTP" };
+    return { bytes: "a backup must be requested over HTTP, not over the WebSocket" };
   }
 
   get signal(): AbortSignal {

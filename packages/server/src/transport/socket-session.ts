@@ -184,7 +184,11 @@ export class SocketSession {
     const { id } = message;
     const { dispatcher, accounts } = this.#parts;
     if (this.#open.has(id)) {
-      throw new DisterError("DISTER_ERR_INVALID", { field: "id", got: String(id), allowed: "an unused id" });
+      throw new DisterError(
+        "DISTER_ERR_INVALID",
+        { field: "id", got: String(id), allowed: "an unused id" },
+        { message: `the id ${id} belongs to a call that is still open on this connection. Use another id` },
+      );
     }
     const match = this.#match(message);
     const account = new CallAccount(accounts, this.#connection, message.body === undefined ? chars : 0);

@@ -28,12 +28,12 @@ const AuditViewSchema: z.ZodType<AuditView> = z.object({
   address: z.string(),
   call: z.string(),
   names: listOf(name),
-  omitted: count.describe("Number of names that are not in `names`."),
+  omitted: count.describe("Number of names that were left out of `names`."),
   count: count.exactOptional().describe("Number of equal calls in a row, if there were several."),
   grants: z
     .object({ rules, roles: listOf(name).exactOptional(), share })
     .exactOptional()
-    .describe("Of a new token or a role."),
+    .describe("What the new token or the role grants."),
   outcome: z.string().describe("`ok`, or the code of the error."),
 });
 
@@ -61,7 +61,7 @@ export const ACCESS_OPERATIONS = {
     reply: z.object({
       id: name.nullable(),
       name,
-      rules: rules.describe("Including those of its roles."),
+      rules: rules.describe("The rules, including those of the token's roles."),
       usage: OwnerUsageSchema,
       memberHost: z.string().describe("Address of a member, as the others reach it; 127.0.0.1 if all use loopback."),
     }),

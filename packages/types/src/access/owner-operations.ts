@@ -10,7 +10,7 @@ const holdings = z.object({ count, first: listOf(z.string()).describe("The first
 /** Who uses what of the state. */
 export const OWNER_OPERATIONS = {
   "owner.list": operation({
-    summary: "Returns what each owner uses of the state, the fullest share first",
+    summary: "Returns the resources that each owner uses, starting with the owner closest to its limits",
     reply: listOf(OwnerUsageSchema),
     needs: only("observe"),
   }),

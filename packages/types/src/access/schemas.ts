@@ -25,7 +25,7 @@ export const NewTokenSchema = z
   .strictObject({
     name: name
       .refine((text) => text !== ANONYMOUS, { error: "another name" })
-      .describe("Its user. Tokens with the same name are one owner, with the same leases and share."),
+      .describe("Who uses the token. Tokens with the same name are one owner, with the same leases and share."),
     rules: list(RuleSchema).default([]),
     roles: list(name).default([]),
     share: ShareSchema.exactOptional(),

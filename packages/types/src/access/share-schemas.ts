@@ -4,7 +4,7 @@ import { byResource, type OwnerUsage, RESOURCES } from "./shares.ts";
 
 export const ShareSchema = z
   .strictObject(byResource((resource) => count.max(RESOURCES[resource].total).exactOptional()))
-  .describe("Replaces parts of the default share of an owner.");
+  .describe("Overrides some of the default resource limits (the share) of the owner.");
 
 const AmountsSchema = z
   .object(byResource((resource) => count.describe(`Number of ${RESOURCES[resource].what}.`)))

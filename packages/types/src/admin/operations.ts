@@ -40,7 +40,7 @@ export const ADMIN_OPERATIONS = {
     needs: only("operate"),
   }),
   "cluster.upgrade": operation({
-    summary: "Raises the state version to that of the members",
+    summary: "Raises the state version to the newest one that all members support",
     reply: z.object({ stateVersion: z.int().describe("The active state version.") }),
     needs: only("operate"),
   }),

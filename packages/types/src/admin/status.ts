@@ -9,8 +9,8 @@ const ms = z.number();
 
 /** A member in replies: the fields of the original system and its replication state. */
 export const NodeViewSchema = NodeInfoSchema.extend({
-  voter: z.boolean().describe("Whether it counts towards the majority."),
-  lag: count.nullable().describe("Log entries that it has not stored yet; null if unknown."),
+  voter: z.boolean().describe("Whether the member counts toward the majority."),
+  lag: count.nullable().describe("Number of log entries that the member has not stored yet; null if unknown."),
   silentMs: ms
     .nullable()
     .describe(
@@ -90,7 +90,7 @@ const ofEveryNode = {
   up: listOf(id).describe("Connected members."),
   appliedLogId: count,
   services: count,
-  certificateExpires: time.nullable().describe("End of the certificate of this node, ISO 8601 in UTC."),
+  certificateExpires: time.nullable().describe("When the certificate of this node expires, ISO 8601 in UTC."),
   callers: listOf(AccountUseSchema).describe("For each resource of this node, its total and the ten largest callers."),
 };
 
@@ -103,10 +103,10 @@ const MemberStatusSchema = z.object({
   otherClusters: listOf(
     z.object({ cluster: id, nodes: listOf(z.object({ id, name: z.string(), host: z.string(), raftPort: count })) }),
   ).describe("Other clusters of the same group that were discovered recently."),
-  ageMs: ms.nullable().describe("How old the applied state can be; null until a leader has confirmed it."),
+  ageMs: ms.nullable().describe("Maximum age of the applied state; null until a leader has confirmed it."),
   durableIndex: count,
   keys: count,
-  owners: listOf(OwnerUsageSchema).describe("The five owners with the fullest shares."),
+  owners: listOf(OwnerUsageSchema).describe("The five owners that are closest to their limits."),
   clients: listOf(z.object({ id, name: z.string(), ip: z.string(), version: z.string() })).describe(
     "Client nodes that follow this member.",
   ),

@@ -10,7 +10,7 @@ const EnvelopeSchema = z
     stale: z
       .literal(true)
       .optional()
-      .describe("Recent changes can be missing: the node has no leader or server, or has fallen behind."),
+      .describe("Recent changes may be missing: the node has no leader or server, or has fallen behind."),
     ageMs: count.optional().describe("With `cached` or `stale`: milliseconds since the data was last confirmed."),
     logid: logid.optional(),
     encoding: z.literal("base64").optional().describe("The value is bytes in base64."),

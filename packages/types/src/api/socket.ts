@@ -12,7 +12,7 @@ const id = z.union([z.int().min(0), z.string().min(1).max(64)], {
   error: "a number, or a string of up to 64 characters",
 });
 const body = z.unknown().optional();
-const requestId = z.string().optional().describe("As the header `x-request-id`.");
+const requestId = z.string().optional().describe("Same as the header `x-request-id`.");
 
 /** A message of a client on `/ws`. */
 export const SocketMessageSchema = z.discriminatedUnion(
@@ -31,7 +31,7 @@ export const SocketMessageSchema = z.discriminatedUnion(
       path: z.string().startsWith("/").max(8_192).describe("Path and query of a call of the HTTP API."),
     }),
     z.strictObject({ id, method: z.literal("CANCEL") }).describe("Ends the call with this id."),
-    z.strictObject({ id, method: z.literal("PING") }).describe("Is answered with only its id."),
+    z.strictObject({ id, method: z.literal("PING") }).describe("The reply contains only the id."),
     z
       .strictObject({ id, method: z.literal("AUTH"), token: z.string().max(1_000) })
       .describe("Sets the token of all later calls."),

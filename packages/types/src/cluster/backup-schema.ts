@@ -16,7 +16,7 @@ export const BackupHeadSchema = z
     cluster: id.describe("Id of the cluster."),
     node: id.describe("Id of the node that created the backup."),
     version: z.string().max(LIMITS.nameCharsMax).describe("Version of the software that created the backup."),
-    timeMs: count.describe("When it was begun by that node's clock, milliseconds since 1970."),
+    timeMs: count.describe("When the backup was started, in milliseconds since 1970 by that node's clock."),
     index: count.describe("Log index of the state."),
     term: count.describe("Term of the entry at the index."),
     logid: count.describe("Log id of the entry at the index."),
@@ -26,7 +26,7 @@ export const BackupHeadSchema = z
     addresses: z
       .array(z.object({ host: z.string(), raftPort: z.int().min(0).max(65_535) }))
       .optional()
-      .describe("Of the members, also of those that have founded the cluster."),
+      .describe("Addresses of the members, including the founders of the cluster."),
     stale: z
       .object({ ageMs: count.optional(), unappliedEntries: count })
       .optional()

@@ -11,7 +11,7 @@ import { KvConditionsSchema, type KvWriteQuery, KvWriteQuerySchema, TxnSchema } 
 
 const KeyVersionSchema = KeyRecordSchema.extend({
   untilIndex: count.describe("Log entry that replaced or deleted this version."),
-  until: z.string().describe("Time of that, ISO 8601 in UTC."),
+  until: z.string().describe("When this version was replaced or deleted, ISO 8601 in UTC."),
 });
 const { createIndex, modifyIndex, version } = KeyRecordSchema.shape;
 /** Without `meta=1`, only key, value, and encoding. */

@@ -110,7 +110,7 @@ export const KvQuerySchema = z.strictObject({
     .min(1)
     .max(LIMITS.keyBytesMax)
     .optional()
-    .describe("Only keys whose name has this text, in any case. A page can be empty and still have a `next`."),
+    .describe("Only keys whose name contains this text, ignoring case. A page may be empty and still have a `next`."),
   history: integerText(1, LIMITS.keyVersionsMax).optional().describe("With `k`: number of earlier versions to return."),
   meta: z.enum(["0", "1"]).optional().describe("1: include createIndex, modifyIndex, and version."),
   consistency: ConsistencySchema.default("linearizable"),

@@ -12,7 +12,7 @@ export const LeaseDetailsSchema = LeaseViewSchema.extend({
   left: count.nullable().describe("Milliseconds until it expires without a renewal; null without a TTL."),
   keyCount: count.describe("Number of keys that end with it."),
   instanceCount: count.describe("Number of instances that end with it."),
-  keys: listOf(z.string()).describe("Those of the keys that the caller may read, sorted."),
+  keys: listOf(z.string()).describe("The keys of the lease that the caller is allowed to read, sorted."),
 }).meta({ id: "LeaseDetails" });
 export const fencingToken = count.describe("Fencing token, higher than that of every earlier holder.");
 export const LockViewSchema = z

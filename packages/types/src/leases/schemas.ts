@@ -47,7 +47,7 @@ export const LockWaitSchema = z.strictObject({
   keep: z
     .literal("1")
     .optional()
-    .describe("1: the claim keeps its place when the wait is over; the error has its `lease`."),
+    .describe("1: the claim keeps its place in the queue when the wait ends; the error then contains its `lease`."),
 });
 
 /** Body of `DELETE /lock`. */
@@ -60,7 +60,9 @@ export const UnlockSchema = z
         .int()
         .min(1)
         .optional()
-        .describe("Takes the lock from its holder: only if it has this fencing token, and its delay starts."),
+        .describe(
+          "Takes the lock from its holder, if the holder has this fencing token. The lock's delay then starts.",
+        ),
     }),
   )
   .min(1)

@@ -24,10 +24,10 @@ const MachineViewSchema = z.object({
   services: listOf(
     z.object({
       name: z.string(),
-      instances: count.describe("Its instances on this machine."),
-      inUse: count.describe("Those of them that callers can get."),
+      instances: count.describe("Number of the service's instances on this machine."),
+      inUse: count.describe("How many of these instances callers can get."),
       inUseElsewhere: count.describe(
-        "The instances in use on other machines. If there are none, a drain takes the last one.",
+        "Number of instances in use on other machines. If it is 0, a drain takes the last instance out of use.",
       ),
     }),
   ).describe("Only the services that the caller can read."),
@@ -42,7 +42,9 @@ export const MACHINE_OPERATIONS = {
   }),
   "machine.leave": operation({
     summary: "Removes the node whose token the caller has",
-    body: jsonBody(z.strictObject({ dryRun: z.boolean().default(false).describe("Only checks that it can leave.") })),
+    body: jsonBody(
+      z.strictObject({ dryRun: z.boolean().default(false).describe("Only checks whether the node can leave.") }),
+    ),
     reply: z.null(),
     needs: () => [],
   }),

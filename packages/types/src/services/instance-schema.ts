@@ -179,8 +179,8 @@ const CheckSchema = ignoringEmpty(
   z.strictObject({
     id: idText.optional().describe("Identifies the check within its instance; default: its position, from 1."),
     type: typeName,
-    name: text(255).optional().describe("Name for people."),
-    notes: text(1_024).optional().describe("Description for people."),
+    name: text(255).optional().describe("Display name of the check."),
+    notes: text(1_024).optional().describe("Description of the check, for display."),
     ...ADDRESS_FIELDS,
     ...TARGET_FIELDS,
     ...z.object(TIMING_FIELDS).partial().shape,
@@ -243,7 +243,9 @@ const InstanceFieldsSchema = z
       .array(CheckSchema)
       .max(LIMITS.instanceChecksMax)
       .optional()
-      .describe("Checks in place of the one of the service's type; without any, `start` is the status for good."),
+      .describe(
+        "Checks that replace the check of the service's type. With an empty list, the status always stays as in `start`.",
+      ),
     start: z
       .enum(["critical", "passing"], { error: "critical or passing" })
       .optional()
@@ -262,12 +264,20 @@ const InstanceFieldsSchema = z
       .unknown()
       .transform(() => undefined)
       .optional()
-      .meta({ type: "boolean", description: "Critical, but in use during a protection; ignored in a registration." }),
+      .meta({
+        type: "boolean",
+        description:
+          "The instance is critical, but stays in use because of mass-failure protection; ignored in a registration.",
+      }),
     lastResort: z
       .unknown()
       .transform(() => undefined)
       .optional()
-      .meta({ type: "boolean", description: "Silent, but used if no other instance is; ignored in a registration." }),
+      .meta({
+        type: "boolean",
+        description:
+          "The instance has stopped reporting, and is used only if no other instance is available; ignored in a registration.",
+      }),
     since: z
       .unknown()
       .transform(() => undefined)

@@ -109,7 +109,9 @@ export const WaitQuerySchema = z.strictObject({
     .describe("Milliseconds to wait until all nodes and callers have acknowledged the change."),
   minWait: propagationMs
     .default(1_000)
-    .describe("Milliseconds of `wait` that always pass if an instance is taken out of use, for callers that use DNS."),
+    .describe(
+      "Minimum part of `wait`, in milliseconds, when an instance is taken out of use; for callers that use DNS.",
+    ),
 });
 
 /** Query of `GET /service/checks`. */

@@ -91,7 +91,8 @@ export class PeerServer {
           got: `${host}:${port} (${cause.code ?? cause.message})`,
           allowed: "an address of this machine and a free port",
         };
-        reject(new DisterError("DISTER_ERR_CONFIG", details, { cause }));
+        const message = `cannot listen on ${details.got}. Check that this machine has that address and that the port is free, or change ${details.key}`;
+        reject(new DisterError("DISTER_ERR_CONFIG", details, { cause, message }));
       });
       this.#server.listen({ host, port }, () => {
         this.#port = (this.#server.address() as AddressInfo).port;

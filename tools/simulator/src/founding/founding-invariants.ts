@@ -3,7 +3,8 @@ import type { NodeId } from "@dister/types";
 import type { FoundingNode } from "./founding-node.ts";
 
 /** Texts that describe what an operator can do for a node that waits. */
-const INSTRUCTION = /start the others, and list a running one in Peers|restart it or, if it is lost|dister node reset/;
+const INSTRUCTION =
+  /start the other servers, and list a running one in Peers|restart it or, if it is lost|dister node reset/;
 
 /** Invariants of founding, which are checked after every step. */
 export class FoundingInvariants {

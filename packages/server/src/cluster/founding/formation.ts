@@ -41,6 +41,7 @@ export class Formation {
   readonly #rng: Rng;
   readonly #logger: Logger;
   readonly #minNode: number;
+  readonly #isInvited: boolean;
   readonly #formed: () => void;
   #timer: Timer | null = null;
   #stopped = false;
@@ -58,7 +59,7 @@ export class Formation {
       rng: Rng;
       logger: Logger;
     },
-    options: { minNode: number; formed: () => void },
+    options: { minNode: number; isInvited?: boolean | undefined; formed: () => void },
   ) {
     this.#identity = parts.identity;
     this.#self = parts.self;
@@ -69,6 +70,7 @@ export class Formation {
     this.#rng = parts.rng;
     this.#logger = parts.logger;
     this.#minNode = options.minNode;
+    this.#isInvited = options.isInvited ?? false;
     this.#formed = options.formed;
   }
 
@@ -133,11 +135,12 @@ export class Formation {
     if (this.#self.role !== ROLE.server) {
       const [known] = this.#directory.formed();
       if (known !== undefined) return this.#join(known.info.cluster);
-      return this.#wait("a cluster to join: only servers can found one");
+      return this.#wait("waiting for a cluster to join, because only servers can found one");
     }
     const step = decideFounding({
       self: this.#self.id,
       minNode: this.#minNode,
+      isInvited: this.#isInvited,
       free: this.#directory.freeServers().map(({ info }) => info),
       formed: this.#directory.formed().map(({ info }) => info),
       searchedOnce: this.#discovery.searchedOnce,

@@ -32,23 +32,38 @@ describe("decideFounding", () => {
   });
 
   it.each([
-    [2, [], "found 0 of the 1 other servers that MinNode requires: start the others, and list a running one in Peers"],
+    [
+      2,
+      [],
+      "found 0 of the 1 other servers that MinNode requires: start the other servers, and list a running one in Peers",
+    ],
     [
       3,
       [ID.b],
-      "found 1 of the 2 other servers that MinNode requires: start the others, and list a running one in Peers",
+      "found 1 of the 2 other servers that MinNode requires: start the other servers, and list a running one in Peers",
     ],
     [
       5,
       [ID.b, ID.c, ID.d],
-      "found 3 of the 4 other servers that MinNode requires: start the others, and list a running one in Peers",
+      "found 3 of the 4 other servers that MinNode requires: start the other servers, and list a running one in Peers",
     ],
   ])("with MinNode %i and %j found, the server waits and reports how many are missing", (minNode, free, reason) => {
     expect(decide(minNode, free)).toEqual({ do: "wait", reason });
   });
 
+  it("an invited server that finds no cluster does not advise starting other founders", () => {
+    const parts = { self: ID.a, minNode: 3, isInvited: true, free: [], formed: [], searchedOnce: true };
+    expect(decideFounding(parts)).toEqual({
+      do: "wait",
+      reason: "no server of its cluster has answered yet: check that the servers in Peers are running and reachable",
+    });
+  });
+
   it("a server without the lowest id does not propose", () => {
-    expect(decide(2, [ID.a], { self: ID.b })).toEqual({ do: "wait", reason: `${ID.a} proposes the cluster` });
+    expect(decide(2, [ID.a], { self: ID.b })).toEqual({
+      do: "wait",
+      reason: `waiting for ${ID.a} to propose the cluster`,
+    });
   });
 
   it("a server completes the first search before it founds a cluster, even alone", () => {

@@ -15,6 +15,8 @@ export type FoundingStep =
 export function decideFounding(parts: {
   self: NodeId;
   minNode: number;
+  /** True if the server got its certificate from an existing cluster, so that no other founders will come. */
+  isInvited?: boolean;
   free: readonly NodeInfo[];
   formed: readonly NodeInfo[];
   searchedOnce: boolean;
@@ -30,12 +32,17 @@ export function decideFounding(parts: {
   if (cluster !== undefined) return { do: "join", cluster };
   const founders = [parts.self, ...parts.free.map((info) => info.id)].sort();
   if (founders.length < parts.minNode) {
+    if (parts.isInvited) {
+      const reason =
+        "no server of its cluster has answered yet: check that the servers in Peers are running and reachable";
+      return { do: "wait", reason };
+    }
     const found = founders.length - 1;
-    const reason = `found ${found} of the ${parts.minNode - 1} other servers that MinNode requires: start the others, and list a running one in Peers`;
+    const reason = `found ${found} of the ${parts.minNode - 1} other servers that MinNode requires: start the other servers, and list a running one in Peers`;
     return { do: "wait", reason };
   }
   if (!parts.searchedOnce) return { do: "wait", reason: "searching for other servers" };
-  if (founders[0] !== parts.self) return { do: "wait", reason: `${founders[0]} proposes the cluster` };
+  if (founders[0] !== parts.self) return { do: "wait", reason: `waiting for ${founders[0]} to propose the cluster` };
   return { do: "propose", founders };
 }
 
@@ -51,7 +58,7 @@ export function missingFounders(proposal: FoundingProposal, states: ReadonlyMap<
   const missing = proposal.membership.members.filter(({ id }) => states.get(id)?.accepted !== proposal.clusterId);
   const names = missing.map(({ id, name, address }) => `${name} (${id}, at ${address.host}:${address.ports.raft})`);
   return (
-    `founder ${names.join(" and ")} to accept cluster ${proposal.clusterId}: restart it or, if it is lost, ` +
+    `waiting for the founder ${names.join(" and ")} to accept cluster ${proposal.clusterId}: restart it or, if it is lost, ` +
     "run `dister node reset` on every waiting founder"
   );
 }

@@ -337,13 +337,13 @@ export class MembershipManager {
   #assertRoomFor(info: NodeInfo, membership: Membership): void {
     const required = stateVersionOf(membership);
     if (info.stateVersion < required) {
-      const reason = `software that supports up to ${info.stateVersion} cannot join: install the version of the members (${this.#self.info().version})`;
+      const reason = `this node supports state versions only up to ${info.stateVersion}, so it cannot join: install the version that the members run (${this.#self.info().version})`;
       throw new DisterError("DISTER_ERR_STATE_VERSION", { required, reason });
     }
     const same = formerMember(memberOf(info, false), membership, (id) => this.#transport.isUp(id));
     if (same !== undefined && this.#transport.isUp(same.id)) {
       const { host, ports } = same.address;
-      const reason = `member ${same.id} is connected at the address ${host}:${ports.raft} of this node`;
+      const reason = `member ${same.id} is already connected at this node's address, ${host}:${ports.raft}`;
       throw new DisterError("DISTER_ERR_MEMBERSHIP", { reason });
     }
     if (membership.members.length >= LIMITS.membersMax) {

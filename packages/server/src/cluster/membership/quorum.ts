@@ -29,7 +29,7 @@ export function assertQuorum(voters: readonly NodeId[], isReached: (id: NodeId) 
   if (voters.length === 0)
     throw new DisterError("DISTER_ERR_MEMBERSHIP", { reason: "the last voter cannot be removed" });
   if (isMajority) return;
-  const reason = `of the ${voters.length} voters left, ${reached.length} would be reachable and ${needed} are needed`;
+  const reason = `only ${reached.length} of the ${voters.length} remaining voters would be reachable, and a majority needs ${needed}`;
   throw new DisterError("DISTER_ERR_MEMBERSHIP", { reason });
 }
 

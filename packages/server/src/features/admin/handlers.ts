@@ -55,7 +55,7 @@ async function addMembers(texts: readonly string[], { discovery, otherClusters, 
     if (!otherClusters.isOther(info)) continue;
     const { clusterId } = identity.current;
     const reason =
-      `${info.name} (${info.id}) belongs to cluster ${info.cluster} of this group, this node to ${clusterId}: ` +
+      `${info.name} (${info.id}) belongs to cluster ${info.cluster} of this group, but this node belongs to ${clusterId}: ` +
       "run `dister node reset` there first";
     throw new DisterError("DISTER_ERR_MEMBERSHIP", { reason });
   }

@@ -176,7 +176,8 @@ export class AgentServer {
   #conflict(claim: AgentClaim): string | undefined {
     const { state, members } = this.#parts;
     const hasName = ({ name }: Member): boolean => name.toLowerCase() === claim.name.toLowerCase();
-    if (!claim.isMember && members().some(hasName)) return `a member has the name ${claim.name}: set another Name`;
+    if (!claim.isMember && members().some(hasName))
+      return `a member already has the name ${claim.name}: set another Name in the configuration of this node`;
     const machine = state.machine(claim.name);
     return joinConflict(claim, machine, this.#leaseOf(machine));
   }
@@ -206,8 +207,8 @@ export class AgentServer {
       if (!isDisterError(cause, "DISTER_ERR_TOKEN") && !isDisterError(cause, "DISTER_ERR_DENIED")) throw cause;
       // A client node without a token asks again and again, and would displace the other lines of the audit trail.
       if (secret !== undefined) auth.end(cause.code);
-      const got = cause.details["got"] ?? "one without it";
-      const reason = `the client node ${name} needs an Agent.token with the rule 'agent ${name.toLowerCase()}', and has ${String(got)}`;
+      const problem = cause.code === "DISTER_ERR_TOKEN" ? cause.message : "its token lacks that rule";
+      const reason = `the client node ${name} needs an Agent.token with the rule 'agent ${name.toLowerCase()}': ${secret === undefined ? "it has no token" : problem}`;
       throw new DisterError("DISTER_ERR_FORBIDDEN", { reason }, { cause });
     }
   }

@@ -343,7 +343,13 @@ export class HealthMonitor {
     const kind = found && isAbsent(found) ? "an absent instance" : `an instance of type ${checks[0]?.type ?? "none"}`;
     const got = found === undefined ? `no instance of ${name}` : kind;
     const allowed = "an instance with a check of type ttl, as registered";
-    throw new DisterError("DISTER_ERR_INVALID", { field, got, allowed });
+    throw new DisterError(
+      "DISTER_ERR_INVALID",
+      { field, got, allowed },
+      {
+        message: `cannot accept the report (${field}): it matches ${got}. Reports are only for registered instances with a check of type ttl`,
+      },
+    );
   }
 }
 

@@ -47,5 +47,11 @@ function checkedHost({ type, host, url }: Check): string | undefined {
 function invalidAddress(field: string, got: string): DisterError {
   const allowed =
     "an address that servers can reach, because no member or agent on this machine can check a loopback address";
-  return new DisterError("DISTER_ERR_INVALID", { field, got, allowed });
+  return new DisterError(
+    "DISTER_ERR_INVALID",
+    { field, got, allowed },
+    {
+      message: `${field}: no member or agent on this machine can check the loopback address ${got}. Register an address that the servers can reach`,
+    },
+  );
 }

@@ -47,7 +47,9 @@ export function tokenHandlers({
       const { auth } = call;
       if (requiresTokens) throw forbidden("dister init creates the first token; if it is lost, run dister token reset");
       if (auth.caller.channel !== "loopback")
-        throw forbidden("bootstrap needs the loopback address of a server, without a proxy");
+        throw forbidden(
+          "the first token can be created only at the loopback address of a server, without a proxy. Run dister token bootstrap on a server",
+        );
       // Any local program can send this request, which must not fill the log.
       if ((await currentAccess()).tokens.size > 0) throw forbidden("the cluster already has tokens");
       const { token, secret } = newToken(rng);
@@ -57,7 +59,8 @@ export function tokenHandlers({
       return { ...viewToken(token), secret };
     },
     "token.create": async ({ body: { ttl, ...settings } }, call) => {
-      if (call.auth.caller.secret === undefined) throw forbidden("run `dister token bootstrap` first");
+      if (call.auth.caller.secret === undefined)
+        throw forbidden("the cluster has no tokens yet: run `dister token bootstrap` first");
       const { token, secret } = newToken(rng, { ...settings, expiresMs: ttl === undefined ? 0 : clock.wallMs() + ttl });
       recordToken(call.auth, token);
       await call.write({ type: "tokenAdd", token, isFirst: false });

@@ -60,7 +60,8 @@ export function nodeTokenHandlers(parts: NodeTokenParts): Handlers<"invitation" 
 
   return {
     "invitation.create": async ({ body: { role, ttl, ...invitation } }, call) => {
-      if (call.auth.caller.secret === undefined) throw forbidden("run `dister token bootstrap` first");
+      if (call.auth.caller.secret === undefined)
+        throw forbidden("the cluster has no tokens yet: run `dister token bootstrap` first");
       const authority = fingerprintOf(authorityOf(state).cert);
       await removeInvitations((token) => isExpired(token, clock.wallMs()));
       const { name, services, reusable } = invitation;
@@ -93,7 +94,7 @@ export function nodeTokenHandlers(parts: NodeTokenParts): Handlers<"invitation" 
       // Below state version 2, the state machine does not refuse this name.
       if (role === "client" && members().some((member) => member.name.toLowerCase() === name)) {
         throw new DisterError("DISTER_ERR_CONFLICT", {
-          reason: `a member has the name ${name}: choose another --name`,
+          reason: `a member already has the name ${name}: choose another --name`,
         });
       }
       const token = tokenWith(secret, {
@@ -169,7 +170,7 @@ function authorityOf(state: NodeTokenParts["state"]): Authority {
   const { authority } = state.access();
   if (authority !== undefined) return authority;
   throw new DisterError("DISTER_ERR_CONFLICT", {
-    reason: "the cluster has no CA, because `dister init` has not made it",
+    reason: "the cluster has no CA, because it was not created with `dister init`",
   });
 }
 

@@ -158,7 +158,7 @@ test("an agent refuses what is not the name of a service, and httpAgent refuses 
   const { client, agent } = await scene([OK]);
   await expect(send({ agent }, "http://other.invalid/")).rejects.toThrow("no service named 'other.invalid'");
   await expect(send({ agent }, "http://orders:8080/")).rejects.toThrow("without a port");
-  expect(() => client.httpAgent(agent)).toThrow("expected a new Agent");
+  expect(() => client.httpAgent(agent)).toThrow("Pass a new Agent");
   expect(() => client.httpAgent({ destroy() {} })).toThrow("expected an Agent of node:http");
 });
 

@@ -52,11 +52,11 @@ test("policy first follows a new order, and prefer excludes no instance", async 
 });
 
 test.each([
-  [{ tag: "v2" }, "invalid option: got tag"],
+  [{ tag: "v2" }, "unknown option tag."],
   [{ tags: "v2" }, "invalid tags: got string"],
   [{ meta: { zone: 1 } }, "invalid meta"],
   [{ policy: "fastest" }, "invalid policy: got fastest"],
-  [{ prefer: ["eu"] }, "invalid prefer"],
+  [{ prefer: ["eu"] }, "the option prefer needs the policy first"],
 ])("a balancer refuses the options %j", async (options: object, message) => {
   await expect(new FakeService().connect().balancer("orders", options)).rejects.toThrow(message);
 });

@@ -114,7 +114,7 @@ describe("background errors", () => {
       const { client, warnings, pass } = scriptedClient((call) => call.fail("DISTER_ERR_DENIED"), { onError });
       client.campaign("leader", () => {});
       await pass(1_000);
-      expect(warnings).toEqual([expect.stringMatching(/^onError has failed: .*bad/)]);
+      expect(warnings).toEqual([expect.stringMatching(/^the onError callback threw an error: .*bad/)]);
     },
   );
 });

@@ -282,6 +282,20 @@ describe("C2: the outcome of a failed write", () => {
     },
   );
 
+  test.each([
+    ["disconnect", "DISTER_ERR_PEER_UNREACHABLE"],
+    [{ code: "DISTER_ERR_TIMEOUT" }, "DISTER_ERR_TIMEOUT"],
+    [{ code: "DISTER_ERR_UNKNOWN_OUTCOME" }, "DISTER_ERR_TIMEOUT"],
+  ] as const)("a transaction that only reads has no unknown outcome after %j", async (answer, code) => {
+    const { client } = fastClient((await fakeNode(answer)).url, { retries: 2 });
+    const [get, remove] = [
+      { op: "get", key: "a" },
+      { op: "delete", key: "a" },
+    ] as const;
+    expect((await errorOf(client.txn({ then: [get] }))).code).toBe(code);
+    expect((await errorOf(client.txn({ then: [get], else: [remove] }))).code).toBe("DISTER_ERR_UNKNOWN_OUTCOME");
+  });
+
   test("C2: a node without a reply leaves the outcome unknown", async () => {
     const node = await fakeNode("never");
     const clock = new ManualClock();
@@ -308,7 +322,7 @@ describe("C2: the outcome of a failed write", () => {
   test("C2: with a port that fetch blocks the write was not applied, and the message names the reason", async () => {
     const error = await errorOf(fastClient(["http://127.0.0.1:6000"], { retries: 1 }).client.kv.set("a", "1"));
     expect(error.code).toBe("DISTER_ERR_PEER_UNREACHABLE");
-    expect(error.message).toContain("fetch blocks this port");
+    expect(error.message).toContain("fetch() refuses to connect to this port");
   });
 
   test.each(["DISTER_ERR_NO_LEADER", "DISTER_ERR_NO_SERVER", "DISTER_ERR_BUSY", "DISTER_ERR_TRANSFERRING"])(

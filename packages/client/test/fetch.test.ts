@@ -243,9 +243,9 @@ test.each([
 });
 
 test.each([
-  [{ retry: 0 }, "invalid option: got retry"],
+  [{ retry: 0 }, "unknown option retry."],
   [{ retries: -1 }, "invalid retries"],
-  [{ policy: "hash" }, "invalid key"],
+  [{ policy: "hash" }, "the option key must be a function"],
 ])("createFetch refuses the options %j", (options: object, message) => {
   expect(() => new FakeService().connect().createFetch(options)).toThrow(message);
 });

@@ -131,14 +131,14 @@ test.each(methodsOf(client).filter(([name]) => ARGUMENTS[name]))(
       const result = method(...ARGUMENTS[name]!, { cas: 0 }) as Partial<AsyncGenerator>;
       return await (result.next?.() ?? result);
     };
-    await expect(call()).rejects.toThrow(/^invalid option: got cas, expected one of (\w+, \w+|signal$)/);
+    await expect(call()).rejects.toThrow(/^unknown option cas\. The options are: (\w+, \w+|signal$)/);
     expect(fetch).not.toHaveBeenCalled();
   },
 );
 
 test.each(methodsOf(client).filter(([name]) => name.includes(".")))("%s accepts a signal", async (name, method) => {
   const result = method(...ARGUMENTS[name]!, { cas: 0 }) as Partial<AsyncGenerator>;
-  await expect(result.next?.() ?? result).rejects.toThrow(/expected one of .*signal/);
+  await expect(result.next?.() ?? result).rejects.toThrow(/The options are: .*signal/);
 });
 
 test("the compiler refuses a list of options that differs from their type", () => {
@@ -152,8 +152,10 @@ test("the compiler refuses a list of options that differs from their type", () =
 
 test("the options of other methods are refused, and so is a second key in place of the options", async () => {
   const { kv } = client;
-  await expect(kv.set("k", "v", JSON.parse('{"ttl":1000}'))).rejects.toThrow(/got ttl, expected one of .*ttlMs/);
-  await expect(kv.get("k", JSON.parse('{"requestId":"r"}'))).rejects.toThrow("got requestId");
-  await expect(kv.delete("k", JSON.parse('{"ifAbsent":true}'))).rejects.toThrow("got ifAbsent");
+  await expect(kv.set("k", "v", JSON.parse('{"ttl":1000}'))).rejects.toThrow(
+    /unknown option ttl\. The options are: .*ttlMs/,
+  );
+  await expect(kv.get("k", JSON.parse('{"requestId":"r"}'))).rejects.toThrow("unknown option requestId.");
+  await expect(kv.delete("k", JSON.parse('{"ifAbsent":true}'))).rejects.toThrow("unknown option ifAbsent.");
   await expect(kv.delete("a", JSON.parse('"b"'))).rejects.toThrow("invalid options: got string, expected an object");
 });

@@ -87,7 +87,7 @@ describe("kv", () => {
   test("tokens.create sends its ttlMs, and refuses ttl", async () => {
     const { node, client } = await scene({ data: {} });
     await client.tokens.create({ name: "t", ttlMs: 5_000 });
-    await expect(client.tokens.create(JSON.parse('{"name":"t","ttl":5000}'))).rejects.toThrow("got ttl");
+    await expect(client.tokens.create(JSON.parse('{"name":"t","ttl":5000}'))).rejects.toThrow("unknown option ttl.");
     expect(node.requests.map(({ body }) => body)).toEqual(['{"name":"t","ttl":5000}']);
   });
 

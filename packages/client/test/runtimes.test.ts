@@ -47,7 +47,7 @@ it.each([
   onTestFinished(() => void delete process.versions[runtime]);
   const options = { urls: "https://127.0.0.1:2", caFile: "ca.pem" };
   process.versions[runtime] = older;
-  expect(() => connect(options)).toThrow("or newer, which can verify a secured node");
+  expect(() => connect(options)).toThrow(/cannot verify a secured node\. Use version [\d.]+ or newer/);
   process.versions[runtime] = newer;
   await connect(options).close();
 });

@@ -4,7 +4,7 @@ import { connect } from "../src/index.ts";
 test("a token is not sent to another machine without https, unless the client is insecure", async () => {
   const fetch = vi.fn<typeof globalThis.fetch>(async () => Response.json({ result: 1, message: "ok", data: "v" }));
   const options = { urls: "http://node.invalid", token: "secret", fetch };
-  await expect(connect(options).kv.get("k")).rejects.toThrow("expected https or a loopback address");
+  await expect(connect(options).kv.get("k")).rejects.toThrow("without encryption. Use https, and set DISTER_CA_FILE");
   expect(fetch).not.toHaveBeenCalled();
   await connect({ transport: "http", ...options, insecure: true }).kv.get("k");
   expect(fetch.mock.lastCall![1]!.headers).toMatchObject({ authorization: "Bearer secret" });

@@ -150,7 +150,7 @@ describe("releases", () => {
       mkdirSync(path(name));
       writeFileSync(path(name, "mine"), "");
     }
-    expect((await web.fetch("v0"))?.reason).toContain("exists, but dister has not fetched it");
+    expect((await web.fetch("v0"))?.reason).toContain("exists, but dister did not fetch it");
     await web.deploy("v2", "v3");
     expect([readdirSync(path("v0")), readdirSync(path("v1"))]).toEqual([["mine"], ["mine"]]);
   });

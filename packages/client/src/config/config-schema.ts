@@ -56,5 +56,5 @@ export async function parseVersion<Output>(
 
 /** For all who can read the service, and so without the message of a schema, which can quote the value. */
 export function refusalReason({ details, message }: DisterError): string {
-  return "field" in details ? `invalid ${String(details["field"])}; the log of the instance has details` : message;
+  return "field" in details ? `invalid ${String(details["field"])}; see the log of the instance for details` : message;
 }

@@ -63,6 +63,8 @@ export interface Schedule {
   readonly retries?: number;
   /** The call does not keep the process alive. */
   readonly isBackground?: boolean;
+  /** The command changes nothing, like a transaction that only reads, so its outcome is never reported as unknown. */
+  readonly onlyReads?: boolean;
 }
 
 /** The connection of a client, according to the last attempt at its node. */
@@ -267,7 +269,9 @@ export class Caller {
         if (!isLast) await this.#pause(pauseMs, signal);
         elapsedMs = platform.clock.nowMs() - startMs;
         // The process can have been paused.
-        if (isLast || elapsedMs >= lastStartMs) throw maybeApplied ? unknownOutcome(call, outcome) : outcome;
+        if (!isLast && elapsedMs < lastStartMs) continue;
+        if (schedule.onlyReads) throw failedRead(call, outcome, elapsedMs);
+        throw maybeApplied ? unknownOutcome(call, outcome) : outcome;
       }
     } finally {
       release?.();
@@ -364,12 +368,19 @@ export function isNodeFailure({ retryable, code }: DisterError): boolean {
   return retryable && !TEMPORARY.has(code) && !LASTING.has(code);
 }
 
+/** Returns the error of a command that only reads. A client node takes it for a write, and reports a timeout as an unknown outcome. */
+function failedRead({ name }: EncodedCall, cause: DisterError, elapsedMs: number): DisterError {
+  if (cause.code !== "DISTER_ERR_UNKNOWN_OUTCOME") return cause;
+  const details = { what: ROUTES[name].routes[0], timeoutMs: Math.floor(elapsedMs) };
+  return new DisterError("DISTER_ERR_TIMEOUT", details, { cause });
+}
+
 /** Returns the error of a call after an attempt that may have been applied. */
 function unknownOutcome({ name, requestId }: EncodedCall, cause: DisterError): DisterError {
   if (requestId !== undefined) return new DisterError("DISTER_ERR_UNKNOWN_OUTCOME", { requestId }, { cause });
   const { effect, routes } = ROUTES[name];
   if (effect !== "once") return cause;
-  const message = `the outcome of ${routes[0]} is unknown: ${cause.message}`;
+  const message = `${routes[0]} may or may not have been applied: ${cause.message}`;
   return new DisterError("DISTER_ERR_UNKNOWN_OUTCOME", {}, { cause, message });
 }
 

@@ -72,7 +72,8 @@ export function networkError(url: string, thrown: unknown): DisterError {
   const code = typeof root["code"] === "string" ? root["code"] : undefined;
   // fetch blocks ports of other protocols: nothing was sent, and retries are useless.
   const isBadPort = root["message"] === "bad port";
-  const reason = code ?? (isBadPort ? "fetch blocks this port: use another API port" : "connection failed");
+  const reason =
+    code ?? (isBadPort ? "fetch() refuses to connect to this port: use another API port" : "connection failed");
   // Without a connection, nothing was sent. Browsers do not report this, so there the write may have been applied.
   const sent = !isBadPort && !/CERT|^UNABLE_TO_VERIFY/.test(code ?? "") && !isUnconnected(thrown);
   return new DisterError("DISTER_ERR_PEER_UNREACHABLE", { peer: url, reason, sent }, { cause: thrown });
@@ -106,7 +107,7 @@ function isStream({ ok, headers, body }: Response): boolean {
 }
 
 function foreignReplyError(url: string, status: number): DisterError {
-  const reason = `status ${status}, not a reply of dister`;
+  const reason = `status ${status}, and the reply is not from dister`;
   // The reply of a proxy, or of a node that is shutting down.
   if (status >= 500) return new DisterError("DISTER_ERR_PEER_UNREACHABLE", { peer: url, reason });
   return new DisterError("DISTER_ERR_MESSAGE", { reason });

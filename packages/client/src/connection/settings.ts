@@ -118,7 +118,8 @@ export function resolveSettings(options: ClientOptions, platform: Platform): Set
 function accessTo(given: string, { caFile, fetch }: ClientOptions, platform: Platform) {
   const trustFile = caFile ?? platform.localTrustFile?.(given) ?? platform.env["DISTER_CA_FILE"];
   if (!trustFile) return { url: given, fetch: fetch ?? platform.fetch };
-  if (platform.verifiedFetch === undefined) throw invalid("caFile", trustFile, "none in a browser");
+  if (platform.verifiedFetch === undefined)
+    throw invalid("caFile", trustFile, "none in a browser", "the option caFile cannot be used in a browser");
   return { url: given.replace(/^http:/, "https:"), trustFile, fetch: fetch ?? platform.verifiedFetch(trustFile) };
 }
 
@@ -144,7 +145,10 @@ function checkedTokenSource(options: ClientOptions, urls: readonly string[], pla
     const secret = typeof token === "string" ? token : token();
     if (secret === "") return secret;
     if (!/^[\x21-\x7e]{1,200}$/.test(secret)) throw invalid("token", "[redacted]", "text that starts with dister_");
-    if (exposed !== undefined) throw invalid("address", exposed, "https or a loopback address, to send a token");
+    if (exposed !== undefined) {
+      const message = `refusing to send a token to ${exposed} without encryption. Use https, and set DISTER_CA_FILE to the CA file of the cluster`;
+      throw invalid("address", exposed, "https or a loopback address, to send a token", message);
+    }
     return secret;
   };
 }
@@ -173,7 +177,7 @@ export function assertOptions<Options extends object, const Names extends readon
 ): void {
   if (typeof options !== "object" || options === null) throw invalid("options", typeof options, "an object");
   for (const name in options) {
-    if (!names.includes(name)) throw invalid("option", name, `one of ${names.join(", ")}`);
+    if (!names.includes(name)) throw unknownOption(name, names);
   }
 }
 
@@ -182,8 +186,8 @@ export function assertFunction(value: unknown, field: string): void {
   if (typeof value !== "function") throw invalid(field, typeof value, "a function");
 }
 
-export function invalid(field: string, got: string, allowed: string): DisterError {
-  return new DisterError("DISTER_ERR_INVALID", { field, got, allowed });
+export function invalid(field: string, got: string, allowed: string, message?: string): DisterError {
+  return new DisterError("DISTER_ERR_INVALID", { field, got, allowed }, message === undefined ? {} : { message });
 }
 
 /**
@@ -207,4 +211,9 @@ function baseUrl(address: string, field: string): string {
   // Do not repeat the value, because it can contain a password.
   if (!usable) throw invalid(field, "[redacted]", "an http or https URL without user, query, and fragment");
   return url.origin + url.pathname.replace(/\/+$/, "");
+}
+
+function unknownOption(name: string, names: readonly string[]): DisterError {
+  const list = names.join(", ");
+  return invalid("option", name, `one of ${list}`, `unknown option ${name}. The options are: ${list}`);
 }

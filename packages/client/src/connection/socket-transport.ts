@@ -253,7 +253,7 @@ class Connection {
       else if (attempt !== undefined) {
         this.#sent.delete(id);
         attempt.onOutcome(
-          decodeReply(message) ?? new DisterError("DISTER_ERR_MESSAGE", { reason: "not a reply of dister" }),
+          decodeReply(message) ?? new DisterError("DISTER_ERR_MESSAGE", { reason: "the reply is not from dister" }),
         );
       }
     }

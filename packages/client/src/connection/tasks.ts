@@ -98,7 +98,7 @@ export class Tasks {
     const { onError } = this.#settings;
     if (onError === undefined) return this.#warn(error);
     new Promise((resolve) => resolve(onError(error))).catch((again: unknown) => {
-      this.#warn(new Error(`onError has failed: ${textOf(again)}`));
+      this.#warn(new Error(`the onError callback threw an error: ${textOf(again)}`));
     });
   }
 

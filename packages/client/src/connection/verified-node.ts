@@ -65,7 +65,12 @@ export class VerifyingAgent extends Agent {
     for (const [runtime, oldest] of Object.entries(VERIFYING_RUNTIMES)) {
       const version = process.versions[runtime];
       if (version !== undefined && version.localeCompare(oldest, "en", { numeric: true }) < 0)
-        throw invalid(`version of ${runtime}`, version, `${oldest} or newer, which can verify a secured node`);
+        throw invalid(
+          `version of ${runtime}`,
+          version,
+          `${oldest} or newer, which can verify a secured node`,
+          `${runtime} ${version} cannot verify a secured node. Use version ${oldest} or newer`,
+        );
     }
     this.#trust = trust;
   }
@@ -111,7 +116,7 @@ async function verifiedSocket({ host, port, servername }: RequestOptions, trust:
     const identity = isFile ? {} : { checkServerIdentity: memberProblem };
     socket = connect({ host: host!, port: Number(port), servername, ...chain, ...identity }).unref();
     await once(socket, "secureConnect", { signal: AbortSignal.timeout(HANDSHAKE_MS) });
-    if (isKey && !socket.getPeerX509Certificate()?.publicKey.equals(key)) throw new Error("it has another key");
+    if (isKey && !socket.getPeerX509Certificate()?.publicKey.equals(key)) throw new Error("it has a different key");
     return socket.setNoDelay().ref();
   } catch (cause) {
     socket?.destroy();

@@ -101,7 +101,8 @@ export async function once<T>(
   const deadlineMs = platform.clock.nowMs() + request.waitMs;
   const isRepeated = (error: unknown): boolean => isRetryable(error) && platform.clock.nowMs() < deadlineMs;
   const isDone = async (signal: AbortSignal): Promise<boolean> => {
-    const read = () => caller.call("txn.run", { body: { compare: [{ key, exists: true }] } }, { signal, timeoutMs });
+    const read = () =>
+      caller.call("txn.run", { body: { compare: [{ key, exists: true }] }, onlyReads: true }, { signal, timeoutMs });
     return (await tasks.retry(read, signal, isRepeated)).succeeded;
   };
   // Also after an abort or the loss of the lock, because the job has been done.

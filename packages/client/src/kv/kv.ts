@@ -251,7 +251,13 @@ export class Kv implements KvClient {
       const key = this.#absolute(name);
       body[key] = typeof value === "string" ? value : encodeValue(value, key).value;
       isText ??= typeof value === "string";
-      if (isText !== (typeof value === "string")) throw invalid("pairs", "text and bytes", "one kind; txn takes both");
+      if (isText !== (typeof value === "string"))
+        throw invalid(
+          "pairs",
+          "text and bytes",
+          "one kind; txn takes both",
+          "one call cannot set both text and bytes. Use txn() to write them together",
+        );
     }
     return { body, encoding: isText === false ? ("base64" as const) : undefined };
   }

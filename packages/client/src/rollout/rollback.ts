@@ -60,7 +60,7 @@ export async function planRollback(core: Core, service: string, options: Rollbac
     // Aborting that rollback would bring the bad version back.
     if (running && ROLLBACK_MESSAGE.test(running.message ?? "")) {
       throw refused(
-        `${running.startedBy} is already rolling ${service} back; "dister rollout status ${service}" shows how far`,
+        `${running.startedBy} is already rolling ${service} back; "dister rollout status ${service}" shows the progress`,
       );
     }
     if (running !== undefined && (running.key ?? key) === key) return plan;
@@ -100,7 +100,7 @@ export async function rollBack(
     const failure = { reason: `rolled back by ${core.settings.name}` };
     const ended = await endRollout(core, running, { status: "aborted", failure }, { signal });
     if (ended === undefined || ended.status === "done") {
-      const reason = `the rollout of ${service} has ended in the meantime; roll back again`;
+      const reason = `the rollout of ${service} ended in the meantime; repeat the rollback`;
       throw new DisterError("DISTER_ERR_CONFLICT", { reason });
     }
     if (target === undefined) return await awaitReturn(core, ended, { signal, stageTimeoutMs });

@@ -17,7 +17,7 @@ export type Ending = Required<Pick<Rollout, "status" | "failure">> & Pick<Rollou
 
 export const INTERRUPTED: Ending = {
   status: "interrupted",
-  failure: { reason: "the process of the rollout has died, or lost the cluster" },
+  failure: { reason: "the process that ran the rollout died, or lost its connection to the cluster" },
 };
 
 /** Ends the stages of a rollout. */

@@ -132,7 +132,7 @@ export class RolloutRun {
     this.#guard.expect(key, ifModifyIndex ?? stored?.modifyIndex ?? 0);
     const trial = await kv.record(trialKey(key), call);
     // One without a lease is from no rollout, and is replaced.
-    if (trial?.lease !== undefined) throw conflict(`another rollout is running, which has written ${trialKey(key)}`);
+    if (trial?.lease !== undefined) throw conflict(`another rollout of this key is running (${trialKey(key)} exists)`);
     this.#guard.expect(trialKey(key), trial?.modifyIndex ?? 0);
     this.#participants = await Participants.find(this.#core.caller, this.#request, call);
     await this.#awaitEarlierChanges();
@@ -195,7 +195,7 @@ export class RolloutRun {
       for (const part of ["1", "100%"]) await this.#advance(at, "start", part);
     } else {
       if (this.#instancesAt(step).length === 0)
-        throw new Ended("failed", { reason: "no instance is left that could try the change" });
+        throw new Ended("failed", { reason: "no instance is left to try the change" });
       if (addedCount === 0) return;
       if (this.#request.soakMs > 0) await this.#soak(at);
     }
@@ -314,7 +314,7 @@ export class RolloutRun {
   #instanceFailure(failure: RolloutFailure): Ended {
     const choices = [...this.#chosen.values()];
     const wasBroken = choices.some(({ id, isBroken }) => id === failure.instance && isBroken);
-    const advice = ". It was already unhealthy before the change; to leave it out, put it into maintenance";
+    const advice = ". It was already unhealthy before the change; to skip this instance, put it into maintenance";
     const isExceptional = wasBroken && choices.some(({ isBroken }) => !isBroken);
     return new Ended("failed", isExceptional ? { ...failure, reason: failure.reason + advice } : failure);
   }
@@ -333,7 +333,7 @@ export class RolloutRun {
     const warnings = [...this.#counts.warnings, ...instanceWarnings(this.#rollout, this.#instances, this.#chosen)];
     if (!this.#canPurge)
       warnings.push(
-        'the cluster keeps the values of trials until you run "dister upgrade finish" and "dister kv purge"',
+        'the values that this rollout tried stay in the key history until you run "dister upgrade finish" and then "dister kv purge"',
       );
     if (harmed.length > 0)
       warnings.push(`${listText(harmed)} became critical during the rollout; the change may be the cause`);
@@ -357,7 +357,7 @@ export class RolloutRun {
     });
     // The commit may have succeeded even if its conditions have failed: a repeated commit fails them after its own first attempt.
     if (ended === undefined && this.#isCommitting) {
-      const message = `the last step of the rollout for ${this.#rollout.service} has an unknown outcome`;
+      const message = `the connection to the cluster was lost during the last step of the rollout for ${this.#rollout.service}, so the change may or may not be stored`;
       throw new DisterError("DISTER_ERR_UNKNOWN_OUTCOME", {}, { message, cause: error });
     }
     this.#rollout = { ...this.#rollout, ...(ended ?? ending) };

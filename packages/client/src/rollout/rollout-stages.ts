@@ -147,10 +147,14 @@ export function planRollout(change: PlannedChange, instances: readonly RolloutIn
     throw refused(`${blocking.length} of ${serving.length} instances of ${service} ${how}: ${listText(blocking)}`);
   }
   const active = instances.filter(isActive);
-  if (active.length === 0) throw refused(`no instance of ${service} is in use, so none can show a failure`);
+  if (active.length === 0) throw refused(`no instance of ${service} is in use, so the change cannot be tested`);
   const neededMs = Math.max(...active.map(({ detectionMs }) => detectionMs));
   if (soakMs > 0 && soakMs < neededMs) {
-    throw invalid("soak", `${soakMs} ms`, `at least ${neededMs} ms, which a check needs to fail`);
+    throw invalid(
+      "soak",
+      `${soakMs} ms`,
+      `at least ${neededMs} ms, the time that a health check needs to detect a failure`,
+    );
   }
   const hasCanaries = change.canary && soakMs > 0 && active.some(canRunCanary);
   if (!hasCanaries && (change.minRequests || change.maxSlowdown)) {
@@ -289,7 +293,7 @@ export function evaluate(instances: readonly RolloutInstance[], trial: LogId, ch
     const seen = instance?.seen?.id === trial ? instance.seen : undefined;
     const failure = (reason: string): Evaluation => ({ failure: { instance: id, reason, output: seen?.output } });
     // Also if it was stopped on purpose: a harmful value can look the same, and must not reach one instance after another.
-    if (instance === undefined) return failure("it has ended, restarted, or lost the cluster");
+    if (instance === undefined) return failure("it stopped, restarted, or lost its connection to the cluster");
     const { refused, prepared, trial: used } = instance.report!;
     if (refused?.trial === trial) return failure(refused.reason);
     if (used === trial && instance.health === "critical" && !isBroken) {
@@ -317,14 +321,14 @@ export function instanceWarnings(
   const names = listText(skipped.map(({ id, state }) => `${id} (${state})`));
   const warnings: string[] = [];
   if (skipped.length > 0)
-    warnings.push(`skipped ${names}; a skipped instance takes the stored value as soon as it can`);
+    warnings.push(`skipped ${names}; a skipped instance switches to the stored value as soon as it can`);
   if (soakMs > 0 && stages[0]!.step === "prepare" && stages[1]!.step !== "compare") {
     warnings.push("this rollout had no canaries, so failed requests would not have undone it");
   }
   const isDeploy = [changes?.added, changes?.changed].flat().includes(RELEASE_VARIABLE);
   if (isDeploy && !instances.some(({ report }) => report?.usesRelease)) {
     warnings.push(
-      "no instance has $RELEASE in its --cwd, so only the variable has changed, and not the folder of the code",
+      "no instance has $RELEASE in its --cwd, so only the variable changed, and the instances still run the code in the same folder",
     );
   }
   return warnings;

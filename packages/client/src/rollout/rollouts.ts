@@ -167,7 +167,11 @@ async function run(core: Core, request: RolloutRequest, signal: AbortSignal): Pr
   const held = await lock(core, rolloutKey(service), options).catch((error: unknown) => {
     // The key is certainly unchanged, and the latest rollout is an earlier one.
     if (isDisterError(error, "DISTER_ERR_UNKNOWN_OUTCOME")) {
-      const details = { service, status: INTERRUPTED.status, reason: "it has lost the cluster at its start" };
+      const details = {
+        service,
+        status: INTERRUPTED.status,
+        reason: "it lost its connection to the cluster while it was starting",
+      };
       throw new DisterError("DISTER_ERR_ROLLOUT", details, { cause: error });
     }
     if (!isDisterError(error, "DISTER_ERR_LOCK_HELD")) throw error;

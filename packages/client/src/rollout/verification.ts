@@ -17,7 +17,7 @@ export class Verification {
     this.#limitMs = limitMs;
     this.#startMs = platform.clock.nowMs();
     new Promise((resolve) => resolve(verify())).then(
-      (result) => (this.#outcome = result === false ? { error: "it has returned false" } : {}),
+      (result) => (this.#outcome = result === false ? { error: "it returned false" } : {}),
       (error: unknown) => (this.#outcome = { error: textOf(error) }),
     );
   }
@@ -28,7 +28,7 @@ export class Verification {
       this.#outcome ??= { error: `no result within ${durationText(this.#limitMs)}` };
     }
     const error = this.#outcome?.error;
-    if (error !== undefined) throw new Ended("failed", { reason: `the verification fails: ${error}` });
+    if (error !== undefined) throw new Ended("failed", { reason: `the verification failed: ${error}` });
     return this.#outcome !== undefined;
   }
 }

@@ -161,7 +161,12 @@ class InstanceList {
 export function selectionOf({ policy = "weighted", ...filters }: ChoiceOptions): Selection {
   if (!BALANCE_POLICIES.includes(policy)) throw invalid("policy", policy, `one of ${BALANCE_POLICIES.join(", ")}`);
   if (filters.prefer !== undefined && policy !== "first") {
-    throw invalid("prefer", `policy ${policy}`, "policy first; tags filters for every policy");
+    throw invalid(
+      "prefer",
+      `policy ${policy}`,
+      "policy first; tags filters for every policy",
+      `the option prefer needs the policy first, not ${policy}. To filter by tags with any policy, use the option tags`,
+    );
   }
   return { policy: policy === "weighted" ? "priority" : policy, ...checkedFilters(filters) };
 }

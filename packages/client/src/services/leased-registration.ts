@@ -121,7 +121,10 @@ export class LeasedRegistration implements Registration {
     this.#endStart = undefined;
     signal.throwIfAborted();
     if (isServer(this.#server) && this.#server.address() === null) {
-      tasks.report(invalid(`server of ${this.#name}`, "one that does not listen yet", "a call of its listen()"));
+      const message = `${this.#name}: the server is not listening yet. Call server.listen()`;
+      tasks.report(
+        invalid(`server of ${this.#name}`, "one that does not listen yet", "a call of its listen()", message),
+      );
     }
     if (refusal === undefined) return;
     await this.leave();
@@ -254,7 +257,7 @@ export class LeasedRegistration implements Registration {
   }
 
   #endedError(): DisterError {
-    const message = `the instance of ${this.#name} ${this.#phase === "left" ? "has left" : "is draining"}, and will not be used again`;
+    const message = `the instance of ${this.#name} ${this.#phase === "left" ? "has left" : "is draining"}, and cannot be put back into use`;
     return new DisterError("DISTER_ERR_CLOSED", { sent: false }, { message });
   }
 

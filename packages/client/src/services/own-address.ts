@@ -38,7 +38,10 @@ export function isWildcard(host: string): boolean {
 
 /** Waits until a server listens. Its errors remain those of the application. */
 export async function boundAddress(target: ListeningServer | BoundAddress, signal: AbortSignal): Promise<BoundAddress> {
-  if (typeof target === "function") throw invalid("server", "a function", "the server that its listen() returns");
+  if (typeof target === "function") {
+    const message = "the server is a function, such as an Express app. Pass the server that app.listen() returns";
+    throw invalid("server", "a function", "the server that its listen() returns", message);
+  }
   if (!isServer(target)) {
     if (target?.port !== null) checkedInteger("server.port", target?.port, 1, 65_535);
     return { host: target.host, port: target.port };
@@ -77,5 +80,8 @@ export async function ownHost(core: Core, host: string | undefined, options: Cal
   const { memberHost: peer } = await core.caller.call("token.self", oneRound, options);
   const local = await route(peer);
   if (local !== undefined) return local;
-  throw new DisterError("DISTER_ERR_PEER_UNREACHABLE", { peer, reason: "no route to it; set the option host" });
+  throw new DisterError("DISTER_ERR_PEER_UNREACHABLE", {
+    peer,
+    reason: "this machine has no route to it, so its own address is unknown; set the option host",
+  });
 }

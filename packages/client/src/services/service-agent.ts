@@ -52,7 +52,13 @@ export function balanceAgent<Given extends { destroy(): void }>(
   const agent = given as Given & Agent;
   if (typeof agent?.addRequest !== "function")
     throw invalid("agent", typeof agent, "an Agent of node:http or node:https");
-  if (BALANCED in agent) throw invalid("agent", "an agent that httpAgent() has returned", "a new Agent");
+  if (BALANCED in agent)
+    throw invalid(
+      "agent",
+      "an agent that httpAgent() has returned",
+      "a new Agent",
+      "this agent was already passed to httpAgent(). Pass a new Agent",
+    );
   const original = { defaultPort: agent.defaultPort, addRequest: agent.addRequest.bind(agent) };
   const settings = { ...requestSettings(options), ...original, core, tables, open: new Set<AgentRequest>() };
   const destroy = given.destroy.bind(given);

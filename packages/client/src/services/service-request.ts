@@ -36,7 +36,12 @@ export function requestSettings(options: RequestOptions): RequestSettings {
   const selection = selectionOf(options);
   checkedInteger("retries", retries, 0, Number.MAX_SAFE_INTEGER);
   if (typeof keyOf !== (selection.policy === "hash" ? "function" : "undefined")) {
-    throw invalid("key", typeof keyOf, "a function with policy hash, and nothing with others");
+    throw invalid(
+      "key",
+      typeof keyOf,
+      "a function with policy hash, and nothing with others",
+      "the option key must be a function with the policy hash, and must be left out with other policies",
+    );
   }
   return { selection, retries, keyOf };
 }
@@ -60,6 +65,12 @@ export async function acquireTable(
 /** @throws DisterError `DISTER_ERR_INVALID` for an instance without an address. */
 export function addressOf(service: string, { id, shown }: FollowedInstance) {
   const { host, port } = instanceAddress({ ...shown, port: shown.port?.toString() });
-  if (host === null) throw invalid(`service ${service}, instance ${id}`, "no address", "a host or a url");
+  if (host === null)
+    throw invalid(
+      `service ${service}, instance ${id}`,
+      "no address",
+      "a host or a url",
+      `instance ${id} of ${service} has no address. Register it with a host or a url`,
+    );
   return { host, port };
 }

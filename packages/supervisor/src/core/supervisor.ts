@@ -113,7 +113,7 @@ export class Supervisor {
   abandonCanary(reason: string): void {
     const { trial } = this.#versions;
     if (trial === undefined || trial.step === "switch" || trial.version.refusal !== undefined) return;
-    this.#components.log(`gives up the trial, because ${reason}`);
+    this.#components.log(`abandoning the trial, because ${reason}`);
     this.#versions.refuse(trial.version, { reason }, this.#components.clock.nowMs());
     this.#advance();
   }
@@ -195,7 +195,7 @@ export class Supervisor {
         if (end.signal.aborted) return this.#advance();
         version.isFetched = failure === undefined;
         if (failure !== undefined) {
-          log(`gives up ${version.proposal.label}${version.isTrial ? "" : " for now"}: ${failure.reason}`);
+          log(`giving up on ${version.proposal.label}${version.isTrial ? "" : " for now"}: ${failure.reason}`);
           this.#versions.refuse(version, failure, clock.nowMs());
         }
         this.#advance();
@@ -228,7 +228,7 @@ export class Supervisor {
     if (isStaying || (current?.state === "serving" && standby.state !== "serving")) return this.#retire(seat, standby);
     if (current !== undefined) this.#retire(seat, current);
     [seat.current, seat.standby] = [standby, undefined];
-    this.#components.log(`${standby.name} gets the requests again`);
+    this.#components.log(`sending requests to ${standby.name} again`);
   }
 
   /** Takes a process out of its seat for its successor. A worker cannot be a standby, because it would keep taking jobs. */
@@ -338,7 +338,7 @@ export class Supervisor {
     const cause = { reason: `a process ${reason}`, output: child.process?.lastLines?.() };
     this.#components.onFailure?.(cause);
     if (isBlamed && this.#versions.fail(version, cause, nowMs) && this.#versions.target(nowMs) !== version) {
-      log(`gives up ${version.proposal.label}${version.isTrial ? "" : " for now"}`);
+      log(`giving up on ${version.proposal.label}${version.isTrial ? "" : " for now"}`);
     }
     const isSuccessor = child === seat.successor;
     // A restart does not bring a database back, so a process that answers with errors keeps its seat.

@@ -41,7 +41,7 @@ export async function holdTurn(parts: ClusterParts, options: TurnOptions): Promi
     if (lease !== undefined)
       await client.services.setMode({ name, id, mode: "draining", lease }, { ...drain, ...call });
   } catch (error) {
-    if (!over.aborted) log(`replaces its process without waiting for other instances: ${(error as Error).message}`);
+    if (!over.aborted) log(`replacing the process without waiting for other instances: ${(error as Error).message}`);
   }
   options.begin();
   await new Promise((resolve) => (over.aborted ? resolve(undefined) : over.addEventListener("abort", resolve)));

@@ -186,5 +186,9 @@ export class FollowedKeys {
 }
 
 function keyNotFound(key: string): DisterError {
-  return new DisterError("DISTER_ERR_KEY_NOT_FOUND", { key }, { message: `the key ${key} of --env does not exist` });
+  return new DisterError(
+    "DISTER_ERR_KEY_NOT_FOUND",
+    { key },
+    { message: `the key ${key}, which --env names, does not exist` },
+  );
 }

@@ -121,10 +121,10 @@ export class SupervisedInstance {
       onWanted: (wanted) => {
         const { problem } = wanted.stored;
         if (problem === NO_RELEASE && !options.saved && !hasWanted) {
-          parts.log(`waits for its first release: dister deploy ${options.service} RELEASE`);
+          parts.log(`waiting for the first release. Deploy one with: dister deploy ${options.service} RELEASE`);
         } else if (problem !== undefined) refuseStart(new DisterError("DISTER_ERR_INVALID", {}, { message: problem }));
         if (wanted.trial === undefined && (options.saved || this.supervisor.status.running))
-          this.#note("environment", problem && `keeps the last version, because ${problem}`);
+          this.#note("environment", problem && `keeping the last version, because ${problem}`);
         hasWanted = true;
         if (wanted.trial !== undefined) this.#restartSilence();
         this.supervisor.want({ ...wanted, canary: this.#canCompare ? wanted.canary : undefined });
@@ -132,7 +132,11 @@ export class SupervisedInstance {
     });
     void sleep(parts.clock, START_MS, signal).then(() => {
       if (hasWanted || signal.aborted) return;
-      parts.log(options.saved ? "starts with the saved version" : "waits for the cluster, because no version is saved");
+      parts.log(
+        options.saved
+          ? "starting with the saved version"
+          : "waiting for the cluster, because no version is saved on this machine",
+      );
       this.supervisor.want();
     });
     if (parts.machine) void this.#watchAddress(parts.machine);
@@ -173,7 +177,7 @@ export class SupervisedInstance {
 
   /** Nobody judges a canary whose instance has lost the cluster, and nobody can end it. So the instance ends the canary by itself. */
   #restartSilence(): void {
-    const abandon = (): void => this.supervisor.abandonCanary("it has lost the cluster");
+    const abandon = (): void => this.supervisor.abandonCanary("this instance lost its connection to the cluster");
     this.#silence?.cancel();
     this.#silence = this.#parts.clock.setTimer(this.#options.ttlMs, abandon);
   }
@@ -261,7 +265,8 @@ export class SupervisedInstance {
       );
     }
     // The call can have waited through an outage in which the address changed.
-    if (machine?.hasMoved()) throw new Error(`cannot register yet, because this machine has lost ${local ?? host}`);
+    if (machine?.hasMoved())
+      throw new Error(`cannot register yet, because this machine no longer has the address ${local ?? host}`);
     // The lease normally ends first. The check expires only if renewals arrive and reports do not.
     const processes = { id: PROCESSES_CHECK, type: "ttl", ttlMs: Math.min(2 * ttlMs, LIMITS.leaseTtlMsMax) } as const;
     const check = [processes, ...(reachability ? [reachability] : [])];
@@ -307,7 +312,8 @@ export class SupervisedInstance {
     sent.report = "";
     await this.#parts.client.kv.set(key, text, { lease, signal: this.#ending.signal }).catch((error: unknown) => {
       if (!isDisterError(error) || !isRefusal(error) || REMOVED.includes(error.code)) throw error;
-      if (report.trial?.comparison) this.supervisor.abandonCanary(`it cannot report its requests: ${error.message}`);
+      if (report.trial?.comparison)
+        this.supervisor.abandonCanary(`this instance cannot report its request counts: ${error.message}`);
       this.#note("report", `"dister ps" cannot show this instance: ${error.message}`);
     });
     sent.report = `${lease} ${text}`;

@@ -61,7 +61,7 @@ export class StartError extends DisterError {
   constructor(file: string, code: string | undefined) {
     const reason = START_PROBLEMS[code ?? ""];
     const message = `cannot run ${JSON.stringify(file)}: ${reason === undefined ? code : `${reason} (${code})`}`;
-    const hint = code === "ENOENT" && /[ =]/.test(file) ? ". For a line of a shell, put sh -c before it" : "";
+    const hint = code === "ENOENT" && /[ =]/.test(file) ? ". To run a shell command line, put sh -c before it" : "";
     super("DISTER_ERR_INVALID", {}, { message: message + hint });
     this.exitCode = code === "ENOENT" ? NOT_FOUND : NOT_EXECUTABLE;
   }

@@ -63,7 +63,9 @@ export class ReleaseFolder {
   async create(): Promise<void> {
     await this.remove();
     if ((await identityOf(this.path)) !== undefined) {
-      throw new Error(`${this.path} exists, but dister has not fetched it. Move it away, or deploy another name`);
+      throw new Error(
+        `${this.path} exists, but dister did not fetch it. Move the folder away, or deploy the release under another name`,
+      );
     }
     const fresh = join(this.records, `${this.name}.new`);
     await mkdir(fresh, { recursive: true });

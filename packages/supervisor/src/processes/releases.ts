@@ -120,7 +120,7 @@ export class Releases {
       using lock = await folder.tryLock();
       const used = filesOf(".uses").flatMap((name) => Object.values(readUses(join(records, name))).flat());
       if (lock === undefined || used.includes(folder.name)) continue;
-      if (await folder.remove().catch(this.#warn)) this.#log(`has removed the old release ${folder.path}`);
+      if (await folder.remove().catch(this.#warn)) this.#log(`removed the old release ${folder.path}`);
     }
   }
 

@@ -149,7 +149,8 @@ export class SystemLauncher implements Launcher {
     const own: Variables = { ...address, DISTER_PROCESS: String(number) };
     for (const name of [...OWN_VARIABLES, ...this.#program.extraPorts]) {
       const isOverridden = variables[name] !== undefined && own[name] !== undefined && variables[name] !== own[name];
-      if (isOverridden) this.#note(`${name} of the environment is not used, because each process gets its own`);
+      if (isOverridden)
+        this.#note(`ignoring the variable ${name} of the environment, because dister sets it for each process`);
     }
     const options = { env: { ...inherited, PWD: cwd, ...opened, ...own }, cwd, stdin: "ignore", graceMs } as const;
     const expand = (word: string): string =>
@@ -205,7 +206,7 @@ export class SystemLauncher implements Launcher {
     const env = { ...this.#program.env, ...plain, PWD: folder.path, ...WITHHELD_FROM_FETCH };
     const options = { env, cwd: folder.path, stdin: "ignore", output: "capture", graceMs: 0 } as const;
     const fill = async (command: string): Promise<FetchFailure | undefined> => {
-      this.#log(`fetches ${release} into ${folder.path}`);
+      this.#log(`fetching ${release} into ${folder.path}`);
       // The low priority leaves the CPU to the old version, which serves meanwhile.
       const tree = await startTree(["nice", ...shellCommand(command)], options);
       const output = this.#capture(tree, `fetch ${release}`, variables);
@@ -315,7 +316,7 @@ export class SystemLauncher implements Launcher {
       return { outcome: "unreachable", output: `another user (uid ${stranger.uid}) listens at port ${port}` };
     if (listeners.some(({ isOpenToAll }) => isOpenToAll)) {
       this.#note(
-        `the program listens on all addresses, so other machines can bypass the proxy. Let it listen at $HOST, which is ${HOST}`,
+        `the program listens on all addresses, so other machines can bypass the proxy. Make it listen on $HOST, which is ${HOST}`,
       );
     }
     return undefined;

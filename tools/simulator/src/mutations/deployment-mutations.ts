@@ -170,7 +170,7 @@ const BUGS: readonly PlantedBug[] = [
     bug: "an instance keeps its canary although it has lost the cluster",
     rule: "undone-trials",
     file: "supervisor/src/instance/supervised-instance.ts",
-    find: 'this.supervisor.abandonCanary("it has lost the cluster")',
+    find: 'this.supervisor.abandonCanary("this instance lost its connection to the cluster")',
     replace: "{}",
   },
   {

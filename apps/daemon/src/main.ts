@@ -73,7 +73,7 @@ function reportLostOutput(): void {
   process.stderr.on("error", () => {});
   process.stdout.on("error", ({ code, message }: NodeJS.ErrnoException) => {
     if (code === "EPIPE") return;
-    process.stderr.write(`disterd: the output is lost: ${message}\n`);
+    process.stderr.write(`disterd: cannot write the output: ${message}\n`);
     process.once("beforeExit", () => (process.exitCode ||= EXIT.outputLost));
   });
 }

@@ -74,7 +74,7 @@ describe("a backup of three nodes", () => {
     expect(inspected).toMatchObject({ code: 78 }); // `inspect` accepts no configuration flags.
 
     // A running node, then a stopped one with data.
-    expect((await cluster.offline(0, "restore", "--from", file)).stderr).toContain("has data");
+    expect((await cluster.offline(0, "restore", "--from", file)).stderr).toContain("already contains data");
     await Promise.all([0, 1, 2].map((i) => cluster.kill(i, "SIGTERM")));
     expect(await cluster.offline(0, "restore", "--from", file)).toMatchObject({ code: 1 });
     for (const i of [0, 1, 2]) rmSync(cluster.dataFolder(i), { recursive: true });
@@ -151,7 +151,7 @@ describe("a backup of three nodes", () => {
     cluster.extraArgs = ["--Group=two", "--Secret=s3cret"];
     const refused = await cluster.offline(0, "restore", "--from", file);
     expect(refused).toMatchObject({ code: 1 });
-    expect(refused.stderr).toContain("wrong group: got a backup of one, expected two as configured");
+    expect(refused.stderr).toContain("the backup is of the group one, but the configured Group is two");
     expect(existsSync(cluster.slots[0]!.folder) && readdirSync(cluster.slots[0]!.folder)).toEqual([]);
     const restored = await cluster.offline(0, "restore", "--from", file, "--other-group", "--json");
     expect(restored.code).toBe(0);

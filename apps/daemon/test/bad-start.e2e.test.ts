@@ -58,7 +58,7 @@ describe("a start with an invalid configuration exits with 78 and a one-line err
     const ended = await refused(start());
     expect(ended).toMatchObject({
       code: 78,
-      stderr: "disterd: invalid Gruop: got an unknown key, expected Group\n",
+      stderr: "disterd: unknown configuration key Gruop. Did you mean Group?\n",
     });
   });
 

@@ -61,7 +61,7 @@ describe("a client node of three servers", () => {
     const ended = await cluster.run(2).ended;
     cluster.slots[2]!.daemon = null;
     expect(ended.code).toBe(65);
-    expect(ended.stderr).toMatch(/^disterd: unusable data directory: it has the data of a member: [^\n]+\n$/);
+    expect(ended.stderr).toMatch(/^disterd: unusable data directory: it contains the data of a member: [^\n]+\n$/);
 
     const client = await cluster.add({ Role: "client" });
     expect(await put(client, { a: "1" })).toMatchObject({ status: 200 });

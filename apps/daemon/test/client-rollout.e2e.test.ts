@@ -83,7 +83,7 @@ test("a good value reaches the instances stage by stage, and is stored last, wit
 
 test.each([
   ["fails a check", "harmful", {}, "its check fails: status 500", "old,harmful,old"],
-  ["fails the schema", "invalid", {}, "/flags; the log of the instance has details", "old"],
+  ["fails the schema", "invalid", {}, "/flags; see the log of the instance for details", "old"],
   [
     "fails the verification",
     "new",

@@ -150,9 +150,13 @@ test("a start with an adapter that cannot work ends with one line", async () => 
   const { cluster, ports } = await start(1);
   const [raft, repl, own] = await reservePorts(3);
   for (const [flags, text, code] of [
-    [[`--ConsulPort=${ports[0]}`], "invalid Consul.port", 1],
-    [[`--DnsPort=${ports[1]}`], "invalid Dns.port", 1],
-    [["--ConsulPort=1", "--ConsulHost=0.0.0.0"], "invalid Consul.host: got 0.0.0.0 without Tls", 78],
+    [[`--ConsulPort=${ports[0]}`], "cannot listen on the Consul port", 1],
+    [[`--DnsPort=${ports[1]}`], "cannot listen on the Dns port", 1],
+    [
+      ["--ConsulPort=1", "--ConsulHost=0.0.0.0"],
+      "Consul.host is 0.0.0.0, so other machines could use the API without TLS",
+      78,
+    ],
   ] as const) {
     const { ended } = startDaemon(
       [`--RaftPort=${raft}`, `--ReplPort=${repl}`, `--ApiPort=${own}`, ...flags],

@@ -14,7 +14,7 @@ import { SECRET } from "./upgrade/samples.ts";
 import { copyData, openSavedLog, savedFolder } from "./upgrade/saved-data.ts";
 
 const NEWER_STATE = { members: [], stateVersion: STATE_VERSION + 1 };
-const REFUSAL = /needs a newer release of dister: got version \d+, expected at most \d+/;
+const REFUSAL = /needs a newer release of dister: it has version \d+, and this release supports up to version \d+/;
 
 function editFile(path: string, edit: (bytes: Buffer) => void): void {
   const bytes = readFileSync(path);

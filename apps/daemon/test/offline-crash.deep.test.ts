@@ -397,7 +397,9 @@ describe("a recovery", () => {
   it("is rejected for another group, for the only voter, and without data", async () => {
     await survivor();
     const other = { ...config, Group: "other" };
-    await expect(recover(intact(), { config: other, ...yes })).rejects.toThrow("wrong group: got g, expected other");
+    await expect(recover(intact(), { config: other, ...yes })).rejects.toThrow(
+      "belongs to the group g, but the configured Group is other",
+    );
     await recover(intact(), { config, ...yes });
     await expect(recover(intact(), { config, ...yes })).rejects.toThrow("the only voter");
     rmSync(config.SavePath, { recursive: true });

@@ -105,7 +105,7 @@ describe("the start of a registration", () => {
     [{ port: 0 }, {}, "invalid server.port"],
     [ADDRESS, { host: "0.0.0.0" }, "invalid host"],
     [ADDRESS, { check: "up" }, "invalid check"],
-    [ADDRESS, { ttl: 1_000 }, "invalid option: got ttl"],
+    [ADDRESS, { ttl: 1_000 }, "unknown option ttl."],
     [ADDRESS, { drainOnSignal: { waitMs: -1 } }, "invalid waitMs"],
     [ADDRESS, { tags: ["\0"], drainOnSignal: true }, "tags"],
   ])("rejects %j with %j, and leaves nothing behind", async (server, options: object, message) => {

@@ -149,7 +149,7 @@ describe("a start with invalid certificates exits with 78 and a one-line error",
     [
       "an unknown flag",
       () => [...tlsArgs("node1"), "--TlsStrictHost=true"],
-      /invalid --TlsStrictHost: got an unknown flag, expected --tlsstricthosts/,
+      /unknown flag --TlsStrictHost\. Did you mean --tlsstricthosts\?/,
     ],
   ];
   it.each(rows)("X6: for %s", async (_name, argv, message) => {
@@ -164,7 +164,7 @@ describe("a start with invalid certificates exits with 78 and a one-line error",
     writeFileSync(path("off.json"), JSON.stringify({ Tls: tls }));
     const ended = await startDaemon(["--cfg", path("off.json")], folder).ended;
     expect(ended.code).toBe(78);
-    expect(ended.stderr).toMatch(/^disterd: invalid Tls\.rejectUnauthorized: got an unknown key, expected .*\n$/);
+    expect(ended.stderr).toMatch(/^disterd: unknown configuration key Tls\.rejectUnauthorized\. The keys are: .*\n$/);
   });
 });
 

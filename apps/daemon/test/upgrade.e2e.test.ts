@@ -243,7 +243,7 @@ test("a new command and a changed rule take effect only when the operator finish
   cluster.program = PRESENT;
   const refusal = await cluster.run(2).ended;
   expect(refusal.code).toBe(65);
-  expect(refusal.stdout + refusal.stderr).toContain(`needs a newer release of dister: got version ${NEXT_VERSION}`);
+  expect(refusal.stdout + refusal.stderr).toContain(`needs a newer release of dister: it has version ${NEXT_VERSION}`);
   cluster.program = planted;
   await start(cluster, 2);
   expect((await stateHashes(cluster, SERVERS)).size).toBe(1);

@@ -39,13 +39,16 @@ test("a boolean flag without a value is true", () => {
 });
 
 test.each([
-  [["--Secret", "--MinNode=3"], "invalid --Secret: got nothing, expected a value"],
-  [["recove"], "invalid recove: got an unknown command, expected --key=value, or restore, inspect"],
-  [["reset", "--yes=no"], "invalid --yes: got a value, expected no value"],
-  [["reset", "--accept-damage"], "invalid --accept-damage: got an unknown flag"],
-  [["restore", "--form", "x"], "invalid --form: got an unknown flag, expected --from"],
-  [["inspect", "--SavePath=x"], "invalid --SavePath: got an unknown flag"],
-  [["--Group"], "invalid --Group: got nothing, expected a value"],
+  [["--Secret", "--MinNode=3"], "--Secret needs a value"],
+  [
+    ["recove"],
+    "unknown command recove. Flags have the form --key=value, and a command must come first: restore, inspect",
+  ],
+  [["reset", "--yes=no"], "--yes does not take a value"],
+  [["reset", "--accept-damage"], "unknown flag --accept-damage"],
+  [["restore", "--form", "x"], "unknown flag --form. Did you mean --from?"],
+  [["inspect", "--SavePath=x"], "unknown flag --SavePath"],
+  [["--Group"], "--Group needs a value"],
 ])("%j is an invalid command line", (argv, message) => {
   expect(() => parseCommandLine(argv)).toThrow(message);
 });

@@ -48,17 +48,21 @@ export function parseCommandLine(argv: readonly string[]): CommandLine {
         word,
         "an unknown command",
         `--key=value, or ${Object.keys(COMMANDS).join(", ")} as the first argument`,
+        `unknown command ${word}. Flags have the form --key=value, and a command must come first: ${Object.keys(COMMANDS).join(", ")}`,
       );
     }
     const key = SHORT[name] ?? name.toLowerCase().replaceAll("-", "");
     const takesValue = flags.get(key);
     if (takesValue === undefined) {
       const close = nearest(key, [...flags.keys()]);
-      throw invalid(`--${name}`, "an unknown flag", close === undefined ? "a flag of disterd --help" : `--${close}`);
+      const advice = close === undefined ? "Run disterd --help for the flags" : `Did you mean --${close}?`;
+      const allowed = close === undefined ? "a flag of disterd --help" : `--${close}`;
+      throw invalid(`--${name}`, "an unknown flag", allowed, `unknown flag --${name}. ${advice}`);
     }
-    if (!takesValue && inline !== undefined) throw invalid(`--${name}`, "a value", "no value");
+    if (!takesValue && inline !== undefined)
+      throw invalid(`--${name}`, "a value", "no value", `--${name} does not take a value`);
     const value = takesValue ? (inline ?? takeValue(key, words)) : "";
-    if (value === undefined) throw invalid(`--${name}`, "nothing", "a value");
+    if (value === undefined) throw invalid(`--${name}`, "nothing", "a value", `--${name} needs a value`);
     (CONFIG_FLAGS.includes(key) ? config : options).set(key, value);
   }
   return { command, options, config };
@@ -70,6 +74,6 @@ function takeValue(flag: string, words: string[]): string | undefined {
   return isBooleanFlag(flag) ? "true" : undefined;
 }
 
-function invalid(key: string, got: string, allowed: string): DisterError {
-  return new DisterError("DISTER_ERR_CONFIG", { key, got, allowed });
+function invalid(key: string, got: string, allowed: string, message: string): DisterError {
+  return new DisterError("DISTER_ERR_CONFIG", { key, got, allowed }, { message });
 }

@@ -149,26 +149,26 @@ describe("an invalid configuration is rejected with a one-line message that name
       "a scan by an unreachable node",
       () => load('{ "Scan": true, "Listen": "127.0.0.1" }'),
       "Scan",
-      "invalid Listen: got 127.0.0.1",
+      "Listen is 127.0.0.1",
     ],
     [
       "remote peers for an unreachable node",
       () => load('{ "Peers": ["10.0.0.1"] }'),
-      "invalid Listen: got 127.0.0.1",
+      "Listen is 127.0.0.1",
       "Peers has 10.0.0.1",
     ],
     [
       "IPv6 peers for a node that listens on IPv4",
       () => load('{ "Peers": ["fd00::2", "[fd00::3]:5166"], "Listen": "0.0.0.0", "Insecure": true }'),
-      "invalid Listen: got 0.0.0.0",
+      "Listen is the IPv4 address 0.0.0.0",
       "::",
     ],
     [
       "peer ports open to the network",
       () => load('{ "Listen": "0.0.0.0" }'),
-      ...["invalid Listen: got 0.0.0.0", "Secret", "Tls", "Insecure: true"],
+      ...["Listen is 0.0.0.0", "Secret", "Tls", "Insecure: true"],
     ],
-    ["a client node without a server address", () => load('{ "Role": 1 }'), "Peers", "at least one server address"],
+    ["a client node without a server address", () => load('{ "Role": 1 }'), "Peers", "List at least one server"],
   ];
   it.each(rows)("%s", (_what, run, ...parts) => {
     const message = refusal(run);

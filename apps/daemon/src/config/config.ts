@@ -171,7 +171,13 @@ function keyOf(name: string, known: Tree, path: string): string {
   if (key !== undefined) return key;
   const close = nearest(name, Object.keys(known));
   const allowed = close === undefined ? Object.keys(known).join(", ") : `${path}${close}`;
-  throw new DisterError("DISTER_ERR_CONFIG", { key: `${path}${name}`, got: "an unknown key", allowed });
+  throw new DisterError(
+    "DISTER_ERR_CONFIG",
+    { key: `${path}${name}`, got: "an unknown key", allowed },
+    {
+      message: `unknown configuration key ${path}${name}. ${close === undefined ? `The keys are: ${allowed}` : `Did you mean ${allowed}?`}`,
+    },
+  );
 }
 
 function isTree(value: unknown): value is Tree {
@@ -232,9 +238,20 @@ export function assertPossible(config: Config): void {
   assertApiSecured(config);
   if (config.Role === ROLE.client && config.Backups.folder !== "") {
     const got = `${config.Backups.folder} with Role client`;
-    throw new DisterError("DISTER_ERR_CONFIG", { key: "Backups.folder", got, allowed: "Role server or monitor" });
+    throw new DisterError(
+      "DISTER_ERR_CONFIG",
+      { key: "Backups.folder", got, allowed: "Role server or monitor" },
+      {
+        message:
+          "Backups.folder is set, but a client node has no data to back up. Set it on a server or a monitor instead",
+      },
+    );
   }
   if (config.Role !== ROLE.client || config.Peers.length > 0 || config.Scan) return;
   const allowed = "at least one server address, or Scan";
-  throw new DisterError("DISTER_ERR_CONFIG", { key: "Peers", got: "nothing with Role client", allowed });
+  throw new DisterError(
+    "DISTER_ERR_CONFIG",
+    { key: "Peers", got: "nothing with Role client", allowed },
+    { message: "a client node needs a server to connect to. List at least one server in Peers, or set Scan" },
+  );
 }

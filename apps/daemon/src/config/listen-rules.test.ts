@@ -6,10 +6,10 @@ import { advertisedIp, assertApiSecured, assertReachable, dialsUnencrypted, warn
 it("a Listen address that peers cannot reach is rejected, with a suggestion of the same IP version", () => {
   const refusal = (peer: string) => () => assertReachable({ ...CONFIG_DEFAULTS, Peers: ["localhost", peer] });
   expect(refusal("10.0.0.2")).toThrow(
-    /^invalid Listen: got 127\.0\.0\.1, .* such as 0\.0\.0\.0, .* Peers has 10\.0\.0\.2$/,
+    /^Peers has 10\.0\.0\.2, .* Listen is 127\.0\.0\.1\. .* such as 0\.0\.0\.0, and set Secret or Tls$/,
   );
-  expect(refusal("[fd00::2]:5166")).toThrow(/such as ::, .* Peers has fd00::2$/);
-  expect(refusal("node2")).toThrow(/Peers has node2$/);
+  expect(refusal("[fd00::2]:5166")).toThrow(/^Peers has fd00::2, .* such as ::, /);
+  expect(refusal("node2")).toThrow(/^Peers has node2, /);
   expect(refusal("127.0.0.2:5166")).not.toThrow();
 });
 
@@ -34,7 +34,7 @@ const Tls = { ...CONFIG_DEFAULTS.Tls, cert: "node.pem" };
 
 it("an API beyond loopback needs Tls or Insecure", () => {
   const open = { ...CONFIG_DEFAULTS, Api: { ...CONFIG_DEFAULTS.Api, host: "0.0.0.0" } };
-  expect(() => assertApiSecured(open)).toThrow("invalid Api.host: got 0.0.0.0 without Tls");
+  expect(() => assertApiSecured(open)).toThrow("Api.host is 0.0.0.0, so other machines could use the API without TLS");
   for (const more of [{ Tls }, { Insecure: true }]) expect(() => assertApiSecured({ ...open, ...more })).not.toThrow();
 });
 

@@ -20,11 +20,16 @@ export function assertReachable({ Listen, Scan, Peers, Ip, Role }: Config): void
     throw refuse(
       Listen,
       `an address that other machines can reach, such as ${all}, with Secret or Tls, because ${reason}`,
+      `${reason}, but other machines cannot reach this node, because Listen is ${Listen}. Set Listen to an address such as ${all}, and set Secret or Tls`,
     );
   }
   const literals = hosts.filter((host) => isIP(host) !== 0);
   if (isIPv4(Listen) && Ip === "" && literals.length > 0 && literals.every(isIPv6)) {
-    throw refuse(Listen, `an IPv6 address, such as ::, because Peers has ${literals[0]}`);
+    throw refuse(
+      Listen,
+      `an IPv6 address, such as ::, because Peers has ${literals[0]}`,
+      `Peers has the IPv6 address ${literals[0]}, but Listen is the IPv4 address ${Listen}. Set Listen to an IPv6 address, such as ::`,
+    );
   }
 }
 
@@ -40,7 +45,11 @@ export function warnIfNoIpv4({ Listen, Role }: Config, network: Pick<HostNetwork
 export function assertSecured(config: Config): void {
   const { Listen, Insecure } = config;
   if (isLoopback(Listen) || requiresCredentials(config) || Insecure) return;
-  throw refuse(`${Listen} without Secret or Tls`, "a loopback address, Secret, Tls, or Insecure: true");
+  throw refuse(
+    `${Listen} without Secret or Tls`,
+    "a loopback address, Secret, Tls, or Insecure: true",
+    `Listen is ${Listen}, so any machine could connect as a peer. Set Secret or Tls, use a loopback address, or set Insecure: true`,
+  );
 }
 
 /**
@@ -52,7 +61,13 @@ export function assertApiSecured(config: Config): void {
   const [key] = exposedApis(config);
   if (key === undefined || Tls.cert !== "" || Insecure || Api.insecure) return;
   const allowed = "a loopback address, Tls and tokens (dister token bootstrap), or Insecure: true";
-  throw new DisterError("DISTER_ERR_CONFIG", { key: `${key}.host`, got: `${config[key].host} without Tls`, allowed });
+  throw new DisterError(
+    "DISTER_ERR_CONFIG",
+    { key: `${key}.host`, got: `${config[key].host} without Tls`, allowed },
+    {
+      message: `${key}.host is ${config[key].host}, so other machines could use the API without TLS. Set Tls and create tokens (dister token bootstrap), use a loopback address, or set Insecure: true`,
+    },
+  );
 }
 
 /** The HTTP APIs that other machines can reach. */
@@ -67,8 +82,8 @@ export function dialsUnencrypted({ Tls, Scan, Peers }: Config): boolean {
   return Scan || Peers.some((peer) => !isLoopback(parsePeerAddress(peer, "Peers").host));
 }
 
-function refuse(got: string, allowed: string): DisterError {
-  return new DisterError("DISTER_ERR_CONFIG", { key: "Listen", got, allowed });
+function refuse(got: string, allowed: string, message: string): DisterError {
+  return new DisterError("DISTER_ERR_CONFIG", { key: "Listen", got, allowed }, { message });
 }
 
 /** The address that a node gives its peers; empty: they use that of its connections, which can be another one than it listens on. */

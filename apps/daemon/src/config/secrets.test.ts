@@ -45,7 +45,7 @@ describe("SecretFile", () => {
       { SecretFile: join(folder, "none") },
       /^invalid SecretFile: got .*none \(ENOENT\), expected a readable file$/,
     );
-    refused({ Secret: "x" }, /^invalid SecretFile: got .* in addition to Secret, expected only one of them$/);
+    refused({ Secret: "x" }, /^both Secret and SecretFile are set\. Remove one of them$/);
     writeFileSync(path, " \n");
     refused({}, /with 0 characters/);
     writeFileSync(path, "x".repeat(1_025));
@@ -63,10 +63,10 @@ describe("ClientSecret", () => {
   });
 
   it("is rejected if it equals Secret, or if servers have no Secret", () => {
-    expect(read(0, "a", "a")).toThrow("invalid ClientSecret: got the value of Secret, expected a different value");
-    expect(read(0, ["a", "b"], ["c", "b"])).toThrow("invalid ClientSecret: got the value of Secret");
-    expect(read(0, "", "b")).toThrow("invalid ClientSecret: got a value without Secret");
-    expect(read(1, "a", "b")).toThrow("invalid ClientSecret: got a value in addition to Secret");
+    expect(read(0, "a", "a")).toThrow("ClientSecret is the same as Secret. A server needs both, with different values");
+    expect(read(0, ["a", "b"], ["c", "b"])).toThrow("ClientSecret is the same as Secret");
+    expect(read(0, "", "b")).toThrow("ClientSecret is set, but Secret is not");
+    expect(read(1, "a", "b")).toThrow("both Secret and ClientSecret are set");
   });
 });
 

@@ -36,7 +36,10 @@ export function withSecretFiles(config: Config, logger: Logger): Config {
     const name = `${key}File` as const;
     const path = config[name];
     const refuse = refusal(name);
-    if (config[key] !== "") throw refuse(`${path} in addition to ${key}`, "only one of them");
+    if (config[key] !== "")
+      throw refuse(`${path} in addition to ${key}`, "only one of them", {
+        message: `both ${key} and ${name} are set. Remove one of them`,
+      });
     const text = textOf(path, refuse);
     const lines = text
       .split("\n")
@@ -57,7 +60,10 @@ function withTokenFile(agent: Config["Agent"], logger: Logger): Config["Agent"] 
   const [key, path] = ["Agent.tokenFile", agent.tokenFile];
   if (path === "") return agent;
   const refuse = refusal(key);
-  if (agent.token !== "") throw refuse(`${path} in addition to Agent.token`, "only one of them");
+  if (agent.token !== "")
+    throw refuse(`${path} in addition to Agent.token`, "only one of them", {
+      message: `both Agent.token and ${key} are set. Remove one of them`,
+    });
   const token = textOf(path, refuse);
   if (!/^\S{1,200}$/.test(token)) throw refuse(`${path} with ${token.length} characters`, "a file with one token");
   warnIfReadable(path, key, logger);
@@ -65,8 +71,8 @@ function withTokenFile(agent: Config["Agent"], logger: Logger): Config["Agent"] 
 }
 
 function refusal(key: string) {
-  return (got: string, allowed: string, cause?: unknown): DisterError =>
-    new DisterError("DISTER_ERR_CONFIG", { key, got, allowed }, { cause });
+  return (got: string, allowed: string, options?: { cause?: unknown; message?: string }): DisterError =>
+    new DisterError("DISTER_ERR_CONFIG", { key, got, allowed }, options);
 }
 
 /** The secret of client nodes must not give access to the connections between servers. */
@@ -77,14 +83,19 @@ function assertSeparate({ Role, Secret, ClientSecret }: Config): void {
     Role === ROLE.client
       ? ["a value in addition to Secret", "only one of them on a client node"]
       : [Secret === "" ? "a value without Secret" : "the value of Secret", "a different value in addition to Secret"];
-  throw new DisterError("DISTER_ERR_CONFIG", { key: "ClientSecret", got, allowed });
+  const serverProblem = Secret === "" ? "ClientSecret is set, but Secret is not" : "ClientSecret is the same as Secret";
+  const message =
+    Role === ROLE.client
+      ? "both Secret and ClientSecret are set. A client node needs only one of them"
+      : `${serverProblem}. A server needs both, with different values`;
+  throw new DisterError("DISTER_ERR_CONFIG", { key: "ClientSecret", got, allowed }, { message });
 }
 
-function textOf(path: string, refuse: (got: string, allowed: string, cause: unknown) => DisterError): string {
+function textOf(path: string, refuse: ReturnType<typeof refusal>): string {
   try {
     return readFileSync(path, "utf8").trim();
   } catch (cause) {
-    throw refuse(`${path} (${(cause as NodeJS.ErrnoException).code})`, "a readable file", cause);
+    throw refuse(`${path} (${(cause as NodeJS.ErrnoException).code})`, "a readable file", { cause });
   }
 }
 

@@ -52,7 +52,7 @@ export class LogQueue {
     for (const [output, lines] of this.#pending) {
       this.#pending.delete(output);
       await output.write(lines);
-      if (this.#lost > 0) this.#report(`the output of the log was blocked, ${this.#lost} lines were lost`);
+      if (this.#lost > 0) this.#report(`the log output was blocked, so ${this.#lost} lines were lost`);
       this.#lost = 0;
     }
     this.#running = undefined;

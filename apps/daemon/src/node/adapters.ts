@@ -134,7 +134,10 @@ async function open(
     throw new DisterError(
       "DISTER_ERR_CONFIG",
       { key: `${key}.port`, got: port, allowed: `a free port: ${cause.message}` },
-      { cause },
+      {
+        cause,
+        message: `cannot listen on the ${key} port ${port} (${cause.message}). Stop the program that uses the port, or change ${key}.port`,
+      },
     );
   });
   logger.info("adapter listening", { adapter: key, address: writtenAddress(host, port) });

@@ -254,9 +254,15 @@ export class CertificateRenewal {
 
 function refused({ Tls }: Config, cause: DisterError): DisterError {
   const got = `${Tls.cert}, which is not valid now, and the cluster does not renew it (${cause.message})`;
-  return new DisterError("DISTER_ERR_CONFIG", {
-    key: "Tls.cert",
-    got,
-    allowed: "a node that joins again: dister join",
-  });
+  return new DisterError(
+    "DISTER_ERR_CONFIG",
+    {
+      key: "Tls.cert",
+      got,
+      allowed: "a node that joins again: dister join",
+    },
+    {
+      message: `the certificate ${Tls.cert} is expired or not yet valid, and the cluster did not renew it (${cause.message}). Join this node again with dister join`,
+    },
+  );
 }

@@ -224,6 +224,7 @@ function knownServer({ host, ports }: { host: string; ports: Ports }): KnownServ
 function memberOptions(config: Config, logger: Logger): Omit<NodeOptions, "api" | "onFatal"> {
   return {
     minNode: config.MinNode,
+    isInvited: config.Tls.issuers.length > 0,
     peers: helloAddresses(config),
     scan: config.Scan,
     raft: { heartbeatMs: config.Election.heartbeatMs, electionTimeoutMs: config.Election.timeoutMs },
@@ -279,6 +280,6 @@ function assertNotMember(identity: IdentityFile, fileSystem: FileSystem, folder:
   const isMember = clusterId !== "" || accepted !== null || logMade || fileSystem.exists(join(folder, "state.db"));
   if (!isMember) return;
   throw new DisterError("DISTER_ERR_IDENTITY", {
-    reason: `it has the data of a member: remove node ${nodeId} from its cluster, then start the client node with an empty folder`,
+    reason: `it contains the data of a member: remove node ${nodeId} from its cluster, then start the client node with an empty folder`,
   });
 }

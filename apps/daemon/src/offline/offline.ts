@@ -34,7 +34,7 @@ export async function runOffline(command: OfflineCommand, line: CommandLine): Pr
 }
 
 const DAMAGE_HINT =
-  ". A start of the node repairs this if its log is complete; otherwise use another member, or `disterd restore`";
+  ". Starting the node repairs this if its log is complete; otherwise use another member, or `disterd restore`";
 
 type Run = (line: CommandLine, terminal: Terminal) => Promise<void>;
 
@@ -98,7 +98,7 @@ const RUN: Readonly<Record<OfflineCommand, Run>> = {
   },
   async "token-reset"(line, terminal) {
     const token = resetToken(offlineParts(), configOf(line).SavePath);
-    terminal.print([`created token ${token.id}; it is valid when this node runs again and has a leader`]);
+    terminal.print([`created token ${token.id}; it becomes valid once this node runs again and has a leader`]);
     terminal.reply(token, [token.secret]);
   },
 };
@@ -106,7 +106,11 @@ const RUN: Readonly<Record<OfflineCommand, Run>> = {
 function backupOf({ options }: CommandLine): string {
   const from = options.get("from");
   if (from !== undefined && from !== "") return from;
-  throw new DisterError("DISTER_ERR_CONFIG", { key: "--from", got: "nothing", allowed: "a backup file" });
+  throw new DisterError(
+    "DISTER_ERR_CONFIG",
+    { key: "--from", got: "nothing", allowed: "a backup file" },
+    { message: "this command needs a backup file. Add --from FILE" },
+  );
 }
 
 function aboveOf({ options }: CommandLine): LogId | undefined {

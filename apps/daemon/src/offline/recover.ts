@@ -112,7 +112,7 @@ function finish({ fileSystem }: OfflineParts, place: DataFolders, before: string
 function identityIn({ fileSystem }: OfflineParts, { folder }: DataFolders, config: Config): Identity {
   const identity = IdentityFile.read(fileSystem, folder);
   if (identity.group !== config.Group) {
-    throw unusable(`wrong group: got ${identity.group}, expected ${config.Group} as configured`);
+    throw unusable(`this node belongs to the group ${identity.group}, but the configured Group is ${config.Group}`);
   }
   if (identity.clusterId === "") {
     throw unusable("nothing to recover: the node belongs to no cluster; run disterd reset to start over");
@@ -187,8 +187,8 @@ async function readSurvivor(
     if (typeof plan === "string") throw unusable(plan);
     if (plan.lostUpTo > 0 && !acceptDamage) {
       const entries = `entries ${applied.index + 1} to ${plan.lostUpTo}`;
-      const damage = `the log is damaged: ${entries} can be missing or outdated`;
-      throw unusable(`${damage}. Recover another survivor, or use --accept-damage if there is none`);
+      const damage = `the log is damaged: ${entries} may be missing or outdated`;
+      throw unusable(`${damage}. Recover another surviving member, or use --accept-damage if there is none`);
     }
     const counts = { keys: store.kvCount(), services: store.services().length, logId: store.appliedLogId() };
     const nowMs = parts.wallMs();

@@ -89,7 +89,11 @@ describe("a recovery plan", () => {
   test.each<[string, Partial<RecoverableData>, RegExp]>([
     ["it has no members", { membership: membershipOf([]) }, /has no members/],
     ["it was removed", { membership: membershipOf([member(B!), member(C!)]) }, /was removed from its cluster/],
-    ["it is the only voter", { membership: membershipOf([member(A!), member(B!, false)]) }, /only voter, start it/],
+    [
+      "it is the only voter",
+      { membership: membershipOf([member(A!), member(B!, false)]) },
+      /only voter, so you can simply start it/,
+    ],
     [
       "its log was lost",
       { hardState: { term: 3, vote: null, commit: 0 } },

@@ -56,11 +56,11 @@ export function planRecovery(survivor: RecoverableData): RecoveryPlan | string {
   const self = membership.members.find(({ id }) => id === nodeId);
   if (membership.members.length === 0) return "nothing to recover: the node has no members yet";
   if (self === undefined)
-    return "this node was removed from its cluster, so its data can be outdated: restore a backup";
+    return "this node was removed from its cluster, so its data may be outdated: restore a backup instead";
   const removedMembers = membership.members.filter(({ id }) => id !== nodeId);
   const isAlone = self.voter && voterIds(membership).length === 1;
   if (isAlone && repairPoint.index === 0 && survivor.poison === undefined)
-    return "nothing to recover: this node is the only voter, start it";
+    return "nothing to recover: this node is the only voter, so you can simply start it";
   const objection = recoveryObstacle(survivor);
   if (objection !== undefined) return objection;
   const isConsistent = survivor.termAtApplied === applied.term;

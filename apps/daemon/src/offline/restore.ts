@@ -98,7 +98,7 @@ export async function restore(parts: OfflineParts, options: RestoreOptions): Pro
 
 function assertEmptyPlace({ fileSystem }: OfflineParts, place: ReturnType<typeof dataFolders>): void {
   if (hasData(fileSystem, place.folder)) {
-    throw unusable(`${place.folder} has data: run disterd reset to move it aside`);
+    throw unusable(`${place.folder} already contains data: run disterd reset to move it aside`);
   }
   if (fileSystem.exists(place.recovering)) {
     throw unusable(`a recovery was interrupted (${place.recovering}): run disterd recover again to complete it`);
@@ -107,14 +107,21 @@ function assertEmptyPlace({ fileSystem }: OfflineParts, place: ReturnType<typeof
 
 function assertGroup({ group }: BackupHead, { config, otherGroup }: RestoreOptions): void {
   if (group === config.Group || otherGroup) return;
-  const reason = `wrong group: got a backup of ${group}, expected ${config.Group} as configured`;
+  const reason = `the backup is of the group ${group}, but the configured Group is ${config.Group}`;
   throw unusable(`${reason}; use --Group=${group} or --other-group`);
 }
 
 function assertSecret({ secrets }: BackupHead, { config, withoutPasswords = false }: RestoreOptions): void {
   if (secrets !== "encrypted" || withoutPasswords || config.Secret !== "") return;
   const allowed = "the Secret of the cluster at the time of the backup, or --without-passwords";
-  throw new DisterError("DISTER_ERR_CONFIG", { key: "Secret", got: "nothing for encrypted passwords", allowed });
+  throw new DisterError(
+    "DISTER_ERR_CONFIG",
+    { key: "Secret", got: "nothing for encrypted passwords", allowed },
+    {
+      message:
+        "the backup contains encrypted passwords, but no Secret is configured. Set the Secret that the cluster had at the time of the backup, or add --without-passwords",
+    },
+  );
 }
 
 function passwordsOf({ secrets }: BackupHead, { withoutPasswords = false }: RestoreOptions): Restored["passwords"] {

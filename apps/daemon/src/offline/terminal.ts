@@ -42,7 +42,7 @@ export function openTerminal(options: { json: boolean; yes: boolean }): Terminal
 }
 
 function refusal(got: string, allowed: string): DisterError {
-  const message = `not confirmed, no changes made: got ${got}, expected ${allowed}`;
+  const message = `not confirmed, no changes made. To confirm, type ${words.join(" or ")}, or add --yes`;
   return new DisterError("DISTER_ERR_CONFIG", { key: "confirmation", got, allowed }, { message });
 }
 

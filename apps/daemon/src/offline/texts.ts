@@ -31,7 +31,7 @@ export function restoredLines({ head, cluster, node, group, folder, passwords, s
   return [
     `restored ${countText(head.keys, "key")} and ${countText(head.services, "service")} (log id ${head.logid}) to ${folder}`,
     `This is the new cluster ${cluster} of the group ${group}, with node ${node} as its only member.`,
-    `Its log ids start at ${start}. If the old cluster has given a higher one, restore again with --above LOGID.`,
+    `Its log ids start at ${start}. If the old cluster issued a higher log id, restore again with --above LOGID.`,
     ...(passwords === "omitted"
       ? ["The passwords and headers of checks are omitted: register the services that need them again."]
       : []),
@@ -52,7 +52,7 @@ export function recoverLines({ identity, plan, logId, keys, services, start }: R
       ],
       ["retained", tail],
       ["last entry", `index ${last.index}, term ${last.term}`],
-      ["new log ids", `from ${start}; if the old cluster has given a higher one, use --above LOGID`],
+      ["new log ids", `from ${start}; if the old cluster issued a higher log id, use --above LOGID`],
       ["removed", removedMembers.length === 0 ? "no members" : removedMembers.map(memberText).join(", ")],
     ]),
     "",
@@ -60,7 +60,7 @@ export function recoverLines({ identity, plan, logId, keys, services, start }: R
     "Acknowledged writes that did not reach this node are lost.",
     ...(lostUpTo > 0
       ? [
-          `The log of this node is damaged: entries after its state, up to index ${lostUpTo}, can be missing or outdated.`,
+          `The log of this node is damaged: entries after its state, up to index ${lostUpTo}, may be missing or outdated.`,
         ]
       : []),
     ...(droppedEntry === undefined

@@ -23,7 +23,8 @@ const FILE_NAME = "token-reset";
  */
 export function resetToken({ fileSystem, rng }: OfflineParts, savePath: string): { id: string; secret: string } {
   const { folder } = dataFolders(savePath);
-  if (!IdentityFile.read(fileSystem, folder)?.clusterId) throw unusable(`${folder} has no data of a member`);
+  if (!IdentityFile.read(fileSystem, folder)?.clusterId)
+    throw unusable(`${folder} does not contain the data of a member`);
   const unlock = fileSystem.lock(join(folder, LOCK_NAME));
   try {
     const { token, secret } = newToken(rng);

@@ -79,7 +79,7 @@ export function Shell({ isOffline }: { isOffline: boolean }) {
         <Notice text={isOffline && "Connection lost. This is the last known state. Reconnecting…"} />
         <Notice
           level="warning"
-          text={isStale && `This node is not ready (${health.value?.reason}). Its data can be stale, and changes fail.`}
+          text={isStale && `This node is not ready (${health.value?.reason}). Its data may be stale, and changes fail.`}
         />
         <OwnRollouts />
         <View key={name} {...cluster} />

@@ -24,7 +24,7 @@ export function saveCommand({ key, text, message, initial = "", base }: Draft): 
 
 /** Says what a write without a rollout does to the services that follow the key. */
 export function writeWarning({ text, trialWarning = "" }: Subscribers): string {
-  const effect = "All instances take the value at once, and nothing undoes it if requests fail.";
+  const effect = "All instances get the value at once, and it is not undone if requests fail.";
   return text ? `${text} ${effect} ${trialWarning}` : trialWarning;
 }
 
@@ -53,7 +53,7 @@ export function deleteKey({ key, modifyIndex }: KvRecord, { text, trialWarning =
   return {
     verb: "Delete",
     title: `Delete ${key}?`,
-    effect: "You can roll it back while its history has the value.",
+    effect: "You can restore the key as long as its history contains the value.",
     disabledReason: denied("kv:write", key),
     isDestructive: true,
     warning: () => (text ? `${text} ${effect} ${trialWarning}` : trialWarning),

@@ -14,10 +14,11 @@ export function releaseLock(name: string, holder: Holder): Action {
   return {
     verb: "Release",
     title: `Take the lock ${name} from ${holderName(holder)}?`,
-    effect: `The next in line gets it. Nothing happens if it is no longer held with the fencing token ${token}.`,
+    effect: `The next waiter gets the lock. Nothing happens if the lock is no longer held with the fencing token ${token}.`,
     disabledReason: denied("kv:write", name),
     isDestructive: true,
-    warning: () => "A holder that is only slow can still be at work. Only its writes with a fence are rejected.",
+    warning: () =>
+      "A holder that is only slow may still be working. Only those of its writes that carry the fencing token are rejected.",
     command: () => commandLine(`lock release --if-token ${token}`, name),
     run: () => client.releaseLock(name, { token }).then(() => `Released ${name}`),
   };

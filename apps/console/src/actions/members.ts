@@ -36,8 +36,8 @@ export function toggleMachine(machine: MachineView): Action {
     title: `${verb} ${name}?`,
     effect:
       mode === "active"
-        ? "Its instances are no longer chosen, also after a reboot, until you resume it."
-        : "Its instances are chosen again while their checks pass.",
+        ? "Callers stop using its instances until you resume it, even after a reboot."
+        : "Callers use its instances again as long as their checks pass.",
     disabledReason: denied("operate"),
     warning: () => lastInstancesWarning(machine),
     command: () => commandLine(`node ${method}`, name),
@@ -56,9 +56,10 @@ export function saveBackup(status: Status | undefined): Action {
     title: "Save a backup?",
     effect:
       consistency === "local"
-        ? "Downloads the state of this node, which can lack the newest writes."
+        ? "Downloads the state of this node, which may lack the newest writes."
         : "Downloads the state of the cluster with all values. Writes continue meanwhile.",
-    disabledReason: denied("admin") ?? (status && "client" in status ? "Needs the console of a server" : undefined),
+    disabledReason:
+      denied("admin") ?? (status && "client" in status ? "Available only in the console of a server" : undefined),
     command: () => commandLine(`snapshot save${consistency === "local" ? " --consistency local" : ""}`, file),
     async run() {
       const { chunks } = await client.snapshot({ consistency });

@@ -7,7 +7,7 @@ import { client, denied } from "../live/session.ts";
 import { changesText } from "../model/rollouts.ts";
 import { type Action, MESSAGE_FIELD, messageOption } from "./action.ts";
 
-export const SOAK_FIELD = { label: "Soak (for how long each stage must pass)", initial: "30s" };
+export const SOAK_FIELD = { label: "Soak (how long each stage must stay healthy)", initial: "30s" };
 
 /**
  * Returns undefined if no service follows the key, or if a rollout cannot store the value: it stores only text without a lease.

@@ -13,8 +13,8 @@ export function toggleDrain({ name, instances }: Service, { id, state }: Instanc
     verb,
     title: `${verb} ${id}?`,
     effect: isOut
-      ? "It is chosen again while its checks pass."
-      : `It is no longer chosen, which leaves ${name} with ${others} in use. Its checks continue.`,
+      ? "Callers use it again as long as its checks pass."
+      : `Callers stop using it, which leaves ${name} with ${others} in use. Its checks continue.`,
     disabledReason: denied("service:write", name),
     command: () => commandLine(isOut ? "service drain --off" : "service drain", name, id),
     async run() {

@@ -20,8 +20,8 @@ export interface Subscribers {
 export function useSubscribers(key: string, all: readonly Service[] | undefined): Subscribers {
   const services = servicesFollowing(key, all ?? []);
   const isUnknown = all === undefined || denied("service:read", "");
-  const doubt = isUnknown ? "A service that you cannot see may follow this key." : undefined;
-  const text = services.length > 0 ? `This key is followed by ${services.join(", ")}.` : doubt;
+  const doubt = isUnknown ? "A service that you cannot see may be watching this key." : undefined;
+  const text = services.length > 0 ? `This key is watched by ${services.join(", ")}.` : doubt;
   return { services, text, trialWarning: useTrialWarning(key) };
 }
 

@@ -80,7 +80,7 @@ test("problems include protection, disk, lag, and shares, with critical ones fir
     { name: "web", instances: [{ ...instance("1", "critical"), status: 0, retained: true }] },
   ]);
   expect(problems.map(({ title }) => title)).toEqual([
-    "web is protected after a mass failure",
+    "web keeps using critical instances, because many failed at once",
     "The disk of a is almost full",
     "b lags",
     "The share of o10 is full",

@@ -73,7 +73,7 @@ function serviceProblems(service: Service): Problem[] {
   const worst = stateCounts(instances).find(({ state }) => state !== "absent");
   if (worst?.state !== "critical" && worst?.state !== "warning") return [];
   const title = isProtected(service)
-    ? `${name} is protected after a mass failure`
+    ? `${name} keeps using critical instances, because many failed at once`
     : `${name} has ${countText(worst.count, worst.state === "critical" ? "critical instance" : "warning")}`;
   return [{ level: worst.state, title, detail, href }];
 }

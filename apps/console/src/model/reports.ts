@@ -17,8 +17,10 @@ export function versionText(service: string, { key, version, trial, prepared }: 
 /** What an instance uses, as a sentence without its subject. */
 export function usageText(service: string, { key, version, trial }: ConfigReport): string {
   if (key === restartKey(service)) return trial === undefined ? "runs as before" : "has restarted";
-  if (trial !== undefined) return `has a new value of ${key} on trial`;
-  return version === undefined ? `runs no stored version of ${key}` : `runs version ${version} of ${key}`;
+  if (trial !== undefined) return `is trying a new value of ${key}`;
+  return version === undefined
+    ? `runs a value of ${key} that is not a stored version`
+    : `runs version ${version} of ${key}`;
 }
 
 export function refusalText(service: string, { key, refused }: ConfigReport): string | undefined {

@@ -16,7 +16,10 @@ export function Callers({ name }: { name: string }) {
           <>
             <Notice
               level="warning"
-              text={unreachable.length > 0 && `Missing: the callers at ${unreachable.join(", ")}.`}
+              text={
+                unreachable.length > 0 &&
+                `The callers at ${unreachable.join(", ")} are not listed, because those nodes are unreachable.`
+              }
             />
             <Table
               label="Callers"

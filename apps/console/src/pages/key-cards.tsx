@@ -93,7 +93,13 @@ function Followers({ name }: { name: string }) {
   const isEmpty = list.data && rows.length === 0;
   return (
     <Card title="Followers" note={omitted > 0 ? `without ${countText(omitted, "other")}` : isEmpty && "none"}>
-      <Notice level="warning" text={unreachable.length > 0 && `Missing: the followers at ${unreachable.join(", ")}.`} />
+      <Notice
+        level="warning"
+        text={
+          unreachable.length > 0 &&
+          `The subscribers at ${unreachable.join(", ")} are not listed, because those nodes are unreachable.`
+        }
+      />
       {!isEmpty && (
         <Loaded from={list}>
           {() => (

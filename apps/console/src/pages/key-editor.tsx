@@ -253,7 +253,7 @@ function MessageInput({ value, onChange }: { value: string; onChange: (value: st
       <input
         ref={focusAtStart}
         maxLength={LIMITS.keyMessageBytesMax}
-        placeholder="Why you change it"
+        placeholder="Reason for the change"
         value={value}
         onInput={({ currentTarget }) => onChange(currentTarget.value)}
       />

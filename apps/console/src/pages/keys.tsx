@@ -109,7 +109,7 @@ function Folder(place: Place) {
               text={
                 !!search &&
                 next !== null &&
-                `Incomplete: the search has stopped at ${next}. Type more, open a folder, or go to the next page.`
+                `The results are incomplete: the search stopped at ${next}. Type more, open a folder, or go to the next page.`
               }
             />
             <Table

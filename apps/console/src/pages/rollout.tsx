@@ -100,7 +100,7 @@ export function RolloutCard({ rollout, services }: { rollout: Rollout; services:
           <Comparison rollout={rollout} services={[...new Set(all.map(({ service }) => service))]} />
           {!!failure?.output?.length && (
             <figure>
-              <figcaption>Last lines of the new version</figcaption>
+              <figcaption>Last output of the new version</figcaption>
               <Code text={failure.output.join("\n")} />
             </figure>
           )}

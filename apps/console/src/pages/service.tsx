@@ -43,7 +43,7 @@ export function ServicePage({ services, rollouts, status }: Cluster) {
   );
   return (
     <Page title={name} note={service && summaryOf(service)} tools={tools}>
-      <Notice text={service && isDown(service) && "Down: callers can choose no instance."} />
+      <Notice text={service && isDown(service) && "Down: no instance is available to callers."} />
       {rollout && <RolloutCard rollout={rollout} services={services.data!} />}
       <Loaded from={services} denial={denied("service:read", name)}>
         {() =>

@@ -36,7 +36,7 @@ export function UsagePage({ status }: Cluster) {
     REFRESH_MS,
   );
   return (
-    <Page title="Usage" note="A program at its limit is refused, and the others continue.">
+    <Page title="Usage" note="A program that reaches its limit is refused; other programs are not affected.">
       <Card title="Shares of the state" note={owners.data?.length}>
         <Loaded from={owners}>{(rows) => <UseTable subject="Owner" uses={rows.flatMap(usesOf)} />}</Loaded>
       </Card>

@@ -99,7 +99,7 @@ describe.runIf(hasBrowser)("a deploy in the console", () => {
     await edit("v2");
     await page.getByLabel("Soak").fill("1ms");
     await submit().click();
-    await see("which a check needs to fail");
+    await see("the time that a health check needs to detect a failure");
     await page.getByLabel("Soak").fill("6s");
     await submit().click();
     await closed();
@@ -216,7 +216,7 @@ describe.runIf(hasBrowser)("a write of a key that a service follows", () => {
     await WRITES[name]!();
     const before = await latest();
     await page.getByLabel("Skip the rollout").check();
-    await see("This key is followed by web. All instances take the value at once");
+    await see("This key is watched by web. All instances get the value at once");
     await submit().click();
     await closed();
     expect([await client.kv.get(KEY), await latest()]).toEqual([web.environmentOf("v2"), before]);
@@ -233,6 +233,6 @@ describe.runIf(hasBrowser)("a write of a key that a service follows", () => {
     await open(url, `#/keys?key=${KEY}`, editor.secret);
     await button("Edit").click();
     await review("A=1");
-    await see("A service that you cannot see may follow this key. All instances take the value at once");
+    await see("A service that you cannot see may be watching this key. All instances get the value at once");
   });
 });

@@ -295,7 +295,7 @@ describe.runIf(hasBrowser)("a rollout in the console", () => {
     await see("Started by ada@ci");
     await stage(1, /soaking, [1-9]\d* s of 1 h.*cart-1on trial/);
     await stage(2, "waiting");
-    await see("It has a new value of cart/settings on trial");
+    await see("It is trying a new value of cart/settings");
     expect(await page.locator(".others").getByText("version 1").count()).toBe(5);
     expect(await page.locator("main").textContent()).not.toContain("dister.config");
     await page
@@ -408,7 +408,7 @@ describe.runIf(hasBrowser)("the console of a cluster without tokens", () => {
     await page.addInitScript("const every = setInterval; setInterval = (run, ms) => (ms < 2000 ? every(run, ms) : 0)");
     await page.reload();
     await follow("zulu is down");
-    await see("Down: callers can choose no instance");
+    await see("Down: no instance is available to callers");
     await report("zulu", 1);
     await see("1 of 1 instance in use");
     await report("zulu", 0, `${"the database refuses connections ".repeat(5)}END`);
@@ -434,7 +434,7 @@ describe.runIf(hasBrowser)("the console of a cluster without tokens", () => {
     await page.getByRole("searchbox").fill("K9999");
     await see("k99999");
     await page.getByRole("searchbox").fill("k");
-    await see("Incomplete: the search has stopped at many/k00199");
+    await see("The results are incomplete: the search stopped at many/k00199");
     expect(bytes).toBeLessThan(1_000_000);
   });
 

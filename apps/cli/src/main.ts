@@ -49,7 +49,9 @@ process.once("beforeExit", () => {
   // EPIPE: the reader, for example `head`, has closed the pipe. This is not an error.
   if (error === undefined || error.code === "EPIPE") return;
   const isDone = process.exitCode === EXIT.done;
-  process.stderr.write(`ERROR: ${isDone ? "the command is done, but " : ""}the output is lost: ${error.message}\n`);
+  process.stderr.write(
+    `ERROR: ${isDone ? "the command is done, but " : ""}the output could not be written: ${error.message}\n`,
+  );
   if (isDone) process.exitCode = EXIT.outputLost;
 });
 // Without a listener, Node.js opens its debugger to every user of the machine.

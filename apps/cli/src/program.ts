@@ -53,7 +53,10 @@ export function buildProgram(session: Session, prepare: (program: Command) => vo
       readApi,
     )
     .addOption(durationOption("--timeout", "Time limit of a call, including retries (default: 10s)", 1, TIMEOUT_MS_MAX))
-    .option("--request-id <id>", "Id of a write; repeating the write with this id applies it once");
+    .option(
+      "--request-id <id>",
+      "Request id of a write; a write that is repeated with the same id is applied only once",
+    );
   program.commandsGroup("Run and deploy:");
   addDeploy(program, session);
   addPs(program, session);
@@ -83,7 +86,7 @@ export function buildProgram(session: Session, prepare: (program: Command) => vo
   addCompletion(program, session);
   program
     .command("version")
-    .description("Show the version of this program; node ls shows those of the nodes")
+    .description("Show the version of this program; node ls shows the versions of the nodes")
     .addHelpText("after", examples("dister version"))
     .action(() => session.show({ data: VERSION, text: VERSION }));
   addHelp(program);
@@ -101,7 +104,7 @@ function addCompletion(program: Command, session: Session): void {
     .command("completion")
     .description("Print a script that completes commands, options, and names in a shell")
     .addArgument(new Argument("<shell>").choices(SHELLS))
-    .option("--line <text>", "For the script: print the words that complete this command line")
+    .option("--line <text>", "Used by the script: print the words that complete this command line")
     .addHelpText(
       "after",
       examples("source <(dister completion bash)", "dister completion fish > ~/.config/fish/completions/dister.fish"),

@@ -76,7 +76,7 @@ describe("kv", () => {
       "invalid value: got more than 1048576 bytes from standard input, expected at most 1048576",
     );
     expect(await dister("kv", "set", "a", `@${join(folder, "none")}`)).toBe(2);
-    expect(io.err).toContain("none (ENOENT), expected a readable file");
+    expect(io.err).toMatch(/cannot read the file \S*none \(ENOENT\)/);
     expect(api.requests).toEqual([]);
   });
 
@@ -191,8 +191,8 @@ describe("status", () => {
   });
 
   test.each([
-    [{}, "upgrade  state version 1; 2 needs the new release on beta\n"],
-    [{ stateVersion: 2, status: 0 }, "upgrade  state version 1; 2 needs the new release on beta\n"],
+    [{}, "upgrade  state version 1; version 2 needs the new release on beta\n"],
+    [{ stateVersion: 2, status: 0 }, "upgrade  state version 1; version 2 needs the new release on beta\n"],
     [{ stateVersion: 2 }, "upgrade  state version 1; `dister upgrade finish` raises it to 2\n"],
   ])("shows the next step of an upgrade with a member %j", async (beta, line) => {
     const members = [shown(A!, "alpha", { stateVersion: 2 }), shown(B!, "beta", beta)];
@@ -311,7 +311,7 @@ describe("status", () => {
   test("says so if it cannot read the services, and still shows the cluster", async () => {
     api.on("GET /cluster/status", STATUS).fail("GET /service", 403, "DISTER_ERR_DENIED", "denied");
     expect(await dister("status")).toBe(0);
-    expect(io.out).toMatch(/^cluster .*\nThe problems of services are unknown: denied\n$/s);
+    expect(io.out).toMatch(/^cluster .*\nCould not check the services for problems: denied\n$/s);
   });
 });
 
@@ -319,7 +319,7 @@ describe("node ls", () => {
   test("shows role, lag, and version; nodes prints the table of the original system", async () => {
     api.on("GET /node", MEMBERS);
     expect(await dister("node", "ls")).toBe(0);
-    expect(io.out.split("\n")).toEqual([...TABLE, "", expect.stringMatching(/^The other machines are unknown/), ""]);
+    expect(io.out.split("\n")).toEqual([...TABLE, "", expect.stringMatching(/^Could not list the other machines/), ""]);
     io.out = "";
     expect(await dister("nodes")).toBe(0);
     expect(io.out).toMatch(/^ *Id +Name +Group +Ip +Type +Role +Status\n/);
@@ -453,7 +453,9 @@ describe("an unreachable node", () => {
   test("is also one that does not answer in time", async () => {
     api.answers.set("GET /kv", "silence");
     expect(await dister("kvs", "--timeout", "50ms")).toBe(3);
-    expect(io.err).toBe("ERROR: GET /kv took longer than 50 ms\n");
+    expect(io.err).toBe(
+      'ERROR: GET /kv took longer than 50 ms\nThe node may be overloaded, or the cluster may have no leader. Check with "dister status".\n',
+    );
   });
 
   test("is not reported if a node answers that it cannot reach another one", async () => {
@@ -469,9 +471,16 @@ describe("a write of unknown outcome", () => {
     api.answers.set("POST /kv", "hang up");
     expect(await dister("kv", "set", "a", "1", "--request-id", "mine")).toBe(5);
     expect(io.err).toBe(
-      "ERROR: the outcome of request mine is unknown; repeating it with the same id is safe\nTo find out, repeat the command with this id as --request-id.\n",
+      "ERROR: request mine may or may not have been applied; it is safe to repeat it with the same request id\nTo find out, repeat the command with this id as --request-id.\n",
     );
     expect(new Set(api.requests.map(({ requestId }) => requestId))).toEqual(new Set(["mine"]));
+  });
+
+  test("is not reported for a transaction that only reads", async () => {
+    api.answers.set("POST /txn", "silence");
+    io.stdin = Readable.from([Buffer.from('{"then":[{"op":"get","key":"a"}]}')]);
+    expect(await dister("txn", "--timeout", "50ms")).toBe(3);
+    expect(io.err).toMatch(/^POST \/txn took longer than 50 ms\n.*the cluster may have no leader.*\n$/);
   });
 
   test("is the result of an internal error, which only fails a read", async () => {

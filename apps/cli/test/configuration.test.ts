@@ -89,14 +89,14 @@ describe("kv import of a folder", () => {
     return prune(folder);
   };
   test.each([
-    ["an empty folder", () => prune(folderWith({ ".gitkeep": "" }), "--force"), "no keys in"],
-    ["empty input", () => prune("-", "--force"), "no keys in"],
+    ["an empty folder", () => prune(folderWith({ ".gitkeep": "" }), "--force"), "contains no keys"],
+    ["empty input", () => prune("-", "--force"), "contains no keys"],
     ["a missing folder", () => prune(join(root, "missing")), "ENOENT"],
     ["the parent folder", () => prune(folderWith({ "shop/same": "1" })), "would remove 3 of 3 keys"],
     ["no prefix", () => kv("import", folderWith(FILES), "--prune", "--force"), "ends with a slash"],
     ["an empty prefix", () => prune(folderWith(FILES), "--prefix", "", "--force"), "ends with a slash"],
     ["a prefix without a slash", () => prune(folderWith(FILES), "--prefix", "shop"), "ends with a slash"],
-    ["the key of a rollout", () => prune(folderWith({ ...FILES, "env@trial": "" })), "rollouts do not use"],
+    ["the key of a rollout", () => prune(folderWith({ ...FILES, "env@trial": "" })), "because rollouts use that key"],
     ["a large file", () => prune(folderWith({ ...FILES, z: "x".repeat(2 ** 20 + 1) })), "at most 1048576"],
     ["a value too large for JSON", () => prune(folderWith({ ...FILES, z: "\u0001".repeat(2 ** 20) })), "bytes of JSON"],
     ["a link to the outside", withLink("../secret"), "in the same folder"],

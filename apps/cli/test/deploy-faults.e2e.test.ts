@@ -43,7 +43,7 @@ describe.concurrent("a rollout", () => {
         },
       },
     );
-    await expect(restart).rejects.toThrow("the verification fails");
+    await expect(restart).rejects.toThrow("the verification failed");
     expect([answered.size, pids.filter((pid) => answered.has(pid))]).toEqual([1, []]);
     expect((await settled("verified", 2, "v1")).map(({ pid }) => pid)).toEqual(pids);
   });
@@ -115,7 +115,7 @@ describe.concurrent("a rollout", () => {
     const deploy = dister(["deploy", "plain", "r1", "--no-canary", ...SOAK]);
     expect([await deploy.ended, deploy.out]).toEqual([
       0,
-      expect.stringMatching(/had no canaries.*only the variable has changed/s),
+      expect.stringMatching(/had no canaries.*only the variable changed/s),
     ]);
   });
 

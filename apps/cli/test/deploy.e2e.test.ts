@@ -24,7 +24,9 @@ describe.concurrent("deploy", () => {
     });
     const text = await deploy;
     expect(text).toMatch(/^exit 10\nadded: FAILS, RELEASE \(r2\)\n.*compare \(1\): failed\n.*undo: done\n/s);
-    expect(text).toMatch(/\ncanary +(\d+) +\1 +0 .*\nold +[\d,]+ +0 +0 .* ms\nThe old version took over \1 failed GET/);
+    expect(text).toMatch(
+      /\ncanary +(\d+) +\1 +0 .*\nold +[\d,]+ +0 +0 .* ms\nThe old version answered \1 GET requests? that failed/,
+    );
     expect(text).toMatch(/ {2}\| no database.*\n\nfailed: \d+ of \d+ requests failed with the change/);
     expect(text.replaceAll("\n", "")).not.toMatch(/\p{Cc}|may still run/u);
     expect(await outputOf("history", "harmed")).toMatch(/\n- .* failed +r2 +\+FAILS \+RELEASE .*\nv1 .* written /);

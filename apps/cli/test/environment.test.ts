@@ -103,7 +103,7 @@ describe("env and deploy", () => {
   test("respect the keys that the instances really read", async () => {
     await kv.set({ base: "A=1\nB=1", top: "B=2\nRELEASE=r1" });
     await register(["base", "top"]);
-    expect(await dister("env set S A=2")).toEqual(ends(1, "does not read S/env, but base and top"));
+    expect(await dister("env set S A=2")).toEqual(ends(1, "reads base and top, not S/env"));
     expect((await dister("env ls S --show-values")).text).toMatch(/A +base +1\nB +top +2\n/);
     expect(await dister("env set S B=3 --key base --dry-run")).toEqual(ends(0, "gets B from top"));
     expect(await dister("deploy S r2 --key base")).toEqual(ends(1, "gets RELEASE from top"));
@@ -115,7 +115,7 @@ describe("env and deploy", () => {
     const rollOut = () => dister("rollout S/env --file - --dry-run", "A=1");
     expect(await rollOut()).toEqual(ends(1, "no running service"));
     for (const name of ["cron", "mailer"]) await register([key], {}, [name, "w"]);
-    expect(await rollOut()).toEqual(ends(1, "cron and mailer follow S/env"));
+    expect(await rollOut()).toEqual(ends(1, "cron and mailer watch S/env"));
     expect(await dister("env set S A=1 --dry-run")).toEqual(ends(0, "w, mailer/w"));
     await register([key]);
     expect(await rollOut()).toEqual(ends(0, "vm1, cron/w, mailer/w"));

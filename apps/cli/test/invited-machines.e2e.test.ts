@@ -203,7 +203,7 @@ test("node drain asks on a terminal before it takes the last instance, and only 
   const io = new Capture({ ...one.env, DISTER_TOKEN: one.read("root.token") });
   io.stdin = Object.assign(Readable.from([Buffer.from("n\n")]), { isTTY: true });
   expect(await run(["node", "drain", "web2"], io)).toBe(1);
-  expect(io.err).toContain("web2 has the last instance in use of web.");
+  expect(io.err).toContain("web2 runs the last instance in use of web.");
   expect((await admin("status")).out).toContain("1 machine draining: web1\n");
   expect(await admin("node", "drain", "web2")).toMatchObject({
     code: 0,
@@ -260,7 +260,9 @@ test("a server leaves and joins again, as a follower and as the leader, unless t
   await until(async () => (await site.voters(one)) === 3);
   await three.stop();
   await expect.poll(async () => (await site.admin(two, "node", "ls")).out).toMatch(/^three .* away/m);
-  expect((await leave(two)).err).toContain("1 would be reachable and 2 are needed");
+  expect((await leave(two)).err).toContain(
+    "only 1 of the 2 remaining voters would be reachable, and a majority needs 2",
+  );
   expect((await admin("node", "ls")).out).not.toContain("draining");
   await three.start();
   await eventually(() => expectToLeave(two));

@@ -97,7 +97,7 @@ describe("a join fails with", () => {
     const token = await site.invite(one, "--role", "client");
     const thief = site.add("thief");
     expect((await thief.setUp("join", token)).code).toBe(0);
-    await expectRefusal("has expired, was revoked, or was used", token);
+    await expectRefusal("has expired, was revoked, or was already used", token);
     expect((await site.admin(one, "token", "ls")).out).toContain("node:thief");
     await certificateFor(thief);
     expect((await site.admin(agent, "node", "rm", "thief")).code).toBe(0);
@@ -123,7 +123,7 @@ describe("a join fails with", () => {
 
   test("the name of another node", async () => {
     const token = await site.invite(one, "--role", "client");
-    await expectRefusal("a member has the name two", token, "--name", "two");
+    await expectRefusal("a member already has the name two", token, "--name", "two");
     await expectRefusal("a node has the name agent", token, "--name", "agent");
   });
 
@@ -146,7 +146,7 @@ describe("a join fails with", () => {
   });
 
   test("a truncated token", async () => {
-    await expectRefusal("an incomplete or changed join token", (await site.invite(one)).slice(0, -4));
+    await expectRefusal("the join token is incomplete or was changed", (await site.invite(one)).slice(0, -4));
   });
 });
 

@@ -61,8 +61,8 @@ describe("kv put", () => {
   });
 
   test.each([
-    [["a"], "expected either a value or --file, got none"],
-    [["a", "1", "--file", "x"], "expected either a value or --file, got both"],
+    [["a"], "the value is missing. Give a value, or --file"],
+    [["a", "1", "--file", "x"], "give either a value or --file, not both"],
     [["a", "1", "--ttl", "999ms"], "Expected a duration from 1s to 1d."],
     [["a", "1", "--if-absent", "--if-version", "1"], "cannot be used with option '--if-version <n>'"],
   ])("%j is wrong usage", async (argv, text) => {
@@ -264,7 +264,7 @@ describe("earlier values", () => {
     expect(await dister("kv", "rollback", "a", "-m", "why")).toBe(0);
     expect(sent().at(-1)).toEqual(["POST", "/kv?ifAbsent=1&message=why", { a: "one\ntwo\n" }]);
     expect(await dister("kv", "rollback", "a", "6")).toBe(2);
-    expect(io.err).toContain("invalid index: got 6, expected an index of dister kv history");
+    expect(io.err).toContain('has no earlier value with the index 6. List the indexes with "dister kv history"');
   });
 });
 

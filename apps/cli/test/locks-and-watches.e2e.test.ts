@@ -110,7 +110,7 @@ describe("lock", () => {
     expect(isRunning(Number(pid))).toBe(true);
     expect(await ended).toBe(125);
     expect(isRunning(Number(pid))).toBe(false);
-    expect(output.err).toMatch(/^lock 'lost' lost, command ended: no lease \d+/m);
+    expect(output.err).toMatch(/^lost the lock 'lost', so the command was stopped: no lease \d+/m);
   });
 
   test("ends the processes that the command has started", async () => {

@@ -42,7 +42,7 @@ describe.runIf(process.platform === "linux")("a lost output", () => {
   test("does not hide that a write is applied", async () => {
     expect(await shell("dister kv set a 9 > /dev/full")).toEqual({
       code: 74,
-      err: expect.stringMatching(/^ERROR: the command is done, but the output is lost: ENOSPC/),
+      err: expect.stringMatching(/^ERROR: the command is done, but the output could not be written: ENOSPC/),
     });
     expect(await client.kv.get("a")).toBe("9");
   });

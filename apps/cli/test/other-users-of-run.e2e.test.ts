@@ -76,7 +76,7 @@ describe.skipIf(!CAN_SWITCH_USER)("another user of a machine with dister run", (
     );
     await site.admin(one, "env", "set", "built", "RELEASE=r1");
     const run = startRun("built", ["--cwd", `${folder}/$RELEASE`, "--fetch", "true"]);
-    await run.prints(/gives up|start \d/);
+    await run.prints(/giving up on|start \d/);
     expect(run.output).toContain(`${folder} belongs to another user (uid ${OTHER_UID})`);
     expect(run.output).not.toMatch(/start \d/);
   });

@@ -51,7 +51,7 @@ describe.concurrent("a release", () => {
   test("is awaited, fetched by a rollout, shown for each process, and removed when it is old", async ({ expect }) => {
     const { output } = startFetching("shop");
     await until(async () => /RELEASE is not set/.test((await instancesOf("shop"))[0]?.report?.refused?.reason ?? ""));
-    expect(output.err).toContain("waits for its first release");
+    expect(output.err).toContain("waiting for the first release");
     for (const release of ["r1", "r2", "r3"]) {
       expect(await rollOut("shop/env", `RELEASE=${release}`)).toMatchObject({ status: "done" });
       expect(await served("shop")).toBe(join(folder, "shop", release));

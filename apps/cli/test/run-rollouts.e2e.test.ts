@@ -64,7 +64,7 @@ describe.concurrent("rollout", () => {
     const status = dister(["rollout", "status", "ended"]);
     await status.ended;
     expect(status.out).toMatch(
-      /failed: the verification fails: .* code 7\n.*passing +prepare .* version 1 of ended\/env/s,
+      /failed: the verification failed: .* code 7\n.*passing +prepare .* version 1 of ended\/env/s,
     );
     expect(savedText("ended")).toContain('{"NAME":"a"}');
   });
@@ -76,7 +76,7 @@ describe.concurrent("rollout", () => {
     startRun("remote", ["--listen", String(port), "--host", "192.0.2.1"]);
     await settled("remote", 1, "v1");
     const io = rollOut("remote", "NAME=b", "--verify", 'test -z "$DISTER_INSTANCES"');
-    expect([await io.ended, io.err]).toEqual([0, expect.stringContaining("warning: DISTER_INSTANCES lacks ")]);
+    expect([await io.ended, io.err]).toEqual([0, expect.stringContaining("warning: DISTER_INSTANCES does not list ")]);
   });
 
   test("works with certificates of 70 kB, and refuses a malformed file even in a dry run", async ({ expect }) => {

@@ -73,7 +73,7 @@ describe.concurrent("a change", () => {
   test("that deletes the key leaves the program its variables, also after a restart", async ({ expect }) => {
     const { stop, output, port } = await startService("deleted", 1);
     await kv.delete("deleted/env");
-    await until(() => output.err.includes("keeps the last version, because deleted/env does not exist"));
+    await until(() => output.err.includes("keeping the last version, because deleted/env does not exist"));
     await eventually(async () => {
       const ps = dister(["ps", "deleted"]);
       await ps.ended;
@@ -238,8 +238,8 @@ describe.concurrent("a start", () => {
     const runs = [startRun("damaged"), startRun("damaged", ["--name", "b", "--state-dir", program[1]!])];
     await settled("damaged", 2, "v1");
     expect(runs.map(({ output }) => output.err)).toEqual([
-      expect.stringMatching(/ignores .*damaged\.json: it is damaged/),
-      expect.stringContaining("cannot save its state"),
+      expect.stringMatching(/ignoring the state file .*damaged\.json: it is damaged/),
+      expect.stringContaining("cannot save the state file"),
     ]);
   });
 
@@ -264,7 +264,7 @@ describe.concurrent("a start", () => {
     { options: ["--exclusive", "--count", "2"], code: 2, message: "only one process" },
     { options: ["--protocol", "none", "--check", "/up"], code: 2, message: "use --check-command" },
     { options: ["--name", "a/b"], code: 2, message: "letters, digits" },
-    { options: ["--env", "missing/env"], code: 4, message: "missing/env of --env does not exist" },
+    { options: ["--env", "missing/env"], code: 4, message: "missing/env, which --env names, does not exist" },
     { options: ["--cwd", "missing"], code: 1, message: "missing does not exist" },
     { options: ["--", "no-such-program"], code: 127, message: "there is no such program" },
     { options: ["--"], code: 2, message: "the command is missing" },

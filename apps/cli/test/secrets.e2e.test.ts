@@ -218,7 +218,7 @@ test.each([
   ["env import care --secret=", `API=${SECOND}`, "takes the name of a variable"],
   ["env import care", `DB=${SECOND}\nURL=pg://shop:${SECOND}@db.invalid`, "also occurs in URL"],
   ["env import care --prune", `DB=${SECOND}\n# DB=${SECOND}`, "also occurs in a comment"],
-  ["env import care --prune", `DB=other\n#DB=${SECOND}`, "a comment in the file has another value of DB"],
+  ["env import care --prune", `DB=other\n#DB=${SECOND}`, "a comment in the file contains another value of DB"],
   ["kv put care/env --file - --yes", `DB=${SECOND}`, "would store it as plain text"],
   ["kv import", JSON.stringify({ key: "care/env", value: `DB=${SECOND}` }), "would store it as plain text"],
   ["rollout care/env --file -", `DB=${SECOND}`, "would store it as plain text"],

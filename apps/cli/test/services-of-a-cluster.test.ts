@@ -168,7 +168,7 @@ test("service import registers a file of Consul, and prints what it has not take
     expect(JSON.parse(io.out)).toMatchObject([
       { node: [{ id: "imported@127.0.0.2", checks: [{ headers: "******" }] }] },
     ]);
-    expect(io.err).toBe("not taken over: service.token\n");
+    expect(io.err).toBe("not imported: service.token\n");
     expect((await fetch(`${urls[0]}/service?name=imported`)).status).toBe(status);
   }
 });

@@ -75,7 +75,7 @@ describe("snapshot save", () => {
   test("replaces an existing file only with --force, else sends no request", async () => {
     writeFileSync(file, "mine");
     expect(await dister("snapshot", "save", file)).toBe(2);
-    expect(io.err).toBe(`ERROR: invalid ${file}: got an existing file, expected a new name, or --force\n`);
+    expect(io.err).toBe(`ERROR: ${file} already exists. Choose another name, or add --force to overwrite it\n`);
     expect(requests).toEqual([]);
     expect(readFileSync(file, "utf8")).toBe("mine");
     expect(await dister("snapshot", "save", folder, "--force")).toBe(2);
@@ -109,10 +109,14 @@ describe("snapshot save", () => {
     [
       "is of a newer format",
       (r) => r.writeHead(200, stream).end(backup(HEAD, 6)),
-      /needs a newer release of dister: got version 6/,
+      /needs a newer release of dister: it has version 6/,
     ],
-    ["has an invalid head", (r) => r.writeHead(200, stream).end(backup({ a: 1 })), /head is damaged/],
-    ["is a web page", (r) => r.writeHead(200, { "content-type": "text/html" }).end("<p>"), /not a reply of dister/],
+    ["has an invalid head", (r) => r.writeHead(200, stream).end(backup({ a: 1 })), /header is damaged/],
+    [
+      "is a web page",
+      (r) => r.writeHead(200, { "content-type": "text/html" }).end("<p>"),
+      /the reply is not from dister/,
+    ],
   ])("leaves the existing file unchanged if the reply %s", async (_what, reply, error) => {
     answer = reply;
     writeFileSync(file, "before");

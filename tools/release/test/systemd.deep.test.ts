@@ -176,7 +176,7 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
   test("a program that crashes is reported with its reason, and is no success", async () => {
     const { code, stderr } = await vm1.attempt("cd /srv/shop; dister run broken --install -- sh -c 'exit 7'");
     expect(code).toBe(1);
-    expect(stderr).toMatch(/broken does not pass on vm1: .*code 7\n.*journalctl -u dister-broken/);
+    expect(stderr).toMatch(/broken is not healthy on vm1: .*code 7\n.*journalctl -u dister-broken/);
     await vm1.sh("dister run broken --uninstall");
   });
 

@@ -17,7 +17,7 @@ import { ownersTable } from "./usage-table.ts";
 
 const RULES =
   "kv:read, kv:write, service:read, service:write, agent, each optionally with a prefix; checks, observe, operate, admin";
-const SHARE = `Replaces defaults of the share, such as bytes=200MiB,leases=20000; of ${RESOURCE_NAMES.join(", ")}`;
+const SHARE = `Override the default limits of the owner, such as bytes=200MiB,leases=20000. Resources: ${RESOURCE_NAMES.join(", ")}`;
 const DAY_MS = 86_400_000;
 
 interface ShareOption {
@@ -36,22 +36,22 @@ export function addToken(program: Command, session: Session): void {
   const token = program.command("token").description("Create, list, and revoke tokens");
   token
     .command("bootstrap")
-    .description("Print the first token and turn access control on; once, on a server")
+    .description("Create the first token and turn access control on; run it once, on a server")
     .addHelpText("after", examples("dister token bootstrap > root.token"))
     .action(() => session.write(async ({ client }) => created(await client.tokens.bootstrap())));
   token
     .command("create")
-    .description("Print a new token")
-    .argument("<name>", "Its user; tokens with the same name are one owner")
+    .description("Create a token and print it")
+    .argument("<name>", "Who uses the token; tokens with the same name count as one owner")
     .argument("[rule...]", RULES)
     .option("--roles <names>", "Roles, comma-separated", readList)
     .addOption(durationOption("--ttl", "Time until it expires, such as 90d (default: never)", 1_000, 3_650 * DAY_MS))
     .option("--share <amounts>", SHARE, readShare)
-    .option("--run <service>", "Add the least rules that dister run needs for this service", readNonEmpty)
-    .option("--deploy <service>", "Add the least rules with which a pipeline can deploy this service", readNonEmpty)
+    .option("--run <service>", "Add the minimal rules that dister run needs for this service", readNonEmpty)
+    .option("--deploy <service>", "Add the minimal rules that a pipeline needs to deploy this service", readNonEmpty)
     .option(
       "--env <key>",
-      "With --run or --deploy: a key of its environment; repeatable (default: SERVICE/env)",
+      "With --run or --deploy: a key that holds the service's environment; repeatable (default: SERVICE/env)",
       repeatable(readNonEmpty),
     )
     .option("--with-keys", "With --run: add the private keys of the service, for dister run --install --stdin")
@@ -96,7 +96,7 @@ export function addToken(program: Command, session: Session): void {
     );
   token
     .command("self")
-    .description("Show the rules and the share of the token in use")
+    .description("Show the rules and the resource limits of the current token")
     .addHelpText("after", examples("DISTER_TOKEN_FILE=shop.token dister token self"))
     .action(() =>
       session.read(async ({ client }) => {
@@ -113,18 +113,18 @@ export function addToken(program: Command, session: Session): void {
     .action((id: string) =>
       session.write(async ({ client, write }) => removed("token", id, await client.tokens.revoke([id], write))),
     );
-  forDaemon(token.command("reset").description("Print a new token with all rights, on a stopped server"))
+  forDaemon(token.command("reset").description("Create a token with all rights; run it on a stopped server"))
     .argument("[flags...]", DAEMON_FLAGS)
     .addHelpText("after", examples("dister token reset --SavePath=/var/lib/dister > root.token"))
     .action((flags: string[]) => session.daemon(["token-reset", ...flags]));
 }
 
 export function addRole(program: Command, session: Session): void {
-  const role = program.command("role").description("Manage names for lists of rules");
+  const role = program.command("role").description("Manage roles, which are named lists of rules");
   role
     .command("set")
-    .description("Create a role, or replace its rules and its share")
-    .argument("<name>", "anonymous: the rules of local requests without a token")
+    .description("Create a role, or replace its rules and its resource limits")
+    .argument("<name>", "Name of the role; the role anonymous applies to local requests without a token")
     .argument("<rule...>", RULES)
     .option("--share <amounts>", SHARE, readShare)
     .addHelpText("after", examples("dister role set shop 'kv:read shop/' 'service:write shop-'"))
@@ -149,7 +149,7 @@ export function addRole(program: Command, session: Session): void {
     );
   role
     .command("rm")
-    .description("Remove a role that no token has")
+    .description("Remove a role that no token uses")
     .argument("<name>")
     .addHelpText("after", examples("dister role rm anonymous"))
     .action((name: string) =>
@@ -202,7 +202,11 @@ function created(data: NewToken): Reply {
 /** A mistyped name must not look like a successful revocation. */
 function removed(field: string, got: string, result: { readonly changed: number }): Reply {
   if (result.changed > 0) return done(result);
-  throw new DisterError("DISTER_ERR_INVALID", { field, got, allowed: `one of dister ${field} ls` });
+  throw new DisterError(
+    "DISTER_ERR_INVALID",
+    { field, got, allowed: `one of dister ${field} ls` },
+    { message: `there is no ${field} ${got}. List the ${field}s with "dister ${field} ls"` },
+  );
 }
 
 function table(titles: readonly string[], rows: readonly (readonly (string | readonly string[])[])[]): string {

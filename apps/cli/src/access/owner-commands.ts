@@ -11,10 +11,12 @@ import { ownersTable } from "./usage-table.ts";
 const END_OPTIONS = { timeoutMs: 300_000 };
 
 export function addOwner(program: Command, session: Session): void {
-  const owner = program.command("owner").description("Show and end what the name of a token holds");
+  const owner = program
+    .command("owner")
+    .description("Show or delete what an owner holds; an owner is the name of a token");
   owner
     .command("ls")
-    .description("List what each owner uses of its share")
+    .description("List the resources that each owner uses, and its limits")
     .addHelpText("after", examples("dister owner ls"))
     .action(() =>
       session.read(async ({ client }) => {
@@ -25,8 +27,8 @@ export function addOwner(program: Command, session: Session): void {
   owner
     .command("end")
     .description("Delete the keys, instances, leases, and locks of an owner")
-    .argument("<name>", "Name of its tokens; revoke them first")
-    .option("--dry-run", "Only show what it holds")
+    .argument("<name>", "Name of the owner; revoke its tokens first")
+    .option("--dry-run", "Only show what the owner holds")
     .option("-y, --yes", "Do not ask for confirmation")
     .addHelpText("after", examples("dister owner end shop --dry-run"))
     .action((name: string, { dryRun, yes }: { dryRun?: boolean; yes?: boolean }) =>
@@ -44,7 +46,7 @@ export function addOwner(program: Command, session: Session): void {
         return {
           data,
           text: holdingsText("deleted", data),
-          ...(isEmpty && { note: "no such records; see dister owner ls" }),
+          ...(isEmpty && { note: "this owner holds nothing; see dister owner ls" }),
         };
       }),
     );

@@ -39,10 +39,10 @@ export class BackupCheck {
     const format = bytes.readUInt32BE(8);
     assertNotNewer("the format of the backup", { got: format, supported: BACKUP.format });
     if (format !== BACKUP.format) {
-      throw snapshotError(`unsupported format: got ${format}, expected ${BACKUP.format}`);
+      throw snapshotError(`its format is ${format}, but this version of dister reads only format ${BACKUP.format}`);
     }
     const length = bytes.readUInt32BE(12);
-    if (length > BACKUP.headBytesMax) throw snapshotError("its head is damaged");
+    if (length > BACKUP.headBytesMax) throw snapshotError("its header is damaged");
     if (bytes.length < BACKUP.fixedBytes + length) return;
     this.#beginning = undefined;
     this.#head = parseHead(bytes.toString("utf8", BACKUP.fixedBytes, BACKUP.fixedBytes + length));
@@ -53,7 +53,7 @@ function parseHead(text: string): BackupHead {
   try {
     return BackupHeadSchema.parse(JSON.parse(text));
   } catch {
-    throw snapshotError("its head is damaged");
+    throw snapshotError("its header is damaged");
   }
 }
 

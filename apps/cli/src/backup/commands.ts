@@ -9,7 +9,7 @@ export const DAEMON_FLAGS = "Flags of disterd, for example --SavePath or --cfg";
 
 const ABOVE = [
   "--above <logid>",
-  "Start above this log id, if the old cluster wrote over 1,000 entries per second",
+  "Start the new log ids above this one; needed if the old cluster wrote over 1,000 entries per second",
 ] as const;
 
 /** No node runs during a restore, so the command cannot know which services follow which keys. */
@@ -38,10 +38,10 @@ export function addBackups(program: Command, node: Command, session: Session): v
     .argument("<file>")
     .option("--force", "Overwrite an existing file")
     .addOption(
-      new Option("--consistency <kind>", "local: save the state of this node, also without a leader").choices([
-        "linearizable",
-        "local",
-      ]),
+      new Option(
+        "--consistency <kind>",
+        "With local, save this node's copy of the state, which also works without a leader",
+      ).choices(["linearizable", "local"]),
     )
     .addHelpText(
       "after",
@@ -68,7 +68,7 @@ export function addBackups(program: Command, node: Command, session: Session): v
   forDaemon(snapshot.command("restore").description("Create a new cluster from a backup, in an empty data folder"))
     .argument("<file>")
     .argument("[flags...]", DAEMON_FLAGS)
-    .option("--other-group", "Allow a group other than that of the backup")
+    .option("--other-group", "Allow a backup that was made in another group")
     .option("--without-passwords", "Omit the encrypted passwords of checks")
     .option("--force", "Restore although the old cluster still answers")
     .option(...ABOVE)

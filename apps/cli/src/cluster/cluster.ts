@@ -34,7 +34,10 @@ export async function showStatus(client: Client): Promise<Reply> {
     return { ...reply, data: { ...report, problems }, text };
   } catch (error) {
     if (!(error instanceof DisterError)) throw error;
-    return { ...reply, text: `${reply.text}\n\nThe problems of services are unknown: ${printable(error.message)}` };
+    return {
+      ...reply,
+      text: `${reply.text}\n\nCould not check the services for problems: ${printable(error.message)}`,
+    };
   }
 }
 

@@ -18,7 +18,7 @@ export function addNode(program: Command, session: Session): Command {
   node
     .command("ls")
     .description("List the members, and all machines with their services")
-    .option("--machines", "Only the machines; without it, --json prints only the members")
+    .option("--machines", "List only the machines; without this option, --json prints only the members")
     .addHelpText("after", examples("dister node ls", "dister node ls --machines --json"))
     .action(({ machines }: { machines?: true }) =>
       session.read(({ client }) => (machines ? listMachines(client) : listAll(client))),
@@ -26,7 +26,7 @@ export function addNode(program: Command, session: Session): Command {
   withWait(node.command("drain"))
     .description("Take all instances of a machine out of use, and wait for their callers")
     .argument("<machine>", "Its name")
-    .option("--reason <text>", "Shown by node ls")
+    .option("--reason <text>", "Reason for the drain, shown by node ls")
     .option("-y, --yes", "Do not ask before the last instance of a service is drained")
     .addHelpText("after", examples("dister node drain web1 --reason 'new kernel'"))
     .action(
@@ -37,7 +37,7 @@ export function addNode(program: Command, session: Session): Command {
         }),
     );
   withWait(node.command("resume"))
-    .description("End the drain of a machine")
+    .description("Put the instances of a drained machine back into use")
     .argument("<machine>", "Its name")
     .addHelpText("after", examples("dister node resume web1"))
     .action((name: string, { wait: waitMs, minWait: minWaitMs }: WaitFlags) =>
@@ -82,7 +82,7 @@ export function addCluster(program: Command, session: Session): void {
     .command("upgrade")
     .description("Manage a rolling upgrade")
     .command("finish")
-    .description("Enable the features of the new release; no member can go back afterwards")
+    .description("Enable the features of the new release; afterwards no member can be downgraded")
     .addHelpText("after", examples("dister upgrade finish"))
     .action(() => session.write(({ client, write }) => finishUpgrade(client, write)));
 }

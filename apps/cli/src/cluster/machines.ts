@@ -46,7 +46,7 @@ export async function confirmDrain(client: Client, name: string, io: Io, yes = f
     ([machine]) => machine && lastInstancesWarning(machine),
     (error: unknown) => {
       if (!isDisterError(error, "DISTER_ERR_DENIED")) throw error;
-      return `without the right observe, it is unknown whether ${name} has the last instance of a service`;
+      return `cannot check whether ${name} runs the last instance of a service, because this token lacks the right observe`;
     },
   );
   if (warning === undefined) return;

@@ -44,7 +44,7 @@ export async function listMembers(client: Client): Promise<Reply> {
 export async function listAll(client: Client): Promise<Reply> {
   const members = await listMembers(client);
   const machines = await listMachines(client).catch(({ message }: Error) => ({
-    text: `The other machines are unknown: ${printable(message)}`,
+    text: `Could not list the other machines: ${printable(message)}`,
   }));
   return { ...members, text: `${members.text}\n\n${machines.text}` };
 }

@@ -103,7 +103,7 @@ function upgradeFacts({ members, raft }: MemberStatus): [string, string][] {
   const next =
     behind.length === 0
       ? `\`dister upgrade finish\` raises it to ${newest}`
-      : `${newest} needs the new release on ${behind.map(({ name }) => name).join(", ")}`;
+      : `version ${newest} needs the new release on ${behind.map(({ name }) => name).join(", ")}`;
   return [["upgrade", `state version ${active}; ${next}`]];
 }
 

@@ -80,15 +80,23 @@ async function assertFree(path: string, force: boolean): Promise<void> {
   const found = await lstat(path).catch(() => undefined);
   if (found === undefined || (force && found.isFile())) return;
   if (!force) throw exists(path);
-  throw new DisterError("DISTER_ERR_INVALID", { field: path, got: "something else", allowed: "a regular file" });
+  throw new DisterError(
+    "DISTER_ERR_INVALID",
+    { field: path, got: "something else", allowed: "a regular file" },
+    { message: `${path} exists and is not a regular file. Choose another name` },
+  );
 }
 
 function exists(path: string): DisterError {
-  return new DisterError("DISTER_ERR_INVALID", {
-    field: path,
-    got: "an existing file",
-    allowed: "a new name, or --force",
-  });
+  return new DisterError(
+    "DISTER_ERR_INVALID",
+    {
+      field: path,
+      got: "an existing file",
+      allowed: "a new name, or --force",
+    },
+    { message: `${path} already exists. Choose another name, or add --force to overwrite it` },
+  );
 }
 
 async function syncFolder(path: string): Promise<void> {

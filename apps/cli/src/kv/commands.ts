@@ -26,7 +26,7 @@ import { PURGE, purgeAfter, purgeKeys } from "./purge.ts";
 import { runTransaction } from "./txn.ts";
 import { readValue } from "./value.ts";
 
-const YES = ["--yes", "Write at once; otherwise a terminal offers a rollout if a service follows the key"] as const;
+const YES = ["--yes", "Write at once, without being offered a rollout when a service watches the key"] as const;
 
 /** Adds `kv` and `txn`. */
 export function addKv(program: Command, session: Session): void {
@@ -48,7 +48,7 @@ function addGet(kv: Command, session: Session): void {
     .addArgument(filled("<key>"))
     .option("--meta", "Print the value with its version, indexes, and lease as JSON")
     .addOption(new Option("--raw", "Print exactly the bytes of the value").conflicts("meta"))
-    .addOption(new Option("--followers", "List who watches it").conflicts(["meta", "raw"]))
+    .addOption(new Option("--followers", "List the subscribers that watch the key").conflicts(["meta", "raw"]))
     .addHelpText("after", examples("dister kv get color", "dister kv get --raw logo > logo.png"))
     .action((key: string, { meta, raw, followers }: { meta?: boolean; raw?: boolean; followers?: boolean }) => {
       if (followers === true) return session.read(({ client }) => listFollowers(client, { key }));
@@ -96,7 +96,7 @@ function addPut(kv: Command, session: Session): void {
       ),
     )
     .addOption(new Option("--if-absent", "Only if the key does not exist").conflicts("ifVersion"))
-    .option("--fence <lock:token>", "Only while this lock is held with this token")
+    .option("--fence <lock:token>", "Only while this lock is held with this fencing token")
     .option(...YES)
     .addOption(messageOption())
     .addHelpText(
@@ -112,7 +112,7 @@ function addPut(kv: Command, session: Session): void {
     .action((key: string, argument: string | undefined, { file, ttl, ...conditions }: PutFlags) => {
       if ((argument === undefined) === (file === undefined)) {
         throw new InvalidArgumentError(
-          `expected either a value or --file, got ${file === undefined ? "none" : "both"}`,
+          `${file === undefined ? "the value is missing. Give a value, or --file" : "give either a value or --file, not both"}`,
         );
       }
       return session.write(async ({ client, write }) => {
@@ -155,12 +155,14 @@ function addRemove(kv: Command, session: Session): void {
     .description("Delete keys atomically; missing keys are ignored")
     .argument("[key...]")
     .addOption(new Option("--prefix <prefix>", "Delete all keys with this prefix, in batches").argParser(readNonEmpty))
-    .option("--yes", "With --prefix: skip the confirmation, which only a terminal asks for")
+    .option("--yes", "With --prefix: do not ask for confirmation (dister asks only in a terminal)")
     .addOption(new Option(...PURGE).conflicts("prefix"))
     .addHelpText("after", examples("dister kv rm color size", "dister kv rm --prefix cache/ --yes"))
     .action((keys: string[], { prefix, yes, purge }: Partial<DeletePrefixOptions> & { purge?: boolean }) => {
       if ((keys.length === 0) === (prefix === undefined)) {
-        throw new InvalidArgumentError(`expected either keys or --prefix, got ${keys.length === 0 ? "none" : "both"}`);
+        throw new InvalidArgumentError(
+          `${keys.length === 0 ? "nothing to delete. Name the keys, or use --prefix" : "give either keys or --prefix, not both"}`,
+        );
       }
       if (prefix === undefined) {
         return session.write(async (connection) => {
@@ -203,11 +205,11 @@ function addList(kv: Command, session: Session): void {
 
 function addHistory(kv: Command, session: Session): void {
   const index = (): Argument =>
-    new Argument("[index]", "INDEX of kv history (default: the last earlier value)").argParser((text) =>
+    new Argument("[index]", "An INDEX that kv history lists (default: the previous value)").argParser((text) =>
       readInteger(text, 1, Number.MAX_SAFE_INTEGER),
     );
   kv.command("history")
-    .description("List the versions of a key with time, author, and message, also of a deleted key")
+    .description("List the versions of a key with time, author, and message; works for deleted keys too")
     .addArgument(filled("<key>"))
     .option(...SHOW_VALUES)
     .addHelpText("after", examples("dister kv history app/config"))
@@ -235,7 +237,7 @@ function addHistory(kv: Command, session: Session): void {
 
 function addTransfer(kv: Command, session: Session): void {
   kv.command("export")
-    .description("Write keys as JSON lines, or as a folder with a file for each")
+    .description("Export keys as JSON lines, or as a folder with one file per key")
     .argument("[file]", "New file, or new folder if it ends with a slash (default: standard output)")
     .option("--prefix <prefix>", "Only keys with this prefix")
     .option("--force", "Overwrite an existing file")
@@ -248,14 +250,17 @@ function addTransfer(kv: Command, session: Session): void {
       return session.run(({ client }) => printExport(client, options, session.io));
     });
   kv.command("import")
-    .description("Show how the keys differ from a folder or an export, and write the difference; repeating it is safe")
-    .argument("[path]", "Folder with a file for each key, file of kv export, or - for standard input", "-")
-    .option("--prefix <prefix>", "Start of the keys: added to the paths in a folder, and a filter for an export")
-    .option("--prune", "Remove the other keys with the prefix, except those with a lease and those of rollouts")
+    .description("Show how a folder or an export differs from the stored keys, and write the changes; safe to repeat")
+    .argument("[path]", "Folder with one file per key, file from kv export, or - for standard input", "-")
+    .option("--prefix <prefix>", "Key prefix: put before each path of a folder, or used to filter an export")
+    .option(
+      "--prune",
+      "Remove keys under the prefix that are not in the source, except keys with a lease and keys of rollouts",
+    )
     .option("--dry-run", "Only show the difference")
     .option("--check", "Only show the difference, and exit with 8 if there is one")
     .option("--force", "Allow --prune to remove more than half of the keys")
-    .option("--yes", "Skip the confirmation, which only a terminal asks for")
+    .option("--yes", "Do not ask for confirmation (dister asks only in a terminal)")
     .addOption(messageOption())
     .option(...SHOW_VALUES)
     .addHelpText(
@@ -274,8 +279,8 @@ function addEdit(kv: Command, session: Session): void {
   kv.command("edit")
     .description("Change a value in $VISUAL or $EDITOR, unless the key changes in the meantime")
     .addArgument(filled("<key>"))
-    .option("--file <path>", "Continue the edit in this file")
-    .option("--yes", "Skip the confirmation, also for a value that is no longer JSON")
+    .option("--file <path>", "Continue an earlier edit that was kept in this file")
+    .option("--yes", "Do not ask for confirmation, even if the value is no longer valid JSON")
     .addOption(messageOption())
     .option(...SHOW_VALUES)
     .addHelpText("after", examples("dister kv edit shop/env -m 'larger pool'"))

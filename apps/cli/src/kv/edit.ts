@@ -33,7 +33,8 @@ export async function editKey(client: Client, options: EditOptions, session: Ses
   const { io } = session;
   const before = await client.kv.record(key);
   const old = before?.value ?? "";
-  if (typeof old !== "string") throw failed("the key holds bytes; use kv get --raw and kv put --file");
+  if (typeof old !== "string")
+    throw failed("this key contains binary data, which cannot be edited; use kv get --raw and kv put --file");
   // Only its owner can enter this folder, which also protects the backup files of the editor.
   const start = resolve(tmpdir(), "dister-edit-");
   const path = resolve(file ?? join(await mkdtemp(start), fileName(key, old)));
@@ -105,7 +106,11 @@ async function save(
     const note = other?.message === undefined ? "" : ` (${printable(other.message)})`;
     io.stderr.write(`\nMeanwhile, ${printable(other?.author ?? "someone")} has changed the key${note}:\n`);
     showDifference(shownDifference({ key, showValues }, before?.value, other?.value), io);
-    throw new CommandError("DISTER_ERR_CONFLICT", "conflict, no changes made", EXIT.conflict);
+    throw new CommandError(
+      "DISTER_ERR_CONFLICT",
+      "the key was changed while you were editing it, no changes made",
+      EXIT.conflict,
+    );
   }
 }
 

@@ -22,7 +22,7 @@ export async function listFollowers(client: Client, followed: Followed): Promise
     rows: followers.map(cellsOf),
     below: [
       ...(omitted > 0 ? [`and ${omitted} more`] : []),
-      ...unreachable.map((node) => `${node} is unreachable, so its followers are missing`),
+      ...unreachable.map((node) => `${node} is unreachable, so its subscribers are not listed`),
     ],
     empty: "no followers",
   });

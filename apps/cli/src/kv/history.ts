@@ -88,7 +88,16 @@ function versionAt(versions: KeyHistory["versions"], key: string, index: number 
   const found = index === undefined ? versions[0] : versions.find(({ modifyIndex }) => modifyIndex === index);
   if (found !== undefined) return found;
   const allowed = versions.length === 0 ? "a key with earlier values" : "an index of dister kv history";
-  throw new DisterError("DISTER_ERR_INVALID", { field: "index", got: index ?? `none for ${key}`, allowed });
+  throw new DisterError(
+    "DISTER_ERR_INVALID",
+    { field: "index", got: index ?? `none for ${key}`, allowed },
+    {
+      message:
+        versions.length === 0
+          ? `${key} has no earlier values`
+          : `${key} has no earlier value with the index ${index}. List the indexes with "dister kv history"`,
+    },
+  );
 }
 
 function shortened(text: string): string {

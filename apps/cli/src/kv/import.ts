@@ -101,10 +101,22 @@ async function readSource({ path, prefix = "", prune }: ImportOptions, io: Io): 
   const source = new Map<string, ImportedKey>();
   for await (const item of isFolder ? readFolder(path, prefix) : readLines(path, io.stdin)) {
     if (!item.key.startsWith(prefix)) continue;
-    if (isRolloutKey(item.key)) throw invalidInput("key", item.key, "a name that rollouts do not use");
+    if (isRolloutKey(item.key))
+      throw invalidInput(
+        "key",
+        item.key,
+        "a name that rollouts do not use",
+        `cannot import ${item.key}, because rollouts use that key`,
+      );
     source.set(item.key, item);
   }
-  if (prune && source.size === 0) throw invalidInput("source", `no keys in ${path}`, "at least one for --prune");
+  if (prune && source.size === 0)
+    throw invalidInput(
+      "source",
+      `no keys in ${path}`,
+      "at least one for --prune",
+      `${path === "-" ? "standard input" : path} contains no keys, so --prune would remove all of them. Check the path and the prefix`,
+    );
   return source;
 }
 
@@ -178,7 +190,7 @@ export async function writeBatches(client: Client, batches: readonly Batch[], io
   try {
     for (const batch of batches) {
       const { succeeded } = await repeatable(client.txn(batch));
-      const reason = "a key was written after the import had read it; repeat the import to see the new difference";
+      const reason = "a key was changed during the import; repeat the import to see the new difference";
       if (!succeeded) throw new DisterError("DISTER_ERR_CONFLICT", { reason });
       written += batch.then.length;
       progress.show(`wrote ${written} of ${total}`);

@@ -34,7 +34,12 @@ export async function* readFolder(folder: string, prefix: string): AsyncGenerato
 export async function writeKeyFile(folder: string, name: string, value: Value): Promise<void> {
   const parts = name.split("/");
   if (parts.some((part) => /^\.{0,2}$/.test(part) || part.includes(sep) || isOfGit(part))) {
-    throw invalidInput("key", name, "a name that a file can have");
+    throw invalidInput(
+      "key",
+      name,
+      "a name that a file can have",
+      `the key ${name} cannot be used as the path of a file`,
+    );
   }
   const path = join(folder, ...parts);
   await mkdir(dirname(path), { recursive: true }).catch(fileError(path));
@@ -44,7 +49,9 @@ export async function writeKeyFile(folder: string, name: string, value: Value): 
 /** Returns a function that throws an error of the file system as `DISTER_ERR_INVALID`. */
 export function fileError(path: string): (error: NodeJS.ErrnoException) => never {
   return (error) => {
-    throw error instanceof DisterError ? error : invalidInput("file", `${path} (${error.code})`, "a usable path");
+    throw error instanceof DisterError
+      ? error
+      : invalidInput("file", `${path} (${error.code})`, "a usable path", `cannot access ${path} (${error.code})`);
   };
 }
 

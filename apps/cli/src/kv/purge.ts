@@ -8,7 +8,7 @@ import type { Io } from "../terminal/io.ts";
 import { type Reply, warn } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
 
-export const PURGE = ["--purge", "Afterwards erase all earlier versions; no rollback can return to them"] as const;
+export const PURGE = ["--purge", "Then erase all earlier versions, so that no rollback can return to them"] as const;
 
 /** Erases the earlier versions of keys and of their trials: rollouts of an older release have left their trials behind. */
 export async function purgeKeys(client: Client, keys: readonly string[], write: WriteOptions = {}) {
@@ -25,7 +25,7 @@ export async function purgeKeys(client: Client, keys: readonly string[], write: 
 export async function purgeAfter(reply: Reply, client: Client, keys: readonly string[], io: Io): Promise<Reply> {
   if (reply.exitCode) return reply;
   const { data, text } = await repeatable(purgeKeys(client, keys)).catch((error: unknown) => {
-    warn(io, 'the change is stored, but the purge has failed; erase the earlier versions with "dister kv purge"');
+    warn(io, 'the change is stored, but the purge failed; erase the earlier versions with "dister kv purge"');
     throw error;
   });
   return { ...reply, data: { ...(reply.data as object), erased: data.changed }, text: `${reply.text}\n${text}` };

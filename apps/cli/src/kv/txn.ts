@@ -1,8 +1,9 @@
-import { DisterError, LIMITS, type OperationBody } from "@dister/types";
+import { DisterError, isDisterError, LIMITS, type OperationBody } from "@dister/types";
 import { parseOrThrow, TxnSchema } from "@dister/types/schemas";
 import type { Connection } from "../session/connection.ts";
 import type { Session } from "../session/session.ts";
 import { EXIT } from "../terminal/exit-code.ts";
+import { CommandError, describeError } from "../terminal/failure.ts";
 import { readJson } from "../terminal/json-text.ts";
 import { indented, type Reply } from "../terminal/output.ts";
 import { type ShowFlag, shownRecord } from "./hidden.ts";
@@ -32,7 +33,12 @@ export async function runTransaction(
     keys,
     prefixes: writes.flatMap((step) => ("prefix" in step ? step.prefix : [])),
   });
-  const result = await client.txn({ ...Object.fromEntries(decoded), ttlMs }, write);
+  const result = await client.txn({ ...Object.fromEntries(decoded), ttlMs }, write).catch((error: unknown) => {
+    // A transaction that only reads has changed nothing, so it must not end with the exit code of an unknown outcome.
+    if (writes.length > 0 || ttlMs !== undefined || !isDisterError(error, "DISTER_ERR_TIMEOUT")) throw error;
+    const { code, text, exitCode } = describeError(error, { urls: [], change: false });
+    throw new CommandError(code, text.replace(/^ERROR: /, ""), exitCode);
+  });
   const results = result.results.map((record) => record && shownRecord(record, flag));
   return { ...indented({ ...result, results }), exitCode: result.succeeded ? EXIT.done : EXIT.conflict };
 }

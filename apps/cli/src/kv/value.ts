@@ -87,11 +87,12 @@ export async function* inputAt(path: string, stdin: Io["stdin"]): AsyncGenerator
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (error instanceof DisterError || code === undefined) throw error;
-    throw invalidInput("file", `${path} (${code})`, "a readable file");
+    throw invalidInput("file", `${path} (${code})`, "a readable file", `cannot read the file ${path} (${code})`);
   }
 }
 
 /** Returns `DISTER_ERR_INVALID`. */
-export function invalidInput(field: string, got: string, allowed: string): DisterError {
-  return new DisterError("DISTER_ERR_INVALID", { field, got: printable(got), allowed });
+export function invalidInput(field: string, got: string, allowed: string, message?: string): DisterError {
+  const options = message === undefined ? {} : { message: printable(message) };
+  return new DisterError("DISTER_ERR_INVALID", { field, got: printable(got), allowed }, options);
 }

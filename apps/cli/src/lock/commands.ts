@@ -33,7 +33,7 @@ export function addLock(program: Command, session: Session): void {
     .addOption(
       durationOption("--wait", "Time to wait for the lock; 0 does not wait (default: no limit)", 0, watchWaitMsMax),
     )
-    .option("--value <text>", "Text that others see")
+    .option("--value <text>", "Text that others see next to the holder of the lock")
     .addHelpText("after", examples("dister lock backup --wait 0 -- ./backup.sh --full"))
     .action((name: string, command: string[], options: LockOptions) => run({ name, command, ...options }));
   // In `lock ls -- ./job`, ls is the name of a lock.
@@ -63,7 +63,7 @@ function addLockSubcommands(lock: Command, session: Session): void {
     .action((prefix: string) => session.read(({ client }) => listLocks(client, prefix)));
   lock
     .command("release")
-    .description("Take a stuck lock from its holder; the next one gets it when the holder has had time to stop")
+    .description("Take a stuck lock from its holder; the next waiter gets it after the holder has had time to stop")
     .addArgument(filled("<name>", "Name of the lock"))
     .addOption(
       new Option("--if-token <n>", "Only if it is held with this fencing token, as shown by lock ls").argParser(

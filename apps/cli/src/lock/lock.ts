@@ -95,5 +95,9 @@ async function runCommand(
 
 function lost({ name, signal }: Lock): CommandError {
   const reason = (signal.reason as Error | undefined)?.message ?? "its lease has expired";
-  return new CommandError("DISTER_ERR_LEASE_NOT_FOUND", `lock '${name}' lost, command ended: ${reason}`, EXIT.lockLost);
+  return new CommandError(
+    "DISTER_ERR_LEASE_NOT_FOUND",
+    `lost the lock '${name}', so the command was stopped: ${reason}`,
+    EXIT.lockLost,
+  );
 }

@@ -22,8 +22,11 @@ export function addMigrate(program: Command, session: Session): void {
   program
     .command("migrate")
     .description("Copy the keys of a running Consul; can be repeated")
-    .requiredOption("--from-consul <address>", "Address of its HTTP API", (text) => readApi(text)[0]!)
-    .option("--consul-token-file <file>", "Its token (default: $CONSUL_HTTP_TOKEN_FILE or $CONSUL_HTTP_TOKEN)")
+    .requiredOption("--from-consul <address>", "Address of Consul's HTTP API", (text) => readApi(text)[0]!)
+    .option(
+      "--consul-token-file <file>",
+      "File with the token for Consul (default: $CONSUL_HTTP_TOKEN_FILE or $CONSUL_HTTP_TOKEN)",
+    )
     .option("--dry-run", "Only print the report")
     .addHelpText("after", examples("dister migrate --from-consul 127.0.0.1:8500 --dry-run"))
     .action((options: MigrateOptions) => session.write(({ client }) => migrate(client, options, session)));

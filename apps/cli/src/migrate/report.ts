@@ -53,7 +53,10 @@ function notCopiedLines({ services, sessions, lockedKeys, tokens, preparedQuerie
     [sessions, `${countText(sessions, "session")}: move all users of a lock together`],
     [lockedKeys.length, `${countText(lockedKeys.length, "key")} under a lock: ${namesText(lockedKeys)}`],
     [tokens ?? 0, `${countText(tokens ?? 0, "token")}: create new ones with dister token create`],
-    [tokens === null ? 1 : 0, "tokens, and all else that this token cannot read: Consul omits it without an error"],
+    [
+      tokens === null ? 1 : 0,
+      "tokens, and anything else that this token cannot read: Consul omits such data without an error",
+    ],
     [preparedQueries, `${preparedQueries} prepared ${preparedQueries === 1 ? "query" : "queries"}`],
   ];
   return lines.filter(([count]) => count > 0).map(([, text]) => text);

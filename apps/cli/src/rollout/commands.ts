@@ -30,7 +30,11 @@ export function addRollout(program: Command, session: Session): void {
     .description("Roll out a value; the word start is optional")
     .addArgument(filled("<key>"))
     .requiredOption("--file <file>", "The new value; - for standard input", readNonEmpty)
-    .option("--service <name>", "The service whose history gets the rollout, if several follow the key", readNonEmpty)
+    .option(
+      "--service <name>",
+      "The service whose history records the rollout, if several services watch the key",
+      readNonEmpty,
+    )
     .option(...SHOW_VALUES)
     .addHelpText("after", examples("dister rollout start shop/flags --file flags.json --verify ./smoke-test"));
   withStages(start).action((key: string, flags: RolloutFlags & { file: string }) =>
@@ -47,7 +51,7 @@ export function addRollout(program: Command, session: Session): void {
     .action((service: string) => session.read(({ client }) => showRollout(client, service)));
   rollout
     .command("abort")
-    .description("End the rollout of a service; the instances return to the stored value")
+    .description("Abort the rollout of a service; the instances return to the stored value")
     .addArgument(filled("<service>"))
     .addHelpText("after", examples("dister rollout abort shop"))
     .action((service: string) => session.write(({ client }) => abortRollout(client, service)));
@@ -72,15 +76,19 @@ export function withStages(command: Command, { isQuick } = { isQuick: false }): 
   return command
     .option("-m, --message <text>", "Reason for the change", readNonEmpty)
     .option("--dry-run", "Only print what would happen")
-    .option("--stages <sizes>", `Instances that have switched after each stage (default: ${stages})`, readList)
-    .addOption(duration("--soak", "Time for which the change must pass in each stage", [soakMs, 0, DAY_MS]))
+    .option("--stages <sizes>", `How many instances run the change after each stage (default: ${stages})`, readList)
+    .addOption(duration("--soak", "How long the change must stay healthy in each stage", [soakMs, 0, DAY_MS]))
     .option("--verify <command>", "Shell command that must succeed during and after each soak", readNonEmpty)
-    .addOption(duration("--stage-timeout", "Time without progress until a stage fails", [120_000, 1_000, DAY_MS]))
+    .addOption(
+      duration("--stage-timeout", "Fail a stage that makes no progress for this long", [120_000, 1_000, DAY_MS]),
+    )
     .option("--no-canary", "Switch without comparing the change with the old version")
-    .option("--min-requests <count>", "Fail if the canaries get fewer requests", readCount)
+    .option("--min-requests <count>", "Fail if the canaries get fewer requests than this", readCount)
     .option("--max-slowdown <factor>", "Fail if the median latency grows by more than this factor", Number)
     .option("--fail-on <statuses>", "Statuses below 500 that also count as failures, such as 429 or 4xx", readList)
-    .addOption(duration("--reply-timeout", "Time without a reply until a request has failed", [10_000, 100, DAY_MS]));
+    .addOption(
+      duration("--reply-timeout", "Count a request as failed if it gets no reply for this long", [10_000, 100, DAY_MS]),
+    );
 }
 
 export async function showRolledOut(session: Session, work: (client: Client) => Promise<Reply>): Promise<void> {

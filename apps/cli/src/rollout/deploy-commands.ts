@@ -34,7 +34,7 @@ const KEY = ["--key <key>", "The key of the environment (default: SERVICE/env)",
 /** Adds `deploy`, `env`, `rollback`, and `history`. */
 export function addDeploy(program: Command, session: Session): void {
   changing(program.command("deploy"))
-    .description("Roll out a release, and undo it if it does harm")
+    .description("Roll out a release, and undo it automatically if it fails")
     .addArgument(filled("<release>", "The new value of RELEASE, such as a Git tag"))
     .argument("[variable...]", "NAME=VALUE to set together with the release")
     .addHelpText("after", examples("dister deploy shop v18", "dister deploy shop v19 SEARCH=on -m 'new search'"))
@@ -53,7 +53,7 @@ export function addDeploy(program: Command, session: Session): void {
     );
   program
     .command("history")
-    .description("List who changed what, and how it went")
+    .description("List who changed what, and the result of each change")
     .addArgument(filled("<service>"))
     .option(...KEY)
     .addHelpText("after", examples("dister history shop"))
@@ -83,7 +83,7 @@ function addEnvReads(env: Command, session: Session): void {
   reading("exec")
     .description("Run a command here with the variables, such as a migration or a cron job")
     .argument("<command...>", "The command and its arguments, after --")
-    .option("--pass-token", "Give the token of dister to the command")
+    .option("--pass-token", "Pass the dister token on to the command")
     .addHelpText("after", examples("dister env exec shop -- npm run migrate"))
     .action((service: string, command: string[], flags: LayerFlags) =>
       session.run(async ({ client }) => {
@@ -125,7 +125,7 @@ function addEnvChanges(env: Command, session: Session): void {
     });
   changing(env.command("import"))
     .option(...PURGE)
-    .description("Set the variables of a file with a rollout; the release stays")
+    .description("Set the variables from a file with a rollout; RELEASE stays as it is")
     .argument("[file]", "Dotenv text or a JSON object, or - for standard input", "-")
     .option("--prune", "Remove the variables that are not in the file")
     .option("--secret <names>", "Variables to seal, comma-separated; those that are sealed now stay sealed", addNames)
@@ -141,7 +141,7 @@ function addEnvChanges(env: Command, session: Session): void {
       return showRolledOut(session, (client) => importVariables(client, request, session));
     });
   changing(env.command("reseal"))
-    .description("Seal the sealed values for the current key, after dister keypair rotate")
+    .description("Seal the sealed values again with the current key, after dister keypair rotate")
     .addHelpText("after", examples("dister env reseal shop"))
     .action((service: string, flags: RolloutFlags) =>
       showRolledOut(session, (client) => resealVariables(client, { ...flags, service }, session)),

@@ -76,7 +76,7 @@ export async function importVariables(
     warn(session.io, `${RELEASE_VARIABLE} in the file is ignored; "dister deploy" changes the release`);
   }
   const kept = request.prune ? [] : Object.keys(before).filter((name) => !edits.has(name));
-  if (kept.length > 0) warn(session.io, `${kept.join(", ")}: not in the file, but kept; add --prune to remove`);
+  if (kept.length > 0) warn(session.io, `${kept.join(", ")}: kept, although not in the file; add --prune to remove`);
   for (const warning of await overrides(client, { key, layers }, edits)) warn(session.io, warning);
   if (release !== undefined) edits.set(RELEASE_VARIABLE, release);
   const base = request.prune || stored === undefined ? file : undefined;
@@ -173,7 +173,7 @@ export async function environmentToChange(client: Client, { service, key = envir
   const reports = found?.instances.flatMap(({ meta }) => configReports(meta)) ?? [];
   const followed = new Set(reports.map((report) => report.key).filter((name) => !isRolloutKey(name)));
   if (followed.size > 0 && !followed.has(key)) {
-    throw refused(`${service} does not read ${key}, but ${[...followed].join(" and ")}; choose the key with --key`);
+    throw refused(`${service} reads ${[...followed].join(" and ")}, not ${key}; choose the key with --key`);
   }
   const stored = await client.kv.record(key);
   const text: Value = stored?.value ?? "";

@@ -20,7 +20,7 @@ export async function beforeWrite(client: Client, write: PlainWrite, session: Se
   for (const { key, names } of affected) {
     const owner = names.find((name) => environmentKey(name) === key);
     const commands = `${owner ? `"dister env set ${owner} NAME=VALUE" or ` : ""}"dister rollout ${key} --file FILE"`;
-    const effect = `this change of ${key} reaches all instances of ${names.join(" and ")} at once, and is not undone if it does harm`;
+    const effect = `this change of ${key} reaches all instances of ${names.join(" and ")} at once, and is not undone if they fail`;
     warn(io, mayAsk ? effect : `${effect}. For a rollout, use ${commands}`);
   }
   const key = affected[0]?.key;

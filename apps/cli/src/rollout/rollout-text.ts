@@ -67,7 +67,7 @@ function runningState(
   const [added, soaked] = [countText(ids.length, "instance"), `${Math.floor(soakedMs / 1_000)}s`];
   if (phase === "verifying") return { state: phase, detail: added };
   if (phase === "soaking") {
-    const why = ", because the requests allow no verdict yet (a failing canary gets few)";
+    const why = ", because there are too few requests for a verdict yet (a failing canary gets only a few)";
     if (soakedMs > soakMs) return { state: "extended", detail: `to ${soaked}${why}`, logged: why };
     const bar = "█".repeat(Math.round((BAR_CELLS * soakedMs) / soakMs)).padEnd(BAR_CELLS, "░");
     return { state: phase, detail: `${bar} ${soaked} of ${formatDuration(soakMs)}` };
@@ -95,7 +95,9 @@ export function comparisonTable({ canary, old, repeated }: CanaryComparison): st
   ];
   const columns = ["REQUESTS", "FAILED", "4XX", "MEDIAN", "P95"].map((title) => ({ title, align: "right" as const }));
   const table = formatTable([{ title: "" }, ...columns], [row("canary", canary), row("old", old)]);
-  return repeated === 0 ? table : `${table}\nThe old version took over ${countText(repeated, "failed GET request")}.`;
+  return repeated === 0
+    ? table
+    : `${table}\nThe old version answered ${countText(repeated, "GET request")} that failed at the canary.`;
 }
 
 export function countsText({ canary, old }: CanaryComparison): string {
@@ -120,11 +122,11 @@ export function outcomeText(rollout: Rollout, returning: readonly string[] = [])
   const output = failure?.output?.map((line) => `  | ${plainLine(line)}`) ?? [];
   const effect = key
     ? `The value was not stored in ${key}.`
-    : "Restarted instances return to their old folder. If you have moved a link, move it back: the next change follows it.";
+    : "Restarted instances return to their old folder. If you have moved a link, move it back, or the next change will use its new target.";
   const unconfirmed = `the change may still run on ${returning.join(", ")}. An instance returns to the stored version once it reaches the cluster; check with "dister ps ${service}"`;
   const lines = [
     ...(comparison ? [...comparisonTable(comparison).split("\n"), ""] : []),
-    ...(output.length > 0 ? ["The last lines of the new version:", ...output, ""] : []),
+    ...(output.length > 0 ? ["The last output of the new version:", ...output, ""] : []),
     verdictText(rollout),
     ...(status === "done" || status === "running" ? [] : [effect]),
     ...[...warnings, ...(returning.length > 0 ? [unconfirmed] : [])].map((warning) => `warning: ${warning}`),

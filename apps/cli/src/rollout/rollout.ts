@@ -156,7 +156,7 @@ export function showChange(change: KeyChange, { io, json }: Session) {
 }
 
 export function writtenReply(data: { readonly service: string; readonly key: string }): Reply {
-  const text = `stored in ${data.key}, but not tried: no instance of ${data.service} is running`;
+  const text = `stored in ${data.key}, but not tested: no instance of ${data.service} is running`;
   return { data: { ...data, status: "written" }, text: printable(text) };
 }
 
@@ -268,8 +268,8 @@ function participantsOf({ key, service: named, isEnvironment }: KeyChange, servi
     return { service, instances: present.filter(({ name, report }) => name === service || report) };
   const message =
     following.length > 0
-      ? `${following.join(" and ")} follow ${key}, and all take part. Add --service to say whose history gets the rollout`
-      : `no running service that this token can read follows ${key}. To write the key without a rollout, use "dister kv put"`;
+      ? `${following.join(" and ")} watch ${key}, and all of them take part in the rollout. Add --service to choose whose history records it`
+      : `no running service that this token can read watches ${key}. To write the key without a rollout, use "dister kv put"`;
   throw refused(message);
 }
 
@@ -300,7 +300,9 @@ async function verify(
   const reachable = instances.filter(({ local }) => local === undefined || own.includes(local));
   const others = instances.filter((one) => !reachable.includes(one)).map(({ id }) => id);
   if (others.length > 0)
-    display.note([`warning: DISTER_INSTANCES lacks ${others.join(", ")}, which only their own machines can reach`]);
+    display.note([
+      `warning: DISTER_INSTANCES does not list ${others.join(", ")}, because only their own machines can reach them`,
+    ]);
   const addresses = reachable.map(({ address }) => address).join(" ");
   const env = { ...io.env, DISTER_STAGE: String(stage), DISTER_INSTANCES: addresses };
   const options = { env, stdin: "ignore", output: "capture", graceMs: VERIFY_GRACE_MS } as const;
@@ -315,7 +317,7 @@ async function verify(
   if (code === 0) return;
   display.note(output.lastLines().map((line) => `verify: ${plainLine(line)}`));
   // The command line can have secrets, and the reason is stored.
-  throw new Error(`its command has ended with code ${code}`);
+  throw new Error(`its command exited with code ${code}`);
 }
 
 function unknownOutcome(service: string, { message }: Error): CommandError {

@@ -77,7 +77,7 @@ async function openProxy(request: RunRequest, bound: string, parts: AddressParts
   const { proxy, port } = listen
     ? { proxy: await open(listen.port), port: listen.port }
     : await openAnyPort(open, parts);
-  parts.log(`listens on ${writtenAddress(bound, port)}`);
+  parts.log(`listening on ${writtenAddress(bound, port)}`);
   return { proxy, port };
 }
 
@@ -117,7 +117,7 @@ async function machineAddress(request: RunRequest, { client, file, signal, log }
     signal.throwIfAborted();
     if (!isDisterError(error) || !error.retryable) throw error;
     const reason = old === undefined ? "this is the first start" : `this machine no longer has the address ${old}`;
-    log(`waits for the cluster, because ${reason}: ${error.message}`);
+    log(`waiting for the cluster, because ${reason}: ${error.message}`);
     return retry(lookUp, { clock: systemClock, rng: systemRng, signal });
   });
   await file.update({ host });

@@ -56,7 +56,7 @@ function addProgramOptions(run: Command): void {
   run
     .option(
       "--env <key>",
-      "Key with its environment; repeat it for layers (default: SERVICE/env)",
+      "Key that holds the program's environment; repeat it for layers (default: SERVICE/env)",
       repeatable(readNonEmpty),
     )
     .option("--count <n>", "Number of processes", (text) => readInteger(text, 1, COUNT_MAX), 1)
@@ -64,7 +64,7 @@ function addProgramOptions(run: Command): void {
     .option("--exclusive", "Stop the old process before the new one starts, and hold requests meanwhile")
     .option("--stop-signal <signal>", "Signal that asks the program to stop", readSignal, "SIGTERM")
     .addOption(duration("--stop-timeout", "Time between the stop signal and SIGKILL", [30_000, 0, DAY_MS]))
-    .option("--pass-token", "Give the token of this command to the program")
+    .option("--pass-token", "Pass the dister token on to the program")
     .option("--state-dir <folder>", "Folder for the saved version (default: ~/.local/state/dister)", readNonEmpty);
 }
 
@@ -72,22 +72,22 @@ function addReleaseOptions(run: Command): void {
   const readKeep = (text: string): number => readInteger(text, 2, KEEP_MAX);
   run
     .option("--fetch <command>", "Shell command that fills the empty folder of a release", readNonEmpty)
-    .addOption(duration("--fetch-timeout", "Time limit of that command", [600_000, 1_000, DAY_MS]))
+    .addOption(duration("--fetch-timeout", "Time limit of the --fetch command", [600_000, 1_000, DAY_MS]))
     .option("--keep-releases <n>", "Number of deployed releases whose folders are kept", readKeep, 5);
 }
 
 function addProxyOptions(run: Command): void {
   const listen = `PORT on loopback, HOST:PORT, or ${OWN_ADDRESS}:PORT (default: a free port at this machine's address)`;
-  const drain = "Time for the open requests of an old process (default: 30s, or 5s if exclusive)";
+  const drain = "Time that an old process gets to finish its open requests (default: 30s, or 5s if exclusive)";
   run
     .option("--listen <address>", listen, readListen)
     .addOption(
-      new Option("--protocol <name>", "none is for workers without a port")
+      new Option("--protocol <name>", "Protocol of the program; use none for a worker without a port")
         .choices(["http", "tcp", "none"])
         .default("http"),
     )
     .option("--port <port>", "The fixed port of a program that ignores $PORT; implies --exclusive", readPort)
-    .option("--extra-port <name>", "Variable that gets a further free port; repeatable", repeatable(readVariable))
+    .option("--extra-port <name>", "Variable to set to an additional free port; repeatable", repeatable(readVariable))
     .option("--trust-proxy <addresses>", "Addresses or ranges whose X-Forwarded-* headers are kept", readRanges)
     .addOption(durationOption("--drain-timeout", drain, 0, DAY_MS));
 }
@@ -96,30 +96,50 @@ function addCheckOptions(run: Command): void {
   const [interval, timeout] = ["Time between two checks", "Time limit of one check"];
   run
     .option("--check <path>", "Path that must answer with a status of 2xx; or tcp, or none (default: tcp)", readCheck)
-    .option("--check-header <header>", "Header for that path, such as 'Host: shop.example'", repeatable(readHeader))
+    .option(
+      "--check-header <header>",
+      "Header to send with the check, such as 'Host: shop.example'",
+      repeatable(readHeader),
+    )
     .addOption(
-      new Option("--check-command <command>", "Shell command that must exit with 0")
+      new Option("--check-command <command>", "Check with a shell command, which must exit with 0")
         .argParser(readNonEmpty)
         .conflicts("check"),
     )
     .addOption(durationOption("--check-interval", `${interval} (default: 1s; 10s for a command)`, 100, 60_000))
     .addOption(durationOption("--check-timeout", `${timeout} (default: 5s; 20s for a command)`, 100, 600_000))
     .addOption(duration("--start-timeout", "Time for a new process to pass its check", [60_000, 1_000, DAY_MS]))
-    .addOption(duration("--hang-timeout", "Time without an answer until it is replaced", [30_000, 1_000, DAY_MS]));
+    .addOption(
+      duration("--hang-timeout", "Replace a process that does not answer its check for this long", [
+        30_000,
+        1_000,
+        DAY_MS,
+      ]),
+    );
 }
 
 function addInstanceOptions(run: Command): void {
   const { leaseTtlMsMin, leaseTtlMsMax, propagationWaitMsMax } = LIMITS;
   run
-    .option("--name <name>", "Tells a second instance of the service on this machine apart", readName)
-    .option("--host <address>", "Address of this machine (default: that on the route to the cluster)", readNonEmpty)
+    .option("--name <name>", "Name that distinguishes a second instance of the service on this machine", readName)
+    .option(
+      "--host <address>",
+      "Address of this machine (default: the address from which it reaches the cluster)",
+      readNonEmpty,
+    )
     .option("--tag <tags>", "Comma-separated tags", readList)
     .option("--weight <n>", "Weight of each process for balancing", (text) => readInteger(text, 0, WEIGHT_MAX), 100)
     .addOption(
-      duration("--min-wait", "Least time of a drain, for callers that use DNS", [1_000, 0, propagationWaitMsMax]),
+      duration("--min-wait", "Minimum duration of a drain, for callers that use DNS", [1_000, 0, propagationWaitMsMax]),
     )
-    .addOption(duration("--ttl", "Time until a lost instance is out of use", [15_000, leaseTtlMsMin, leaseTtlMsMax]))
-    .addOption(new Option("--installed", "Stay listed as absent after the end").hideHelp());
+    .addOption(
+      duration("--ttl", "Time until callers stop using an instance that has lost contact with the cluster", [
+        15_000,
+        leaseTtlMsMin,
+        leaseTtlMsMax,
+      ]),
+    )
+    .addOption(new Option("--installed", "Keep the instance listed, as absent, after this command ends").hideHelp());
 }
 
 /** A client that outlasts outages, and notes each problem at most once a minute. */

@@ -42,7 +42,7 @@ export class StateFile {
       if (isDisterError(error)) throw error;
       const { code } = error as NodeJS.ErrnoException;
       // The message of a syntax error quotes the text, which can be a password.
-      if (code !== "ENOENT") log(`ignores ${path}: ${code ?? "it is damaged"}`);
+      if (code !== "ENOENT") log(`ignoring the state file ${path}: ${code ?? "it is damaged"}`);
       return new StateFile(path, log, {});
     }
   }
@@ -63,7 +63,7 @@ export class StateFile {
     this.#state = { ...this.#state, ...change };
     const text = JSON.stringify(this.#state);
     const warn = ({ message }: Error): void =>
-      this.#log(`cannot save its state, so the next start needs the cluster: ${message}`);
+      this.#log(`cannot save the state file, so the next start needs the cluster: ${message}`);
     if (text !== before) this.#writes = this.#writes.then(() => this.#write(text)).catch(warn);
     return this.#writes;
   }

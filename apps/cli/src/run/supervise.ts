@@ -68,7 +68,7 @@ export async function supervise(request: RunRequest, { client, urls }: Connectio
   const { proxy } = address;
   await using channel = await openConfigChannel((connection, use) => instance?.reportConfig(connection, use)).catch(
     ({ message }: Error) => {
-      log(`config() of the program cannot take part in rollouts: ${message}`);
+      log(`the program's config() calls cannot take part in rollouts: ${message}`);
       return undefined;
     },
   );
@@ -102,7 +102,7 @@ export async function supervise(request: RunRequest, { client, urls }: Connectio
   const error = await Promise.race([ended.then(() => undefined), instance.refused, ...mistakes]);
 
   if (error === undefined) {
-    if (proxy) log(`stops when the open requests have ended, or after ${durationText(request.drainTimeout)}`);
+    if (proxy) log(`stopping when the open requests have finished, or after ${durationText(request.drainTimeout)}`);
     await instance.drain();
   }
   await proxy?.close(error === undefined ? request.drainTimeout : 0);

@@ -42,7 +42,7 @@ export function secretsAmong(
   named: readonly string[],
   versions: readonly Variables[],
 ): Map<string, string> {
-  if (named.includes(RELEASE_VARIABLE)) throw refused(`${RELEASE_VARIABLE} names the code, and cannot be sealed`);
+  if (named.includes(RELEASE_VARIABLE)) throw refused(`${RELEASE_VARIABLE} names the release, and cannot be sealed`);
   const missing = named.filter((name) => !edits.has(name));
   if (missing.length > 0) throw refused(`--secret names ${missing.join(", ")}, but the file has no such variable`);
   const secrets = new Map<string, string>();
@@ -86,7 +86,7 @@ export function assertNoOldValues(text: string, stored: string, secrets: Readonl
   for (const [line, name, value] of text.matchAll(/#[ \t]*(?:export[ \t]+)?([\w.-]+)[ \t]*=[ \t]*(\S+)/g)) {
     if (!secrets.has(name!) || isSealed(value!) || stored.includes(line)) continue;
     throw refused(
-      `a comment in the file has another value of ${name}, and comments are stored as plain text. Remove it`,
+      `a comment in the file contains another value of ${name}, and comments are stored as plain text. Remove it`,
     );
   }
 }

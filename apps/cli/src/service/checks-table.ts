@@ -38,7 +38,7 @@ export async function checksTable(client: Client, name: string): Promise<Reply> 
 }
 
 function awayLine({ id, away }: InstanceChecks): string[] {
-  return away ? [`${id} is critical because its agent is away: see dister node ls`] : [];
+  return away ? [`${id} is critical because the node on its machine does not answer: see dister node ls`] : [];
 }
 
 function writersLine({ id, owner, author = owner }: InstanceChecks): string[] {

@@ -64,7 +64,7 @@ function addReadCommands(service: Command, session: Session): void {
     .description("Print the definition of a service and the state of its instances as JSON")
     .addArgument(filled("<name>"))
     .option("--table", "Print a table instead of JSON")
-    .addOption(new Option("--followers", "List who watches or calls it").conflicts("table"))
+    .addOption(new Option("--followers", "List the programs that watch or call the service").conflicts("table"))
     .addHelpText("after", examples("dister service get web --table"))
     .action((name: string, { table, followers }: { table?: boolean; followers?: boolean }) => {
       if (followers === true) return session.read(({ client }) => listFollowers(client, { service: name }));
@@ -72,7 +72,7 @@ function addReadCommands(service: Command, session: Session): void {
     });
   service
     .command("checks")
-    .description("Show the check results of each instance and observer")
+    .description("Show the check results of each instance, for each member that checks it")
     .addArgument(filled("<name>"))
     .addHelpText("after", examples("dister service checks web"))
     .action((name: string) => session.read(({ client }) => checksTable(client, name)));
@@ -169,7 +169,7 @@ function readCheck(text: string): readonly CheckDefinition[] {
 function addRegistration(service: Command, session: Session): void {
   service
     .command("import")
-    .description("Register the services of a Consul file; print their definition and what was not taken over")
+    .description("Register the services of a Consul file; print their definition and what could not be imported")
     .addArgument(filled("<file>"))
     .option(
       "--address <host>",
@@ -188,7 +188,7 @@ function addRegistration(service: Command, session: Session): void {
     .addOption(
       new Option(
         "--instance <id>",
-        "Remove only this instance, repeatable; a service without settings ends with its last one",
+        "Remove only this instance; repeatable. A service without settings is removed with its last instance",
       ).argParser(readIds),
     )
     .addHelpText("after", examples("dister service rm web", "dister service rm web --instance web-1"))
@@ -225,7 +225,7 @@ export function withWait(command: Command): Command {
     .addOption(
       durationOption(
         "--min-wait",
-        "Part of --wait that always passes, for callers that use DNS (default: 1s)",
+        "Minimum time to wait, for callers that use DNS; part of --wait (default: 1s)",
         0,
         waitMsMax,
       ),

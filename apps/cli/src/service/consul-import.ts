@@ -18,15 +18,19 @@ export async function importConsulServices(
   { stderr }: Pick<Io, "stderr">,
 ): Promise<Reply> {
   if (file.endsWith(".hcl")) {
-    throw new DisterError("DISTER_ERR_INVALID", {
-      field: "file",
-      got: "HCL",
-      allowed: "JSON, for example the output of hcl2json",
-    });
+    throw new DisterError(
+      "DISTER_ERR_INVALID",
+      {
+        field: "file",
+        got: "HCL",
+        allowed: "JSON, for example the output of hcl2json",
+      },
+      { message: "dister cannot read HCL. Convert the file to JSON first, for example with hcl2json" },
+    );
   }
   const { servicesOfFile } = await import("@dister/consul");
   const { services, omitted } = servicesOfFile(await servicesIn(file), address);
-  for (const line of omitted) stderr.write(`not taken over: ${printable(line)}\n`);
+  for (const line of omitted) stderr.write(`not imported: ${printable(line)}\n`);
   if (!dryRun) await client.services.registerInstances(asDefinitions(services), write);
   return indented(services.map((service) => ({ ...service, node: service.node.map(redactNode) })));
 }

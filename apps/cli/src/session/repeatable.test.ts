@@ -10,6 +10,6 @@ test("a repeatable write with an unknown outcome does not exit as if it were not
   const error = await repeatable(Promise.reject(unknown)).catch((reason: unknown) => reason);
   expect(describeError(error, { urls: [], change: true })).toMatchObject({
     exitCode: EXIT.unknown,
-    message: "outcome unknown, repeating the command is safe: no leader",
+    message: "the write may or may not have been applied; it is safe to repeat the command. Cause: no leader",
   });
 });

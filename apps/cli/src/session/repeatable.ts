@@ -14,7 +14,7 @@ export async function repeatable<T>(write: Promise<T>): Promise<T> {
     if (!isDisterError(cause)) throw error;
     if (cause.code === "DISTER_ERR_PEER_UNREACHABLE") throw cause;
     // The exit code of the cause would mean that the write is not applied.
-    const message = `outcome unknown, repeating the command is safe: ${cause.message}`;
+    const message = `the write may or may not have been applied; it is safe to repeat the command. Cause: ${cause.message}`;
     throw new CommandError(cause.code, message, EXIT.unknown);
   }
 }

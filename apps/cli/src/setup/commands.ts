@@ -26,7 +26,7 @@ const DNS_NAME = new RegExp(`^${LABEL}(\\.${LABEL})*$`);
 /** Adds `init`, `invite`, `join`, and `leave`, which load their code on demand. */
 export function addSetup(program: Command, session: Session): void {
   const { io } = session;
-  withMachine(program.command("init"), "its only one")
+  withMachine(program.command("init"), "its only address")
     .description("Make this machine the first server of a cluster with TLS and tokens")
     .option("--group <name>", "Name of the cluster", readGroup, DEFAULT_GROUP)
     .addHelpText("after", examples("dister init", "dister init --dir ./node1 --address 127.0.0.1"))
@@ -36,7 +36,7 @@ export function addSetup(program: Command, session: Session): void {
     });
   program
     .command("invite")
-    .description("Print the command with which one more machine joins")
+    .description("Print the command that another machine runs to join the cluster")
     .argument(
       "[name]",
       "Name of the node; with --reusable, the start of each name (default: chosen at the join)",
@@ -67,10 +67,13 @@ export function addSetup(program: Command, session: Session): void {
           return { data, text: joinLine(data.token), note };
         }),
     );
-  withMachine(program.command("join"), "that of its connections")
+  withMachine(program.command("join"), "the address from which it reaches the cluster")
     .description("Make this machine a node of the cluster that has issued the token")
-    .argument("[token]", "From dister init or dister invite (default: from standard input, which hides it)")
-    .addOption(roleOption("Role that the token must be for (default: any)"))
+    .argument(
+      "[token]",
+      "Join token from dister init or dister invite (default: read from standard input, where other users cannot see it)",
+    )
+    .addOption(roleOption("Fail unless the token is for this role (default: any)"))
     .addHelpText("after", examples("dister join < join.token"))
     .action(async (given: string | undefined, options: Omit<JoinOptions, "token">) => {
       const { join } = await import("./join.ts");
@@ -112,11 +115,11 @@ export function addCert(program: Command, session: Session): void {
 
 function withMachine(command: Command, defaultAddress: string): Command {
   return command
-    .option("--name <name>", "Name of the node (default: from the invitation, or that of the host)", readName)
+    .option("--name <name>", "Name of the node (default: from the invitation, or the host name)", readName)
     .option("--address <host>", `Address of this machine for other nodes (default: ${defaultAddress})`, readAddress)
     .option(
       "--base-port <port>",
-      "First of its three ports",
+      "First of the node's three consecutive ports",
       (port) => readInteger(port, 1, 65_533),
       DEFAULT_PORTS.raft,
     )

@@ -23,7 +23,7 @@ import { Machine, type MachineOptions, setupError } from "./machine.ts";
 import { Service } from "./service.ts";
 
 const OTHER_CA =
-  "it cannot use the CA of the cluster: after a restore, its secret file needs the Secret of that backup too";
+  "it cannot use the CA of the cluster. After a restore, its secret file must also contain the Secret of that backup";
 
 export interface InitOptions extends MachineOptions {
   readonly group: string;
@@ -121,5 +121,5 @@ function onlyAddress(): string {
   const candidates = external.some(isIPv4) ? external.filter(isIPv4) : external;
   if (candidates.length === 1) return candidates[0]!;
   const found = candidates.length === 0 ? "no address besides 127.0.0.1" : `the addresses ${candidates.join(", ")}`;
-  throw setupError(`this machine has ${found}: name the one for other nodes with --address`);
+  throw setupError(`this machine has ${found}: use --address to choose the address at which other nodes reach it`);
 }

@@ -63,7 +63,8 @@ export async function install(request: InstallRequest, globals: GlobalOptions, i
   const { service, instance } = request;
 
   const script = process.argv[1]!;
-  if (script.includes("/_npx/")) throw setupError("a unit cannot rely on the cache of npx: install dister globally");
+  if (script.includes("/_npx/"))
+    throw setupError("a systemd unit cannot run dister from the cache of npx: install dister globally");
   const ca = io.env["DISTER_CA_FILE"];
   const isRemoteHttps = (url: string): boolean => url.startsWith("https:") && !isLoopback(new URL(url).hostname);
   if (!ca && io.env["NODE_EXTRA_CA_CERTS"] && urls.some(isRemoteHttps)) {
@@ -202,7 +203,7 @@ async function waitUntilPassing(
     if (pids !== "" && nowMs - steady.sinceMs >= STEADY_MS) return "passing";
     if (seen.isFinal || nowMs > endMs + STEADY_MS) {
       const help = `The unit stays installed, and keeps trying. See its log: journalctl -u ${unit} -n 50`;
-      throw setupError(`${request.service} does not pass on ${request.instance}: ${problem}\n${help}`);
+      throw setupError(`${request.service} is not healthy on ${request.instance}: ${problem}\n${help}`);
     }
     await sleep(POLL_MS);
   }

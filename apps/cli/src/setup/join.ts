@@ -43,7 +43,10 @@ export async function join(options: JoinOptions, io: Io, script: string): Promis
     await service.handOverFiles();
     await machine.writeConfig({ group, role, minNode: JOINED_MIN_NODE, servers });
   } else if (fingerprintOf(readText(paths.ca)) === token.authority) machine.keepConfig({ Role: role });
-  else throw setupError(`this machine has a node with another CA than the token; nothing was changed\n${startOver}`);
+  else
+    throw setupError(
+      `this machine already has a node, and its CA is not the one that the token names; nothing was changed\n${startOver}`,
+    );
   await service.start();
   if (!(await hasValidToken(machine, service))) throw setupError(`${name} was removed from its cluster\n${startOver}`);
   const variables = machine.clientVariables.join(" ");
@@ -81,7 +84,7 @@ async function getCredentials(
   });
   if (credentials.name !== name || credentials.role !== role) {
     throw setupError(
-      `this machine has begun to join as the ${credentials.role} ${credentials.name}: repeat that command`,
+      `this machine already started to join as the ${credentials.role} ${credentials.name}: repeat that command`,
     );
   }
   if (secrets === undefined) {
@@ -96,7 +99,7 @@ async function getCredentials(
 
 function invalidInvitation(): DisterError {
   const message =
-    "the join token has expired, was revoked, or was used: get another one with dister invite\n" +
+    "the join token has expired, was revoked, or was already used: get a new one with dister invite\n" +
     "If you have not used it, look for a node that you do not know in dister token ls.";
   return new DisterError("DISTER_ERR_FORBIDDEN", {}, { message });
 }

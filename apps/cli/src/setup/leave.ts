@@ -49,7 +49,7 @@ export async function leave(options: LeaveOptions, io: Io): Promise<Reply> {
   machine.report("stop the programs that you have started here yourself, or they will register again at the servers");
   const isKnown = !hasLeft && options.force === true;
   const text = isKnown
-    ? `${name} is deleted here, but its cluster was not told. Unless this was a copy of another machine, run there: dister node rm ${name}`
+    ? `${name} is deleted here, but its cluster was not told. Unless this machine was a copy of another one, run this in the cluster: dister node rm ${name}`
     : `${name} has left its cluster`;
   return { data: { name, hasLeft: !isKnown }, text };
 }

@@ -64,7 +64,9 @@ export class Machine {
   constructor(options: MachineOptions, io: Pick<Io, "stderr">) {
     this.isSystem = options.dir === undefined;
     if (this.isSystem && (process.platform !== "linux" || process.getuid?.() !== 0)) {
-      throw setupError("a service needs root on Linux: use sudo, or --dir for a node of your own user");
+      throw setupError(
+        "installing the node as a service needs root on Linux: use sudo, or use --dir to run a node as your own user",
+      );
     }
     this.paths = pathsOf(options.dir);
     if (!this.isSystem) assertPrivatePath(this.paths.configFolder);
@@ -124,8 +126,9 @@ export class Machine {
   async prepare(serverHost: string): Promise<void> {
     const { configFolder, data, certificates } = this.paths;
     const old = join(data, "dister.db");
-    if (!NODE_NAME.test(this.name)) throw setupError(`the host name ${this.name} is not a name for a node: use --name`);
-    if (exists(old)) throw setupError(`${old} has the data of an earlier node: remove it, or move it away`);
+    if (!NODE_NAME.test(this.name))
+      throw setupError(`the host name ${this.name} is not a valid node name: choose one with --name`);
+    if (exists(old)) throw setupError(`${old} contains the data of an earlier node: remove it, or move it away`);
     if (this.address !== undefined) await assertOwn(this.address);
     for (const port of Object.values(this.#ports)) await assertFree(this.#listenHost(serverHost), port);
     if (!isLoopback(this.#listenHost(serverHost))) await assertFree("127.0.0.1", this.#ports.api);
@@ -175,7 +178,9 @@ export class Machine {
       const found = this.config?.[key as keyof WrittenConfig];
       if (value === undefined || value === found) continue;
       const difference = `${key} ${JSON.stringify(found ?? "")}, not "${value}"`;
-      throw setupError(`this machine has a node with ${difference}; nothing was changed\n${this.howToStartOver}`);
+      throw setupError(
+        `this machine already has a node with ${difference}; nothing was changed\n${this.howToStartOver}`,
+      );
     }
     this.report(`kept ${this.paths.config}`);
   }
@@ -286,7 +291,7 @@ async function assertOwn(address: string): Promise<void> {
   const found = (await lookup(address)).address;
   if (isLoopback(found) && !isLoopback(address)) {
     throw setupError(
-      `on this machine, ${address} means ${found}. Give --address the IP address that other nodes reach`,
+      `on this machine, ${address} resolves to ${found}. Give --address the IP address that other nodes reach`,
     );
   }
 }

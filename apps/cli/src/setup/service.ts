@@ -125,10 +125,10 @@ export class Service {
     const child = spawn(command[0]!, command.slice(1), { ...options, stdio: ["ignore", output, output] });
     closeSync(output);
     child.on("error", ({ message }) => (this.#end = message));
-    child.on("exit", (code, signal) => (this.#end = `it has ended with ${code ?? signal}`));
+    child.on("exit", (code, signal) => (this.#end = `its process ended with ${code ?? signal}`));
     child.unref();
     this.#machine.report(`started process ${child.pid}, which logs to ${log}`);
-    this.#machine.report(`nothing starts it again after a reboot; its command is: ${command.join(" ")}`);
+    this.#machine.report(`the node will not start by itself after a reboot; start it with: ${command.join(" ")}`);
   }
 
   async #ensureUser(): Promise<void> {

@@ -10,3 +10,32 @@ it.each([
   const error = new DisterError("DISTER_ERR_PEER_UNREACHABLE", { peer, reason: "ECONNRESET", sent });
   expect(describeError(error, { urls: [peer], change: false }).text).toMatch(text);
 });
+
+const REMOTE = "https://10.0.0.1:4168";
+const textOf = (error: DisterError): string => describeError(error, { urls: [REMOTE], change: false }).text;
+
+it.each([
+  new DisterError("DISTER_ERR_PEER_UNREACHABLE", { peer: REMOTE, reason: "SELF_SIGNED_CERT_IN_CHAIN", sent: false }),
+  new DisterError("DISTER_ERR_PEER_UNREACHABLE", {
+    peer: REMOTE,
+    reason: "UNABLE_TO_VERIFY_LEAF_SIGNATURE",
+    sent: false,
+  }),
+  new DisterError("DISTER_ERR_FORBIDDEN", { reason: "requests from other machines need https" }),
+])("a command without the CA file is told where to get it after: $message", (error) => {
+  expect(textOf(error)).toMatch(/\nSet DISTER_CA_FILE .* \/var\/lib\/dister\/certificates\/ca\.pem\.$/);
+});
+
+it.each([
+  new DisterError("DISTER_ERR_TOKEN", { got: "none" }),
+  new DisterError("DISTER_ERR_TOKEN", { got: "none from another machine" }),
+  new DisterError("DISTER_ERR_DENIED", { caller: "the role anonymous", need: "the right observe" }),
+])("a command without a token is told where the root token is after: $message", (error) => {
+  expect(textOf(error)).toMatch(/\nSet DISTER_TOKEN_FILE .* \/etc\/dister\/root\.token on the first server/);
+});
+
+it("a command with a wrong token is told only where its token comes from", () => {
+  expect(textOf(new DisterError("DISTER_ERR_TOKEN", { got: "an expired token" }))).toMatch(
+    /\nThe token comes from DISTER_TOKEN_FILE or DISTER_TOKEN\.$/,
+  );
+});

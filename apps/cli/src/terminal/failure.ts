@@ -62,7 +62,7 @@ export function describeError(error: unknown, request: RequestContext): Failure 
   // After an unreachable peer, the write was either not sent or is safe to repeat.
   const isUnknown = error.effect === "unknown" && error.code !== "DISTER_ERR_PEER_UNREACHABLE";
   const exitCode = request.change && isUnknown ? EXIT.unknown : exitCodeFor(error);
-  const hint = hintText(error);
+  const hint = hintText(error, request);
   return { message: error.message, code: error.code, exitCode, text: `ERROR: ${error.message}${hint}` };
 }
 
@@ -76,8 +76,25 @@ export function withoutValues(failure: Failure, argv: readonly string[]): Failur
   return { ...failure, message: hide(failure.message), text: hide(failure.text) };
 }
 
-function hintText({ code, details }: DisterError): string {
-  if (code === "DISTER_ERR_TOKEN") return "\nThe token comes from DISTER_TOKEN_FILE or DISTER_TOKEN.";
+const CA_HINT =
+  "\nSet DISTER_CA_FILE to a copy of the cluster's CA file. Every node has it in /var/lib/dister/certificates/ca.pem.";
+const NO_TOKEN_HINT =
+  "\nSet DISTER_TOKEN_FILE or DISTER_TOKEN. dister init saved the root token in /etc/dister/root.token on the first server;" +
+  '\nthere, "dister token create" creates more tokens.';
+/** The codes with which Node.js rejects a certificate whose CA it does not know. */
+const UNKNOWN_CA = /^(?:UNABLE_TO_VERIFY_LEAF_SIGNATURE|UNABLE_TO_GET_ISSUER_CERT|SELF_SIGNED_CERT_IN_CHAIN)/;
+
+function hintText(error: DisterError, { change }: RequestContext): string {
+  const { code, details } = error;
+  if (code === "DISTER_ERR_TOKEN") {
+    const isMissing = String(details["got"]).startsWith("none");
+    return isMissing ? NO_TOKEN_HINT : "\nThe token comes from DISTER_TOKEN_FILE or DISTER_TOKEN.";
+  }
+  if (code === "DISTER_ERR_DENIED" && details["caller"] === "the role anonymous") return NO_TOKEN_HINT;
+  if (code === "DISTER_ERR_FORBIDDEN" && String(details["reason"]).endsWith("need https")) return CA_HINT;
+  if (code === "DISTER_ERR_TIMEOUT" && isLocal(error) && !change) {
+    return '\nThe node may be overloaded, or the cluster may have no leader. Check with "dister status".';
+  }
   const isRepeatable = code === "DISTER_ERR_UNKNOWN_OUTCOME" && "requestId" in details;
   return isRepeatable ? "\nTo find out, repeat the command with this id as --request-id." : "";
 }
@@ -93,12 +110,16 @@ function unreachableFailure(error: DisterError, urls: readonly string[]): Failur
   if (error.details["sent"] === true) {
     // A node was there, for example at the start of a backup.
     const message = `the connection to ${String(error.details["peer"])} ended before the reply was complete`;
-    const text = `ERROR: ${message}: ${String(error.details["reason"])}\nThe log of that node can have the cause.`;
+    const text = `ERROR: ${message}: ${String(error.details["reason"])}\nThe log of that node may show the cause.`;
     return { message, code: error.code, exitCode: EXIT.unreachable, text };
   }
   if ("trustFile" in error.details) {
     const message = `${String(error.details["peer"])}: ${String(error.details["reason"])}`;
     return { message, code: error.code, exitCode: EXIT.unreachable, text: `ERROR: ${message}` };
+  }
+  if (UNKNOWN_CA.test(String(error.details["reason"]))) {
+    const message = `cannot verify the certificate of ${String(error.details["peer"])} (${String(error.details["reason"])})`;
+    return { message, code: error.code, exitCode: EXIT.unreachable, text: `ERROR: ${message}${CA_HINT}` };
   }
   const message = `connect to ${local ? "local " : ""}dister api failed`;
   const cause = `no answer from ${urls.join(", ")}: ${String(error.details["reason"])}`;

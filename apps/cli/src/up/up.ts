@@ -48,7 +48,7 @@ export async function up(options: UpOptions, io: Io, daemon?: string): Promise<E
   const { signal } = ending;
   const nodes = nodesOf(options);
   for (const path of nodes.map(({ ports }) => localNodeKeyPath(ports.api)).filter(existsSync)) {
-    warn(io, `because of ${path}, clients accept only the installed node at that port. Choose another --base-port`);
+    warn(io, `clients accept only the installed node at that port, because ${path} exists. Choose another --base-port`);
   }
   const script = daemon ?? (await daemonScript(io));
   const endListening = onEnding(io, () => ending.abort());

@@ -20,7 +20,7 @@ export function addWatch(program: Command, session: Session): void {
     .command("watch")
     .description("Print the current state of one target, and then each change until Ctrl-C")
     .option("--key <key>", "A key", readNonEmpty)
-    .option("--prefix <prefix>", "All keys with this prefix; an empty one is valid")
+    .option("--prefix <prefix>", "All keys with this prefix; an empty prefix means all keys")
     .option("--service [name]", "A service (default: all services)")
     .option("--lock <name>", "A lock or an election", readNonEmpty)
     .option("--members", "The members of the cluster")

@@ -47,7 +47,7 @@ export const ROWS: Readonly<Record<string, readonly (Row | string)[]>> = {
     "echo DB=$PLAIN$N | dister env import tmp $FLAG",
     "echo VAULT=$SEALED | dister env import shop --secret VAULT --soak 0",
     fails("echo $PLAIN | dister env import tmp", /line 1/),
-    fails('dister env import tmp "A=1\nDB=$PLAIN"', /readable file/),
+    fails('dister env import tmp "A=1\nDB=$PLAIN"', /cannot read the file/),
   ],
   "keypair create": ["dister keypair create shop"],
   "keypair rotate": ["dister keypair rotate shop"],

@@ -84,9 +84,7 @@ describe("environments", () => {
     const services = composed();
     expect(Object.keys(services)).toEqual(["one", "two", "three"]);
     for (const [name, { environment, volumes, ports }] of Object.entries(services)) {
-      expect(() => read({ ...imageEnvironment(), ...environment, DISTER_SECRET: "" })).toThrow(
-        /^invalid Listen: .* Secret/,
-      );
+      expect(() => read({ ...imageEnvironment(), ...environment, DISTER_SECRET: "" })).toThrow(/^Listen is .* Secret/);
       const config = read({ ...imageEnvironment(), ...environment });
       expect(config).toMatchObject({ Name: name, MinNode: 3, Peers: ["one", "two", "three"], SavePath: "/data" });
       expect(config.Api.hosts).toContain(name);

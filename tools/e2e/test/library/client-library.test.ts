@@ -211,5 +211,5 @@ it("the signal of a lock aborts when another program releases it, long before th
 });
 
 it("an unknown option is rejected instead of connecting to the default address", () => {
-  expect(() => connect({ endpoints: [] } as object)).toThrow("got endpoints, expected one of urls");
+  expect(() => connect({ endpoints: [] } as object)).toThrow("unknown option endpoints. The options are: urls");
 });

@@ -42,7 +42,8 @@ export function openTerminal(options: { json: boolean; yes: boolean }): Terminal
 }
 
 function refusal(got: string, allowed: string): DisterError {
-  const message = `not confirmed, no changes made. To confirm, type ${words.join(" or ")}, or add --yes`;
+  const advice = got === "--json" ? "With --json, add --yes to confirm" : "Type what the prompt asks for, or add --yes";
+  const message = `not confirmed, no changes made. ${advice}`;
   return new DisterError("DISTER_ERR_CONFIG", { key: "confirmation", got, allowed }, { message });
 }
 

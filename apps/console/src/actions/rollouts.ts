@@ -7,7 +7,7 @@ import { client, denied } from "../live/session.ts";
 import { changesText } from "../model/rollouts.ts";
 import { type Action, MESSAGE_FIELD, messageOption } from "./action.ts";
 
-export const SOAK_FIELD = { label: "Soak (for how long each stage must pass)", initial: "30s" };
+export const SOAK_FIELD = { label: "Soak (how long each stage must stay healthy)", initial: "30s" };
 
 /**
  * Returns the action that rolls out a value. Returns undefined if no service reads the key, or if the value is binary or the key

@@ -59,5 +59,5 @@ export async function parseVersion<Output>(
  * which may quote the value.
  */
 export function refusalReason({ details, message }: DisterError): string {
-  return "field" in details ? `invalid ${String(details["field"])}; the log of the instance has details` : message;
+  return "field" in details ? `invalid ${String(details["field"])}; see the log of the instance for details` : message;
 }

@@ -222,7 +222,7 @@ export class Dispatcher {
     // An error reply cannot be marked as stale, and the missing item may have been created since. So report "behind", not "not
     // found".
     if (metadata?.stale && known.httpStatus === 404) {
-      known = new DisterError("DISTER_ERR_BEHIND", { reason: `${known.message} in its stale state` });
+      known = new DisterError("DISTER_ERR_BEHIND", { reason: `it answered "${known.message}", but its data is stale` });
     }
     try {
       // Check the rights again, because an error also reveals something, such as that a key is missing.

@@ -10,7 +10,7 @@ const holdings = z.object({ count, first: listOf(z.string()).describe("The first
 /** The operations that list how much of the state each owner uses, and remove an owner's records. */
 export const OWNER_OPERATIONS = {
   "owner.list": operation({
-    summary: "Returns what each owner uses of the state, the fullest share first",
+    summary: "Returns the resources that each owner uses, starting with the owner closest to its limits",
     reply: listOf(OwnerUsageSchema),
     needs: only("observe"),
   }),

@@ -113,7 +113,7 @@ describe.skipIf(!canBootMachines())("a new user with three machines", () => {
     }
     expect(count).toBeLessThanOrEqual(COMMANDS_MAX);
     await expectPage("v1 hello");
-    expect((await first.sh("dister ps shop")).match(/passing/g)).toHaveLength(3);
+    expect((await first.sh("dister ps shop")).match(/passing/g)).toHaveLength(2 * machines.length);
   });
 
   test("only root on the first machine gets the root token without naming it", async () => {

@@ -46,7 +46,7 @@ export async function confirmDrain(client: Client, name: string, io: Io, yes = f
     ([machine]) => machine && lastInstancesWarning(machine),
     (error: unknown) => {
       if (!isDisterError(error, "DISTER_ERR_DENIED")) throw error;
-      return `cannot check whether ${name} runs the last instance of a service, because this token lacks the right observe`;
+      return `cannot check whether ${name} runs the last instance of a service, because this token lacks the observe right`;
     },
   );
   if (warning === undefined) return;

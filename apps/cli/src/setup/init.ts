@@ -48,7 +48,7 @@ export async function init(options: InitOptions, io: Io, script: string): Promis
 
   const { rootToken, configFolder, ca } = machine.paths;
   if (!exists(rootToken)) {
-    const help = "Use dister invite with a token that has the right admin, or dister token reset.";
+    const help = "Use dister invite with a token that has the admin right, or dister token reset.";
     throw setupError(`the node is running, but ${rootToken} does not exist\n${help}`);
   }
   await using admin = service.connect(readText(rootToken).trim());

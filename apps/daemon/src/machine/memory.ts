@@ -15,7 +15,7 @@ const STATE_BYTES_MIN = 4 * MIB;
 
 /** The amounts of memory from which the limits of a node follow, in bytes. */
 export interface MemoryBudget {
-  /** About the size of the old generation of V8, which Node.js does not report. */
+  /** The approximate size of the old generation of the V8 heap. Node.js does not report the exact size. */
   readonly heapBytes: number;
   /** The default of `State.bytesMax`. */
   readonly stateBytes: number;

@@ -25,7 +25,10 @@ export interface BalancerOptions<T> {
   readonly idOf?: ((candidate: T, position: number) => string) | undefined;
   /** Default: candidates start with their full weight. */
   readonly slowStart?: SlowStart | undefined;
-  /** For `hash`: bounded load. Default: load is ignored. */
+  /**
+   * For the policy `hash`: limits the load of each candidate, by sending the keys of an overloaded candidate to another one.
+   * Default: load is ignored.
+   */
   readonly bound?: LoadBound<T> | undefined;
   /** For `first`: candidates with an earlier tag come first. Default: the order of the list. */
   readonly tagOrder?: readonly string[] | undefined;

@@ -20,7 +20,10 @@ export interface CandidatePoolOptions<T> {
   readonly nowMs: () => number;
 }
 
-/** The validated list of candidates, and the eligible ones with their current weights. It reports changes to a strategy. */
+/**
+ * Stores a balancer's validated list of candidates, and tracks which of them are eligible and with what weight. It reports each
+ * change to a {@link Strategy}, the algorithm that chooses among them.
+ */
 export class CandidatePool<T extends Candidate> {
   readonly #options: CandidatePoolOptions<T>;
   readonly #strategy: Strategy<T>;
@@ -29,7 +32,10 @@ export class CandidatePool<T extends Candidate> {
   /** The eligible candidates with their current weights, at the same positions as in `#members`. */
   #entries: (Entry<T> | undefined)[] = [];
   #positions = new Map<string, number>();
-  /** The number of positions that the strategy has room for. Going beyond it causes a rebuild. */
+  /**
+   * The number of candidate positions for which the balancing algorithm has allocated room. If the list grows beyond this number,
+   * it is rebuilt with more room.
+   */
   #capacity = 0;
   #size = 0;
   /** Positions of the candidates in slow start. */

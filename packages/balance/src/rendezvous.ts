@@ -15,7 +15,10 @@ export function rankByKey<T>(key: string, candidates: readonly T[], idOf: (candi
     .map(({ candidate }) => candidate);
 }
 
-/** Different seeds, so that a key equal to an id is not correlated with it. */
+/**
+ * The seed for hashing keys. Candidate ids are hashed with another seed, so that a key and an id with the same text get unrelated
+ * hashes.
+ */
 export const KEY_SEED = 0x811c9dc5;
 export const ID_SEED = 0x2f7d1b03;
 const TIE_SEED = 0x5bd1e995;

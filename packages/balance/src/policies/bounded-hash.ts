@@ -2,7 +2,10 @@ import { invalid } from "../candidate.ts";
 import { hashOf, ID_SEED, KEY_SEED, scoreOf, winsTie } from "../rendezvous.ts";
 import { type Draw, type Entries, type Entry, formatNumber, type Strategy } from "./strategy.ts";
 
-/** Bounded load: a key whose candidate is over the bound goes to the next candidate for that key. */
+/**
+ * Limits the load of each candidate under the policy `hash`. If the best candidate for a key has too much load, the key goes to
+ * its next best candidate.
+ */
 export interface LoadBound<T> {
   /** Current load of the candidate, for example open requests: finite, 0 or more. Called at each pick. */
   readonly loadOf: (candidate: T) => number;
@@ -96,8 +99,9 @@ export class BoundedHash<T> implements Strategy<T> {
   }
 
   /**
-   * For each candidate, whether it is not taken and below its limit: its share of the total load including this pick, times the
-   * factor. Undefined without a bound.
+   * Returns, for each candidate, whether it can be chosen: it has not been chosen already, and its load is below its limit. The
+   * limit is the candidate's share of the total load, including this pick, times `bound.factor`. Returns undefined if the option
+   * `bound` is not set.
    */
   #withRoom({ taken, overloaded }: Draw): boolean[] | undefined {
     const bound = this.#bound;

@@ -49,8 +49,9 @@ export class SmoothRoundRobin<T> implements Strategy<T> {
   }
 
   /**
-   * Updates the schedule at a position. A new candidate waits for a whole interval. A candidate with a new weight waits for the
-   * remaining fraction of its interval.
+   * Updates the time at which the candidate at a position is next due to be picked. A new candidate waits for a whole interval,
+   * which is 1 / weight. A candidate whose weight has changed waits for the same fraction of its new interval as was left of the
+   * old one.
    */
   changed(position: number): void {
     const entry = this.#entries[position];

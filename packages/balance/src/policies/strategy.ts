@@ -14,7 +14,10 @@ export interface Entry<T> {
 /** The eligible candidates by position; undefined where a candidate is not eligible or was removed. */
 export type Entries<T> = readonly (Entry<T> | undefined)[];
 
-/** One of several draws of a choice, with callbacks for an explanation. */
+/**
+ * The input for choosing one candidate when a call chooses several: which candidates are already taken, and callbacks that
+ * collect the reasons for `explain`.
+ */
 export interface Draw {
   /** Positions chosen by earlier draws, not to be chosen again. */
   readonly taken: ReadonlySet<number>;

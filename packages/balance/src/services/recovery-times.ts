@@ -6,18 +6,19 @@ import type { BalancedInstance } from "./balanced-instance.ts";
 const PUBLISHED_WITHIN_MS = 5_000;
 
 /**
- * Tracks when the instances of a service with slow start came back into use. The times in the log are not sufficient, because
- * the clocks of the leader and this process can differ and change.
+ * Tracks when each instance of a service came back into use, so that slow start can raise its weight gradually from then on. The
+ * timestamps in the Raft log are not sufficient, because the clocks of the leader and this process can differ and change.
  *
- * Not every change to passing is a recovery. An instance that a protection kept in use, or that was used before its first
- * check, was never out of use. The same applies if the protection ended shortly before: it ends when half of the instances
- * have recovered, and the next checks detect the others.
+ * Not every change to `passing` is a recovery. An instance was never out of use if it was used before its first check, or if
+ * mass-failure protection kept it in use while it was critical. An instance that passes shortly after the protection has ended
+ * does not count either: the protection ends when half of the instances have recovered, and the other instances are only waiting
+ * for their next check.
  */
 export class RecoveryTimes {
   readonly #clock: Pick<Clock, "nowMs" | "wallMs">;
   readonly #instances = new Map<string, BalancedInstance>();
   readonly #backSinceMs = new Map<string, number>();
-  /** For critical instances: when the protection that kept them in use ended. */
+  /** For each critical instance that mass-failure protection had kept in use: the time at which that protection ended. */
   readonly #protectedUntilMs = new Map<string, number>();
 
   constructor(clock: Pick<Clock, "nowMs" | "wallMs">) {

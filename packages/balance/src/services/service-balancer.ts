@@ -30,7 +30,10 @@ export interface Choice<T> extends Candidate {
 }
 
 interface ServiceBalancerComponents extends BalancerComponents {
-  /** Whether the machine of the caller has an address. Without this function, no local instance is eligible. */
+  /**
+   * Returns whether the given address belongs to the caller's machine. Without this function, instances that listen only on
+   * loopback are never chosen.
+   */
   readonly isCallerAt?: ((address: string) => boolean) | undefined;
 }
 
@@ -63,7 +66,10 @@ export class ServiceBalancer<T extends BalancedInstance> {
   /** The number of local instances by the address of their machine. */
   readonly #localCounts = new Map<string, number>();
   readonly #isCallerAt: ServiceBalancerComponents["isCallerAt"];
-  /** A second balancer, for the silent instances that serve as a last resort. It is updated only when it is needed. */
+  /**
+   * A second balancer, used only if no instance is eligible. It chooses among the last-resort instances, which have stopped
+   * reporting but may still work. It is updated only when it is needed.
+   */
   readonly #ofLastResorts: Balancer<Choice<T>>;
   #areLastResortsStale = true;
 
@@ -112,7 +118,10 @@ export class ServiceBalancer<T extends BalancedInstance> {
     this.#balancer.update(instances.map((instance) => this.#evaluate(instance, measures)));
   }
 
-  /** Applies a change that keeps the order: an instance keeps its place, and a new one is last. */
+  /**
+   * Adds, replaces, or removes one instance, without reordering the others. A replaced instance keeps its place in the list, and
+   * a new instance goes to the end.
+   */
   change({ id, instance, previous }: InstanceChange<T>, measures: Measures): void {
     const newest = () => [previous, instance].flatMap((one) => (one && this.#atAddress(one)?.first) ?? []);
     const before = newest();
@@ -166,8 +175,8 @@ export class ServiceBalancer<T extends BalancedInstance> {
   }
 
   /**
-   * Returns all candidates, with the last-resort instances marked as eligible. Returns an empty list if there is no such
-   * instance.
+   * Returns all candidates, and marks as eligible the last-resort instances, which have stopped reporting but may still work.
+   * Returns an empty list if there is no such instance.
    */
   #withLastResorts(): Choice<T>[] {
     const choices = [...this.#choices.values()];

@@ -2,9 +2,9 @@ import { createPrivateKey } from "node:crypto";
 import { type Authority, DisterError } from "@dister/types";
 
 /**
- * Re-encrypts the key of a CA with the first secret, so that the other secrets can be removed. Returns the same object if the key
- * already uses the first secret.
- * @throws DisterError `DISTER_ERR_CONFIG` if no secret decrypts it.
+ * Re-encrypts the private key of a CA with `secrets[0]`, so that an operator can remove the other secrets from the configuration.
+ * Returns the same object if the key is already encrypted with `secrets[0]`.
+ * @throws DisterError `DISTER_ERR_CONFIG` if none of the secrets decrypts the key.
  */
 export function withFirstSecret(authority: Authority, secrets: readonly string[]): Authority {
   if (tryDecrypt(authority.key, secrets[0] ?? "") !== undefined) return authority;

@@ -45,8 +45,10 @@ export async function nextAuthority(previous: Authority, signer: Signer): Promis
 }
 
 /**
- * Signs the certificate of a node for 90 days, or until the CA ends. Only a member gets the encrypted key of the CA.
- * @throws DisterError `DISTER_ERR_CONFIG` if no secret decrypts the key, `DISTER_ERR_INVALID` for the public key.
+ * Signs a certificate for a node. It is valid for 90 days, or until the CA expires if that is sooner. The result includes the
+ * CA's encrypted key, unless the node is a client node.
+ * @throws DisterError `DISTER_ERR_CONFIG` if no secret decrypts the CA's key, `DISTER_ERR_INVALID` if the node's public key is
+ * invalid.
  */
 export async function issueCredentials(
   authority: Authority,

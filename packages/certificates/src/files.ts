@@ -13,7 +13,7 @@ export interface Credentials {
   readonly authority?: Authority | undefined;
 }
 
-/** Paths, as in the configuration `Tls`. */
+/** The paths of a node's certificate file and CA file, as set under `Tls` in its configuration. */
 export interface CertificateFiles {
   readonly cert: string;
   readonly ca: string;

@@ -20,7 +20,7 @@ const START = "dister_join_";
 const END = ".";
 const FIELDS = /^(\w+)(?::([\w.-]+)(\*?))? ([\w-]{43}) (\w[\w-]+)((?: [\w.[\]:-]+:\d{1,5})+) \.$/;
 
-/** Returns one word that needs no quotes in a shell. */
+/** Encodes a join token as a single word that needs no quotes in a shell. */
 export function formatJoinToken({ role, name, prefix, authority, secret, servers }: JoinToken): string {
   const node = [role, prefix ? `${prefix}*` : name].filter(Boolean).join(":");
   return START + Buffer.from([node, authority, secret, ...servers, END].join(" ")).toString("base64url");

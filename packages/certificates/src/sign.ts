@@ -32,7 +32,10 @@ export interface Lifetime {
 export interface CertificateRequest {
   readonly name: string;
   readonly group: string;
-  /** Addresses and names, for clients of the API and for `Tls.strictHosts`. */
+  /**
+   * The IP addresses and host names for which the certificate is valid. Clients of the API verify them, and so do other nodes if
+   * `Tls.strictHosts` is set.
+   */
   readonly hosts: readonly string[];
   /** True for a node of the role client, which gets no other rights. */
   readonly client: boolean;
@@ -112,7 +115,10 @@ export async function signNodeCertificate(authority: CertificateAndKey, request:
   });
 }
 
-/** Signs the name and key of the next CA (cross-certification, RFC 4210 §4.4). */
+/**
+ * Uses the previous CA to sign the name and public key of the CA that replaces it (cross-certification, RFC 4210 §4.4). With the
+ * resulting certificate, a node that trusts only the previous CA can verify the new CA.
+ */
 export function signBridge(previous: CertificateAndKey, next: string): Promise<string> {
   const { subjectName: subject, publicKey, notBefore, notAfter, extensions } = new X509Certificate(next);
   return sign(previous, { subject, publicKey, notBefore, notAfter, extensions });

@@ -107,8 +107,9 @@ export interface Client extends Namespace, AsyncDisposable {
   /** Follows keys, services, locks, or the members: `for await (const event of client.watch({ prefix: "app/" }))`. */
   watch<Target extends Watched>(watched: Target, options?: WatchOptions): AsyncGenerator<WatchEvent<Target>, void>;
   /**
-   * Keeps a copy of a target, and yields its complete state: at the start, after changes, and about every ten seconds without
-   * changes. Unlike with {@link watch}, the loop never sees a part of a state or `compacted`.
+   * Watches keys, services, locks, or the members, and yields their complete current state: at the start, after changes, and
+   * about every ten seconds without changes. Unlike {@link watch}, it never yields a partly loaded state, and it reloads the
+   * state by itself after missed changes instead of yielding a `compacted` event.
    */
   watchState<Target extends Watched>(
     watched: Target,

@@ -26,7 +26,10 @@ export interface TokensClient {
   create(token: TokenRequest, options?: CallOptions): Promise<NewToken>;
   /** Returns all tokens, without their secrets. */
   list(options?: CallOptions): Promise<TokenView[]>;
-  /** Returns this client's token with all its rules, and how much of its share it uses. The id is null without a token. */
+  /**
+   * Returns this client's token with all its access rules, and how much of its storage quota (its share) is used. The id is null
+   * if the client has no token.
+   */
   self(options?: CallOptions): Promise<OperationReply<"token.self">>;
   /**
    * Revokes tokens by their ids.
@@ -53,7 +56,10 @@ export type OwnerHoldings = OperationReply<"owner.end">;
 
 /** Manages owners. An owner is the name of a token; the keys, instances, and leases created with the token belong to it. */
 export interface OwnersClient {
-  /** Returns what each owner uses of its share, the fullest first. Needs the right `observe`. */
+  /**
+   * Returns how much of its storage quota (its share) each owner uses, starting with the owner that is closest to a limit. Needs
+   * the right `observe`.
+   */
   list(options?: CallOptions): Promise<readonly OwnerUsage[]>;
   /**
    * Removes everything that belongs to an owner, and returns a summary. It is not atomic, so repeat it after an error. Needs the

@@ -23,7 +23,10 @@ export interface ConfigDefinition<Output> {
   readonly initial: Version<Output> | undefined;
 }
 
-/** The value of a configuration, including all changes up to `logid`. A fallback value has no `logid`. */
+/**
+ * The value of a configuration key, including all changes up to `logid`. `logid` is absent if the cluster did not deliver the
+ * current value in time at the start, so that a cached or initial value is used instead.
+ */
 export interface ConfigState<Output> {
   readonly version: Version<Output>;
   readonly logid?: LogId;
@@ -108,8 +111,9 @@ export class ConfigSource<Output> {
 
   /**
    * Returns a value to start with while {@link follow} has not yielded anything: the value in a node's local state, or else the
-   * value in the cache file, or else the initial value. It first gives the watch time to deliver, unless no node is reachable.
-   * @param signal - must abort when the start has ended.
+   * value in the cache file, or else the initial value. It first waits briefly for `follow` to deliver the current value, unless
+   * no node is reachable.
+   * @param signal - the caller must abort it once it has a first value from either method, or gives up.
    */
   async fallBack(signal: AbortSignal, timeoutMs: number): Promise<ConfigState<Output>> {
     signal.throwIfAborted();

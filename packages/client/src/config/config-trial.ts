@@ -6,15 +6,21 @@ import { followState } from "../watches/watch-state.ts";
 import { parseVersion, refusalReason, type Version } from "./config-schema.ts";
 import type { ConfigDefinition } from "./config-source.ts";
 
-/** Whether this instance has accepted or refused the value that a rollout is trying. Both fields are absent without a trial. */
+/**
+ * Whether this instance has accepted or refused the new value that a rollout is trying on it. Both `accepted` and `refused` are
+ * absent while no rollout is trying a value.
+ */
 export interface TrialState<Output> {
   readonly accepted?: { readonly id: LogId; readonly version: Version<Output> } | undefined;
   readonly refused?: Refusal | undefined;
-  /** Set once the trial has ended: its value stays in use until the watch of the key has reached this log index. */
+  /**
+   * Set once the rollout has stopped trying its new value. The application keeps getting that value until this client has
+   * received the changes of the configuration key up to this log index.
+   */
   readonly untilIndex?: number | undefined;
 }
 
-/** Yields a new state whenever a rollout's trial starts or ends for this instance, until the signal aborts. */
+/** Yields a new state whenever a rollout starts or stops trying a new value of a key on this instance, until the signal aborts. */
 export async function* followTrial<Output>(
   core: Core,
   { key, schema }: ConfigDefinition<Output>,

@@ -30,7 +30,10 @@ export interface ConfigOptions<Input> extends CallOptions {
 export interface Config<Output, Input = Output> extends Disposable {
   /** The output of the schema for the newest valid value. */
   readonly value: Output;
-  /** True if the value may be outdated: it came from a fallback, the client has lost the cluster, or the token is refused. */
+  /**
+   * True if `value` may be outdated: it was taken from a cache or from `initial` because the cluster did not answer, the client
+   * has lost its connection to the cluster, or the cluster refuses the client's token.
+   */
   readonly stale: boolean;
   /** Calls a listener with each new value, until the returned function is called. Its errors go to `onError` of the client. */
   onChange(listener: (value: Output) => unknown): () => void;
@@ -92,9 +95,9 @@ function checkedRegistration(registration: unknown, key: string): LeasedRegistra
 }
 
 /**
- * Combines two inputs into one value: the stored key (`#state`), and the trial of a rollout (`#trial`). An accepted trial wins
- * over the stored value. After the trial has ended, it stays in use until `#state` has caught up, so the value never jumps back
- * briefly.
+ * Implements {@link Config}. It chooses between the value stored in the key (`#state`) and a new value that a rollout is trying
+ * on this instance (`#trial`). The new value wins if it passes the schema. After the rollout has ended, the new value stays in
+ * use until `#state` is up to date, so that the application never briefly sees the old value again.
  */
 class FollowedConfig<Output, Input> implements Config<Output, Input> {
   readonly #core: Core;
@@ -106,7 +109,10 @@ class FollowedConfig<Output, Input> implements Config<Output, Input> {
   #state: ConfigState<Output>;
   #trial: TrialState<Output> = {};
   #reporter: ConfigReporter | undefined;
-  /** The value in use: that of the accepted trial, or else the stored value. */
+  /**
+   * The value that the application gets: the new value that a rollout is trying on this instance, if it is valid, and otherwise
+   * the value stored in the key.
+   */
   #version: Version<Output>;
 
   constructor(core: Core, source: ConfigSource<Output>, state: ConfigState<Output>, scope: Scope) {

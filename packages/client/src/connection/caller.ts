@@ -154,7 +154,7 @@ interface Parts {
   readonly tasks: Tasks;
 }
 
-/** What is needed to make calls, also in the background. */
+/** The parts of a client that a feature needs to call the cluster and to run background tasks. */
 export interface CallParts extends Parts {
   readonly caller: Caller;
 }
@@ -176,7 +176,10 @@ export class Caller {
   #position = 0;
   #status: ConnectionState["status"] = "connecting";
   #error: DisterError | undefined;
-  /** What the listeners were told last: the URL while the client is connected, and otherwise the status. */
+  /**
+   * The connection state that was last passed to the `onStateChange` listeners: the node's URL if the client was connected, and
+   * otherwise the status.
+   */
   #announced = "connecting";
 
   constructor(parts: Parts, transport: Transport) {
@@ -301,7 +304,10 @@ export class Caller {
     }
   }
 
-  /** Counts a failure, and returns the delay before the next attempt. There is no delay until all URLs have been tried. */
+  /**
+   * Counts a failed attempt of a call, and returns the delay before the next attempt. The delay is 0 until each node's URL has
+   * been tried, unless the error code is in `TEMPORARY`.
+   */
   #pauseAfter({ code }: DisterError, failures: Failures): number {
     const isRoundOver = ++failures.count % this.#parts.settings.urls.length === 0 || TEMPORARY.has(code);
     return isRoundOver ? backoffMs(failures.rounds++, this.#parts.platform.rng) : 0;

@@ -25,8 +25,9 @@ export function createCore(options: ClientOptions, platform: Platform): Core {
 }
 
 /**
- * Closes the tasks, then the leases, then the caller. Work under a lock must end before its lease does, and both need to make
- * calls. Never rejects.
+ * Closes a client in three steps: it ends the background tasks, releases the leases, and closes the connections. The order
+ * matters: work under a lock must end before the lock's lease does, and the first two steps still need to call the cluster. Never
+ * rejects.
  */
 export async function closeCore({ tasks, leases, caller }: Core): Promise<void> {
   const release = tasks.hold();

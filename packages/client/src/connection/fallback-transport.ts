@@ -49,7 +49,10 @@ export class FallbackTransport implements Transport {
   #servers: Link[] = [];
   /** The failure of the local node that started the latest fallback. */
   #localError: DisterError | undefined;
-  /** The token of the last call. Probes use it too, because a WebSocket has one token at a time. */
+  /**
+   * The access token of the last call. The requests that test whether a node is alive send the same token, because they share a
+   * WebSocket with the calls, and a WebSocket uses one token at a time.
+   */
   #token = "";
   /** Whether the node in use has answered since it was chosen. */
   #hasAnswered = false;
@@ -143,7 +146,10 @@ export class FallbackTransport implements Transport {
     this.#parts.report(new DisterError("DISTER_ERR_PEER_UNREACHABLE", details, { message }));
   }
 
-  /** Switches to the first of `servers`, or back to the local node. A previous node that still answers finishes its calls, except long polls. */
+  /**
+   * Sends further calls to the first of `servers`, or to the local node if the list is empty. If the node that was used so far
+   * still answers, its open calls finish there, except for long polls.
+   */
   #moveTo(servers: Link[], failure?: DisterError): void {
     const left = this.#current;
     this.#servers = servers;

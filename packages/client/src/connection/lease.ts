@@ -68,7 +68,10 @@ export class Leases {
   readonly #held = new Map<LogId, HeldLease>();
   /** The next renewal; undefined while no lease is held. */
   #renewal: { readonly dueMs: number; readonly timer: Timer } | undefined;
-  /** The newest shared lease for each TTL. */
+  /**
+   * For each TTL, the newest lease that `shared` has created. Expiring keys that are written at about the same time all use that
+   * one lease.
+   */
   readonly #shared = new Map<number, { readonly id: LogId; readonly untilMs: number; useCount: number }>();
   #isClosed = false;
 
@@ -166,8 +169,8 @@ export class Leases {
   }
 
   /**
-   * Renews all leases, even if an earlier renewal is still open. That renewal extends the leases only from the time when it was
-   * sent, and does not include newer leases.
+   * Sends a renewal for all leases of this client, even if an earlier renewal has not been answered yet. The earlier renewal is
+   * not enough: it extends the leases only from the time when it was sent, and does not include leases created since.
    */
   #renewAll(): void {
     const { platform, settings, tasks } = this.#parts;

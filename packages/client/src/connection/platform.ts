@@ -58,16 +58,16 @@ export interface Supervision extends RunInstance {
   openReporter(onError: (error: Error) => void): ConfigReporter | undefined;
 }
 
-/** The instance through which a configuration takes part in rollouts. */
+/** Lets a `config()` take part in rollouts, by publishing which value it uses on behalf of a registered instance. */
 export interface ConfigReporter {
   readonly startId: string;
-  /** Sets the report of a configuration, or removes it for good. */
+  /** Publishes which value of its key a `config()` uses. If `use` is undefined, that `config()` stops reporting for good. */
   report(config: object, use: ConfigUse | undefined): void;
 }
 
 /**
- * The steps of a shutdown, in order. All participants in a process finish one step before any starts the next. No step may
- * reject.
+ * What one part of a process, such as a registered instance, does when the process gets SIGTERM or SIGINT. The steps run in the
+ * order listed, and all parts finish one step before any part starts the next. No step may reject.
  */
 export interface StopSteps {
   drain(): Promise<unknown>;

@@ -125,7 +125,10 @@ class Connection {
   #isRetired = false;
   #tick: Timer | undefined;
   #silentTicks = 0;
-  /** The value of `#silentTicks` at which the connection fails. Set only while a ping or the handshake awaits its reply. */
+  /**
+   * The connection counts as broken if `#silentTicks`, the number of timer ticks without a message from the node, reaches this
+   * value. Set only while a ping or the handshake awaits its reply.
+   */
   #failsAtTick: number | undefined;
 
   /** @param onRefused - takes over the unsent calls if the address does not accept WebSockets. */

@@ -22,7 +22,8 @@ export function onStopSignal(steps: StopSteps): () => void {
 }
 
 /**
- * Holds SIGTERM and SIGINT back from the application until all participants have run their steps. It has three states:
+ * Holds SIGTERM and SIGINT back from the application until the library has run its shutdown steps, such as draining the
+ * registered instances. Each caller of `add` is a *participant* with its own steps. There are three states:
  * - `absent`: there are no participants, and the process has exactly the listeners that the application has added.
  * - `waiting`: each listener of the application is replaced by a placeholder that does nothing. Node.js calls all listeners of a
  *   signal at once, so the replacement must happen before the signal arrives.
@@ -105,8 +106,9 @@ class StopSignals {
   }
 
   /**
-   * Restores the application's listeners and emits the signal again. If an instance was registered during the stop, this starts
-   * another stop, which drains that instance too.
+   * Restores the application's signal listeners, and emits the signal again so that they receive it. If the process has
+   * registered another instance during the shutdown steps, the signal starts those steps again, so that this instance is drained
+   * too.
    */
   #deliver(signal: StopSignal, args: readonly unknown[]): void {
     this.#state = "absent";

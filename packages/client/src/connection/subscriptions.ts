@@ -17,8 +17,9 @@ type Waiter = (changes: WatchChanges | undefined) => void;
 /** The handle through which one watch receives the changes of a shared subscription. */
 export interface Subscriber {
   /**
-   * Resolves with the next changes that arrive, which may begin before `from`. Resolves with undefined if the subscription has
-   * ended, or has already passed on changes after `from`. The watch must then make its own request.
+   * Resolves with the next changes that the shared subscription receives, which may begin before the log id `from`. Resolves with
+   * undefined if the subscription has ended, or has already handed changes after `from` to other watches. The caller must then
+   * request the changes from a node itself.
    */
   next(from: LogId): Promise<WatchChanges | undefined>;
   leave(): void;
@@ -57,11 +58,11 @@ class Subscription {
   readonly #task: Task;
   readonly #waiters = new Set<Waiter>();
   #subscriberCount = 0;
-  /** All changes up to here have been received. */
+  /** The log id up to which this subscription has received all changes. */
   #cursor: LogId;
   /** The log id of the last change that was passed on to the watches. */
   #passedOn: LogId;
-  /** The events of this turn, which the watches get together. */
+  /** The events that have arrived in the current turn of the event loop. They are passed on to the waiting watches as one batch. */
   #received: readonly WatchEvent[] | undefined;
   #isEnded = false;
 

@@ -6,11 +6,11 @@ import { UNVERIFIED } from "./transport.ts";
 
 /** Work in the background. */
 export interface Task {
-  /** Aborts its signal, and resolves when it has ended. */
+  /** Aborts the task's signal, and resolves when the task has ended. */
   stop(): Promise<void>;
 }
 
-/** The lifetime of something that the client has begun. */
+/** An abort signal for one activity of the client, such as a watch or a registration, with the function that ends the activity. */
 export interface Scope {
   readonly signal: AbortSignal;
   /** Aborts the signal. Whoever created the scope must call this, or the scope leaks. */

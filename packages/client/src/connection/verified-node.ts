@@ -32,12 +32,15 @@ interface Fallback {
 }
 
 /**
- * What a node is verified with: the path of a trust file, or a fallback file, whose CA is trusted only for certificates of
- * members.
+ * What the client verifies a node's certificate against: either the path of a PEM file with a CA or a public key, or the contents
+ * of the local node's `Tls.fallbackFile`. The CA in a fallback file is trusted only for certificates of cluster members.
  */
 export type Trust = string | Fallback;
 
-/** Reads the fallback file that the key file of a node names. Returns undefined unless it exists and that node has signed it. */
+/**
+ * Reads the list of servers that a client can use while the local node is down. The path of that list is in `keyFile`, the file
+ * with the local node's public key. Returns undefined unless the list exists and the local node has signed it.
+ */
 export function readFallback(keyFile: string): Fallback | undefined {
   try {
     const pem = readFileSync(keyFile, "utf8");
@@ -50,7 +53,10 @@ export function readFallback(keyFile: string): Fallback | undefined {
   }
 }
 
-/** Returns the trust file that `dister init` or `dister join` has written for the port of a loopback URL. */
+/**
+ * For a loopback URL, returns the path of the file with the public key of the node at that port, which `dister init` or
+ * `dister join` has written. Returns undefined for other URLs, or if there is no such file.
+ */
 export function localTrustFile(url: string): string | undefined {
   const { hostname, port, protocol } = new URL(url);
   const path = localNodeKeyPath(Number(port) || (protocol === "https:" ? 443 : 80));

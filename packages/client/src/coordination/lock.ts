@@ -114,8 +114,8 @@ export function lockRequest(
 }
 
 /**
- * Acquires a lock, and retries through outages. If the claim's lease expires meanwhile, a new claim starts at the end of the
- * queue.
+ * Acquires a lock, and retries through outages. A lease holds this client's place in the lock's queue. If that lease expires
+ * during the wait, the client queues again at the end.
  */
 export function acquireLock(core: Core, request: LockRequest, signal: AbortSignal): Promise<HeldLock> {
   const claim = new Claim(core, request, signal);
@@ -131,8 +131,8 @@ class Claim {
   readonly #signal: AbortSignal;
   readonly #deadlineMs: number;
   /**
-   * An earlier claim whose outcome is unknown. The next attempt repeats its request id, because a new claim would queue behind it
-   * until it expires.
+   * An earlier request for the lock whose outcome is unknown. The next attempt reuses its request id. With a new id, this client
+   * could end up queued behind its own earlier request, until the lease of that request expires.
    */
   #unknown: { readonly requestId: string; readonly sentMs: number } | undefined;
 

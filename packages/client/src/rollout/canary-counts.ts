@@ -4,12 +4,15 @@ import { Ended } from "./rollout-record.ts";
 import type { RolloutInstance } from "./rollout-stages.ts";
 
 /**
- * The latest counts of all canaries of one rollout. They remain when an instance disappears. Each service is judged by itself, because
- * in a sum a healthy service could hide a service that fails.
+ * Collects the latest counts of requests and failures from all canaries of one rollout. An instance's counts are kept even if the
+ * instance disappears. Each service is judged by itself, because in a sum a healthy service could hide a service that fails.
  */
 export class CanaryCounts {
   readonly #trial: LogId;
-  /** The service of the rollout. Messages name only the other services. */
+  /**
+   * The service for which the rollout was started. Messages about its canaries omit the service's name, unlike messages about
+   * other services that use the same key.
+   */
   readonly #service: string;
   readonly #instances = new Map<string, RolloutInstance>();
 
@@ -35,8 +38,8 @@ export class CanaryCounts {
   }
 
   /**
-   * Returns whether the soak can end. `minRequests` applies only to the rollout's own service, or to all services if that service
-   * has no canaries.
+   * Returns whether the canaries have proved harmless, so that the rollout can stop observing them and continue. `minRequests`
+   * applies only to the service for which the rollout was started, or to all services if that service has no canaries.
    * @throws Ended if the requests of any service show that the change is harmful.
    */
   isHarmless(overtimeMs: number, { maxSlowdown, minRequests }: CanaryLimits): boolean {

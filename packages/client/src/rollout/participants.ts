@@ -12,7 +12,10 @@ import { type PlannedChange, type RolloutInstance, rolloutInstances } from "./ro
 export class Participants {
   readonly #caller: Caller;
   readonly #key: string;
-  /** The service of the rollout, and then the others that follow its key. */
+  /**
+   * The names of the services that take part: first the service for which the rollout was started, and then the other services
+   * whose instances use the key that is rolled out.
+   */
   readonly #names: readonly string[];
   /** All services that the token can read, as they were at the start of the rollout. */
   readonly #atStart: readonly Service[];
@@ -76,8 +79,9 @@ export class Participants {
   }
 
   /**
-   * Reads the instances of one service. The reports are read last, because `dister run` writes them before it updates `meta` and
-   * its check.
+   * Reads the instances of one service, then their check results, and last the keys in which `dister run` reports on each
+   * instance's processes. `dister run` writes in the opposite order, so a failure seen in the first two reads always comes with
+   * the process output that explains it.
    */
   async #readService(name: string, call: CallOptions): Promise<RolloutInstance[]> {
     const services = servicesClient(this.#caller);

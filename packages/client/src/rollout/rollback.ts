@@ -38,7 +38,7 @@ export interface RollbackPlan {
   readonly modifyIndex: number;
   /** The rollout that is aborted first. */
   readonly running?: Rollout | undefined;
-  /** The version to return to. Absent if aborting `running` is the whole rollback. */
+  /** The version to return to. Absent if the rollback only needs to abort the rollout that is in progress (`running`). */
   readonly target?: { readonly version: number; readonly value: string; readonly release?: string | undefined };
   /** The variables that change on the way from the stored value to `target`. */
   readonly changes?: EnvironmentChanges;

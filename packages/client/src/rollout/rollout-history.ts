@@ -39,7 +39,8 @@ export interface HistoryEntry {
    */
   readonly at?: string | undefined;
   /**
-   * For a plain write, the name of the token. For a rollout, the name of the client, followed by the token that stored the value.
+   * Who made the change. For a write without a rollout, this is the name of the writer's token. For a rollout, it is the name of
+   * the client that ran it, followed by the token's name in parentheses if the rollout stored its value.
    */
   readonly author?: string | undefined;
   readonly message?: string | undefined;

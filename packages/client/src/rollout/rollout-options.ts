@@ -17,11 +17,14 @@ export interface RolloutOptions extends Pick<CallOptions, "signal">, CanaryLimit
    */
   readonly soakMs?: number | undefined;
   /**
-   * Called when the canaries have started, every five seconds during each soak, and after it. If it throws or returns false, the
-   * rollout fails.
+   * Your own test of the new version. It is called when the canaries have started, every five seconds during the waiting period
+   * after each stage (`soakMs`), and at the end of that period. If it throws or returns false, the rollout fails.
    */
   readonly verify?: ((stage: VerifiedStage) => unknown) | undefined;
-  /** False: no canaries, for programs whose versions must not serve the same browser. Default: true. */
+  /**
+   * Set it to false to roll out without canaries. With a canary, the requests of one user can alternate between the old and the
+   * new version, which breaks programs that keep sessions in memory. Default: true.
+   */
   readonly canary?: boolean | undefined;
   /** Statuses below 500 that also count as failures of a request, such as `[429]` or `["4xx"]`. */
   readonly failOn?: readonly (number | string)[] | undefined;

@@ -57,7 +57,8 @@ export async function readRollout(
 }
 
 /**
- * Records the end of a rollout and deletes its trial, so that any later write by that rollout fails.
+ * Stores the final status of a rollout, and deletes the key that offers its new value to the instances. Any later write by the
+ * process that runs this rollout then fails.
  * @returns the ended rollout, even if it had ended before; undefined if a later rollout has replaced it.
  */
 export async function endRollout(

@@ -50,9 +50,11 @@ const ABORT_WAIT_MS = 2_000;
 const OLD_VERSION_GRACE_MS = 10_000;
 
 /**
- * Executes one rollout, while it holds the lock of its service. It runs the stages in order, and then commits by storing the
- * value. Any failure on the way undoes the change. A chosen instance only ever moves to a later step, and is watched until the
- * end.
+ * Executes one rollout, while it holds the service's rollout lock. It tries the new value on more instances in each stage, and
+ * finally stores the value in its key. Any failure on the way undoes the change.
+ *
+ * An instance that a stage has included is monitored until the rollout ends. It only moves forward through the steps of
+ * {@link TrialStep}.
  */
 export class RolloutRun {
   readonly #core: Core;
@@ -64,7 +66,10 @@ export class RolloutRun {
   readonly #callerSignal: AbortSignal;
   /** Ends when the caller's signal aborts or the lock is lost. */
   readonly #scope: Scope;
-  /** The instances of the stages that have begun, by their start ids. */
+  /**
+   * The instances that this rollout has asked to try the change so far. The keys are start ids, the random ids that instances get
+   * each time they start.
+   */
   readonly #chosen = new Map<string, Choice>();
   readonly #counts: CanaryCounts;
   #participants!: Participants;
@@ -72,11 +77,17 @@ export class RolloutRun {
   /** The instances as of the last read. */
   #instances: readonly RolloutInstance[] = [];
   #soakedMs = 0;
-  /** During the undo: the ids of the instances that may still run the change. */
+  /** While a failed rollout is being undone: the ids of the instances that may still run the change. */
   #returning: readonly string[] | undefined;
-  /** True once the commit may have been sent. From then on, a failure can mean an unknown outcome. */
+  /**
+   * True once the final write, which stores the new value in its key, may have been sent. After an error from then on, it may be
+   * unknown whether the value was stored.
+   */
   #isCommitting = false;
-  /** False in a cluster that is too old to erase the versions of a trial. */
+  /**
+   * Whether the cluster can erase the values that this rollout tries from the key history afterwards. False in a cluster that is
+   * too old for that.
+   */
   #canPurge = true;
 
   constructor(core: Core, request: RolloutRequest, lock: Lock, signal: AbortSignal) {
@@ -126,7 +137,10 @@ export class RolloutRun {
     return this.#rollout.stages.some(({ step }) => step === "compare");
   }
 
-  /** Plans the stages, and writes the record and an empty trial. Returns the current record of the key. */
+  /**
+   * Starts the rollout: plans its stages, stores its status as `running`, and publishes the new value without selecting any
+   * instance for it yet. Returns what is currently stored in the key that is rolled out.
+   */
   async #begin(): Promise<KvRecord | undefined> {
     const { service, key, value, ifModifyIndex } = this.#request;
     const call = { signal: this.#scope.signal };
@@ -159,8 +173,8 @@ export class RolloutRun {
   }
 
   /**
-   * Writes a trial that selects no instance yet. This fails early if the value or the message is too large, or the token lacks a
-   * right.
+   * Publishes the new value of the rollout, but selects no instance to use it yet. The rollout thus fails before it affects any
+   * instance if the value or its `message` is too large, or if the token lacks a right.
    */
   async #writeEmptyTrial(operations: readonly Operation[]): Promise<void> {
     try {
@@ -174,8 +188,9 @@ export class RolloutRun {
   }
 
   /**
-   * Waits until the instances have finished earlier changes, at most for the time limit of a stage. A broken instance may never finish.
-   * A rollout without a soak is urgent, and waits only for exclusive instances that are drained for their turn.
+   * Before a rollout starts, waits until the instances have finished applying earlier changes, for at most `stageTimeoutMs`. It
+   * does not wait for critical instances, which may never finish. A rollout with a `soakMs` of 0 is urgent, and waits only for
+   * instances that are drained while they restart a program that must not run twice.
    */
   async #awaitEarlierChanges(): Promise<void> {
     const { clock } = this.#core.platform;
@@ -213,7 +228,10 @@ export class RolloutRun {
     await this.#passUntil(() => verification.hasPassed());
   }
 
-  /** Moves further instances to a step, lists them in a stage, and waits until they have completed it. Returns their number. */
+  /**
+   * Asks more instances to take a step of the rollout, such as starting a canary, until `size` instances have been asked. Records
+   * them in the stage with the index `at`, and waits until they have completed the step. Returns how many instances were added.
+   */
   async #advance(at: number, step: TrialStep, size: string): Promise<number> {
     await this.#read();
     const added = addToStep(this.#instances, step, size, this.#chosen);
@@ -269,8 +287,10 @@ export class RolloutRun {
   }
 
   /**
-   * Polls the instances until all chosen instances have completed their steps and `isDone` returns true.
-   * @param isDone - called after each read in which they all have, with the times of {@link passedAfter}.
+   * Polls the instances until every instance in the rollout has completed the step that it was asked to take, and `isDone`
+   * returns true.
+   * @param isDone - called after each poll in which no instance is pending. It gets the time for which the instances have been
+   * healthy, and how much of that time their checks have not confirmed yet; see {@link passedAfter}.
    */
   async #passUntil(isDone: (passedMs: number, silentMs: number) => boolean): Promise<void> {
     const { clock } = this.#core.platform;
@@ -300,7 +320,10 @@ export class RolloutRun {
     }
   }
 
-  /** Returns the chosen instances that have not completed their steps. @throws Ended if an instance or the requests show a failure. */
+  /**
+   * Returns the instances that have not yet completed the step that the rollout has asked of them.
+   * @throws Ended if an instance has failed, or if the request counts of the canaries show that the change is harmful.
+   */
   #evaluate(): RolloutInstance[] {
     updateChoices(this.#instances, this.#rollout.id, this.#chosen);
     const evaluation = evaluate(this.#instances, this.#rollout.id, this.#chosen);
@@ -336,7 +359,7 @@ export class RolloutRun {
     return new Ended("failed", isExceptional ? { ...failure, reason: failure.reason + advice } : failure);
   }
 
-  /** Returns the instances that were moved to this step or a later one. */
+  /** Returns the instances that the rollout has asked to take the given step, or a later step. */
   #instancesAt(step: TrialStep): RolloutInstance[] {
     return this.#instances.filter(({ report }) => hasReached(this.#chosen.get(report?.startId ?? "")?.step, step));
   }
@@ -394,7 +417,10 @@ export class RolloutRun {
     return { status: "failed", failure: { reason: textOf(error) } };
   }
 
-  /** Waits until no instance runs the trial, at most for the time limit of a stage. Rejects if the cluster is lost. */
+  /**
+   * After a rollout has failed, waits until all instances have gone back to the old version, for at most `stageTimeoutMs`.
+   * Rejects if the cluster cannot be reached.
+   */
   async #awaitReturn(): Promise<void> {
     const { clock } = this.#core.platform;
     const call: CallOptions = this.#callerSignal.aborted
@@ -413,7 +439,10 @@ export class RolloutRun {
     }
   }
 
-  /** Verifies that the rollout can go on, and reads the instances. Returns the pause until the next read. */
+  /**
+   * Verifies that the rollout still holds its lock and that nobody else has written its keys, and then refreshes `#instances`.
+   * Returns the milliseconds to wait before the next refresh.
+   */
   async #read(): Promise<number> {
     await this.#guard.transact([]);
     return await this.#readInstances();

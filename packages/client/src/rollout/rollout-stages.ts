@@ -31,7 +31,10 @@ export interface RolloutInstance {
    * election.
    */
   readonly health: "passing" | "unknown" | "critical";
-  /** Milliseconds since the observers last confirmed `health`. A failure within this time would not be visible yet. */
+  /**
+   * Milliseconds since the nodes that check this instance last confirmed `health`. A failure within this time would not be
+   * visible yet.
+   */
   readonly silentMs: number;
   /** The output of the critical check, if there is one. */
   readonly output?: string | undefined;
@@ -39,9 +42,12 @@ export interface RolloutInstance {
   readonly detectionMs: number;
   /** What the instance reports about the rollout's key. Absent if it does not follow that key. */
   readonly report?: ConfigReport | undefined;
-  /** What `dister run` has observed during the instance's latest trial. */
+  /**
+   * What `dister run` has observed while this instance last tried the change of a rollout, such as request counts and the output
+   * of a failed process.
+   */
   readonly seen?: TrialReport | undefined;
-  /** Whether it uses a trial of any key, or `dister run` is replacing its processes. */
+  /** Whether the instance is trying a new value in a rollout of any key, or `dister run` is replacing its processes. */
   readonly isChanging: boolean;
 }
 
@@ -57,23 +63,26 @@ export interface PlannedChange {
   readonly maxSlowdown?: number | undefined;
 }
 
-/** An instance that has been given the trial. */
+/** An instance that a rollout has asked to try its change, with the step that the instance is to reach. */
 export interface Choice {
   readonly id: string;
   readonly step: TrialStep;
   /**
-   * The instance was already unhealthy when it was chosen, and has not passed with the trial yet. Until it does, a critical check
-   * does not fail the rollout.
+   * True if the instance was already unhealthy when the rollout selected it, and has not become healthy with the new version yet.
+   * Until it does, a critical check of this instance does not fail the rollout.
    */
   readonly isBroken?: boolean;
   /**
-   * The instance has not reacted to the trial yet, and may have died before the rollout. If it disappears, the rollout continues
-   * without it.
+   * True if the instance has not yet reacted to being selected by the rollout, and so may have died before the rollout began. If
+   * such an instance disappears, the rollout continues without it.
    */
   readonly mayBeDead?: boolean;
 }
 
-/** The instances of all stages that have begun, by their start ids. */
+/**
+ * The instances that a rollout has asked to try its change so far. The keys are start ids, the random ids that instances get each
+ * time they start.
+ */
 export type Chosen = ReadonlyMap<string, Choice>;
 
 /** What a rollout would do with the current instances. */
@@ -88,11 +97,17 @@ export interface RolloutPlan {
 export interface Sample {
   readonly atMs: number;
   readonly isPassing: boolean;
-  /** The highest `silentMs` among the instances whose canaries are being compared. */
+  /**
+   * How old the check results are, in milliseconds: the highest {@link RolloutInstance.silentMs} among the instances at which the
+   * new version gets requests.
+   */
   readonly silentMs: number;
 }
 
-/** `waiting`: the ids of the chosen instances that have not completed their step yet. */
+/**
+ * The result of {@link evaluate}: either the failure that ends the rollout, or the ids of the instances that the rollout is still
+ * waiting for.
+ */
 export type Evaluation = { readonly failure: RolloutFailure } | { readonly waiting: readonly string[] };
 
 const DEFAULT_STAGES = [1, "50%", "100%"] as const;
@@ -100,7 +115,10 @@ const STAGES_MAX = 20;
 const NAMES_MAX = 10;
 /** Milliseconds after which the results of an observer are outdated: it has missed a report. */
 const SILENT_MS_MAX = 3_000;
-/** The most soak time, in milliseconds, that is counted between two reads, because a longer gap could hide a failure. */
+/**
+ * A rollout polls its instances to measure for how long they stay healthy (`soakMs`). The gap between two polls counts for at
+ * most this many milliseconds, because a longer gap could hide a failure.
+ */
 export const SOAK_STEP_MS = 1_000;
 
 /** Returns the sizes of stages, of which the last is `100%`. @throws DisterError `DISTER_ERR_INVALID`. */
@@ -204,8 +222,9 @@ function canRunCanary(instance: RolloutInstance): boolean {
 }
 
 /**
- * Moves further instances to a step, until `size` instances of each service have reached it. Updates `chosen`, and returns the
- * moved instances. All broken instances switch at once, because replacing them costs nothing.
+ * Selects more instances for a step of a rollout, until `size` instances of each service are selected for it. Records them in
+ * `chosen`, and returns them. At the step `switch`, all instances that are already unhealthy are selected at once, because
+ * replacing them loses no capacity.
  */
 export function addToStep(
   instances: readonly RolloutInstance[],
@@ -238,7 +257,10 @@ export function addToStep(
   return added;
 }
 
-/** Records which of the chosen instances have reacted to the trial or were repaired by it, and removes those that were already dead. */
+/**
+ * Updates `chosen`, the instances that a rollout has selected. It records which instances have reacted to the rollout, and which
+ * unhealthy instances have become healthy with the new version. It removes instances that have disappeared without ever reacting.
+ */
 export function updateChoices(instances: readonly RolloutInstance[], trial: LogId, chosen: Map<string, Choice>): void {
   const byStartId = new Map(instances.map((instance) => [instance.report?.startId, instance]));
   for (const [startId, choice] of chosen) {
@@ -251,9 +273,9 @@ export function updateChoices(instances: readonly RolloutInstance[], trial: LogI
 }
 
 /**
- * Finds out how far the instances have come with an undo.
- * @returns `returning`: the ids of the instances that may still run the change. `isOver`: further waiting would not change the
- * result.
+ * After a rollout has failed, finds out which instances have not gone back to the old version yet.
+ * @returns `returning`: the ids of the instances that may still run the change. `isOver`: true if further waiting would not
+ * change the result.
  */
 export function undoState(instances: readonly RolloutInstance[], { id, stages }: Rollout) {
   const switched = stages.flatMap((stage) => (stage.step === undefined && stage.instances) || []);
@@ -289,8 +311,9 @@ export function hasReached(present: TrialStep | undefined, step: TrialStep): boo
 }
 
 /**
- * Returns the first failure among the chosen instances, or else those still awaited. It uses their reports and checks; their
- * requests are judged separately.
+ * Examines the instances that a rollout has selected. Returns the first failure among them, or else the ids of the instances that
+ * have not completed their step. It looks at their health checks and at the versions that they report; failed requests are judged
+ * by `CanaryCounts`.
  */
 export function evaluate(instances: readonly RolloutInstance[], trial: LogId, chosen: Chosen): Evaluation {
   const byStartId = new Map(instances.map((instance) => [instance.report?.startId, instance]));
@@ -358,8 +381,8 @@ export function listText(names: readonly string[]): string {
 }
 
 /**
- * Adds one more read to the time for which the chosen instances have been seen to pass, and returns the new total. The last
- * `silentMs` of that time are unconfirmed, and are subtracted if the instances stop passing.
+ * Returns for how many milliseconds the instances in a rollout have been healthy, given the previous total and the two latest
+ * polls. If the instances have stopped being healthy, it subtracts `last.silentMs`, the time that their checks had not confirmed.
  */
 export function passedAfter(passedMs: number, last: Sample, now: Sample): number {
   if (!last.isPassing) return passedMs;

@@ -50,10 +50,11 @@ export interface RolloutsClient {
    */
   planRollback(service: string, options?: RollbackPlanOptions): Promise<RollbackPlan>;
   /**
-   * Aborts the running rollout of a plan, and rolls out its target: by default to all instances at once, without a canary or a soak.
-   * @returns the new rollout. Without a target: the aborted rollout, once its instances have returned. Undefined if no instance runs,
-   *   so that the value was simply written.
-   * @throws DisterError `DISTER_ERR_CONFLICT` if the key has changed since the plan was made. And as {@link run}.
+   * Executes a plan from {@link planRollback}. It aborts the rollout in progress, if there is one, and then rolls out the earlier
+   * version in `plan.target`: by default to all instances at once, without a canary or a waiting period.
+   * @returns the new rollout. If the plan has no `target`, it returns the aborted rollout, once the instances are back on the
+   * stored version. It returns undefined if no instance is running, in which case the value is simply written to the key.
+   * @throws DisterError `DISTER_ERR_CONFLICT` if the key has changed since the plan was made, and the errors of {@link run}.
    */
   rollback(plan: RollbackPlan, options?: Omit<RolloutOptions, "ifModifyIndex">): Promise<Rollout | undefined>;
 }

@@ -34,9 +34,10 @@ export class Verification {
 }
 
 /**
- * Returns the instance as `verify` sees it: with the address of its preview, which reaches only the new version, if it has a
- * preview.
- * @throws Error if a command could mistake the host for an option or for code. Older versions of dister accepted such hosts.
+ * Returns an instance as it is passed to the `verify` option of a rollout. If the instance has opened a second port that reaches
+ * only the new version, the returned address uses that port.
+ * @throws Error if a command could mistake the instance's host for an option or for code. Older versions of dister accepted such
+ * hosts.
  */
 export function forVerification(instance: RolloutInstance): RolloutInstance {
   const host = instance.address.replace(/:\d+$/, "");

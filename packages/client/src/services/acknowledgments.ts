@@ -29,24 +29,28 @@ const TICK_MS = 1_000;
 const STALL_MS = LIMITS.followerAbsenceMsMax / 2;
 
 /**
- * Makes the drains of a service wait for this process. It keeps one call open, at any node, that states the position of this
- * process. The node replies only when a drain needs a later position, so other changes cost nothing.
+ * Makes each drain of a service's instances wait until this process has stopped using the drained instance. It keeps one long
+ * poll open at any node, which states the log id up to which this process knows the service, and which drained instances it still
+ * has requests to. The node replies only when a drain needs a newer statement, so other changes cost nothing.
  *
- * The process is *unconfirmed* at the start and after a stall, because a drain may have ended without it. It is *confirmed* once
- * a node has answered an acknowledgment and the table has caught up.
+ * The process is *unconfirmed* at its start and after its event loop has stalled, because a drain may have finished without
+ * waiting for it. It is *confirmed* once a node has answered a poll, and the process's copy of the instances is up to date.
  */
 export class Acknowledgments {
   readonly #parts: Parts;
   readonly #service: string;
   readonly #table: Table;
   /**
-   * The current step, which is either the open call or the wait for the table. `changed` ends the step once `isOver` returns
-   * true.
+   * What `run` is waiting for at present: either a node's reply, or an update of this process's copy of the instances. `changed`
+   * ends the wait once `isOver` returns true.
    */
   #step: { readonly scope: Scope; readonly isOver: () => boolean } | undefined;
-  /** Present while this process is unconfirmed. Choices of an instance wait until it aborts. */
+  /**
+   * Present while this process may have missed a drain, because it has just started or was stalled. Requests wait for it to abort
+   * before they choose an instance.
+   */
   #confirmation: AbortController | undefined = new AbortController();
-  /** The promise on which all choices wait for `#confirmation`, at most for `CATCH_UP_MS`. */
+  /** The promise that `confirmed` returns to all its callers. It resolves when `#confirmation` aborts, or after `CATCH_UP_MS`. */
   #confirming: Promise<void> | undefined;
   #tickedMs: number;
 
@@ -57,7 +61,10 @@ export class Acknowledgments {
     this.#tickedMs = parts.platform.clock.nowMs();
   }
 
-  /** Acknowledges until the signal aborts. Drains then no longer wait for this process. */
+  /**
+   * Keeps telling the cluster which drains this process has applied, until the signal aborts. After that, drains no longer wait
+   * for this process.
+   */
   async run(signal: AbortSignal): Promise<void> {
     const { tasks, caller } = this.#parts;
     void this.#tick(signal);
@@ -75,14 +82,18 @@ export class Acknowledgments {
     await caller.call("follower.acknowledge", input, { timeoutMs: CATCH_UP_MS }).catch(() => undefined);
   }
 
-  /** Call it after each change of the table, and at the end of each request to an instance that is out of use. */
+  /**
+   * Call this after each change of the service's instances, and at the end of each request to an instance that is out of use.
+   * Either event may let a waiting drain finish.
+   */
   changed(): void {
     if (this.#step?.isOver()) this.#step.scope.end();
   }
 
   /**
-   * Await this before choosing an instance: if this process has just started or was stalled, a drain may have ended without it.
-   * If no node answers, it gives up after a short time, and later calls do not wait. In the usual case it returns undefined.
+   * Await this before choosing an instance. If this process has just started or was stalled, it may have missed a drain, and the
+   * promise resolves once its copy of the instances is up to date. If no node answers, the promise resolves after a short time,
+   * and later calls do not wait. Usually there is nothing to wait for, and the result is undefined.
    */
   confirmed(): Promise<void> | undefined {
     this.#detectStall();
@@ -116,7 +127,10 @@ export class Acknowledgments {
     this.#confirmation = undefined;
   }
 
-  /** Runs a step until it completes or `isOver` becomes true. Returns undefined if the step was ended early. */
+  /**
+   * Calls `run`, and aborts it if `signal` aborts or if `isOver` returns true at a call of `changed`. Returns the result of
+   * `run`, or undefined if it was aborted.
+   */
   async #until<T>(
     isOver: () => boolean,
     signal: AbortSignal,

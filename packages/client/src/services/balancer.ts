@@ -109,8 +109,9 @@ export async function openBalancer(
 }
 
 /**
- * Maintains `Balancer.instances`. It starts to observe the table only when it is first used, so a balancer that only picks pays
- * nothing for it.
+ * Maintains the array `Balancer.instances`, and calls the `onChange` listeners. It starts to track the changes of the service's
+ * instances only when the application first uses the array or adds a listener, so an application that only calls `pick` avoids
+ * that work.
  */
 class InstanceList {
   readonly #table: ServiceTable;

@@ -23,8 +23,9 @@ const EJECTION_MS = 10_000;
 const EJECTION_MS_MAX = 60_000;
 
 /**
- * Chooses instances from a table, with one policy and one set of filters. It follows the same rules as a node, and also ejects
- * instances whose requests fail: they are left out for a while.
+ * Chooses among this process's copy of a service's instances, with one policy and one set of filters. It follows the same rules
+ * as balancing at a node. In addition, it *ejects* an instance whose requests keep failing, which means that it leaves the
+ * instance out for a while.
  */
 export class Chooser {
   readonly #core: Core;
@@ -37,7 +38,7 @@ export class Chooser {
   /** The earliest time at which an ejection ends. */
   #returnsMs = Number.POSITIVE_INFINITY;
   #balancer: Balancer;
-  /** True if the balancer must be rebuilt from the table before its next use. */
+  /** True if `#balancer` must be reloaded with all instances of the service before its next use. */
   #isStale = true;
   /** The addresses of this machine. They are read when a local instance needs them, and again after each change. */
   #ownAddresses: readonly string[] | undefined;
@@ -98,8 +99,9 @@ export class Chooser {
   }
 
   /**
-   * Applies a change of the table.
-   * @param change - undefined if the order or the settings have changed.
+   * Applies a change of the service's instances.
+   * @param change - the change of one instance; undefined if the order of the instances or the settings of the service have
+   * changed.
    */
   changed(change: InstanceChange<FollowedInstance> | undefined): void {
     this.#ownAddresses = undefined;

@@ -16,10 +16,11 @@ interface HttpServer {
 }
 
 /**
- * Stops listening, waits for the requests of a server, and ends those that remain after the limit.
+ * Closes an application's server: stops listening, waits for the open requests, and ends those that remain after `limitMs`.
  *
- * Callers keep using the address of a `node:cluster` worker after its drain, because the other workers share it. Closing an idle
- * connection could then cut a request that is on its way. So a worker lets each connection end after its next response.
+ * A `node:cluster` worker shares its address with the other workers, so callers keep sending requests to that address after the
+ * worker is drained. Closing an idle connection could then cut a request that is on its way. A worker therefore lets each
+ * connection end after its next response.
  */
 export async function closeServer({ platform, tasks }: Core, server: ListeningServer, limitMs: number): Promise<void> {
   const { clock } = platform;

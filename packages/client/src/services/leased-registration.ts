@@ -52,13 +52,16 @@ export class LeasedRegistration implements Registration {
   readonly #signalLimits: ReturnType<typeof checkedLimits> | undefined;
   /** What each `config()` that takes part in rollouts reports about its version. */
   readonly #reports = new Map<object, ConfigReport>();
-  /** The waiting `written` calls. Ending a scope wakes its call. */
+  /** One scope for each call of `written` that is waiting for the cluster to store the instance. Ending a scope wakes that call. */
   readonly #waiting = new Set<Scope>();
   /** The waiting `ready` calls. They fail when the phase `serving` ends. */
   readonly #awaitingUse = new Set<Scope>();
   #startId: string | undefined;
   #ownMeta: RegisterOptions["meta"];
-  /** The application's `meta` together with the reports. Each change creates a new object, so `!==` detects changes. */
+  /**
+   * The `meta` to register: the application's own entries, plus entries that say which version each `config()` uses. Each change
+   * creates a new object, so `!==` detects changes.
+   */
   #meta: RegisterOptions["meta"];
   #task: Task | undefined;
   /** Ends the wait of `start`, with an error if the registration is refused; undefined afterwards. */
@@ -71,8 +74,8 @@ export class LeasedRegistration implements Registration {
   #stored: "doubtful" | "confirmed" = "doubtful";
   #lastWrite: ConfirmedWrite | undefined;
   /**
-   * True if a write may have bypassed the local node. A server does not assign the instance to this machine's agent, so the write
-   * is repeated when the local node is back.
+   * True if the instance may have been registered through a server, because the node on this machine was down. Only the node on
+   * this machine can link the instance to the machine, so the registration is repeated when that node is back.
    */
   #lacksAgent = false;
   /** The instance's address, once it has been seen on an interface of this machine. It stays undefined behind NAT. */
@@ -293,8 +296,8 @@ export class LeasedRegistration implements Registration {
   }
 
   /**
-   * Whether a server has refused a check at loopback. That error is temporary, because the local node will accept the check when
-   * it is back.
+   * Whether an error means that a server has refused the instance's check because it targets a loopback address. This happens
+   * while the node on this machine is down. The error is temporary, because that node will accept the check when it is back.
    */
   #mayNeedAgent(error: unknown): boolean {
     return this.#lacksAgent && isDisterError(error, "DISTER_ERR_INVALID") && isOwnMachine(String(error.details["got"]));

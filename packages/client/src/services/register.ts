@@ -36,7 +36,10 @@ export async function register(
   return registration;
 }
 
-/** Stands for the instance of `dister run`. That instance outlasts the process, so the process cannot drain, change, or remove it. */
+/**
+ * The result of `register` in a process that `dister run` has started. It represents the instance that `dister run` has already
+ * registered. That instance outlasts the process, so the process cannot drain, change, or remove it.
+ */
 export class SupervisedRegistration implements Registration {
   readonly instance: OwnInstance;
   readonly state = "registered";

@@ -27,15 +27,19 @@ export interface RegisterOptions extends Pick<InstanceDefinition, "tags" | "meta
   /** Milliseconds after a crash until the instance is removed: 1,000 to 86,400,000, default 15,000. */
   readonly ttlMs?: number | undefined;
   /**
-   * At SIGTERM and SIGINT: drains, leaves, closes the server, and waits for its requests, again for up to `waitMs`. Only then do the
-   * other listeners of the process get the signal, such as those of a framework. If there are none, the process ends.
+   * Shuts down gracefully at SIGTERM and SIGINT: drains the instance, removes it from the cluster, closes the server, and waits
+   * for the server's open requests. The drain and the wait for requests may each take up to `waitMs`. Only then do the other
+   * listeners of the process get the signal, such as those of a framework. If there are none, the process ends.
    */
   readonly drainOnSignal?: boolean | DrainLimits | undefined;
 }
 
 /** How long a drain waits. */
 export interface DrainLimits {
-  /** Milliseconds to wait for the nodes and callers, 0 to `LIMITS.propagationWaitMsMax`, default 15,000. */
+  /**
+   * The most milliseconds to wait until all nodes, and all programs that call the instance, have acknowledged the drain: 0 to
+   * `LIMITS.propagationWaitMsMax`, default 15,000.
+   */
   readonly waitMs?: number | undefined;
   /** The minimum wait in milliseconds, which gives callers that use DNS time to notice. It is part of `waitMs`; default 1,000. */
   readonly minWaitMs?: number | undefined;

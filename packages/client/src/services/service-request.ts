@@ -47,8 +47,8 @@ export function requestSettings(options: RequestOptions): RequestSettings {
 }
 
 /**
- * Returns the table of a service, once it has started. If the name as written has no instances, it tries the name in lower case.
- * The caller must release the table.
+ * Returns this process's copy of a service's instances, after waiting for it to load. If the name as written has no instances, it
+ * tries the name in lower case. The caller must call `release` on the result.
  */
 export async function acquireTable(
   tables: ServiceTables,

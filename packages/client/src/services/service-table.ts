@@ -28,7 +28,10 @@ export class ServiceTables {
     this.#core = core;
   }
 
-  /** Returns the table of a service. The table stays open at least until the caller calls its `release`. */
+  /**
+   * Returns this client's copy of a service's instances, and starts to watch the service if necessary. The copy is kept up to
+   * date at least until the caller calls its `release`.
+   */
   acquire(name: string): ServiceTable {
     if (checkedName(name, "service") === "*" || name.length > LIMITS.nameCharsMax) {
       throw invalid("service", name.slice(0, 80), "the name of one service");
@@ -49,22 +52,31 @@ export class ServiceTables {
 export class ServiceTable {
   readonly name: string;
   readonly retryBudget = new RetryBudget();
-  /** Called after each change, before a drain learns that this process has applied the change. */
+  /**
+   * Functions that are called after each change of the instances. They run before this process acknowledges the change to a
+   * waiting drain.
+   */
   readonly observers = new Set<() => void>();
   readonly #core: Core;
   readonly #acknowledgments: Acknowledgments;
   readonly #choosers = new Map<string, Chooser>();
   /** Requests in flight by the id of their instance. */
   readonly #requests = new Map<string, number>();
-  /** Aborts when calls no longer wait for the first state. */
+  /**
+   * Aborts when requests should stop waiting for the initial list of instances, because the list has arrived or the wait was
+   * given up.
+   */
   readonly #waited = new AbortController();
   readonly #whenWaited = whenAborted(this.#waited.signal);
   #instances = new Map<string, FollowedInstance>();
-  /** One more than the highest position so far. A new instance at or after this position keeps the order of the table. */
+  /**
+   * One more than the highest `position` (sort key) of any instance so far. A new instance with at least this position can be
+   * appended without sorting the instances again.
+   */
   #nextPosition = 0;
   #slowStartMs = 0;
   #recoveries: RecoveryTimes | undefined;
-  /** Undefined until the first state is complete. */
+  /** The log id up to which the instances are known. Undefined until the initial list of instances has arrived completely. */
   #logid: LogId | undefined;
   /** The latest error of the watch, which explains why the instances are unknown. */
   #lastError: unknown;
@@ -101,7 +113,10 @@ export class ServiceTable {
     return this.#instances;
   }
 
-  /** What this process acknowledges to drains. If `busy` is empty, drains up to `logid` need not wait for this process. */
+  /**
+   * What this process tells the drains that wait for it: the log id up to which it knows the instances, and the drained instances
+   * to which it still has open requests (`busy`). If `busy` is empty, drains up to that log id need not wait for this process.
+   */
   get position(): CallerPosition {
     return { logid: this.#logid ?? 0, busy: [...this.#requests.keys()].filter((id) => !this.#isInUse(id)) };
   }
@@ -116,9 +131,9 @@ export class ServiceTable {
   }
 
   /**
-   * Waits until the table can be used. It waits for the first state, at most until `timeoutMs` after the first use of the
-   * service, or until a node refuses the watch. After the first state, and after a stall of this process, it also waits briefly
-   * to catch up with drains that ended without this process.
+   * Waits until instances can be chosen. It waits for the initial list of instances, but at most until `timeoutMs` after the
+   * first use of the service, or until a node refuses to send the list. After the list has arrived, and after a stall of this
+   * process, it also waits briefly to learn of drains that have finished without waiting for this process.
    * @throws the reason of the signal.
    */
   async started(signal?: AbortSignal | null): Promise<void> {
@@ -143,8 +158,8 @@ export class ServiceTable {
   }
 
   /**
-   * Returns the instances that can be chosen, in order of preference. It uses a separate chooser, so ejected instances are
-   * included.
+   * Returns the instances that can be chosen, in order of preference. It includes the instances that `pick` avoids for a while
+   * because their requests have failed.
    */
   list(selection: Selection): FollowedInstance[] {
     const ordered = { ...selection, policy: "first" } as const;
@@ -240,7 +255,10 @@ export class ServiceTable {
     for (const chooser of this.#choosers.values()) chooser.changed(undefined);
   }
 
-  /** Starts tracking recovery times when slow start is turned on. As at a node, it begins with the instances after that change. */
+  /**
+   * If the service has turned on slow start, begins to track when its instances come back into use. Like a node, it starts from
+   * the instances as they are after the change that turned slow start on.
+   */
   #startRecoveries(): void {
     if (this.#slowStartMs === 0 || this.#recoveries !== undefined) return;
     this.#recoveries = new RecoveryTimes(this.#core.platform.clock);

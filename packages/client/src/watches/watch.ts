@@ -70,7 +70,7 @@ export async function* watch<Target extends Watched>(
   }
 }
 
-/** Yields the batches in which events arrive. A batch never splits the changes of one log id. */
+/** Starts a watch, and yields its events in batches as they arrive. The changes of one log entry are never split across batches. */
 export function openWatch(
   core: Core,
   target: WatchTarget,

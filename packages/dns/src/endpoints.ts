@@ -81,7 +81,10 @@ export class Endpoints {
     this.#nodes = nodes;
   }
 
-  /** The size for the cache's memory limit, in instances. Each cached tag adds an eighth, because it holds only references. */
+  /**
+   * An estimate of this object's memory, counted in instances, for the size limit of the cache that holds it. Each cached list of
+   * the instances with one tag adds an eighth, because such a list holds only references.
+   */
   get size(): number {
     return this.#counted.size * (1 + this.#byTag.size / 8);
   }

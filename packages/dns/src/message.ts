@@ -24,8 +24,8 @@ export interface Query {
 }
 
 /**
- * An answer, with the records of its target for the additional section, one for each name. A reply includes an item completely or
- * not at all.
+ * One record for the answer section of a DNS reply, followed by its records for the additional section, such as the address of an
+ * SRV target. A reply includes all records of an item, or none of them.
  */
 export type Item = readonly [answer: Answer, ...additionals: Answer[]];
 

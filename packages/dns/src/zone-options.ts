@@ -1,7 +1,10 @@
 // The public types of a zone. They are apart from zone.ts, so that users of the package need no types of dns-packet.
 import type { Backend, BackendState } from "@dister/types";
 
-/** The part of a backend that DNS reads. A client node has no `self` among its `members`. */
+/**
+ * What the DNS server reads from the node that it runs in. `self` is absent on a client node, which is not a member of the
+ * cluster.
+ */
 export interface DnsBackend extends Pick<Backend, "members" | "sync" | "freshness" | "isPublic"> {
   readonly self?: Backend["self"];
   readonly state: Pick<BackendState, "appliedLogId" | "service" | "services" | "machines" | "onChange" | "onReset">;

@@ -69,9 +69,10 @@ export function allowTargets(targets: readonly string[]): AllowAddress {
 const DEBIAN_HOST = "127.0.1.1";
 
 /**
- * Returns the address filter of a node: {@link allowTargets}, or the default filter if there are no targets. It also refuses a
- * host name that resolves to this machine, unless the name is one of the targets. Checking this machine needs a special right,
- * and that right is enforced only for definitions that visibly name loopback.
+ * Returns the filter that decides which addresses a node's health checks may connect to: {@link allowTargets}, or
+ * {@link allowAddress} if there are no targets. It also refuses a host name that resolves to this machine, unless the name is one
+ * of the targets. Such a name would bypass access control: a check of this machine needs a special right, but registration
+ * demands that right only if the check's host is visibly a loopback address.
  */
 export function allowChecks(targets: readonly string[]): AllowAddress {
   const allow = targets.length === 0 ? allowAddress : allowTargets(targets);

@@ -8,7 +8,10 @@ export interface DatabaseProbeOptions extends HostOptions {
   readonly database?: string | undefined;
 }
 
-/** A check by a driver over the socket of the probe. */
+/**
+ * The part of a database health check that is specific to one driver, such as `pg`. The driver must use the socket that it is
+ * given.
+ */
 export interface DatabaseCheck {
   /**
    * Starts the check and returns a function that ends the session, because a server counts other disconnects as

@@ -2,7 +2,7 @@
 export interface QueueLimits {
   /** Checks that hold a slot. */
   readonly slotsMax: number;
-  /** Running checks, including those that have released their slot. */
+  /** The most checks that may run at once. It includes slow checks, which keep running but no longer count towards `slotsMax`. */
   readonly openMax: number;
 }
 
@@ -14,7 +14,10 @@ interface Class<C> {
 
 /** The slot of a running check. */
 export interface Slot {
-  /** Releases the slot; the check continues and still counts as running. A second call does nothing. */
+  /**
+   * Frees this check's place among the `slotsMax` checks, so that another check can start. The check continues, and still counts
+   * towards `openMax`. A second call does nothing.
+   */
   release(): void;
   /** Ends the check, which also releases its slot. */
   end(): void;

@@ -28,8 +28,8 @@ export interface CheckSchedulerComponents<T extends CheckTarget> {
   readonly logger: Logger;
   readonly prober: Prober<T>;
   /**
-   * Called when the current status is wrong, and again after every check until `update` or `setCurrentStatus` sets the
-   * new one, so that a lost proposal is repeated. Must not throw.
+   * Called when the checks of a target contradict its recorded status. It is called again after every check until `update` or
+   * `setCurrentStatus` records the new status, so that the receiver can retry a failed write of that status. Must not throw.
    */
   readonly onChange?: (decision: StatusDecision) => void;
   /**
@@ -71,10 +71,10 @@ type CheckResult = Pick<ProbeResult, "ok" | "output" | "warning"> & Partial<Pick
 interface Run {
   readonly controller: AbortController;
   readonly slot: Slot;
-  /** True if it has taken longer than `LIMITS.checkSlotMs`. */
+  /** True if the check has taken longer than `LIMITS.checkSlotMs`. */
   isSlow: boolean;
   timer: Timer;
-  /** True if it timed out and counted as a failure, but has not settled. */
+  /** True if the check has timed out and was counted as a failure, but the promise of its probe has not settled yet. */
   overdue: boolean;
   /** True if its target was removed or redefined, so that its result is ignored. */
   dropped: boolean;

@@ -19,8 +19,8 @@ export interface CheckTarget {
   /** Replaces the `jitter` option of the scheduler for this target. */
   readonly jitter?: number | undefined;
   /**
-   * True if a check runs a process. Processes cost more than sockets: they have their own slots and keep them to the
-   * end.
+   * True if each check runs a child process. Processes cost more than sockets, so such checks have a separate limit on how many
+   * run at once, and count towards it until they end.
    */
   readonly isProcess?: boolean | undefined;
 }

@@ -6,7 +6,7 @@ export interface RequestIdParts {
   readonly session: string;
   /** The number of the request within its session, from 1; 0 if the id is not numbered. */
   readonly number: number;
-  /** Lowest number of the session that can still be repeated; 0 without a number. */
+  /** The lowest request number in this session that the client may still retry; 0 if the id is not numbered. */
   readonly openFrom: number;
 }
 

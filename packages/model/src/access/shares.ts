@@ -32,7 +32,7 @@ export function sharesByOwner({ tokens, roles }: Access): Map<string, Partial<Am
   return shares;
 }
 
-/** What each owner uses, the fullest share first. */
+/** Returns how much of its storage quota (its share) each owner uses, starting with the owner that is closest to a limit. */
 export function fullestOwners(state: Pick<StateReader, "owners" | "usage">): OwnerUsage[] {
   const all = state.owners().map((owner) => state.usage(owner));
   const ranked = all.map((usage) => ({ usage, part: fullness(usage) }));

@@ -15,7 +15,9 @@ export class TurnScheduler implements Scheduler {
   /** The waiting tasks of each owner. Owners are served in the order of the map, and move to its end when served. */
   readonly #waiting = new Map<unknown, Set<() => void>>();
   #waitingCount = 0;
-  /** When this turn's budget ends; undefined until a slice runs in this turn. */
+  /**
+   * The time at which long work must stop in the current turn of the event loop. Undefined until such work has run in this turn.
+   */
   #endMs: number | undefined;
   #isScheduled = false;
 

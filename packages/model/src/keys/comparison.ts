@@ -40,12 +40,18 @@ export interface CanaryLimits {
   readonly minRequests?: number | undefined;
 }
 
-/** The judgment of a change. While it is `doubtful`, the soak continues. */
+/**
+ * The result of comparing a canary's requests with those of the old version. While it is `doubtful`, the rollout keeps observing
+ * the canary.
+ */
 export type Verdict =
   | { readonly kind: "harmful"; readonly reason: string }
   | { readonly kind: "doubtful" | "harmless" };
 
-/** The most milliseconds by which a soak is extended while its verdict is `doubtful`. */
+/**
+ * The most milliseconds for which a rollout keeps observing its canaries beyond `soakMs`, while it is still doubtful whether they
+ * fail more often than the old version.
+ */
 export const SOAK_EXTENSION_MS = 120_000;
 
 /** The alternatives to a harmless change: the canary fails this many times more often than the old version. */
@@ -125,8 +131,9 @@ export function evidenceOf({ sums }: CanaryComparison): number {
 }
 
 /**
- * Decides about a change.
- * @param overtimeMs - the time since the planned end of the soak. While it is negative, the verdict is never `harmless`.
+ * Decides from the request counts of the canaries and the old version whether a change is harmful, harmless, or still doubtful.
+ * @param overtimeMs - the time since the planned end of the observation period (`soakMs`). While it is negative, the verdict is
+ * never `harmless`.
  */
 export function judge(comparison: CanaryComparison, overtimeMs: number, limits: CanaryLimits = {}): Verdict {
   const { canary, old, overdue } = comparison;

@@ -21,7 +21,10 @@ export interface ProcessReport {
   readonly number: number;
   /** `waiting`: no process with this number runs at present. */
   readonly state: ProcessState | "waiting";
-  /** During a rollout: a `canary` runs the trial beside the old processes, and a `standby` is an old process that is kept for an undo. */
+  /**
+   * Set only during a rollout. A `canary` runs the new version beside the old processes. A `standby` is an old process that keeps
+   * running, so that the rollout can be undone quickly.
+   */
   readonly role?: "canary" | "standby" | undefined;
   readonly pid?: number | undefined;
   /** The version for display, such as `v7` or `trial`. It contains no values of the environment. */
@@ -51,15 +54,21 @@ export interface InstanceReport {
   readonly trial?: TrialReport | undefined;
 }
 
-/** What an instance has seen of a trial. */
+/** What an instance has observed while it tried the new version of a rollout. */
 export interface TrialReport {
   /** The id of the rollout. */
   readonly id: LogId;
   /** The request counts of the canary and the old version. Present once the comparison starts, and updated about once a second. */
   readonly comparison?: CanaryComparison | undefined;
-  /** A second port of the proxy, which reaches only the processes of the trial. It is open only if the trial asks for it. */
+  /**
+   * A second port of the instance's proxy, which reaches only the processes of the new version. It is open only if the rollout
+   * asks for it.
+   */
   readonly previewPort?: number | undefined;
-  /** After a failure: the last lines of a process of the trial, or of its fetch, with the values of the environment masked. */
+  /**
+   * Set after the new version has failed: the last lines printed by its process, or by the command that fetches its code. The
+   * values of environment variables are masked.
+   */
   readonly output?: readonly string[] | undefined;
 }
 

@@ -27,18 +27,21 @@ export interface Trial {
   readonly value: string;
   /** The instances that are to use the value, by {@link ConfigReport.startId}. */
   readonly startIds: readonly string[];
-  /** The steps of the instances under `dister run` that have not switched yet, by their start ids. */
+  /**
+   * For each instance under `dister run` that is to prepare the new value but not yet switch to it: the step that it is to reach.
+   * The keys are {@link ConfigReport.startId}.
+   */
   readonly steps?: Readonly<Record<string, TrialStep>> | undefined;
   /** Absent if the rollout has no canaries. */
   readonly canary?: CanaryRules | undefined;
 }
 
 /**
- * How far an instance is to go with a trial. Each step includes the steps before it.
- * - `fetch`: it fetches the release.
- * - `start`: it starts a canary beside its old processes.
+ * How far a rollout asks an instance to go with the new version. Each step includes the steps before it.
+ * - `fetch`: the instance fetches the code of the release.
+ * - `start`: it starts one new process, the canary, beside its old processes.
  * - `compare`: the canary gets a share of the requests.
- * - `switch`: all its processes run the trial.
+ * - `switch`: all processes of the instance run the new version.
  */
 export type TrialStep = (typeof TRIAL_STEPS)[number];
 export const TRIAL_STEPS = ["fetch", "start", "compare", "switch"] as const;
@@ -63,11 +66,14 @@ export interface ConfigReport {
   readonly startId: string;
   /** The `version` of the stored value in use; absent for a trial, a missing key, and a value from a file. */
   readonly version?: number | undefined;
-  /** The id of the trial in use. `dister run` reports it once all its processes pass with the trial. */
+  /**
+   * The id of the rollout whose new, not yet stored value the instance is using. `dister run` reports it once all its processes
+   * pass their checks with that value.
+   */
   readonly trial?: LogId | undefined;
   /**
-   * A trial that the instance is preparing but has not switched to, with the last completed step. `step` is absent while it still
-   * fetches the release.
+   * Set while the instance prepares the new version of a rollout, but has not switched to it. `trial` is the id of the rollout,
+   * and `step` is the last completed step. `step` is absent while the instance still fetches the release.
    */
   readonly prepared?: { readonly trial: LogId; readonly step?: TrialStep | undefined } | undefined;
   /**

@@ -15,14 +15,20 @@ export interface RunInstance {
   /** Null for a background worker, which does not listen on any port. */
   readonly port: number | null;
   readonly startId: string;
-  /** The path of the socket; absent if `dister run` could not open it. */
+  /**
+   * The path of the Unix socket on which `config()` tells `dister run` which value it uses. Absent if `dister run` could not open
+   * the socket.
+   */
   readonly socket?: string | undefined;
 }
 
 /** Which value of a key one `config()` uses. */
 export type ConfigUse = Pick<ConfigReport, "key" | "version" | "trial" | "refused">;
 
-/** Parses one line from the socket, and drops unknown fields. Returns undefined if the line is invalid. */
+/**
+ * Parses one line of JSON that a `config()` has sent to `dister run`, and drops unknown fields. Returns undefined if the line is
+ * invalid.
+ */
 export function parseConfigUse(line: string): ConfigUse | undefined {
   return parse((value) => {
     const use = object<ConfigUse>(USE_FIELDS)(value);

@@ -54,7 +54,10 @@ export interface CatalogNode {
   readonly address: string;
   readonly member?: Member | undefined;
   readonly machine?: PublicMachine | undefined;
-  /** Its instance of {@link NODE_CHECKS_SERVICE}. */
+  /**
+   * The Consul checks that belong to this node instead of a service. They are stored as an instance of
+   * {@link NODE_CHECKS_SERVICE}.
+   */
   readonly checks?: { readonly service: Service; readonly instance: ServiceInstance } | undefined;
 }
 

@@ -51,8 +51,8 @@ export function machineKeys({ name, agent, aliases }: Pick<Machine, "name" | "ag
 }
 
 /**
- * Returns the address that an agent's machine had before the address in its claim. Undefined if no instance can still be
- * registered there.
+ * Returns the address that a machine had before the address that its agent now reports. Returns undefined if no instance can
+ * still be registered at an earlier address.
  */
 export function previousAddress({ agent, address }: AgentClaim, machine: Machine | undefined): string | undefined {
   if (machine?.agent !== agent) return undefined;

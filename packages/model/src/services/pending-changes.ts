@@ -8,7 +8,10 @@ const CHANGES_MAX = 1_000;
 
 /** The changes of a service since the last use of something that is derived from its instances, such as a balancer. */
 export class PendingChanges {
-  /** The `modifyIndex` of the service after the collected changes; 0 if the reader must reread all instances. */
+  /**
+   * The `modifyIndex` of the service after the changes in `#changes`. It is 0 if the next caller of `take` must read all
+   * instances again.
+   */
   #modifyIndex = 0;
   #changes: InstanceChange[] = [];
 

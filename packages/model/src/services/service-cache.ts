@@ -15,9 +15,9 @@ interface Entry<Value> {
 }
 
 /**
- * Caches values that a node derives from the instances of services, such as balancers. A value catches up with changes at its
- * next use. Until then it keeps the replaced instances in memory, so they count towards its size. Beyond
- * `LIMITS.serviceCacheBytesMax`, the least recently used values are removed.
+ * Caches values that a node derives from the instances of services, such as balancers. When instances change, a cached value is
+ * updated only at its next use. Until then the cache keeps the outdated instances in memory, and counts them towards its size.
+ * Beyond `LIMITS.serviceCacheBytesMax`, the least recently used values are removed.
  */
 export class ServiceCache<Value> {
   readonly #sizeOf: (value: Value) => number;

@@ -37,12 +37,18 @@ interface Checked extends Installable, Pick<ServiceInstance, "mode" | "checked" 
   readonly checks?: readonly unknown[] | undefined;
 }
 
-/** Whether an instance has outlasted its lease, because it is installed or a last resort. It has status 0 and is not checked. */
+/**
+ * Whether an instance is still stored although its lease has ended. That happens if it was registered with `installed`, or is
+ * kept for callers that find no other instance. Such an instance has status 0 and is not checked.
+ */
 export function isAbsent({ installed, expired, lease }: Installable): boolean {
   return (installed ?? expired) !== undefined && lease === undefined;
 }
 
-/** Returns a service without its expired instances, as replies show it; undefined if it is stored only because of them. */
+/**
+ * Returns a service as API replies show it: without the `expired` instances, whose leases have ended. Returns undefined if the
+ * service has only such instances, and no settings.
+ */
 export function listed(service: Service | undefined): Service | undefined {
   if (!service?.node.some(({ expired }) => expired)) return service;
   const node = service.node.filter(({ expired }) => !expired);
@@ -79,7 +85,10 @@ export function isAvailable(instance: Pick<ServiceInstance, "mode" | "status" | 
   return isHealthy(instance) || (instance.mode === "active" && instance.retained);
 }
 
-/** Whether callers get an instance if no other one is available: it has fallen silent, and nobody has seen it fail. */
+/**
+ * Whether an instance is a last resort, which callers get only if no other instance is available. Such an instance has stopped
+ * reporting, but nobody has seen it fail.
+ */
 export function isLastResort({
   mode,
   lastResortUntilMs,
@@ -123,7 +132,10 @@ export interface Protection {
    */
   readonly percent: number;
   readonly windowMs: number;
-  /** Protection ends after this time if checks reach their targets. */
+  /**
+   * Milliseconds after which mass-failure protection stops keeping critical instances in use, provided that some instance passes
+   * its checks. See {@link isProtectionOver}.
+   */
   readonly limitMs: number;
 }
 
@@ -137,9 +149,10 @@ export function protectionOf({ protect }: Pick<ServiceConfig, "protect">): Prote
 }
 
 /**
- * Whether an active protection has reached its time limit and checks reach their targets: an instance in use has been
- * passing for one window, or for the limit if that is shorter. A fresh recovery proves nothing about the other
- * instances, which are checked in turn, and the recovered instance would receive all of their traffic.
+ * Whether mass-failure protection should stop keeping a service's critical instances in use. It stops once `limitMs` has passed,
+ * and some active instance has been passing for `windowMs`, or for `limitMs` if that is shorter. That instance proves that the
+ * network works. An instance that has only just recovered is not enough: the others may not have been checked again yet, and it
+ * would receive all of their traffic.
  * @param nowMs - log time.
  */
 export function isProtectionOver(service: Service, settings: Protection, nowMs: number): boolean {

@@ -36,11 +36,12 @@ const KEY_EVENT_BYTES = 200;
 const FIELD_BYTES = 24;
 
 /**
- * Queues the changes of a target that the consumer has not taken yet. It keeps requesting changes while the consumer is busy, so
- * that its cursor never falls out of the nodes' history, however many unrelated changes occur.
+ * Queues the changes that a watch has received, but that its consumer has not taken yet. Nodes keep only a limited history of
+ * changes, so the queue keeps requesting changes while the consumer is busy. Otherwise, many unrelated changes could push the
+ * watch's position out of that history.
  *
- * At most one waiting request is open at a time. When the memory budget is used up, the queue pauses until the consumer has
- * caught up. It ends for good after `compacted`, a failed request, or `close`.
+ * At most one waiting request is open at a time. When the queue's memory budget is used up, it pauses until the consumer has
+ * caught up. It ends for good after a `compacted` reply, a failed request, or `close`.
  */
 export class ChangeQueue {
   readonly #poll: Poll;

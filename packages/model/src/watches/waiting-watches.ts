@@ -30,8 +30,8 @@ export class WaitingWatches {
   /** Number of watched prefixes of each length, of keys and of locks. */
   readonly #prefixLengths = new Map<number, number>();
   /**
-   * The watches by the millisecond at which their waits end. Each group wakes in one turn, so its replies on a WebSocket share a
-   * frame.
+   * The waiting watches, grouped by the millisecond at which they time out. All watches of a group wake in the same turn of the
+   * event loop, so that their replies can share a WebSocket frame.
    */
   readonly #byEnd = new Map<number, Due>();
   readonly #cancels = new Set<() => void>();

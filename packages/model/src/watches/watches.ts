@@ -24,7 +24,10 @@ export interface FollowOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Interval of `progress` events without other events, in milliseconds: proxies close connections after a minute. */
+/**
+ * A watch without changes sends a `progress` event at this interval, in milliseconds, because proxies close connections that are
+ * idle for a minute.
+ */
 export const PROGRESS_MS = 10_000;
 
 /**
@@ -101,8 +104,9 @@ class WatchRun {
   }
 
   /**
-   * Yields the initial state in pages, all as of the log id of the first page. Later pages are read when the consumer is ready,
-   * at any node, and the changes made in the meantime are rolled back in them. So no node has to keep a snapshot.
+   * Yields the initial state of a watch in pages, which all show the state at the log id of the first page. Each later page is
+   * read when the consumer is ready, at any node, and any changes made since the first page are undone in it. No node therefore
+   * has to keep a snapshot.
    */
   async *#state(): AsyncGenerator<WatchBatch, LogId | undefined> {
     let { events, next, logid, cluster } = await this.#watches.state(this.#query);

@@ -57,7 +57,10 @@ const START_CHECK_FACTOR = 20;
 export class Child {
   readonly number: number;
   readonly startedAtWallMs: number;
-  /** The version that the process runs. It is replaced by another version that has the same environment and folder. */
+  /**
+   * The version that the process runs. If a newly wanted version has the same environment and folder, the supervisor only updates
+   * this field, and does not restart the process.
+   */
   version: Version;
   state: ProcessState = "starting";
   /** The real process; undefined until the launcher has started it. */
@@ -94,7 +97,10 @@ export class Child {
     return this.#retired.signal.aborted;
   }
 
-  /** Takes the process out of use for good. The caller must remove its port from the route in the same turn. */
+  /**
+   * Takes the process out of use for good. The caller must tell the proxy to stop sending requests to the process's port, in the
+   * same turn of the event loop.
+   */
   retire(): void {
     if (this.isRetired) return;
     this.state = "draining";

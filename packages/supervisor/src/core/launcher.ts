@@ -16,9 +16,12 @@ export interface RunningProcess {
   readonly exited: Promise<string>;
   /** Runs the program's check once, within a time limit. Resolves early if the signal aborts. Never rejects. */
   check(signal: AbortSignal): Promise<CheckResult>;
-  /** Returns the last lines that it has printed, within `OUTPUT_LIMITS`, and with the values of its environment masked. */
+  /**
+   * Returns the last lines that the program has printed, within `OUTPUT_LIMITS`, and with the values of its environment variables
+   * masked.
+   */
   lastLines?(): readonly string[];
-  /** Asks it to end, kills it after a time limit, and resolves when none of its processes is left. Never rejects. */
+  /** Asks the program to end, kills it after a time limit, and resolves when none of its processes is left. Never rejects. */
   stop(): Promise<void>;
 }
 

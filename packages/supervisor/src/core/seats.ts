@@ -11,11 +11,14 @@ export interface Seat extends Pick<ProcessReport, "number"> {
   current?: Child | undefined;
   /** A process of another version that is starting beside `current`. */
   successor?: Child | undefined;
-  /** A process of the trial that runs beside `current` until the switch. Only the last seat has one. */
+  /**
+   * During a rollout: a process of the new version that runs beside `current`, until the instance switches all its processes to
+   * that version. Only the supervisor's last seat has a canary.
+   */
   canary?: Child | undefined;
   /**
-   * The first old process that the trial replaced. It keeps running without ordinary requests, and takes its seat back if the
-   * trial is undone.
+   * During a rollout: the first old process that the new version has replaced. It keeps running without ordinary requests, and
+   * becomes `current` again if the rollout is undone.
    */
   standby?: Child | undefined;
   /** The number of processes that have failed in a row in this seat. */

@@ -10,11 +10,15 @@ export interface SupervisorComponents extends Pick<ChildParts, "clock" | "launch
   readonly onChange?: () => void;
   /** Called when a process has ended by itself, hangs, or begins to fail its check. */
   readonly onFailure?: (failure: RolloutFailure) => void;
-  /** Called when a new version has become the fallback, so that it can be saved to disk. */
+  /**
+   * Called when a new version has proved to work, and becomes the version to return to after a failure. The callback can save
+   * that version to disk.
+   */
   readonly save?: (version: SavedVersion) => void;
   /**
-   * For an exclusive program: resolves when its process may stop, for example because no other machine is replacing its process.
-   * The signal aborts when the turn is over, or no longer needed. Must not reject.
+   * Used for a program that must not run twice, and so is down while its process is replaced. It resolves when this machine may
+   * stop the old process, for example because no other machine is doing the same. The signal aborts when the replacement is over,
+   * or no longer needed. Must not reject.
    */
   readonly takeTurn?: (signal: AbortSignal) => Promise<void>;
 }
@@ -32,19 +36,28 @@ export interface SupervisorOptions extends Timing {
 /** The state of all processes at one moment. */
 export interface SupervisorStatus {
   readonly processes: readonly ProcessReport[];
-  /** True if a process passes its check, or while a healthy exclusive process is being replaced. */
+  /**
+   * True if a process passes its check. For a program that must not run twice, it also stays true during the gap in which a
+   * healthy process is replaced.
+   */
   readonly isHealthy: boolean;
   /** A process keeps failing soon after each start. */
   readonly isCrashLooping: boolean;
   /** Processes are being replaced with another version. */
   readonly isChanging: boolean;
-  /** What the processes run; during a change, the old version. A running trial is listed only once all processes pass with it. */
+  /**
+   * The environment that the processes run. While they are being replaced, this is still the old environment. The new environment
+   * of a rollout appears here only once all processes pass their checks with it.
+   */
   readonly running: Proposal | undefined;
-  /** The trial, from its arrival until its end. */
+  /** The progress of the new version that a rollout is trying on this machine. Undefined if no rollout is trying a version here. */
   readonly trial: TrialStatus | undefined;
   /** The code of a version is being fetched. */
   readonly isFetching: boolean;
-  /** The trial and the stored version, if they have failed here. */
+  /**
+   * The wanted versions that have failed on this machine, with the reasons. They can be the version that a rollout is trying, and
+   * the version that is stored in the cluster.
+   */
   readonly refused: readonly { readonly proposal: Proposal; readonly reason: string }[];
   /** The longest time in milliseconds between a failure of a check and its effect on this status. */
   readonly detectionMs: number;
@@ -53,7 +66,10 @@ export interface SupervisorStatus {
 /** How far a trial has come on this machine, and what it has shown. */
 export interface TrialStatus extends Omit<TrialReport, "id"> {
   readonly proposal: Proposal;
-  /** The last step before the switch that is complete. Undefined during the fetch. */
+  /**
+   * The last step that this machine has completed in preparing the new version: `fetch`, `start`, or `compare`. Undefined while
+   * the code is still being fetched.
+   */
   readonly step: TrialStep | undefined;
 }
 
@@ -86,12 +102,13 @@ export class Supervisor {
   #target: Version | undefined;
   #saved: Version | undefined;
   /**
-   * The number of successors that have failed in a row with the current target, and the time before which no further one starts.
+   * The backoff for replacing processes with the wanted version: how many of its new processes have failed in a row, and the time
+   * before which no further process is started.
    */
   #successors = { failureCount: 0, notBeforeMs: 0 };
   /**
-   * Present while a serving exclusive process is being replaced: first `waiting` for this machine's turn, and `taken` once it may
-   * stop.
+   * Present while the serving process of a program that must not run twice is being replaced. Machines do this one at a time: the
+   * state is `waiting` until it is this machine's turn, and `taken` once the old process may stop.
    */
   #turn: { state: "waiting" | "taken"; readonly end: AbortController } | undefined;
   #timer: Timer | undefined;
@@ -114,7 +131,10 @@ export class Supervisor {
     this.#advance();
   }
 
-  /** Gives up a trial that has not switched yet, which stops its canary and its fetch. */
+  /**
+   * Gives up the new version that a rollout is trying: stops its canary process, and the command that fetches its code. Does
+   * nothing if the rollout has already asked all processes to switch to that version.
+   */
   abandonCanary(reason: string): void {
     const { trial } = this.#versions;
     if (trial === undefined || trial.step === "switch" || trial.version.refusal !== undefined) return;
@@ -208,7 +228,10 @@ export class Supervisor {
     }
   }
 
-  /** Starts the canary, and retires it when its trial ends. At the switch, it becomes the successor in its seat. */
+  /**
+   * Starts a canary process when a rollout asks for one, and stops it when it is no longer wanted. If the rollout switches all
+   * processes to the new version, the canary keeps running, and replaces the old process in its seat.
+   */
   #advanceCanary(seat: Seat): void {
     const { version, step, canary: rules } = this.#versions.trial ?? {};
     const isAsked = rules !== undefined && (step === "start" || step === "compare") && this.#stopping === undefined;
@@ -223,7 +246,10 @@ export class Supervisor {
     if (wanted !== undefined) seat.canary ??= this.#start(seat, wanted);
   }
 
-  /** When a trial ends, the standby is retired after a commit, and takes its seat back after an undo. */
+  /**
+   * Handles the standby, an old process that is kept running during a rollout. If the rollout succeeds, the standby is stopped.
+   * If the rollout is undone, the standby gets requests again.
+   */
   #advanceStandby(seat: Seat, standby: Child): void {
     const [{ current }, target] = [seat, this.#target];
     if (target === undefined) return this.#retire(seat, standby);
@@ -237,8 +263,8 @@ export class Supervisor {
   }
 
   /**
-   * Takes a process out of its seat to make way for its successor. During a trial, the first such process becomes the standby. A
-   * worker cannot be a standby, because it would keep taking jobs.
+   * Takes an old process out of use, because its replacement is ready. During a rollout, the first such process keeps running as
+   * a standby, so that the rollout can be undone quickly. A background worker is never kept, because it would keep taking jobs.
    */
   #makeWay(seat: Seat, old: Child): void {
     const isWanted = this.#target!.isTrial && this.#components.traffic && this.#seats.every(({ standby }) => !standby);
@@ -246,7 +272,10 @@ export class Supervisor {
     else this.#retire(seat, old);
   }
 
-  /** Sets the target version. If it really differs, the restart delays that failures of the previous version caused are reset. */
+  /**
+   * Sets the version that all processes should run. If that version needs new processes, it also resets the restart delays that
+   * failures of the previous version have caused.
+   */
   #setTarget(target: Version | undefined): void {
     const last = this.#target;
     this.#target = target;
@@ -292,8 +321,8 @@ export class Supervisor {
   }
 
   /**
-   * Retires an outdated exclusive process once this machine has its turn. `#advanceSeat` starts the next process when the old one
-   * is gone.
+   * For a program that must not run twice: stops the outdated process once it is this machine's turn to restart. `#advanceSeat`
+   * starts the next process when the old process is gone.
    */
   #replaceExclusive(seat: Seat): void {
     const { current } = seat;

@@ -27,7 +27,10 @@ export interface TrialRoute extends CanaryRules {
   readonly id: string;
   readonly newPorts: readonly number[];
   readonly oldPorts: readonly number[];
-  /** The part of the requests that goes to the canary. It is 0 before the comparison, and after the switch. */
+  /**
+   * The fraction of the requests that goes to the canary. It is 0 until the rollout starts to compare the canary with the old
+   * version, and again once the instance switches all its processes to the new version.
+   */
   readonly share: number;
 }
 

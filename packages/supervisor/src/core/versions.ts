@@ -13,19 +13,24 @@ export interface Proposal {
   /** Why it cannot be run, such as a malformed line. */
   readonly problem?: string | undefined;
   /**
-   * The ids of requested restarts, newest first. The proposal requires the first, and a process that is started for this proposal
-   * satisfies all of them. Default: none.
+   * The ids of the restarts that users have requested, newest first. A running process must be replaced unless its own list
+   * includes the newest id. A newly started process counts as restarted for all ids in the list. Default: none.
    */
   readonly restarts?: readonly string[] | undefined;
   /** The keys that the proposal was read from, with their versions. The supervisor only passes them on. */
   readonly origins?: readonly Pick<ConfigReport, "key" | "version" | "trial">[] | undefined;
 }
 
-/** What the processes are asked to run: the trial while there is one, and otherwise the stored proposal. */
+/**
+ * What the processes are asked to run: `trial`, the new environment that a rollout is trying, if there is one. Otherwise they run
+ * `stored`, the environment that is stored in the cluster.
+ */
 export interface Wanted {
   readonly stored: Proposal;
   readonly trial?: Proposal | undefined;
-  /** How far to go with the trial. Default: `switch`. */
+  /**
+   * How far the rollout asks this machine to go with the new version in `trial`. Default: `switch`, so that all processes run it.
+   */
   readonly step?: TrialStep | undefined;
   /** Absent if the trial has no canary. */
   readonly canary?: CanaryRules | undefined;
@@ -117,7 +122,10 @@ export class Versions {
     return this.#trial && { version: this.#trial, step: this.#step, canary: this.#canary };
   }
 
-  /** The trial and the stored version, if they are refused. */
+  /**
+   * The wanted versions that were given up after a failure. They can be the version that a rollout is trying, and the version
+   * that is stored in the cluster.
+   */
   get refused(): Version[] {
     return [this.#trial, this.#stored].filter((version) => version?.refusal !== undefined) as Version[];
   }
@@ -169,7 +177,10 @@ export class Versions {
     else this.#unproven = version;
   }
 
-  /** Makes a version the fallback, unless it is a trial or outdated. */
+  /**
+   * Records that a version works, which makes it the version to return to when a later version fails. Does nothing if the version
+   * is outdated, or if a rollout is still trying it.
+   */
   prove(version: Version): void {
     if (version !== this.#stored && version !== this.#unproven) return;
     this.#fallback = Object.assign(version, { hasPassed: true, refusal: undefined, retryAtMs: 0 });
@@ -196,8 +207,9 @@ export class Versions {
   }
 
   /**
-   * Creates the version for a proposal. If the same environment has already passed under another id, it keeps that folder, so
-   * that committing a trial restarts nothing.
+   * Creates a `Version` for a requested environment. If a version with the same variables has already passed its check, the new
+   * version reuses its working directory. No process therefore restarts when a rollout ends by storing the environment that it
+   * has tried.
    */
   #versionOf(proposal: Proposal, isTrial: boolean): Version {
     const known = [this.#trial, this.#stored, this.#unproven, this.#fallback].find(

@@ -10,7 +10,7 @@ export interface TurnOptions {
   readonly ttlMs: number;
   readonly startTimeoutMs: number;
   readonly drain: ModeOptions;
-  /** Aborts when the new process serves, or the turn is no longer needed. */
+  /** Aborts when the new process serves requests, or when the old process no longer needs to be replaced. */
   readonly over: AbortSignal;
   /** Aborts when the instance is drained for good, and must not return into use. */
   readonly final: AbortSignal;

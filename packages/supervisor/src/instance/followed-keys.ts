@@ -61,8 +61,9 @@ interface Layer {
 const REFUSED_RETRY_MS = 30_000;
 
 /**
- * Watches the keys of an instance and their trials, and calls `onWanted` with what the processes should run. It calls nothing
- * until every key has been read once. While the cluster is unreachable, the last state of the keys stays in force.
+ * Watches the keys that contain an instance's environment and restart requests, and the new values that rollouts try for those
+ * keys. It calls `onWanted` with what the processes should run, but not before every key has been read once. While the cluster is
+ * unreachable, the last state of the keys stays in force.
  */
 export class FollowedKeys {
   readonly #parts: ClusterParts;
@@ -72,7 +73,10 @@ export class FollowedKeys {
   readonly #layers = new Map<string, Layer>();
   /** The keys whose last read has failed. An outage is logged only once for each key. */
   readonly #failing = new Set<string>();
-  /** True if the token cannot read the restart key. The instance still runs, but cannot be restarted. */
+  /**
+   * True if the token cannot read the key through which restarts of the service are requested. The instance still runs, but
+   * ignores such requests.
+   */
   #isRestartDenied = false;
   /**
    * True if a missing environment key is an error: with explicit keys, or once the default key has existed. Its deletion is then
@@ -178,8 +182,8 @@ export class FollowedKeys {
   }
 
   /**
-   * Builds the proposal for a set of layers.
-   * @param layers - the layers of the environment, followed by the layer of the restart key.
+   * Combines the values of the watched keys into the environment that the processes are asked to run.
+   * @param layers - one entry for each environment key, followed by an entry for the key through which restarts are requested.
    */
   #proposal(layers: readonly Layer[]): Proposal {
     const restart = layers.at(-1)!;

@@ -6,9 +6,9 @@ import type { Clock, LogId } from "@dister/types";
 
 interface KeyTrial {
   readonly id: LogId;
-  /** The first failure of any process during the trial. */
+  /** The first failure of any of the program's processes while the rollout's new value was in use. */
   failure?: RolloutFailure;
-  /** When the trial is forgotten; infinite while a process uses it. */
+  /** The time at which this record is dropped. It is infinite while a process uses the rollout's new value. */
   untilMs: number;
 }
 
@@ -18,8 +18,8 @@ const KEYS_MAX = 32;
 const MEMORY_MS = 60_000;
 
 /**
- * Tracks which value each `config()` in the program's processes uses. It learns of a trial only from the processes, because the
- * token of `dister run` may not be allowed to read their keys.
+ * Tracks which value each `config()` in the program's processes uses. It learns that a rollout is trying a new value only from
+ * what those processes report, because the token of `dister run` may not be allowed to read the program's configuration keys.
  */
 export class ProgramConfigs {
   readonly #clock: Pick<Clock, "nowMs">;
@@ -56,7 +56,7 @@ export class ProgramConfigs {
   }
 
   /**
-   * Records the report of one connection.
+   * Records which value one `config()` in the program uses. Each `config()` has its own connection to `dister run`.
    * @param use - undefined when the connection has closed.
    */
   update(connection: object, use: ConfigUse | undefined): void {
@@ -75,7 +75,10 @@ export class ProgramConfigs {
     }
   }
 
-  /** Refuses all running trials, because a process has ended, hangs, or has begun to fail its check. */
+  /**
+   * Marks every new configuration value that a rollout is trying in the program as failed. Call it when a process has ended,
+   * hangs, or has begun to fail its check.
+   */
   fail(failure: RolloutFailure): void {
     for (const trial of this.#currentTrials().values()) trial.failure ??= failure;
   }

@@ -46,7 +46,10 @@ export function reportOf({ processes, trial }: SupervisorStatus): InstanceReport
   };
 }
 
-/** Returns the result of the check `processes`. Its text changes rarely, because each change is a write that wakes all callers. */
+/**
+ * Returns the health that `dister run` reports for its instance, as the result of the check named `processes`. The output text is
+ * designed to change rarely, because each change is a write to the cluster that wakes every program that watches the service.
+ */
 export function healthOf({ isHealthy, isFetching, processes, refused }: SupervisorStatus): {
   status: 0 | 1;
   output: string;

@@ -73,8 +73,9 @@ const REMOVED = ["DISTER_ERR_SERVICE_NOT_FOUND", "DISTER_ERR_LEASE_NOT_FOUND"];
 const LISTENERS_MAX = 200;
 
 /**
- * Connects a {@link Supervisor} to a cluster. It follows the keys, registers one instance, and keeps the cluster informed: `meta`
- * for rollouts, the check `processes` for callers, and a report for `dister ps`. The processes keep running if any of this fails.
+ * Connects a {@link Supervisor} to a cluster. It watches the keys that contain the program's environment, and registers one
+ * instance. It publishes the versions in use (in `meta`, for rollouts), the instance's health (as the check `processes`), and a
+ * list of the processes (for `dister ps`). The processes keep running if any of this fails.
  *
  * The instance is *running* until `drain` or `stop` aborts `#final`. It is then *draining* for good, and has *ended* once all
  * processes have stopped and `#ending` aborts.
@@ -99,14 +100,20 @@ export class SupervisedInstance {
   /** Aborts when something has changed that the cluster should know. */
   #change = new AbortController();
   #registration: Registration | undefined;
-  /** Ends the waits for the registration, when the machine has moved or the instance ends. */
+  /**
+   * Aborts when the machine gets a new address or the instance ends. That cancels the calls that are waiting for the current
+   * registration.
+   */
   #outdated = new AbortController();
   #watchesVerdict = false;
   /** Whether the cluster has accepted this instance once. */
   #isAccepted = false;
-  /** The latest turn to replace an exclusive process. It resolves when the instance is back in use. */
+  /**
+   * For a program that must not run twice: the latest replacement of its process, for which instances take turns. The promise
+   * resolves when this instance is back in use.
+   */
   #turn: Promise<void> | undefined;
-  /** Fires when the cluster has accepted no report for the time of one lease. */
+  /** A timer that stops the canary of a rollout if the cluster has accepted no health report from this instance for `ttlMs`. */
   #silence: Timer | undefined;
   /** The last line of the log for each subject, so that a lasting problem is logged once. */
   readonly #noted = new Map<string, string>();
@@ -184,8 +191,8 @@ export class SupervisedInstance {
   }
 
   /**
-   * Restarts the timer that abandons the canary if the cluster stays unreachable. Without the cluster, no rollout can judge or
-   * end the canary.
+   * Restarts the timer that stops a rollout's canary process after `ttlMs` without contact to the cluster. Without that contact,
+   * the rollout can neither judge nor stop the canary.
    */
   #restartSilence(): void {
     const abandon = (): void => this.supervisor.abandonCanary("this instance lost its connection to the cluster");
@@ -292,8 +299,8 @@ export class SupervisedInstance {
   }
 
   /**
-   * Sends whatever has changed, and also the health when its report is due. Returns the time at which the next health report is
-   * due.
+   * Sends the instance's list of processes, `meta`, and health to the cluster, if they have changed. The health is also repeated
+   * periodically, so that its check does not expire. Returns the time at which the health must be sent again.
    */
   async #send(registration: Registration, sent: { health: string; healthMs: number; report: string }): Promise<number> {
     const { client, clock } = this.#parts;
@@ -365,8 +372,8 @@ export class SupervisedInstance {
   }
 
   /**
-   * Resolves when the exclusive process may stop. If an earlier turn is still open, it first waits until that has put the
-   * instance back into use.
+   * For a program that must not run twice: resolves when it is this instance's turn to stop its process for a replacement. If an
+   * earlier replacement is still in progress, it first waits until the instance is back in use.
    */
   #takeTurn(over: AbortSignal): Promise<void> {
     return new Promise((begin) => {

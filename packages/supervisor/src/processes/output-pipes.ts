@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 
-/** The file descriptors of one pipe. The caller must close all three. */
+/** The three file descriptors of a pipe that carries a child process's output. The caller must close all three. */
 export interface OutputPipe {
   /** The non-blocking read end, for this process. */
   readonly reader: number;

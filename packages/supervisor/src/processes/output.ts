@@ -48,9 +48,12 @@ export function lossySink(stream: { write(bytes: Uint8Array): unknown; readonly 
   };
 }
 
-/** The output of a tree that was started with `output: "capture"`. Lines are kept as Latin-1, which preserves all bytes. */
+/**
+ * Reads the output of a command and its child processes, which were started with `output: "capture"`. Lines are kept as Latin-1,
+ * which preserves all bytes.
+ */
 export class CapturedOutput {
-  /** Resolves like `exited` of the tree, but only after what the first process has printed has been read. */
+  /** Resolves with the exit code of the command's main process, but only after that process's output has been read. */
   readonly exited: Promise<number>;
   readonly #options: CaptureOptions;
   #tail: readonly string[] = [];

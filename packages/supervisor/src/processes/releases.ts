@@ -14,7 +14,7 @@ export interface ReleaseOptions {
   /** A shell command that fills the empty folder of a release. Without it, somebody else provides and removes the folders. */
   readonly fetch?: string | undefined;
   readonly fetchTimeoutMs: number;
-  /** How many of the last saved releases are kept. */
+  /** How many of the most recent releases that have proved to work are kept on disk. */
   readonly keepCount: number;
 }
 
@@ -49,7 +49,10 @@ export class Releases {
     this.#log = log;
   }
 
-  /** Whether the release can be used without {@link fetch}. If so, it is recorded as wanted. */
+  /**
+   * Returns whether a release can be used without calling {@link fetch}. If so, it also records that this instance needs the
+   * release, so that no other instance removes it.
+   */
   takeIfReady(folder: ReleaseFolder): boolean {
     const { state } = folder;
     const isHeld = state === "complete" && Object.values(this.#ownUses(folder)).flat().includes(folder.name);
@@ -93,14 +96,20 @@ export class Releases {
     });
   }
 
-  /** Keeps a release as one of the last saved ones, and removes the releases that are no longer needed. Never rejects. */
+  /**
+   * Records that a release has proved to work, so that it stays on disk among the last `keepCount` such releases. Then removes
+   * the releases that are no longer needed. Never rejects.
+   */
   async keepSaved(folder: ReleaseFolder): Promise<void> {
     await this.#record(folder, "saved")
       .then(() => this.#removeUnused(folder))
       .catch(this.#warn);
   }
 
-  /** Writes which releases have processes, and moves a folder to the front of a list. */
+  /**
+   * Updates the file that lists which releases this instance uses, so that other instances do not remove them. The file always
+   * lists the releases with running processes. If `list` is given, `folder` also moves to the front of that list in the file.
+   */
   #record(folder: ReleaseFolder, list?: "saved" | "wanted"): Promise<void> {
     const write = async (): Promise<void> => {
       // If the folder `.dister` does not exist, no instance fetches or removes releases here, so there is nothing to record.
@@ -117,7 +126,10 @@ export class Releases {
     return written;
   }
 
-  /** Removes the releases beside a folder that no instance uses. Removes nothing if the record of any instance cannot be read. */
+  /**
+   * Removes the releases that no instance uses from the directory that contains the given release. Each instance lists the
+   * releases that it uses in a file, and nothing is removed if one of these files cannot be read.
+   */
   async #removeUnused({ records }: ReleaseFolder): Promise<void> {
     if (this.#options.fetch === undefined) return;
     const filesOf = (suffix: string): string[] => readdirSync(records).filter((name) => name.endsWith(suffix));

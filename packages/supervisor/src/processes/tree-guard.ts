@@ -46,7 +46,8 @@ send TERM && sleep "$grace" && send KILL && send KILL
 kill -s KILL 0`;
 
 /**
- * @param id - the mark in the environment of the processes.
+ * Starts a shell that ends a command and its child processes if this process is killed.
+ * @param id - the value in the variable `DISTER_TREE` by which the shell recognizes those processes.
  * @param readers - the descriptors from which their standard output and standard error can be read, if those are captured.
  */
 export function startGuard(id: string, graceMs: number, readers?: readonly number[]): Guard {

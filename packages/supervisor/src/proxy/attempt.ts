@@ -40,7 +40,10 @@ const CONNECTION_HEADER = { pooled: "keep-alive", fresh: "close", upgrade: "Upgr
 /** Sends one request to one process. It settles exactly once, unless it is canceled first. */
 export class Attempt {
   readonly #options: AttemptOptions;
-  /** The connection, until the pool or a tunnel takes it over. */
+  /**
+   * The connection to the process. Undefined once it has been returned to the pool of idle connections, or handed over after an
+   * upgrade such as a WebSocket.
+   */
   #socket: Socket | undefined;
   #isSettled = false;
 

@@ -10,7 +10,10 @@ export interface Draw {
   /** The probability with which the request could go to the canary. If it is 0, a failure of the request is not evidence. */
   readonly share: number;
   readonly startMs: number;
-  /** How often the canary had been rested when this request began. */
+  /**
+   * After a failure, the canary *rests*: it gets no requests for a while. This is the number of such rests before this request
+   * began.
+   */
   readonly restCount: number;
 }
 
@@ -55,13 +58,19 @@ export class CanarySplit {
   readonly #waiting = { canary: new Set<Draw>(), old: new Set<Draw>() };
   /** The requests between `bodyBegun` and `bodyEnded`. */
   readonly #sending = new Set<Draw>();
-  /** The sum of {@link explainedBy} over the waiting requests. */
+  /**
+   * How many unanswered requests the canary may have without looking stuck, judging by the unanswered requests at the old
+   * version. It is the sum of {@link explainedBy} over those requests.
+   */
   #explained = 0;
   #sums = sumComparisons([]).sums;
   #repeated = 0;
   #restCount = 0;
   #restEndMs = 0;
-  /** Rests since the last request that has succeeded at the canary. */
+  /**
+   * How many times the canary's requests have been paused after a failure, since a request last succeeded at the canary. Each
+   * pause doubles the next, up to a limit.
+   */
   #streak = 0;
 
   constructor(rng: Pick<Rng, "next">, nowMs: number) {
@@ -69,7 +78,10 @@ export class CanarySplit {
     this.#warmMs = nowMs + WARM_UP_MS;
   }
 
-  /** Chooses the side of a new request. Its outcome must follow through `replied`, `failed`, `abandoned`, or `discard`. */
+  /**
+   * Chooses whether a new request goes to the canary or to the old version. The caller must report the request's outcome with
+   * `replied`, `failed`, `abandoned`, or `discard`.
+   */
   draw(wantedShare: number, nowMs: number): Draw {
     const excess = this.#waiting.canary.size - Math.round(this.#explained);
     const isOpen = nowMs >= this.#restEndMs && excess < (this.#streak > 0 ? 1 : WAITING_EXCESS_MAX);
@@ -105,8 +117,9 @@ export class CanarySplit {
   }
 
   /**
-   * Records a failure. It may follow `replied`, if the body breaks off. An `error` is not evidence during the warm-up, or if its
-   * request was in flight when a rest began. A `hang` always is, because it has outlasted any cold start or short burst.
+   * Records that a request has failed. It may follow `replied`, if the body of the reply breaks off. The statistical test ignores
+   * an `error` in the first seconds of the comparison, or if the request was already in flight when an earlier failure paused the
+   * canary. It always counts a `hang`, because a hang has outlasted any cold start or short burst.
    */
   failed(draw: Draw, kind: "error" | "hang", nowMs: number): void {
     const isAtCanary = draw.side === "canary";
@@ -158,7 +171,10 @@ export class CanarySplit {
     this.#restEndMs = nowMs + Math.min(REST.firstMs * 2 ** this.#streak++, REST.maxMs);
   }
 
-  /** Counts a request at its first outcome, and returns the tally of its side. */
+  /**
+   * Counts a request, unless it has been counted already. Returns the counters of the version that got the request: the canary or
+   * the old version.
+   */
   #count(draw: Draw) {
     const tally = this.#tallies[draw.side];
     if (this.discard(draw)) tally.requests++;

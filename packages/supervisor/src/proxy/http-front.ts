@@ -40,7 +40,7 @@ export class HttpFront {
     maxHeaderSize: HEADER_BYTES_MAX,
     keepAliveTimeout: 0,
   });
-  /** Set while the port is closed: how long a connection may then be without a request. */
+  /** Set while the proxy's port is closed: the milliseconds after which an existing connection without a request is closed too. */
   #graceMs: number | undefined;
 
   constructor(options: FrontOptions) {

@@ -44,7 +44,10 @@ export interface LocalProxy extends Traffic {
   close(limitMs: number): Promise<void>;
 }
 
-/** Resolves when the proxy listens, with the route "hold". Rejects with the system's error (EADDRINUSE, EACCES, EADDRNOTAVAIL). */
+/**
+ * Starts a proxy, and resolves when it listens. The proxy holds incoming requests until `route` tells it where to send them.
+ * Rejects with the system's error (EADDRINUSE, EACCES, EADDRNOTAVAIL).
+ */
 export async function startProxy(options: ProxyOptions, clock: Clock = systemClock): Promise<LocalProxy> {
   const proxy = new ListeningProxy(options, clock);
   await proxy.listen();
@@ -131,7 +134,10 @@ class ListeningProxy implements LocalProxy {
     if (this.#http !== undefined) for (const socket of this.#callers) socket.destroy();
   }
 
-  /** Opens, updates, or closes the preview according to the trial. The preview's port opens with its first route. */
+  /**
+   * Opens, updates, or closes `#preview`, a second proxy that reaches only the new version during a rollout. It is open while the
+   * rollout asks for it and the new version has a process.
+   */
   #routePreview(trial: TrialRoute | undefined): void {
     if (trial?.hasPreview && trial.newPorts.length > 0) {
       const options = { ...this.#options, hosts: this.#options.hosts.slice(0, 1), port: 0 };

@@ -10,8 +10,8 @@ export const REFUSED_PAUSE_MS = 250;
 /** The time over which a drain closes its remaining requests, so that their callers do not all reconnect at once. */
 export const CUT_SPREAD_MS = 3_000;
 /**
- * A process counts as overloaded when it has answered none of this many latest requests. Older open requests may be long polls,
- * and are ignored.
+ * A process counts as overloaded when it has answered none of its latest requests, and this constant says how many requests that
+ * takes. Older open requests may be long polls, and are ignored.
  */
 export const OVERLOAD_COUNT = 16;
 /**
@@ -75,9 +75,15 @@ interface Progress {
   number?: number;
   /** When the current attempt started; undefined once its reply has begun. */
   waitingSinceMs?: number | undefined;
-  /** True if the request is at a process outside of the route's `ports`: a canary, a standby, or a process of an undone trial. */
+  /**
+   * True if the request was sent to a process that gets no ordinary requests: a canary, an old process that is kept in case a
+   * rollout is undone, or a new process that is left over from an undone rollout.
+   */
   isDetour?: boolean;
-  /** An asset has already been tried at the other version. */
+  /**
+   * True if this request for a static file got a 404 during a rollout, and has already been retried at the program's other
+   * version.
+   */
   hasCrossed?: boolean;
   /** Set while the outcome of the request counts in a comparison. */
   sample?: { readonly split: CanarySplit; readonly draw: Draw } | undefined;
@@ -104,9 +110,15 @@ export class Router implements Traffic {
   #listed: readonly Backend[] = [];
   #overflow: readonly number[] = [];
   #trial: TrialRoute | undefined;
-  /** The latest comparison. It is kept after its route is replaced, because the final counts are reported afterwards. */
+  /**
+   * The request counts of the latest comparison between a canary and the old version. They are kept after the canary stops
+   * getting requests, because the final counts are reported afterwards.
+   */
   #compared: { readonly id: string; readonly split: CanarySplit } | undefined;
-  /** The slowest ordinary reply in the current period and in the previous one, and when the current period began. */
+  /**
+   * The longest reply times in the current and the previous period of `SLOW_REPLY.periodMs`, and when the current period began.
+   * They determine when a request counts as hanging. Replies of a canary are not included.
+   */
   #slowest = { presentMs: 0, beforeMs: 0, sinceMs: 0 };
   #turn = 0;
 
@@ -247,8 +259,9 @@ export class Router implements Traffic {
   }
 
   /**
-   * If the chosen process is overloaded, may return a process of an undone trial to relieve it. The choice is random, so the
-   * overloaded process still gets an equal share.
+   * After a rollout is undone, processes of its new version may still be running. If `backend` is overloaded, this may return one
+   * of those processes to take the request instead. The choice is random, so that `backend` still gets an equal share of the
+   * requests.
    */
   #relief(backend: Backend | undefined): Backend | undefined {
     const { length } = this.#overflow;
@@ -267,8 +280,9 @@ export class Router implements Traffic {
   }
 
   /**
-   * Retries an asset at the other version after a 404. A file with a hash in its name exists in only one version, so the 404 is
-   * not counted. Returns whether the request has moved.
+   * During a rollout, retries a request for a static file at the program's other version after a 404. A file with a hash in its
+   * name exists in only one version, so the 404 is left out of the comparison of the versions. Returns whether the request is
+   * retried.
    */
   #tryOtherVersion(request: RoutedRequest, progress: Progress): boolean {
     const { newPorts = [], oldPorts = [] } = this.#trial ?? {};
@@ -283,7 +297,10 @@ export class Router implements Traffic {
     return true;
   }
 
-  /** Remembers the slowest reply of the present period, and that of the period before. */
+  /**
+   * Records how long a reply took. `#slowest` keeps the longest time of the current period of `SLOW_REPLY.periodMs`, and that of
+   * the period before.
+   */
   #noteReply(tookMs: number, nowMs: number): void {
     const { presentMs, sinceMs } = this.#slowest;
     if (nowMs - sinceMs > SLOW_REPLY.periodMs)
@@ -292,8 +309,8 @@ export class Router implements Traffic {
   }
 
   /**
-   * Returns the milliseconds after which a request counts as hanging. The limit leaves room for the long polls of the old
-   * version.
+   * Returns the milliseconds after which a request counts as hanging during a rollout. The limit grows if the old version has
+   * recently taken long to reply, so that long polls are not mistaken for hangs.
    */
   #hangLimitMs({ replyTimeoutMs }: TrialRoute): number {
     const slowestMs = Math.max(this.#slowest.presentMs, this.#slowest.beforeMs);

@@ -29,7 +29,7 @@ export interface MemoryLane {
   readonly doubles?: boolean;
 }
 
-/** Services of the network for its members. */
+/** The functions of a `MemoryNetwork` that its simulated nodes use to find each other and to deliver messages. */
 export interface MemoryWires {
   readonly clock: Clock;
   readonly reconnectMs: number;
@@ -64,7 +64,10 @@ export class MemoryPeer implements Transport, PeerRpc {
   readonly #links = new Map<NodeId, Link>();
   readonly #handlers = new Map<string, RpcHandler>();
   readonly #calls = new Map<number, Call>();
-  /** For each peer, the controller whose signal tells the call handlers there that the connection has closed. */
+  /**
+   * One abort controller for the connection to each peer. It aborts when that connection closes, which notifies the peer's
+   * handlers of the calls from this node.
+   */
   readonly #closings = new Map<NodeId, AbortController>();
   #nextCall = 1;
   #receiver: TransportReceiver | undefined;

@@ -1,7 +1,10 @@
 import { ENTRY_KIND, type ErrorCode, isDisterError, LIMITS, type LogEntry, type LogStore } from "@dister/types";
 import { expect, expectCode, expectEqual, type Suite, withFresh } from "./suite.ts";
 
-/** A suite of log stores; each subject is new and empty. */
+/**
+ * What the conformance tests need to test an implementation of `LogStore`. Each store that it creates for a test must be new and
+ * empty.
+ */
 export interface LogStoreSuite extends Suite<LogStore> {
   /** Reopens a closed store; without it, the tests that need it are skipped. */
   restart?(closed: LogStore): Promise<LogStore>;

@@ -42,7 +42,10 @@ export interface Token {
     /** When the invitation was used, in milliseconds since 1970; 0: this is the invitation. */
     readonly joinedMs: number;
   };
-  /** The terms of an invitation, apart from the role. Absent below state version 2. */
+  /**
+   * For a token that invites a node to join: the name and the services that the node may use, and whether several nodes may join.
+   * Absent in a cluster below state version 2.
+   */
   readonly invitation?: {
     /** The name of the new node; with `reusable`, the prefix of each node's name. Default: the machine chooses. */
     readonly name?: string | undefined;

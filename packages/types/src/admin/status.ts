@@ -7,7 +7,7 @@ const id = z.string();
 const time = z.string().describe("ISO 8601 in UTC.");
 const ms = z.number();
 
-/** A member in replies: the fields of the original system and its replication state. */
+/** A cluster member as API replies show it: the fields of {@link NodeInfoSchema}, plus the state of its replication. */
 export const NodeViewSchema = NodeInfoSchema.extend({
   voter: z.boolean().describe("Whether the member counts toward the majority."),
   lag: count.nullable().describe("Number of log entries that the member has not stored yet; null if unknown."),

@@ -10,7 +10,10 @@ export type ClusterId = string;
  */
 export type LogId = number;
 
-/** Number of values of `r`: `0 <= r < LOG_ID_RANDOM_SIZE`. */
+/**
+ * The number of values that the random part of a log id can have. A log id is `index * LOG_ID_RANDOM_SIZE + r`, with
+ * `0 <= r < LOG_ID_RANDOM_SIZE`.
+ */
 export const LOG_ID_RANDOM_SIZE = 10_000;
 
 /** Combines an index (1 or more) and the random number of the entry into a log id. */

@@ -8,8 +8,11 @@ export interface Freshness {
    * until a leader has confirmed the state after the start.
    */
   readonly ageMs: number;
-  /** True if the age is above two election timeouts, or if the member has no leader. */
+  /** True if the member's state may be outdated: `ageMs` is above two election timeouts, or the member has no leader. */
   readonly isStale: boolean;
-  /** True if the age is above two election timeouts, and a leader has reported commits that are not applied here. */
+  /**
+   * True if the member is known to lag: `ageMs` is above two election timeouts, and a leader has reported commits that the member
+   * has not applied.
+   */
   readonly isBehind: boolean;
 }

@@ -11,7 +11,7 @@ export interface Msg {
   readonly info: NodeInfo;
 }
 
-/** Types in use. Unused types of the original are never reassigned. */
+/** The numbers of the message types in use. Numbers that only dister's predecessor, a Go project, has used are never reassigned. */
 export const MSG_HEAD = Object.freeze({
   /** Requests the node info of the peer. */
   raftHi: 110,

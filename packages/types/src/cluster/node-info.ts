@@ -9,7 +9,7 @@ export type RoleName = keyof typeof ROLE;
 export const RAFT_ROLE = Object.freeze({ follower: 0, candidate: 1, leader: 2 } as const);
 export type RaftRole = (typeof RAFT_ROLE)[keyof typeof RAFT_ROLE];
 
-/** Status of a node or of an instance of a service, with the values of the original. */
+/** The status of a node or of an instance of a service. The numbers are the same as in dister's predecessor, a Go project. */
 export const STATUS = Object.freeze({ dead: 0, alive: 1 } as const);
 export type Status = (typeof STATUS)[keyof typeof STATUS];
 
@@ -26,7 +26,10 @@ export interface Ports {
 /** Default ports. */
 export const DEFAULT_PORTS: Ports = Object.freeze({ raft: 4166, repl: 4167, api: 4168 });
 
-/** Information that a node sends in every hello; the first ten fields have the names of the original's JSON. */
+/**
+ * What a node says about itself whenever it greets another node. The first ten fields have the same names as in the JSON of
+ * dister's predecessor, a Go project.
+ */
 export interface NodeInfo {
   readonly name: string;
   readonly group: string;
@@ -62,12 +65,12 @@ export interface ObservedAddress {
   readonly named: boolean;
 }
 
-/** Display name of a role, as in the original. */
+/** Returns the name of a node's role for display: `server`, `client`, or `monitor`. */
 export function roleName(role: Role): string {
   return ["server", "client", "monitor"][role] ?? "unknown";
 }
 
-/** Display name of a Raft role, as in the original. */
+/** Returns the name of a Raft role for display: `follower`, `candidate`, or `leader`. */
 export function raftRoleName(role: RaftRole): string {
   return ["follower", "candidate", "leader"][role] ?? "unknown";
 }

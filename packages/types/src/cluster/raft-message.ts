@@ -46,8 +46,8 @@ export interface AppendReply extends WithTerm {
    */
   readonly index: number;
   /**
-   * After a rejection, where the leader should continue: the receiver's last position whose term is not above the rejected term.
-   * `{index: 0, term: 0}` if `ok` is true.
+   * If the follower has rejected the entries, where the leader should continue: the last position in the follower's log whose
+   * term is not above `prev.term` of the rejected request. `{index: 0, term: 0}` if `ok` is true.
    */
   readonly hint: LogPosition;
 }

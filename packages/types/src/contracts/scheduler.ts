@@ -7,7 +7,10 @@
  * 2. The owners of waiting tasks take turns, each with its tasks in order. At least one task continues in each turn.
  */
 export interface Scheduler {
-  /** True if the slices of this turn have used its budget. The first query of a turn starts the budget. */
+  /**
+   * True if long work has used up its time budget for the current turn of the event loop. The budget starts when this property is
+   * first read in a turn.
+   */
   readonly isBusy: boolean;
   /**
    * Resolves after pending input and timers have been handled, when the budget allows another slice.

@@ -18,7 +18,9 @@ export interface KvRecord {
   readonly author?: string;
   /** Why this version was written, if its writer gave a reason. */
   readonly message?: string;
-  /** The key is purged when it is deleted, or written without this attribute. */
+  /**
+   * If set, the key's earlier versions are erased from its history when the key is deleted, or is written without this attribute.
+   */
   readonly autoPurge?: true;
   /** The index of the entry that created the key. A key that is deleted and written again gets a new index. */
   readonly createIndex: number;

@@ -18,7 +18,10 @@ export interface LeaseEndCommand {
   readonly isExpiry: boolean;
 }
 
-/** Removes the deadlines of leases, because they were renewed. Missing leases are ignored. */
+/**
+ * Clears the stored expiry time (`endsAtMs`) of leases that have been renewed since a new leader set that time. Missing leases
+ * are ignored.
+ */
 export interface LeaseRenewCommand {
   readonly type: "leaseRenew";
   readonly leases: readonly LeaseId[];

@@ -35,8 +35,9 @@ export interface Lease extends LeaseOptions {
   /** The lease predates a restore or recovery of the cluster. It cannot be renewed, and ends at once if it has no TTL. */
   readonly isInherited?: true;
   /**
-   * The log time at which the lease expires. Absent without a TTL, and from a renewal until the next change of leader. Changes of
-   * this field cause no event.
+   * The log time at which the lease expires unless it is renewed. A renewal clears this field, because the leader then tracks the
+   * expiry in memory, and the next leader sets it again. Absent for a lease without a TTL. Changes of this field cause no watch
+   * event.
    */
   readonly endsAtMs?: number;
 }
@@ -57,7 +58,10 @@ export interface Lock {
   readonly claims: readonly LockClaim[];
   /** Log time until which the lock remains free; 0 without a delay. */
   readonly delayedUntilMs: number;
-  /** The owner of the lease whose end caused the delay. The delay counts as one claim against that owner's share. */
+  /**
+   * While the lock is kept free after its holder's lease has ended: the owner of that lease. For that time, the lock still counts
+   * towards the owner's quota of lock claims.
+   */
   readonly delayOwner?: string;
 }
 

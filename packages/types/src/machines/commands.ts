@@ -6,7 +6,10 @@ export interface AgentClaim extends Pick<Machine, "name" | "address" | "aliases"
   readonly place: AgentPlace;
   /** True if the agent is a member of the cluster, whose name and identity the membership has already verified. */
   readonly isMember: boolean;
-  /** The process has been refused for so long that another agent with the same key must be running. */
+  /**
+   * True if the cluster has refused this agent for several lease periods. Another agent with the same identity must then be
+   * running, so this agent was probably started on a copy of its data folder.
+   */
   readonly isCopy: boolean;
   /** The address that the cluster last confirmed to this process. */
   readonly knownAddress?: string | undefined;

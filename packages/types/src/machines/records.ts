@@ -6,8 +6,8 @@ export const MACHINE_MODES = Object.freeze(["active", "draining"] as const);
 export type MachineMode = (typeof MACHINE_MODES)[number];
 
 /**
- * Where an agent runs, which distinguishes it from an agent that was started on a copy of its data folder. The folder is locked,
- * so only one running process can have both values.
+ * Where an agent runs. It distinguishes the agent from another agent that was started on a copy of its data folder. An agent
+ * locks its data folder, so no two running agents have the same `folder` and `boot`.
  */
 export interface AgentPlace {
   /** Identifies the data folder within its file system. */

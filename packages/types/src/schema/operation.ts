@@ -13,8 +13,8 @@ export interface BodyLimits {
 /** The limits for a small body, such as a list of names. */
 export const SMALL_BODY: BodyLimits = { bytesMax: LIMITS.httpSmallBodyBytesMax, valuesMax: 2_000 };
 /**
- * The limits for a body with keys. They allow more values than a write may have keys, so that the error can state the number of
- * keys.
+ * The size limits for a request body that contains keys. `valuesMax` is deliberately higher than the limit on keys per write, so
+ * that a body with too many keys is still parsed, and the error can state their number.
  */
 export const KEYS_BODY: BodyLimits = { bytesMax: LIMITS.httpBodyBytesMax, valuesMax: 2 * LIMITS.keysPerWriteMax };
 
@@ -56,8 +56,8 @@ export interface Operation<Query extends z.ZodType, Sent extends z.ZodType, Pars
   /** The reply is a stream of values of `reply`. */
   readonly stream?: "events" | "bytes";
   /**
-   * For operations with the effect `once`: while there are no tokens, the node skips the read barrier, so the operation works
-   * without a cluster.
+   * Lets an operation with the effect `once` work on a node that has no cluster. Before such an operation, a node normally
+   * catches up with the leader to check the caller's rights. With this flag, it skips that step while no tokens exist.
    */
   readonly worksAlone?: true;
 }

@@ -14,8 +14,8 @@ export interface ObserverChecks {
   /** Number of checks by this observer since the instance was last redefined. */
   readonly checks: number;
   /**
-   * Milliseconds since this observer's last report; the result may have changed since. Observers report every 2,000 ms. Absent
-   * for the leader.
+   * Milliseconds since the node that runs this check last reported its result to the leader; the result may have changed since.
+   * Nodes report every 2,000 ms. Absent if the leader runs the check itself.
    */
   readonly silentMs?: number | undefined;
 }
@@ -37,11 +37,17 @@ export interface InstanceChecks extends Writers {
   readonly status: Status;
   /** Time of the last status change by checks, ISO 8601; absent before the first result. */
   readonly since?: string;
-  /** Critical but still in use, because its service is protected. */
+  /**
+   * True if the instance is critical but stays in use, because so many instances of its service have failed at once that the
+   * network is the likely cause.
+   */
   readonly retained: boolean;
   /** Present if it is critical because its agent is away. */
   readonly away?: true;
-  /** Observers that have reported; a majority of all assigned observers decides. */
+  /**
+   * The results from each node that checks this instance and has reported. A majority of all nodes assigned to check the instance
+   * decides its status.
+   */
   readonly observers: readonly ObserverChecks[];
   /** The results of each check, if the instance defines `checks`. The instance's own `observers` are then empty. */
   readonly checks?: readonly CheckResults[];

@@ -41,8 +41,8 @@ export interface InstanceDeleteCommand {
 export interface ModeChange extends InstanceName {
   readonly mode: InstanceMode;
   /**
-   * If set, the holder of this lease starts its own drain, or ends it with `active`. The change is ignored unless the instance is
-   * attached to the lease.
+   * Set when a process drains its own instance, or ends that drain with the mode `active`: the id of the process's lease. The
+   * change is ignored unless the instance is attached to this lease.
    */
   readonly lease?: LeaseId | undefined;
 }

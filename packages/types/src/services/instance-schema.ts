@@ -7,7 +7,10 @@ import { HOST_NAME, instanceAddress, writtenAddress } from "./instance-id.ts";
 import { URL_CHARS_MAX, withLoginAsHeader } from "./web-check.ts";
 import { WEB_CHECK_FIELDS } from "./web-check-schema.ts";
 
-/** A number or numeric text. Stored as text, as in the original; replies have numbers. */
+/**
+ * Returns a schema that accepts a number, or a text that contains a number. The value is stored as text, but API replies show it
+ * as a number.
+ */
 export const numeric = (what: string, min: number, max: number) =>
   z
     .union([z.string(), z.number()], { error: `${what} from ${min} to ${max}` })

@@ -16,8 +16,8 @@ export const CHECK_STATUSES = Object.freeze(["passing", "warning", "unknown", "c
 export type CheckStatus = (typeof CHECK_STATUSES)[number];
 
 /**
- * State of an instance for its users: `absent` if it is installed but has no lease, otherwise the mode if it is not `active`,
- * otherwise the status of its checks.
+ * The state of an instance as users see it. It is `absent` if the instance was registered with `installed` and its lease has
+ * ended. Otherwise it is `draining` or `maintenance` if the instance is in that mode, and otherwise the status of its checks.
  */
 export type InstanceState = CheckStatus | "draining" | "maintenance" | "absent";
 
@@ -33,8 +33,8 @@ export interface CheckState {
   /** Reason for the status, at most `LIMITS.checkOutputCharsMax` characters. */
   readonly output: string;
   /**
-   * The log time at which a `ttl` check expires. Present only from a change of leader until the next result. Changes of this
-   * field cause no event.
+   * The log time at which a `ttl` check expires. A new leader sets this field, and the next result of the check clears it.
+   * Changes of this field cause no watch event.
    */
   readonly endsAtMs?: number;
 }
@@ -80,18 +80,21 @@ export interface ServiceInstance extends Omit<InstanceConfig, "draining">, Write
   readonly operatorMode?: InstanceMode;
   /** Present if it is `draining` only because its machine is. */
   readonly machineDrained?: true;
-  /** Present while it is critical because its agent has no lease. */
+  /** Present while the instance is critical because the agent on its machine has stopped renewing its lease. */
   readonly away?: true;
   /**
-   * Present if the instance is out of use only because it has fallen silent. Until this log time, callers still get it when there
-   * is no other instance.
+   * Present if the instance is out of use only because it has stopped reporting, and nobody has seen it fail. Until this log
+   * time, callers still get the instance when no other instance is available.
    */
   readonly lastResortUntilMs?: number;
   /**
    * Present if the instance's lease has expired, and it is kept only as a last resort. It counts as absent, and no list shows it.
    */
   readonly expired?: true;
-  /** Critical but still in use, because its service is protected. */
+  /**
+   * True if the instance is critical but stays in use, because so many instances of its service have failed at once that the
+   * network is the likely cause.
+   */
   readonly retained: boolean;
   /** The sort key of the instance within its service. There may be gaps. */
   readonly position: number;
@@ -132,7 +135,7 @@ export type BalancingState = Pick<
   "position" | "definedIndex" | "mode" | "status" | "checked" | "retained" | "sinceMs" | "lastResortUntilMs"
 >;
 
-/** Fields that are stored as text, as in the original, and are numbers in replies. */
+/** The numeric fields of a service's definition. They are stored as text, but API replies show them as numbers. */
 export const NUMBER_FIELDS = Object.freeze([
   ...(["port", "priority", "interval", "timeout", "rise", "fall", "jitter", "ttl", "lease"] as const),
   ...(["redirects", "slowstart", "forget", "percent", "window", "limit"] as const),
@@ -153,9 +156,12 @@ export interface InstanceView extends WithNumbers<Omit<InstanceConfig, "checks" 
   /** 1: active and not critical. */
   readonly status: Status;
   readonly state: InstanceState;
-  /** Present if it is critical but can be chosen, because its service is protected. */
+  /**
+   * Present if the instance is critical but can still be chosen, because so many instances of its service have failed at once
+   * that the network is the likely cause.
+   */
   readonly retained?: true;
-  /** Present if it has fallen silent but may be fine, so that callers get it if no other instance is in use. */
+  /** Present if the instance has stopped reporting, but may still work. Callers get it only if no other instance is available. */
   readonly lastResort?: true;
   /** Time of the last status change by checks, or at which it became absent. ISO 8601 in UTC; missing before the first result. */
   readonly since?: string;
@@ -166,7 +172,7 @@ export interface SettingsView extends WithNumbers<Omit<ServiceSettings, "protect
   readonly protect?: "off" | WithNumbers<Exclude<ServiceConfig["protect"], "off" | undefined>> | undefined;
 }
 
-/** A service in replies: the format of the original with additional fields. */
+/** A service as API replies show it. The field `node` lists its instances. */
 export interface ServiceView extends SettingsView {
   /** Present while mass-failure protection is active. */
   readonly protection?: {

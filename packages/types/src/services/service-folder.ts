@@ -4,7 +4,10 @@ import type { ServiceConfig } from "./service-schema.ts";
 export interface FileInstance {
   /** The names of the files that contribute to this instance. */
   readonly files: readonly string[];
-  /** The service, with only this instance. The instance that represents the node itself contains only the checks from the files. */
+  /**
+   * The definition of the service, with only this instance in its list. Checks that belong to no service are collected in a
+   * special instance that stands for the node, and that contains only those checks.
+   */
   readonly service: ServiceConfig;
 }
 

@@ -68,7 +68,7 @@ const ProtectSchema = z.union(
   { error: "off, or an object with percent, window, and limit" },
 );
 
-/** A registered service: `{name, type, node: [{…}]}`, the format of the original. Every instance has an id. */
+/** A registered service: `{name, type, node: [{…}]}`, where `node` lists its instances. Every instance has an id. */
 export const ServiceConfigSchema = z
   .strictObject({
     name: text(LIMITS.nameCharsMax).regex(SERVICE_NAME, { error: "letters, digits and _ . : @ % -" }),

@@ -1,7 +1,10 @@
 import type { Effect } from "../base/routes.ts";
 import type { AccountName, Caller } from "./backend.ts";
 
-/** A node, with the id that it has as an agent, or would get if it became one. */
+/**
+ * A node in its role as the agent of its machine, which checks the instances there. If the node is not an agent yet, `id` is the
+ * id that it would get.
+ */
 export interface AgentNode {
   readonly id: string;
   readonly name: string;
@@ -33,7 +36,7 @@ export interface AdapterRequest {
    * @throws DisterError `DISTER_ERR_ACCOUNT`, as do `hold` and `body`.
    */
   admit(caller: AccountName | Promise<AccountName>, effect: Effect): Promise<void> | undefined;
-  /** Marks the request as waiting, in its caller's account. Call it before the request waits for a change. */
+  /** Counts the request towards its caller's limit of waiting requests. Call it before the request waits for a change. */
   hold(): void;
   /**
    * Receives the body; called at most once.
@@ -41,8 +44,8 @@ export interface AdapterRequest {
    */
   body(bytesMax: number): Promise<Uint8Array>;
   /**
-   * Resolves when the host has time and memory for expensive work. Await it before such work, because one change can wake
-   * thousands of requests.
+   * Resolves when the node that serves the request has time and memory for expensive work. Await it before such work, because one
+   * change can wake thousands of waiting requests.
    */
   turn(): Promise<void>;
 }
@@ -66,7 +69,10 @@ export interface AdapterReply {
  */
 export interface HttpAdapter {
   handle(request: AdapterRequest): Promise<AdapterReply>;
-  /** The reply for an error, including those of the host. */
+  /**
+   * Converts an error to an HTTP reply in the format of the adapter's API. It is also used for errors of the HTTP server that the
+   * adapter runs in.
+   */
   errorReply(error: unknown): AdapterReply;
   /** Fails all waiting requests. */
   stop(): void;

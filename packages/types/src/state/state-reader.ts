@@ -173,8 +173,8 @@ export interface StateReader {
   usage(owner: string | null): OwnerUsage;
 
   /**
-   * Returns the outcome of a request that was refused before its id was recorded, so that it can be repeated with the same id.
-   * This node remembers only the most recent refusals.
+   * Returns the outcome of a request that the state machine refused without storing its request id. Because the id is not stored,
+   * the client can retry with the same id. This node remembers only the most recent of these refusals.
    */
   refusal(requestId: string): CommandOutcome | undefined;
 

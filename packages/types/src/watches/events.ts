@@ -58,8 +58,9 @@ export interface FollowerView {
   /** True if drains wait for it. */
   readonly acknowledges: boolean;
   /**
-   * How many log entries the subscriber is behind the last change. It counts from what the subscriber was sent, or from its last
-   * acknowledgment if another is due.
+   * How many log entries the subscriber is behind the last change of what it watches. The count starts at the last entry that was
+   * sent to the subscriber. If the subscriber still owes an acknowledgment, it starts at the last entry that the subscriber has
+   * acknowledged.
    */
   readonly behind: number;
 }

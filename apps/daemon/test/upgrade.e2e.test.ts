@@ -10,18 +10,20 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { TestFolder } from "../src/testing/test-folder.ts";
 import { api, DaemonCluster } from "./daemons.ts";
 import {
-  buildPinnedRelease,
   buildPlantedRelease,
-  HAS_PINNED_COMMIT,
+  buildRelease,
+  hasCommitOf,
   NEXT_VERSION,
-  PINNED_COMMIT,
+  RELEASES,
+  type Release,
 } from "./upgrade/releases.ts";
 import { WriteLoad } from "./write-load.ts";
 
 const SERVERS = [0, 1, 2];
 /** The program of all other tests. */
 const PRESENT = undefined;
-const NO_HISTORY = `this checkout lacks the commit ${PINNED_COMMIT}`;
+const ALL_RELEASES = Object.keys(RELEASES) as Release[];
+const NO_HISTORY = "this checkout lacks the commit of the release";
 
 const builds = new TestFolder();
 let planted: string;
@@ -144,57 +146,58 @@ async function finish(cluster: DaemonCluster) {
   return answer;
 }
 
-test("the saved data and the layouts of the pinned commit are unchanged", ({ skip }) => {
-  skip(!HAS_PINNED_COMMIT, NO_HISTORY);
+test.for(ALL_RELEASES)("the saved data and the layouts of %s are unchanged", (release, { skip }) => {
+  skip(!hasCommitOf(release), NO_HISTORY);
   const frozen = [":/apps/daemon/test/upgrade/saved", ":/packages/store/test/layouts/"];
-  const args = ["diff", "--name-only", "--no-renames", "--diff-filter=MD", PINNED_COMMIT, "--", ...frozen];
+  const args = ["diff", "--name-only", "--no-renames", "--diff-filter=MD", RELEASES[release], "--", ...frozen];
   expect(execFileSync("git", args, { cwd: import.meta.dirname, encoding: "utf8" })).toBe("");
 });
 
-test("a cluster with a client node rolls under load from the pinned commit to the present and back", async ({
-  skip,
-}) => {
-  skip(!HAS_PINNED_COMMIT, NO_HISTORY);
-  const folder = join(builds.path, "pinned");
-  mkdirSync(folder);
-  const pinned = await buildPinnedRelease(folder);
-  const cluster = await found(3, pinned);
-  const client = await cluster.add({ Role: "client" });
-  const service = { name: "web", type: "tcp", node: [{ host: "127.0.0.1", port: "1" }] };
-  // At the client node, this would make it an agent, and a cluster of 0.1.0 with agents moves by backup instead.
-  expect((await ask(cluster, 0, "POST /service", [service])).status).toBe(200);
-  for (const [program, first, rest] of [
-    [PRESENT, [0], [1, 2, client]],
-    [pinned, [client, 2], [1, 0]],
-  ] as const) {
-    // Each release leads the other one.
-    await underLoad(
-      cluster,
-      () => roll(cluster, first, program),
-      () => lead(cluster, 0),
-      () => lead(cluster, 2),
-    );
-    await underLoad(cluster, () => roll(cluster, rest, program));
-    expect((await ask(cluster, client, "GET /service?name=web")).status).toBe(200);
-    // Until the upgrade is finished, a member can go back to a release that would treat these instances differently.
-    for (const field of program === PRESENT ? [{ installed: true }, { local: "127.0.0.1" }] : []) {
-      const node = [{ host: "127.0.0.1", checks: [], ...field }];
-      for (const route of ["POST /service", "POST /service/instance"]) {
-        expect(await ask(cluster, 0, route, [{ name: "new", node }])).toMatchObject({
-          code: "DISTER_ERR_STATE_VERSION",
-        });
+test.for(ALL_RELEASES)(
+  "a cluster with a client node rolls under load from %s to the present and back",
+  async (release, { skip }) => {
+    skip(!hasCommitOf(release), NO_HISTORY);
+    const folder = join(builds.path, release);
+    mkdirSync(folder);
+    const pinned = await buildRelease(release, folder);
+    const cluster = await found(3, pinned);
+    const client = await cluster.add({ Role: "client" });
+    const service = { name: "web", type: "tcp", node: [{ host: "127.0.0.1", port: "1" }] };
+    // At the client node, this would make it an agent, and a cluster of 0.1.0 with agents moves by backup instead.
+    expect((await ask(cluster, 0, "POST /service", [service])).status).toBe(200);
+    for (const [program, first, rest] of [
+      [PRESENT, [0], [1, 2, client]],
+      [pinned, [client, 2], [1, 0]],
+    ] as const) {
+      // Each release leads the other one.
+      await underLoad(
+        cluster,
+        () => roll(cluster, first, program),
+        () => lead(cluster, 0),
+        () => lead(cluster, 2),
+      );
+      await underLoad(cluster, () => roll(cluster, rest, program));
+      expect((await ask(cluster, client, "GET /service?name=web")).status).toBe(200);
+      // Until the upgrade is finished, a member can go back to a release that would treat these instances differently.
+      for (const field of program === PRESENT && release === "0.1.0"
+        ? [{ installed: true }, { local: "127.0.0.1" }]
+        : []) {
+        const node = [{ host: "127.0.0.1", checks: [], ...field }];
+        for (const route of ["POST /service", "POST /service/instance"]) {
+          expect(await ask(cluster, 0, route, [{ name: "new", node }])).toMatchObject({
+            code: "DISTER_ERR_STATE_VERSION",
+          });
+        }
       }
     }
-  }
-});
+  },
+);
 
-test("a backup of the pinned commit restores the instances of an agent that was down, and the agent returns", async ({
-  skip,
-}) => {
-  skip(!HAS_PINNED_COMMIT, NO_HISTORY);
+test("a backup of 0.1.0 restores the instances of an agent that was down, and the agent returns", async ({ skip }) => {
+  skip(!hasCommitOf("0.1.0"), NO_HISTORY);
   const folder = join(builds.path, "pinned-agents");
   mkdirSync(folder);
-  const cluster = await found(1, await buildPinnedRelease(folder));
+  const cluster = await found(1, await buildRelease("0.1.0", folder));
   const client = await cluster.add({ Role: "client", Agent: { leaseMs: 3_000 } });
   const services = async () => (await ask(cluster, 0, "GET /service")).data;
   await ask(cluster, client, "POST /service", [{ name: "web", node: [{ host: "127.0.0.1", checks: [] }] }]);
@@ -265,11 +268,11 @@ test("a changed rule that ignores the state version leads to different states", 
   expect((await stateHashes(cluster, [0, 1])).size).toBe(2);
 });
 
-test("rollouts work before an upgrade is finished, and a purge works after it", async ({ skip }) => {
-  skip(!HAS_PINNED_COMMIT, NO_HISTORY);
+test("rollouts work before an upgrade from 0.1.0 is finished, and a purge works after it", async ({ skip }) => {
+  skip(!hasCommitOf("0.1.0"), NO_HISTORY);
   const folder = join(builds.path, "rollouts");
   mkdirSync(folder);
-  const cluster = await found(1, await buildPinnedRelease(folder));
+  const cluster = await found(1, await buildRelease("0.1.0", folder));
   const client = connect({ urls: cluster.url(0), onError: () => undefined });
   onTestFinished(() => client.close());
   const [service, key] = ["shop", "shop/flags"];

@@ -4,17 +4,22 @@ import { dirname, join } from "node:path";
 import { STATE_VERSION } from "@dister/store";
 import { bundleDaemon, ROOT } from "../../../../tools/ci/src/bundle-programs.ts";
 
-/** The commit with the formats of the last release, from which a cluster must roll to the present and back. */
-export const PINNED_COMMIT = "4de08531f2898bc258cfd2f9c2c7f47618b0fc51";
+/** The commit of each release. Its formats are frozen, and a cluster must roll from it to the present and back. */
+export const RELEASES = {
+  "0.1.0": "4de08531f2898bc258cfd2f9c2c7f47618b0fc51",
+} as const;
+export type Release = keyof typeof RELEASES;
 
 /** False in an archive and in a shallow clone. */
-export const HAS_PINNED_COMMIT = spawnSync("git", ["cat-file", "-e", PINNED_COMMIT], { cwd: ROOT }).status === 0;
+export function hasCommitOf(release: Release): boolean {
+  return spawnSync("git", ["cat-file", "-e", RELEASES[release]], { cwd: ROOT }).status === 0;
+}
 
-/** Builds `disterd` of the pinned commit in an empty folder, with the libraries of the present, and returns its path. */
-export function buildPinnedRelease(folder: string): Promise<string> {
+/** Builds `disterd` of a release in an empty folder, with the libraries of the present, and returns its path. */
+export function buildRelease(release: Release, folder: string): Promise<string> {
   const archive = join(folder, "sources.tar");
   const paths = ["apps", "packages", "tsconfig.base.json"];
-  execFileSync("git", ["archive", `--output=${archive}`, PINNED_COMMIT, ...paths], { cwd: ROOT });
+  execFileSync("git", ["archive", `--output=${archive}`, RELEASES[release], ...paths], { cwd: ROOT });
   execFileSync("tar", ["-xf", "sources.tar"], { cwd: folder });
   const packages = ["apps", "packages"].flatMap((parent) =>
     readdirSync(join(folder, parent)).map((name) => join(parent, name)),

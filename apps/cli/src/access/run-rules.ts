@@ -22,7 +22,10 @@ export interface RunScope {
 /** The maximum number of names that a warning lists. */
 const NAMES_MAX = 5;
 
-/** Returns the minimal access rules for `dister run`. They do not allow writing an environment or a trial. */
+/**
+ * Returns the minimal access rules for `dister run`. They allow reading, but not writing, the keys with the service's environment
+ * variables and the new values that a rollout is trying out.
+ */
 export function runRules({ service, keys }: RunScope): Rule[] {
   const reports = reportsPrefix(service);
   // The name of a trial starts with the name of its key, so the rule for a key also covers its trial.
@@ -32,7 +35,7 @@ export function runRules({ service, keys }: RunScope): Rule[] {
 
 /**
  * Returns the minimal access rules for deploys, rollbacks, and restarts. They allow reading all services, because any service may
- * use the keys. They do not allow writing instances, the reports of instances, or public keys.
+ * use the changed keys. They do not allow writing instances, the keys in which instances report their processes, or public keys.
  */
 export function deployRules({ service, keys }: RunScope): Rule[] {
   const written = [...keys, rolloutKey(service), rolloutHistoryKey(service), restartKey(service)];

@@ -5,7 +5,7 @@ import { formatTable } from "../terminal/table.ts";
 /** A resource of a node is shown only if at least this fraction of it is in use. */
 const SHOWN_PART_MIN = 0.01;
 
-/** Formats a table of how much each owner uses of each resource, next to its share. */
+/** Formats a table of how much of each resource each owner (a token name) uses, next to that owner's limit. */
 export function ownersTable(owners: readonly OwnerUsage[]): string {
   const columns = ["Full", ...RESOURCE_NAMES].map((name) => ({ title: titleOf(name), align: "right" }) as const);
   const rows = owners.map((usage) => [

@@ -3,7 +3,8 @@ import { assertNotNewer, BACKUP, DisterError } from "@dister/types";
 import { type BackupHead, BackupHeadSchema } from "@dister/types/schemas";
 
 /**
- * Verifies the head and the checksum of a backup while it is transferred. `dister snapshot inspect` verifies the rest.
+ * Verifies the header and the checksum of a backup file while it is transferred. The records in the file are not decoded;
+ * `dister snapshot inspect` does that.
  */
 export class BackupCheck {
   readonly #hash = createHash("sha256");

@@ -10,7 +10,10 @@ const PREVIOUS_SHOWN = 4;
 const PROBLEMS_SHOWN = 20;
 const DAY_MS = 86_400_000;
 
-/** Formats the status of a member: facts, members, the largest owners and callers, and the last comparison round. */
+/**
+ * Formats the status of a member: general facts, the list of members, the tokens and callers that use the most resources, and the
+ * last measured response times of the other voters.
+ */
 export function statusText(report: MemberStatus): string {
   const parts = [factsText(report)];
   if (report.members.length > 0) {

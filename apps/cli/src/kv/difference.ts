@@ -23,7 +23,10 @@ export function differenceText(key: string, before: Value | undefined, after: Va
     .join("\n");
 }
 
-/** Like {@link differenceText}, but for an environment it lists only names, unless the user asks for the values. */
+/**
+ * Like {@link differenceText}, but if the key contains environment variables, lists only the names of the changed variables,
+ * unless the user asks for the values.
+ */
 export function shownDifference(
   { key, showValues }: ShowFlag & { readonly key: string },
   before: Value | undefined,

@@ -13,8 +13,9 @@ export interface ShowFlag {
 type Pair = Pick<KvRecord, "key" | "value">;
 
 /**
- * Prepares a record or an event for JSON output. If the value is an environment, `value` is replaced by the list `hidden`.
- * @param versions - all versions that are printed together. If any of them is an environment, all are hidden.
+ * Prepares a record or an event for JSON output. If the value contains environment variables, which can be passwords, `value` is
+ * replaced by `hidden`, a list that names the variables.
+ * @param versions - all versions of the key that are printed together. If any of them contains variables, all are hidden.
  */
 export function shownRecord(record: Pair, { showValues }: ShowFlag, versions: readonly Pair[] = [record]) {
   const { value, ...fields } = record;

@@ -11,7 +11,8 @@ import { printable } from "../terminal/table.ts";
 export const PURGE = ["--purge", "Then erase all earlier versions, so that no rollback can return to them"] as const;
 
 /**
- * Erases the earlier versions of keys. It also purges their trial keys, because rollouts of an older release left versions there.
+ * Erases the earlier versions of keys. It also purges each key's trial key, in which a rollout keeps the new value while testing
+ * it, because older releases of dister left versions there.
  */
 export async function purgeKeys(client: Client, keys: readonly string[], write: WriteOptions = {}) {
   const trials = keys.map(trialKey).filter((key) => Buffer.byteLength(key) <= LIMITS.keyBytesMax);

@@ -69,7 +69,10 @@ export function addRestart(service: Command, session: Session): void {
   );
 }
 
-/** Adds the options of a rollout. A quick rollout has by default one stage and no soak, and therefore no canaries. */
+/**
+ * Adds the options of a rollout. With `isQuick`, the default is to change all instances in one stage, without canaries and
+ * without a time in which they must stay healthy.
+ */
 export function withStages(command: Command, { isQuick } = { isQuick: false }): Command {
   const [stages, soakMs] = isQuick ? ["100%", 0] : ["1,50%,100%", 30_000];
   const readCount = (text: string): number => readInteger(text, 0, Number.MAX_SAFE_INTEGER);

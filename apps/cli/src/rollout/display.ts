@@ -31,7 +31,10 @@ export class RolloutDisplay {
     else this.#print(rows, progress);
   }
 
-  /** Prints lines on standard error, above the block. The same lines are printed only once. */
+  /**
+   * Prints lines on standard error, above the progress lines that are redrawn on a terminal. A repeated note is printed only
+   * once.
+   */
   note(lines: readonly string[]): void {
     const text = lines.map((line) => `${printable(line)}\n`).join("");
     if (!this.#isNew(text)) return;

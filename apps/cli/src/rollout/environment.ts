@@ -62,7 +62,10 @@ export async function setVariables(
   return await rollOutEdits(client, { ...request, key, stored }, session);
 }
 
-/** Sets the variables of a file. With `prune`, the file replaces the environment. The release always stays. */
+/**
+ * Sets a service's environment variables from a file. With `prune`, variables that the file lacks are removed. The variable
+ * `RELEASE` is never changed.
+ */
 export async function importVariables(
   client: Client,
   request: ChangeRequest & { readonly file: string; readonly prune?: boolean },

@@ -16,8 +16,8 @@ export interface RunState {
   readonly port?: number | undefined;
   readonly version?: SavedVersion | undefined;
   /**
-   * Identifies the cluster, keys, folder, and command for which `version` was saved. If any of them changes, the version is not
-   * used.
+   * Identifies the cluster, keys, folder, and command for which `version` was saved. If `dister run` is later started with
+   * different ones, it ignores the saved version.
    */
   readonly source?: string | undefined;
 }

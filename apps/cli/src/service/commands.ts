@@ -212,7 +212,7 @@ export interface WaitFlags {
   readonly minWait?: number;
 }
 
-/** Adds the options of a command that waits for callers. */
+/** Adds `--wait` and `--min-wait` to a command, such as a drain, that waits until the callers of a service have seen its change. */
 export function withWait(command: Command): Command {
   const waitMsMax = LIMITS.propagationWaitMsMax;
   return command

@@ -40,7 +40,7 @@ export function stateText(
   return isInUse(instance) && state !== "passing" ? `${state} (in use)` : state;
 }
 
-/** Describes the protection of a service, with the instances that are in use because of it. */
+/** Describes the mass-failure protection of a service, and lists the critical instances that the protection keeps in use. */
 export function protectedText(retained: readonly string[], since?: string): string {
   const start = since === undefined ? "" : ` since ${timeText(since)}`;
   const instances = retained.length === 0 ? "" : `; critical but in use: ${retained.join(", ")}`;

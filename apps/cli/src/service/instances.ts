@@ -27,12 +27,15 @@ export interface SetModeRequest {
   readonly name: string;
   readonly id: string;
   readonly mode: InstanceMode;
-  /** Milliseconds to wait until all nodes and callers have the change. */
+  /** Milliseconds to wait until all nodes, and all programs that call the service, have acknowledged the new mode. */
   readonly waitMs: number;
   readonly minWaitMs?: number | undefined;
 }
 
-/** Sets the mode of an instance. The exit code is `EXIT.notPropagated` if a node or caller did not acknowledge in time. */
+/**
+ * Sets the mode of an instance, such as `draining`. The exit code is `EXIT.notPropagated` if a node, or a program that calls the
+ * service, did not acknowledge the new mode in time.
+ */
 export async function setMode(client: Client, request: SetModeRequest, options: WriteOptions): Promise<Reply> {
   const { name, id, mode, waitMs, minWaitMs } = request;
   const result = await client.services.setMode({ name, id, mode }, { ...options, waitMs, minWaitMs });
@@ -43,7 +46,10 @@ export async function setMode(client: Client, request: SetModeRequest, options: 
   );
 }
 
-/** Reports a change of a mode, with the nodes and callers that have acknowledged it. */
+/**
+ * Builds the output for a change of mode, such as a drain. It says whether the nodes and the programs that call the service have
+ * acknowledged the change.
+ */
 export function propagatedReply(fact: string, result: ModeResult, waitMs: number): Reply {
   const { pending = [], omitted = 0 } = result.propagation ?? {};
   return {

@@ -31,7 +31,10 @@ const COUNTED: readonly InstanceState[] = [
   "absent",
 ];
 
-/** Lists the services, with the number of instances in each state, and since when each service has been protected. */
+/**
+ * Lists the services, with the number of instances in each state. For a service under mass-failure protection, it also shows when
+ * the protection began.
+ */
 export async function serviceTable(client: Client, prefix: string): Promise<Reply> {
   const { value: services, metadata } = await withMetadata((onMetadata) =>
     client.services.list({ prefix, onMetadata }),

@@ -59,7 +59,7 @@ export interface Session {
   beforeWrite(client: Client, write: PlainWrite): Promise<Reply | undefined>;
   /** Runs a command that prints its output itself, and returns its exit code. */
   run(work: (connection: Connection) => Promise<number>, defaults?: CallDefaults): Promise<void>;
-  /** Prints the current state of a target, and then each change until a signal arrives. */
+  /** Prints the current state of what is watched, such as a key or a service, and then each change until a signal arrives. */
   follow(watched: Watched, flag: { readonly showValues?: boolean | undefined }): Promise<void>;
   /** Runs a cluster until a signal arrives. */
   up(options: UpOptions): Promise<void>;

@@ -43,7 +43,7 @@ export async function init(options: InitOptions, io: Io, script: string): Promis
     await machine.writeConfig({ group: options.group, role: "server", minNode: 1, servers });
   } else machine.keepConfig({ Role: "server", Group: options.group === DEFAULT_GROUP ? undefined : options.group });
   await service.start();
-  // Should it lose its data, it must not found a second cluster.
+  // Raise `MinNode`, so that this server does not found a second cluster by itself if it ever loses its data.
   if (machine.config?.MinNode === 1) await machine.setConfig("MinNode", JOINED_MIN_NODE);
 
   const { rootToken, configFolder, ca } = machine.paths;
@@ -70,7 +70,10 @@ export async function init(options: InitOptions, io: Io, script: string): Promis
   };
 }
 
-/** At its first start, the node signs its own certificate, and adds the root token to the cluster. */
+/**
+ * Writes the secrets, the tokens, the private key, and the CA of a new cluster. From these files, the node signs its own
+ * certificate and adds the root token to the cluster at its first start.
+ */
 async function writeSecrets(machine: Machine, group: string): Promise<void> {
   const { paths } = machine;
   const randomSecret = (): string => randomBytes(32).toString("base64url");
@@ -92,17 +95,18 @@ async function joinItself(admin: Client, machine: Machine, service: Service): Pr
   const roles = await admin.roles.list();
   if (!roles.some((role) => role.name === NODE_ROLE))
     await admin.roles.set({ name: NODE_ROLE, rules: ["service:read"] });
-  // A restored backup has the token of the lost machine.
+  // If the cluster was restored from a backup, it still contains the token of the lost machine that had this name.
   const old = (await admin.tokens.list()).find((token) => token.name === nodeTokenName(name));
   if (old !== undefined) await admin.tokens.revoke([old.id]);
-  // Until an upgrade is finished, an invitation cannot contain a name, and needs none.
+  // A cluster whose upgrade is not finished rejects invitations with a name. It also accepts a node without one.
   const invite = () =>
     admin.nodes.invite({ name }).catch((error: unknown) => {
       if (!isDisterError(error, "DISTER_ERR_STATE_VERSION")) throw error;
       return admin.nodes.invite();
     });
   let invitation: JoinToken | undefined;
-  // The node stores its CA in the cluster a moment after it has become the leader, or takes that of a restored backup.
+  // Wait until the node and the cluster have the same CA. Shortly after becoming the leader, the node stores its CA in the
+  // cluster, or adopts the CA of a restored backup.
   await service.waitFor(async () => {
     try {
       invitation ??= parseJoinToken((await invite()).token);
@@ -116,7 +120,10 @@ async function joinItself(admin: Client, machine: Machine, service: Service): Pr
   await useInvitation({ servers: [machine.api], ca: readText(paths.ca) }, invitation!.secret, node);
 }
 
-/** A guess among several could open the cluster to the wrong network. */
+/**
+ * Returns the only external address of this machine. Throws if there are several, because a guess could open the cluster to the
+ * wrong network.
+ */
 function onlyAddress(): string {
   const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
   const external = all.filter(({ internal, scopeid }) => !internal && !scopeid).map(({ address }) => address);

@@ -5,18 +5,21 @@ import type { Session } from "../session/session.ts";
 import type { InstallRequest } from "./install.ts";
 import type { ServiceName } from "./run-service.ts";
 
-/** What the action of `run` calls instead of running the program. Both load their code on demand. */
+/**
+ * The functions that `dister run` calls for `--install` and `--uninstall`, instead of running the program. Both load their code
+ * on demand.
+ */
 export interface Installer {
   install(request: Omit<InstallRequest, "words" | "user" | "stdin">): Promise<void>;
   uninstall(name: ServiceName): Promise<void>;
 }
 
-/** Options that the unit does not get as they were typed. */
+/** The options that `--install` computes itself for the systemd unit, instead of copying them from the command line. */
 const REWRITTEN = ["--cwd", "--state-dir", "--installed"];
 
 /** Adds `--install`, `--user`, `--stdin`, and `--uninstall` to `run`. Call it after `run` has all its other options. */
 export function addInstallOptions(run: Command, session: Session): Installer {
-  // The parsed values, such as milliseconds, are not valid on a command line, so the typed ones are recorded.
+  // Record the options as they were typed, because parsed values, such as milliseconds, are not valid on the unit's command line.
   const words: string[] = [];
   for (const option of run.options.filter(({ long }) => !REWRITTEN.includes(long!))) {
     run.on(`option:${option.name()}`, (value?: string) => {

@@ -30,33 +30,42 @@ import { assertKeysSuffice, storeUnitKeys } from "./unit-keys.ts";
 
 /** What `--install` needs to know about the command line of `dister run`. Times are in milliseconds. */
 export interface InstallRequest extends ServiceName {
-  /** The options that the unit passes on as they were typed. */
+  /** The options as the user typed them, for the command line in the systemd unit. */
   readonly words: readonly string[];
   readonly command: readonly string[];
   readonly keys: readonly string[];
   readonly user?: string | undefined;
-  /** Standard input has the line of `dister token create` or `dister keypair export`. */
+  /**
+   * If true, a token and private keys are read from standard input, as `dister token create` or `dister keypair export` prints
+   * them.
+   */
   readonly stdin?: boolean | undefined;
   readonly cwd?: string | undefined;
   readonly fetch?: string | undefined;
   readonly fetchTimeout: number;
   readonly stateDir?: string | undefined;
-  /** The fixed addresses of the proxy and the program. */
+  /** The fixed addresses on which the program and its local proxy will listen. */
   readonly addresses: readonly { readonly host: string; readonly port: number }[];
   readonly startTimeout: number;
   readonly drainTimeout: number;
   readonly stopTimeout: number;
 }
 
-/** The time that `dister run` gets in addition to `--start-timeout`, to start and to register. */
+/** How much longer than `--start-timeout` the installation waits, so that `dister run` itself can start and register. */
 const REGISTER_MS = 15_000;
-/** The same processes must pass for this long, so that a program that ends right after its start is no success. */
+/**
+ * The same processes must stay healthy for this long, so that a program that exits right after its start does not count as a
+ * success.
+ */
 const STEADY_MS = 2_000;
-/** After this number of restarts, waiting for a process or for `dister run` is pointless. */
+/** The installation stops waiting once the program, or `dister run` itself, has been restarted this many times. */
 const RESTARTS_MAX = 2;
 const POLL_MS = 250;
 
-/** Writes and starts the unit, and resolves when its instance passes. All checks come before the first change. */
+/**
+ * Writes and starts a systemd unit for `dister run`, and resolves when its instance is healthy. The request is validated before
+ * anything on the machine is changed.
+ */
 export async function install(request: InstallRequest, globals: GlobalOptions, io: Io): Promise<Reply> {
   const installed = await RunService.open(request, globals, io);
   const { unit, urls, machine, system } = installed;
@@ -73,7 +82,7 @@ export async function install(request: InstallRequest, globals: GlobalOptions, i
     );
   }
   const here = currentFolder(io);
-  // A variable at the start can expand to a relative or an absolute path, so only `dister run` can complete such a folder.
+  // A `--cwd` that starts with a variable can expand to a relative or an absolute path, so leave it for `dister run` to resolve.
   const isOpen = request.cwd?.startsWith("$") === true;
   const cwd = isOpen ? request.cwd! : resolve(here, request.cwd ?? ".");
   const user = request.user ?? installed.earlier?.user ?? (await defaultUser(installed, resolve(here, cwd), io));
@@ -119,7 +128,7 @@ export async function install(request: InstallRequest, globals: GlobalOptions, i
   if (account.uid === 0 && request.user === undefined)
     machine.report("note: the program runs as root. Change that with --user");
   await installed.start(text, token);
-  // Not earlier, because the previous `dister run` needed its token to drain.
+  // Revoke the old token only after the restart, because the previous `dister run` needed it to drain its instance.
   if (token?.id !== installed.earlier?.token?.id) await installed.revokeEarlierToken();
 
   await using client = installed.tokens.connect(token?.secret ?? "");
@@ -131,7 +140,10 @@ export async function install(request: InstallRequest, globals: GlobalOptions, i
   };
 }
 
-/** Removes what `--install` wrote. What needs the cluster comes last, and is only reported if it fails. */
+/**
+ * Removes the systemd unit and the files that `--install` wrote. It then removes the instance and its token from the cluster; if
+ * that fails, it only prints a warning.
+ */
 export async function uninstall(name: ServiceName, globals: GlobalOptions, io: Io): Promise<Reply> {
   const installed = await RunService.open(name, globals, io);
   const { service } = name;
@@ -152,7 +164,7 @@ export async function uninstall(name: ServiceName, globals: GlobalOptions, io: I
   return { data, text: `${service} is no longer installed on ${instance}` };
 }
 
-/** Creates a folder for a user, unless it exists or its path depends on a variable. Returns whether it has. */
+/** Creates a folder for a user, unless it exists or its path depends on a variable. Returns true if the folder was created. */
 function createFolder(path: string, { uid, gid }: Account): boolean {
   if (path.includes("$") || exists(path)) return false;
   mkdirSync(path, { recursive: true });
@@ -160,11 +172,11 @@ function createFolder(path: string, { uid, gid }: Account): boolean {
   return true;
 }
 
-/** Returns the user who called sudo, or else the owner of the folder. */
+/** Returns the user who called sudo, or else the owner of the program's working directory. */
 async function defaultUser({ system }: RunService, cwd: string, { env }: Io): Promise<string> {
   const caller = env["SUDO_USER"];
   if (caller && caller !== "root") return caller;
-  // A folder with a variable in its name does not exist under that name.
+  // Use the nearest parent that exists, because the path may contain a variable that is not expanded yet.
   let folder = cwd;
   while (!exists(folder)) folder = dirname(folder);
   return system.run("id", ["-nu", String(statSync(folder).uid)]).catch(() => {
@@ -179,7 +191,10 @@ function environmentOf(urls: readonly string[], { env }: Io): Record<string, str
   return { PATH: [...folders].join(":"), DISTER_URL: urls.join(","), ...(insecure && { DISTER_INSECURE: insecure }) };
 }
 
-/** @throws DisterError `DISTER_ERR_CONFIG` with the reason why the instance does not pass. */
+/**
+ * Waits until the installed instance is healthy, or reports that it has no release to run yet.
+ * @throws DisterError `DISTER_ERR_CONFIG` with the reason why the instance is not healthy.
+ */
 async function waitUntilPassing(
   installed: RunService,
   request: InstallRequest,
@@ -209,7 +224,7 @@ async function waitUntilPassing(
   }
 }
 
-/** Either the ids of the processes of an instance that passes, or why it does not pass. */
+/** The result of one look at an instance: its process ids if it is healthy, and otherwise the problem. */
 interface Observation {
   readonly pids?: string;
   readonly problem?: string;
@@ -221,7 +236,8 @@ async function observe(client: Client, { service, instance }: ServiceName, unit:
   const { processes = [] } = ((await client.kv.getJson(reportKey(service, instance))) ?? {}) as Partial<InstanceReport>;
   const unready = processes.find(({ state }) => state !== "serving");
   if (unready?.state === "waiting" && unready.lastEnd === undefined) {
-    // No process has been started yet. A refusal then means that there is no release, or that its fetch has failed.
+    // No process has been started yet. If the instance reports that it has refused its environment, there is either no release,
+    // or fetching the release has failed.
     const own = (await client.services.get(service))?.instances.find(({ id }) => id === instance);
     const refused = configReports(own?.meta).find((report) => report.refused)?.refused;
     if (refused !== undefined) return { problem: refused.reason, isFinal: true };

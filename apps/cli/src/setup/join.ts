@@ -18,19 +18,23 @@ import { Service } from "./service.ts";
 
 export interface JoinOptions extends MachineOptions {
   readonly token: string;
-  /** Default: that of the token. */
+  /** The role of the new node. Default: the role for which the join token was issued. */
   readonly role?: RoleName;
 }
 
-/** `MinNode` of a server whose cluster exists: alone or with one other, it only joins. */
+/**
+ * The `MinNode` setting (the number of servers needed to found a cluster) of a server that already has a cluster. If one or two
+ * such servers lose their data, they cannot found a second cluster, and join the existing one again.
+ */
 export const JOINED_MIN_NODE = 3;
 
-/** Makes this machine a node of the cluster that has issued the token. Can be repeated after any failure. */
+/** Makes this machine a node of the cluster that has issued the join token. The command can be repeated after any failure. */
 export async function join(options: JoinOptions, io: Io, script: string): Promise<Reply> {
   const token = parseJoinToken(options.token);
   const { config, paths } = new Machine(options, io);
   const nodeToken = exists(paths.nodeToken) ? readText(paths.nodeToken).trim() : newTokenSecret(systemRng);
-  // Machines from one image can have the same host name. The id of the token differs, and stays when a join is repeated.
+  // End a generated name with a part of the node's token id, and not with the host name, which machines from one image can share.
+  // The token id stays the same when a join is repeated.
   const generated = token.prefix && (config?.Name ?? token.prefix + tokenIdOf(nodeToken)?.slice(-8).toLowerCase());
   const machine = new Machine({ ...options, name: options.name ?? token.name ?? generated }, io);
   const service = await Service.open(machine, script, io);
@@ -54,7 +58,7 @@ export async function join(options: JoinOptions, io: Io, script: string): Promis
   return { data: { name, role, url: `https://${machine.api}` }, text: `${name} has joined as a ${role}` };
 }
 
-/** True if the cluster knows the token of the node. */
+/** Returns true if the cluster accepts the token that this machine's node has stored. */
 export async function hasValidToken({ paths }: Machine, service: Service): Promise<boolean> {
   await using client = service.connect(readText(paths.nodeToken).trim());
   const self = await client.tokens.self().catch((error: unknown) => {
@@ -70,10 +74,11 @@ async function getCredentials(
 ) {
   const { paths, name } = machine;
   const issuers = { servers, ca: await fetchAuthority({ servers }, authority) };
-  // On disk before the invitation is used, so that a later attempt can go on with them.
+  // Save the token and the key before using up the invitation, so that a repeated join can continue with them.
   await machine.ensure(paths.nodeToken, () => token);
   const key = await machine.ensure(paths.key, createKey);
-  // These refusals count only if no earlier attempt has made this token valid.
+  // If the invitation is refused, an earlier attempt may have used it to register this node's token. Therefore throw the refusal
+  // only if the certificate request below rejects that token too.
   const refusal = await useInvitation(issuers, invitation, { name, role, secret: token }).catch((error: unknown) => {
     if (isDisterError(error, "DISTER_ERR_TOKEN")) return invalidInvitation();
     if (isDisterError(error, "DISTER_ERR_CONFLICT")) return error;

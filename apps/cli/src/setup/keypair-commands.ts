@@ -1,4 +1,4 @@
-// `dister keypair`: makes, copies, rotates, and purges the keys that open sealed values.
+// `dister keypair` creates, copies, rotates, and purges the private keys that decrypt sealed (encrypted) environment variables.
 
 import { rmSync } from "node:fs";
 import type { Client } from "@dister/client";
@@ -74,7 +74,10 @@ async function rotate(client: Client, keypair: string, io: Io): Promise<Reply> {
   return await addKey(client, { ...published, keypair, next }, io);
 }
 
-/** The private key is on disk before its public key is published, so that no value is sealed for a key that nobody has. */
+/**
+ * Creates a new key for a key pair. The private key is written to disk before the public key is published, so that no value is
+ * ever encrypted for a key that nobody has.
+ */
 async function addKey(client: Client, { keypair, publicKeys, modifyIndex, next }: Addition, io: Io): Promise<Reply> {
   const secret = await createPrivateKey();
   const publicKey = await publicKeyOf(secret);
@@ -102,8 +105,9 @@ async function importKeys(io: Io): Promise<Reply> {
 }
 
 /**
- * Removes only keys that this cluster has replaced, because any other key may belong to another cluster. Keeps each key that a stored
- * value or a running trial in the folder of the key pair is sealed for.
+ * Removes old private keys from this machine. Only keys that this cluster has replaced are removed, because an unknown key may
+ * belong to another cluster. A key is kept if any value under `KEYPAIR/` is still encrypted for it, including the new value of a
+ * running rollout.
  */
 async function purge(client: Client, keypair: string, io: Io): Promise<Reply> {
   const files = keyFiles(keypair, keyFolders(io.env).slice(0, 1));

@@ -18,13 +18,16 @@ const UNITS = "/etc/systemd/system";
 
 export interface LeaveOptions {
   readonly dir?: string;
-  /** Skips the cluster. */
+  /** Deletes the node without draining the machine and without telling the cluster. */
   readonly force?: boolean;
   readonly yes?: boolean;
   readonly drain: DrainRequest;
 }
 
-/** Can be repeated after an interruption: the renamed token file records that the node has left, and the configuration goes last. */
+/**
+ * Takes this machine out of its cluster, and deletes its node. The command can be repeated after an interruption: the node's
+ * token file is renamed once the node has left, and the configuration file is among the last files to be deleted.
+ */
 export async function leave(options: LeaveOptions, io: Io): Promise<Reply> {
   const machine = new Machine({ ...options, basePort: DEFAULT_PORTS.raft }, io);
   const { paths, name } = machine;
@@ -59,11 +62,12 @@ async function leaveCluster(client: Client, machine: Machine, options: LeaveOpti
   try {
     await client.nodes.leave({ dryRun: true });
   } catch (error) {
-    // A client node without a valid token has been removed. A member may still have its vote.
+    // If a client node's token is invalid, the node has already been removed. A member with an invalid token may still be a
+    // voter.
     if (isDisterError(error, "DISTER_ERR_TOKEN") && machine.config?.Role === "client") return;
     throw error;
   }
-  // The configuration may have another name than the cluster knows.
+  // Take the node's name from its token, because the name in the configuration may have been edited since the join.
   const name = (await client.tokens.self()).name.slice(nodeTokenName("").length);
   await confirmDrain(client, name, io, options.yes);
   try {
@@ -90,7 +94,10 @@ function explained(error: unknown, name: string): unknown {
   return setupError(lines.join("\n"));
 }
 
-/** Without the node, the units of `dister run --install` would send their tokens to any user who takes its port. */
+/**
+ * Stops and disables the systemd units that `dister run --install` wrote. Once the node is gone, they would send their tokens to
+ * any local user who listens on the node's port.
+ */
 async function disableRunUnits(machine: Machine, io: Io): Promise<void> {
   if (!machine.isSystem || !hasSystemd()) return;
   const system = new System(io.env);

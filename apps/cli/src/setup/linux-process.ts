@@ -12,11 +12,13 @@ export function isInUnit(pid: number | undefined, unit: string): boolean {
   return procFile(pid, "cgroup").split(/[/\n]/).includes(`${unit}.service`);
 }
 
-/** Returns the ids of the processes that run a script with exactly these arguments. Other systems than Linux have none. */
+/**
+ * Returns the ids of the processes that run a script with exactly these arguments. The list is empty on systems without `/proc`.
+ */
 export function processesWith(args: readonly string[]): number[] {
   const pids = exists("/proc") ? readdirSync("/proc").map(Number).filter(Number.isInteger) : [];
   return pids.filter((pid) => {
-    // The same path means another file in a container, whose processes the host sees too.
+    // Skip processes in containers. The host sees them too, but the same path refers to a different file there.
     const isHere = () => procFile(pid, "mountinfo") === procFile(process.pid, "mountinfo");
     return procFile(pid, "cmdline").split("\0").slice(2, -1).join("\0") === args.join("\0") && isHere();
   });
@@ -28,7 +30,10 @@ function variableOf(pid: number, name: string): string | undefined {
   return entries.find((entry) => entry.startsWith(`${name}=`))?.slice(name.length + 1);
 }
 
-/** @throws DisterError `DISTER_ERR_CONFIG` unless the address is free, or is used by the unit itself. */
+/**
+ * Checks that a systemd unit will be able to listen on an address.
+ * @throws DisterError `DISTER_ERR_CONFIG` unless the address is free, or is already used by that unit.
+ */
 export async function assertUsable(system: System, { host, port }: { host: string; port: number }, unit: string) {
   const code = await listenFailure(host, port);
   if (code === undefined) return;
@@ -37,7 +42,7 @@ export async function assertUsable(system: System, { host, port }: { host: strin
 
   const sockets = await system.run("ss", ["--no-header", "-ltnp", `sport = :${port}`]).catch(() => "");
   const pids = [...sockets.matchAll(/\bpid=(\d+)/g)].map(([, pid]) => Number(pid));
-  // Without the program ss, the holder is unknown. If the unit is running, it is the most likely one.
+  // Without the program `ss`, it is unknown which process uses the port. If the unit is running, assume that the unit does.
   const candidates = pids.length > 0 ? pids : [Number(await system.unitProperty(unit, "MainPID"))];
   if (candidates.some((pid) => isInUnit(pid, unit))) return;
   if (!pids.some(isUnderPm2)) {
@@ -60,7 +65,7 @@ function isUnderPm2(pid: number): boolean {
   return parent > 0 && isUnderPm2(parent);
 }
 
-/** Returns an empty text if the process has ended. */
+/** Reads a file of a process under `/proc`. Returns an empty string if the process has ended. */
 function procFile(pid: number | undefined, name: string): string {
   try {
     return readFileSync(`/proc/${pid}/${name}`, "utf8");
@@ -71,7 +76,7 @@ function procFile(pid: number | undefined, name: string): string {
 
 /** Returns the current folder as the shell shows it, with a link such as `current` unresolved. */
 export function currentFolder({ env }: Io): string {
-  // sudo does not pass PWD on, but has it in its own environment.
+  // sudo does not pass `PWD` on, so also look for it in the environment of the parent process, which may be sudo.
   const candidates = [env["PWD"], variableOf(process.ppid, "PWD")];
   return candidates.find((path) => path && exists(path) && realpathSync(path) === process.cwd()) ?? process.cwd();
 }

@@ -24,23 +24,26 @@ import type { Io } from "../terminal/io.ts";
 /** Options of `init` and `join`. */
 export interface MachineOptions {
   readonly name?: string | undefined;
-  /** Its address for other nodes. */
+  /** The address at which other nodes reach this machine. */
   readonly address?: string;
   readonly basePort: number;
-  /** The one folder for all files of a node that is not a service of the system. */
+  /** If set, the node keeps all its files in this folder and runs as the current user, instead of as a system service. */
   readonly dir?: string;
 }
 
-/** What differs between the configurations of machines. */
+/** The settings in the configuration file that depend on the cluster and on the node's role in it. */
 interface NodeSettings {
   readonly group: string;
   readonly role: RoleName;
   readonly minNode: number;
-  /** The servers that it contacts first. */
+  /** The servers that the node contacts first. */
   readonly servers: readonly { readonly host: string; readonly raft: number; readonly api: number }[];
 }
 
-/** The keys that the commands read back from a configuration that an operator can have changed. */
+/**
+ * The settings that the setup commands read from an existing configuration file. All are optional, because an operator may have
+ * edited the file.
+ */
 interface WrittenConfig {
   readonly Group?: string;
   readonly Name?: string;
@@ -52,15 +55,21 @@ interface WrittenConfig {
   readonly Tls?: { readonly issuers?: readonly string[]; readonly fallbackFile?: string };
 }
 
-/** The files of the node of this machine. The configuration is written last: without it, a command can start over. */
+/**
+ * Manages the files of this machine's node: its configuration, secrets, and certificates. The configuration file is written last,
+ * so a setup that was interrupted before then starts again from the beginning.
+ */
 export class Machine {
   readonly paths: ReturnType<typeof pathsOf>;
-  /** True if the node is a service with a user of its own. */
+  /** True if the node is installed as a system service, which runs as a dedicated user. */
   readonly isSystem: boolean;
   readonly #options: MachineOptions;
   readonly #io: Pick<Io, "stderr">;
 
-  /** @throws DisterError `DISTER_ERR_CONFIG` for a user who cannot install a service, and for a folder that others control. */
+  /**
+   * @throws DisterError `DISTER_ERR_CONFIG` if installing a system service needs root, or if other users can change the folder
+   * `dir`.
+   */
   constructor(options: MachineOptions, io: Pick<Io, "stderr">) {
     this.isSystem = options.dir === undefined;
     if (this.isSystem && (process.platform !== "linux" || process.getuid?.() !== 0)) {
@@ -74,7 +83,10 @@ export class Machine {
     this.#io = io;
   }
 
-  /** Undefined until a command has written all files. @throws DisterError `DISTER_ERR_CONFIG` for a node that was set up by hand. */
+  /**
+   * The node's configuration. Undefined until `dister init` or `dister join` has written all files.
+   * @throws DisterError `DISTER_ERR_CONFIG` for a node that was set up by hand.
+   */
   get config(): WrittenConfig | undefined {
     if (!exists(this.paths.config)) return undefined;
     const config = parse(readText(this.paths.config)) as WrittenConfig | undefined;
@@ -90,7 +102,7 @@ export class Machine {
     return this.#options.address;
   }
 
-  /** The API of its node, as `host:port`. */
+  /** The address of the node's API, as `host:port`. */
   get api(): string {
     const { host = "127.0.0.1", loopback } = this.config?.Api ?? {};
     return writtenAddress(loopback || ["0.0.0.0", "::"].includes(host) ? "127.0.0.1" : host, this.#apiPort);
@@ -107,21 +119,23 @@ export class Machine {
     const key = createPublicKey(readText(this.paths.key)).export({ type: "spki", format: "pem" }).toString();
     const fallbackFile = this.config?.Tls?.fallbackFile;
     const text = fallbackFile ? `${key}Fallback: ${fallbackFile}\n` : key;
-    // If the node has another port, a command that lacks DISTER_URL must not give its token to whoever has the default port.
+    // Publish the key for the default port too, even if the node uses another port. Otherwise, a command without `DISTER_URL`
+    // would send its token to whichever program listens on the default port.
     const ports = this.isSystem ? [this.#apiPort, DEFAULT_PORTS.api] : [];
     for (const path of [this.paths.publicKey, ...ports.map(localNodeKeyPath)]) {
       if (!exists(path) || readText(path) !== text) await this.write(path, text, 0o644);
     }
   }
 
-  /** Prints one step. */
+  /** Prints a line of progress on standard error. */
   report(text: string): void {
     this.#io.stderr.write(`${text}\n`);
   }
 
   /**
-   * Creates the folders, after the checks that need not wait until an invitation is used up.
-   * @param serverHost - the address of a server, which decides where this node listens.
+   * Checks the node's name, address, and ports, and creates its folders. This runs before the join token is used, so that a
+   * mistake does not waste the token.
+   * @param serverHost - the address of a server, which determines the address on which this node listens.
    */
   async prepare(serverHost: string): Promise<void> {
     const { configFolder, data, certificates } = this.paths;
@@ -171,7 +185,10 @@ export class Machine {
     await this.write(paths.config, JSON.stringify(config, null, 2), 0o644);
   }
 
-  /** @throws DisterError `DISTER_ERR_CONFIG` if a repeated command asks for another node than the one that exists. */
+  /**
+   * Checks that the existing configuration has the role, group, name, and address that a repeated `init` or `join` asks for.
+   * @throws DisterError `DISTER_ERR_CONFIG` if one of them differs.
+   */
   keepConfig(wanted: { readonly Role: RoleName; readonly Group?: string | undefined }): void {
     const { name: Name, address: Ip } = this.#options;
     for (const [key, value] of Object.entries({ ...wanted, Name, Ip })) {
@@ -216,7 +233,7 @@ export class Machine {
       try {
         rmdirSync(folder);
       } catch {
-        // It contains files of the operator, or it is a mount point.
+        // The folder contains files of the operator, or is a mount point.
         this.report(`kept ${folder}, with ${readdirSync(folder).join(", ") || "no files"}`);
       }
     }
@@ -253,11 +270,11 @@ export class Machine {
 function pathsOf(dir: string | undefined) {
   const [configFolder, data] =
     dir === undefined ? ["/etc/dister", "/var/lib/dister"] : [resolve(dir), resolve(dir, "data")];
-  // The node replaces these files, so they are among its data.
+  // The certificates are in the data folder, because the node must be able to replace them.
   const certificates = join(data, "certificates");
   return {
     ...{ configFolder, data, certificates },
-    // What the node writes for all users of the machine.
+    // The folder for files that the node writes and that all users of the machine can read.
     cache: dir === undefined ? "/var/cache/dister" : data,
     config: join(configFolder, "dister.json"),
     secret: join(configFolder, "secret"),
@@ -280,7 +297,7 @@ function makeFolder(path: string, mode: number): void {
   });
 }
 
-/** The other nodes would be sent to a wrong address. */
+/** Throws unless the address belongs to this machine, because the node tells other nodes to connect to it there. */
 async function assertOwn(address: string): Promise<void> {
   await assertFree(address, 0).catch(() => {
     throw setupError(

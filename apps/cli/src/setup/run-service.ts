@@ -14,7 +14,7 @@ import { type Installation, readInstallation, SYSTEMD_VERSION_MIN, unitName, uni
 import { hasSystemd, System } from "./system.ts";
 import { updateUnitKeys } from "./unit-keys.ts";
 
-/** Identifies an instance of this machine. */
+/** Identifies one instance of a service on this machine. */
 export interface ServiceName {
   readonly service: string;
   /** The value of `--name`. */
@@ -23,7 +23,7 @@ export interface ServiceName {
 }
 
 export class RunService {
-  /** The name of the unit, without `.service`. */
+  /** The name of the systemd unit, without `.service`. */
   readonly unit: string;
   readonly paths: ReturnType<typeof unitPaths>;
   readonly system: System;
@@ -47,7 +47,8 @@ export class RunService {
     if (version < SYSTEMD_VERSION_MIN) {
       throw setupError(`--install needs systemd ${SYSTEMD_VERSION_MIN} or newer, and this machine has ${version}`);
     }
-    // A node from release 0.1.0 has not published its key yet, and the root token must not go to a stranger on its port.
+    // Publish the node's public key, which release 0.1.0 did not do. With it, the client verifies the node, and does not send the
+    // root token to another program on the node's port.
     if (exists(service.machine.paths.ca)) await service.machine.publishNodeKey();
     return service;
   }
@@ -60,7 +61,8 @@ export class RunService {
     this.earlier = readEarlier(this.paths.unit, name.service);
 
     const { ca, rootToken } = this.machine.paths;
-    // Only `init` and `join` write the CA, and `machine.api` cannot read a configuration that was written by hand.
+    // Use `machine.api` only if the CA file exists, which shows that `init` or `join` set up the node. `machine.api` throws for a
+    // configuration that was written by hand.
     const localUrl = exists(ca) ? `http://${this.machine.api}` : undefined;
     const isAddressGiven = globals.api !== undefined || Boolean(io.env["DISTER_URL"]);
     const known = isAddressGiven ? undefined : (this.earlier?.urls ?? (localUrl && [localUrl]));
@@ -70,14 +72,17 @@ export class RunService {
     const stored = this.earlier?.token;
     this.tokens = {
       given: tokenFile ? readText(tokenFile).trim() : io.env["DISTER_TOKEN"] || undefined,
-      // Any other address may belong to another cluster, which must not see the root token.
+      // Use the root token only for the local node, because any other address may belong to another cluster.
       root: this.urls.every((url) => url.replace(/^https:/, "http:") === localUrl) ? readSecret(rootToken) : undefined,
       stored: withSecret(stored, readSecret(this.paths.token)),
       connect: (token) => connect({ ...globals, env: io.env }, this.urls, { token }).client,
     };
   }
 
-  /** Writes the files that differ, enables the unit, and restarts it unless it already runs with these files. */
+  /**
+   * Writes the systemd unit and its token file if they have changed, and enables the unit. Restarts the unit unless it is already
+   * running with these files.
+   */
   async start(text: string, token: UnitToken | undefined): Promise<void> {
     const { machine, paths, system, unit } = this;
     if (token === undefined) this.#remove(paths.token);
@@ -85,14 +90,15 @@ export class RunService {
       onDisk("write", paths.token, () => mkdirSync(dirname(paths.token), { recursive: true, mode: 0o700 }));
       await machine.write(paths.token, token.secret);
     }
-    // The text contains the id of the token, so a new token also changes the unit.
+    // The unit file contains the id of the token, so a new token also changes that file.
     if (exists(paths.unit) && readText(paths.unit) === text) machine.report(`kept ${paths.unit}`);
     else await machine.write(paths.unit, text, 0o644);
     await updateUnitKeys(system.env);
     await system.run("systemctl", ["daemon-reload"]);
     await system.run("systemctl", ["enable", `${unit}.service`]);
 
-    // An earlier command may have been interrupted after it wrote the unit, so the times decide about the restart.
+    // Restart unless the process started after the unit file was last written. An earlier command may have written the file, and
+    // been interrupted before the restart.
     const isActive = (await system.unitProperty(unit, "ActiveState")) === "active";
     const startedMs = Date.parse(await system.unitProperty(unit, "ExecMainStartTimestamp"));
     if (isActive && startedMs > statSync(paths.unit).mtimeMs) return machine.report(`${unit}.service keeps running`);
@@ -100,7 +106,10 @@ export class RunService {
     machine.report(`${isActive ? "restarted" : "enabled and started"} ${unit}.service`);
   }
 
-  /** Stops the unit, and removes its files. The state folder goes too, because the saved environment contains passwords. */
+  /**
+   * Stops the systemd unit, and removes its files. The state folder of `dister run` is removed too, because the environment
+   * variables saved there can contain passwords.
+   */
   async remove(): Promise<void> {
     const { machine, paths, system, unit } = this;
     await system.run("systemctl", ["disable", "--now", `${unit}.service`]);
@@ -118,7 +127,10 @@ export class RunService {
     await this.cleanUp(revoke, `revoked token ${token.id}`, `dister token rm ${token.id}`);
   }
 
-  /** Makes a change in the cluster with the strongest token at hand. If that fails, prints the command that does it later. */
+  /**
+   * Makes a change in the cluster with the most privileged token available. If that fails, prints `command`, with which an
+   * administrator can make the change later.
+   */
   async cleanUp(change: (client: Client) => Promise<unknown>, done: string, command: string): Promise<void> {
     const { given, root, stored } = this.tokens;
     await using client = this.tokens.connect(root ?? given ?? stored?.secret ?? "");

@@ -15,19 +15,20 @@ export interface UnitToken {
 
 /** The tokens that a command can find on this machine. */
 export interface TokenSources {
-  /** From `--stdin`, `DISTER_TOKEN_FILE`, or `DISTER_TOKEN`. */
+  /** The token that the user has passed with `--stdin`, `DISTER_TOKEN_FILE`, or `DISTER_TOKEN`. */
   readonly given?: string | undefined;
-  /** From `dister init`. */
+  /** The token with all rights that `dister init` wrote. */
   readonly root?: string | undefined;
-  /** From an earlier `--install`. */
+  /** The token that an earlier `--install` stored for the same systemd unit. */
   readonly stored?: UnitToken | undefined;
-  /** Returns a client that uses a token, or no token for an empty text. */
+  /** Returns a client that uses this token. With an empty string, the client uses no token. */
   connect(secret: string): Client;
 }
 
 /**
- * Returns the first of these: a given token without `admin`; the stored token, if its rules still fit; a new token, if the given
- * token or the root token can create it; undefined, if the cluster needs no token.
+ * Chooses the token for the systemd unit of `dister run`. Returns undefined if the cluster needs no token, and otherwise the
+ * first of these: the user's token, unless it has the right `admin`; the token of an earlier `--install`, if its rules still fit;
+ * a new token, created with the user's token or the root token.
  * @throws CommandError if there is no token with the rules that `dister run` needs.
  */
 export async function chooseToken(
@@ -58,7 +59,7 @@ export async function chooseToken(
   }
   if (!canCreate) throw noToken(`this machine has no token with the rules for ${scope.service}`, scope);
 
-  // A lease belongs to the name of its token, so with a name for each instance, no instance can end the lease of another.
+  // Give each instance its own token name. A lease belongs to the name of its token, so no instance can then end another's lease.
   const name = `run:${scope.service}@${scope.instance}`.replace(/[^\w.:@-]/g, "_").slice(0, LIMITS.nameCharsMax);
   const created = await client.tokens.create({ name, rules: needed });
   report(`created token ${created.id} for ${name}`);
@@ -67,7 +68,7 @@ export async function chooseToken(
   return { id: created.id, secret: created.secret, isCreated: true };
 }
 
-/** Returns undefined if the cluster does not accept the token of the client. */
+/** Returns the description of the client's own token, or undefined if the cluster does not accept that token. */
 function selfIfValid(client: Client) {
   return client.tokens.self().catch((error: unknown) => {
     if (isDisterError(error, "DISTER_ERR_TOKEN")) return undefined;

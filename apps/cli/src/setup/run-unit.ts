@@ -3,15 +3,18 @@
 import { setupError } from "./machine.ts";
 import { commandLine, quoted } from "./unit.ts";
 
-/** What a later `--install` or `--uninstall` has to know. The unit stores it in a setting that systemd ignores. */
+/**
+ * What a later `--install` or `--uninstall` needs to know about an installed service. It is stored in the systemd unit file, in a
+ * setting that systemd ignores.
+ */
 export interface Installation {
   readonly service: string;
   readonly instance: string;
   readonly user: string;
   readonly urls: readonly string[];
-  /** The key pairs whose private keys its user gets, also if they are created later. */
+  /** The key pairs whose private keys are copied to the user who runs the service. This includes keys that are created later. */
   readonly keypairs?: readonly string[];
-  /** The public id of its token, and whether `--install` created that token. Absent if the cluster needs no token. */
+  /** The public id of the service's token, and whether `--install` created that token. Absent if the cluster needs no token. */
   readonly token?: { readonly id: string; readonly isCreated: boolean } | undefined;
 }
 
@@ -23,20 +26,29 @@ export interface RunUnit {
   /** The working directory of `dister run` itself. */
   readonly folder: string;
   readonly environment: Readonly<Record<string, string>>;
-  /** Files that only root needs to be able to read, by the variable in which `dister run` gets the path of its own copy. */
+  /**
+   * The files that systemd passes to `dister run` as credentials, so that only root needs access to the originals. Each is listed
+   * under the environment variable that will contain the path of the copy.
+   */
   readonly credentials: Readonly<Record<string, string>>;
   /** The sum of `--drain-timeout` and `--stop-timeout`. */
   readonly stopMs: number;
-  /** The fixed ports of the proxy and the program. */
+  /** The fixed ports on which the program and its local proxy listen. */
   readonly ports: readonly number[];
 }
 
-/** The first version with `LoadCredential=`. */
+/** The oldest supported version of systemd, which is the first with `LoadCredential=`. */
 export const SYSTEMD_VERSION_MIN = 247;
-/** Before its own time limits begin, `dister run` drains in the cluster for up to 20 s. The rest is a reserve. */
+/**
+ * The time that systemd allows for a stop, in addition to `--drain-timeout` and `--stop-timeout`. Before those begin,
+ * `dister run` spends up to 20 s draining its instance in the cluster. The rest is a safety margin.
+ */
 const LEAVE_MS = 30_000;
 
-/** Returns the name of the unit, without `.service`. Different services can get the same name; `--install` refuses the second. */
+/**
+ * Returns the name of the systemd unit, without `.service`. Two services can map to the same name; `--install` then refuses the
+ * second.
+ */
 export function unitName(service: string, name: string | undefined): string {
   return `dister-${service}${name === undefined ? "" : `-${name}`}`.replace(/[^\w.-]/g, "_");
 }
@@ -50,7 +62,9 @@ export function unitPaths(name: string) {
   };
 }
 
-/** Returns undefined for a unit that `--install` did not write. */
+/**
+ * Reads what `--install` has recorded in the text of a systemd unit. Returns undefined for a unit that `--install` did not write.
+ */
 export function readInstallation(unit: string): Installation | undefined {
   const json = /^X-Dister=(\{.*\})$/m.exec(unit)?.[1];
   return json === undefined ? undefined : (JSON.parse(json) as Installation);
@@ -100,7 +114,10 @@ WantedBy=multi-user.target
 `;
 }
 
-/** Returns the value of a setting that has no quotes and no escapes, except `%%`. */
+/**
+ * Escapes a text for a systemd setting that supports no quoting, so that only `%` can be escaped. Throws for a text that such a
+ * setting cannot contain.
+ */
 function literal(text: string): string {
   if (/[\n\r]|[\s\\]$/.test(text)) throw setupError(`a systemd unit cannot contain the name ${JSON.stringify(text)}`);
   return text.replaceAll("%", "%%");

@@ -16,24 +16,27 @@ const READY_MS = 60_000;
 const REPORT_MS = 10_000;
 const POLL_MS = 100;
 
-/** The daemon of a machine: a unit of systemd, or else a process in the background. */
+/** Starts and stops `disterd` on this machine, as a systemd unit or else as a background process. */
 export class Service {
   readonly #machine: Machine;
   readonly #script: string;
   readonly #system: System;
   readonly #hasSystemd: boolean;
   #account: Account | undefined;
-  /** How the process in the background has ended. */
+  /** Why the background process has ended; undefined unless it was started here and has ended. */
   #end: string | undefined;
 
-  /** Creates the user of the service. @throws DisterError `DISTER_ERR_CONFIG` if that user cannot run the daemon. */
+  /**
+   * For a system service, creates the user that runs `disterd`, unless that user exists.
+   * @throws DisterError `DISTER_ERR_CONFIG` if that user cannot run `disterd`.
+   */
   static async open(machine: Machine, script: string, { env }: Pick<Io, "env">): Promise<Service> {
     const service = new Service(machine, script, env);
     if (machine.isSystem) await service.#ensureUser();
     return service;
   }
 
-  /** @param script - that of the daemon; only {@link start} needs it. */
+  /** @param script - the path of the `disterd` script; only {@link start} needs it. */
   constructor(machine: Machine, script: string, env: Io["env"]) {
     this.#machine = machine;
     this.#script = script;
@@ -41,7 +44,10 @@ export class Service {
     this.#hasSystemd = machine.isSystem && hasSystemd();
   }
 
-  /** Gives its data and secrets to the user of the service. The token with all rights remains that of root. */
+  /**
+   * Makes the user that runs `disterd` the owner of the node's data and secrets. The file with the root token still belongs to
+   * root.
+   */
   async handOverFiles(): Promise<void> {
     const { data, cache, secret, clientSecret, nodeToken } = this.#machine.paths;
     if (this.#account === undefined) return;
@@ -50,7 +56,10 @@ export class Service {
     await this.#system.run("chown", ["-R", `${uid}:${gid}`, ...paths]);
   }
 
-  /** Starts the node unless it runs, and resolves when it is ready. @throws DisterError `DISTER_ERR_CONFIG` with what it waits for. */
+  /**
+   * Starts the node unless it is running, and resolves when it is ready.
+   * @throws DisterError `DISTER_ERR_CONFIG` if the node does not become ready; the message says what the node is waiting for.
+   */
   async start(): Promise<void> {
     const machine = this.#machine;
     const command = [process.execPath, ...DAEMON_SETTINGS.nodeFlags, this.#script, "--cfg", machine.paths.config];
@@ -86,13 +95,16 @@ export class Service {
     if (this.#hasSystemd) await this.#system.run("systemctl", ["daemon-reload"]);
   }
 
-  /** Returns a client that verifies the node by its key, and ignores the token of the environment. */
+  /** Returns a client that verifies the node by its public key, and ignores any token in the environment variables. */
   connect(token?: string): Client {
     const { api, paths } = this.#machine;
     return connect({ urls: `https://${api}`, caFile: paths.publicKey, token, transport: "http" }, { env: {} });
   }
 
-  /** @param problem - returns what is still missing. */
+  /**
+   * Polls until `problem` returns undefined. Throws if that takes too long, or if the node's process ends.
+   * @param problem - returns a description of what is still missing.
+   */
   async waitFor(problem: () => Promise<string | undefined>): Promise<void> {
     const endMs = performance.now() + READY_MS;
     let reportMs = performance.now() + REPORT_MS;

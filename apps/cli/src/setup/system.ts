@@ -41,7 +41,7 @@ export class System {
     return this.run("systemctl", ["show", "--value", "--timestamp=us+utc", "-p", property, `${unit}.service`]);
   }
 
-  /** Returns undefined if the user does not exist. */
+  /** Returns the user id and group id of a user, or undefined if the user does not exist. */
   async account(user: string): Promise<Account | undefined> {
     const id = async (flag: string): Promise<number> => Number(await this.run("id", [flag, "--", user]));
     const uid = await id("-u").catch(() => undefined);

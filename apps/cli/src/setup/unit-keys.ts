@@ -1,4 +1,5 @@
-// Gives the users of installed services their private keys. A credential of systemd would need a restart for each new key.
+// Copies the private keys that decrypt environment variables to the users who run installed services. The keys are not passed as
+// systemd credentials, because each new key would then need a restart of the service.
 
 import { chmodSync, chownSync, readdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -13,7 +14,10 @@ import type { TokenSources } from "./run-token.ts";
 import { type Installation, readInstallation, unitPaths } from "./run-unit.ts";
 import { System } from "./system.ts";
 
-/** @throws DisterError `DISTER_ERR_CONFIG` if the stored environment has a value that none of these keys can open. */
+/**
+ * Checks that these private keys can decrypt all encrypted variables of a service.
+ * @throws DisterError `DISTER_ERR_CONFIG` if a variable needs another key.
+ */
 export async function assertKeysSuffice(
   keys: readonly PrivateKey[],
   envKeys: readonly string[],
@@ -33,7 +37,7 @@ export async function assertKeysSuffice(
   }
 }
 
-/** Adds keys to those of root. */
+/** Stores private keys in root's key folder, unless they are already there. */
 export async function storeUnitKeys(keys: readonly PrivateKey[], report: (line: string) => void): Promise<void> {
   for (const key of keys) {
     if (!isStored(key, SYSTEM_KEY_FOLDER)) report(`wrote ${await storeKey(key, SYSTEM_KEY_FOLDER)}`);
@@ -41,8 +45,8 @@ export async function storeUnitKeys(keys: readonly PrivateKey[], report: (line: 
 }
 
 /**
- * Copies the keys of root to each user whose installed service needs them, and removes all other copies. The folders stay with root,
- * so that no user can put a link where root writes.
+ * Copies the private keys from root's key folder to each user whose installed service needs them, and removes all other copies.
+ * Root remains the owner of the folders, so that no user can plant a symbolic link where root writes.
  */
 export async function updateUnitKeys(env: Io["env"]): Promise<void> {
   if (!exists(SYSTEM_KEY_FOLDER)) return;

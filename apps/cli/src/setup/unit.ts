@@ -1,18 +1,21 @@
-/** The user of the service. */
+/** The system user that runs `disterd`. */
 export const USER = "dister";
 
 /** How `disterd` is started, so that it uses less memory. Neither setting has an effect once the process is running. */
 export const DAEMON_SETTINGS = {
-  /** V8 would let the young generation of its heap grow as if the process had the machine to itself. */
+  /** Limits the young generation of the heap, which V8 would otherwise grow as if the process had the machine to itself. */
   nodeFlags: ["--max-semi-space-size=4"],
-  /** The C library would keep a pool of freed memory for each thread. */
+  /** Limits the C library to one memory pool. It would otherwise keep a pool of freed memory for each thread. */
   environment: { MALLOC_ARENA_MAX: "1" },
 } as const;
 
-/** An older systemd can miss the message of `systemd-notify`, and would then stop a healthy node. */
+/**
+ * The oldest version of systemd for which the unit uses `Type=notify`. An older version can miss the message of `systemd-notify`,
+ * and would then stop a healthy node.
+ */
 const NOTIFY_VERSION_MIN = 246;
 
-/** Returns the systemd unit that runs a command line. */
+/** Returns the text of the systemd unit for `disterd`, which runs the given command line. */
 export function unitText(command: readonly string[], systemdVersion = NOTIFY_VERSION_MIN): string {
   return `# A dister node as a systemd service, as \`dister init\` and \`dister join\` write it. Change it with \`systemctl edit disterd\`.
 
@@ -89,7 +92,10 @@ export function commandLine(command: readonly string[]): string {
   return command.map((word) => quoted(word).replaceAll("$", "$$$$")).join(" ");
 }
 
-/** Returns one word of a setting that systemd splits into words. The escapes of JSON are among those of systemd.syntax(7). */
+/**
+ * Quotes one word for a systemd setting that is split into words. JSON quoting works here, because systemd.syntax(7) accepts the
+ * same escapes.
+ */
 export function quoted(word: string): string {
   return /^[\w@/.:=,-]+$/.test(word) ? word : JSON.stringify(word).replaceAll("%", "%%");
 }

@@ -6,8 +6,8 @@ import { client, denied } from "./session.ts";
 import { useWatches } from "./use-watches.ts";
 
 /**
- * Watches the reports of `dister run` for these services, as far as the token can read them. Returns the reports by key, or
- * undefined until the first have arrived.
+ * Watches the keys in which each `dister run` of these services reports the state of its processes, as far as the user's token
+ * can read them. Returns the values by key, or undefined until the first values have arrived.
  */
 export function useReports(services: readonly string[]): ReadonlyMap<string, unknown> | undefined {
   const { states, follow } = useMemo(() => {

@@ -7,8 +7,8 @@ import { type Reading, useRead } from "./use-read.ts";
 import { batched, useWatches } from "./use-watches.ts";
 
 /**
- * Keeps the services that the token can read up to date. Watches deliver the instances. A periodic listing adds the settings, and
- * finds new services if the token is limited to prefixes.
+ * Returns the services that the user's token can read, and keeps them up to date. Watches deliver the instances. A periodic
+ * listing adds the settings of the services, and finds new services if the token can read only some name prefixes.
  */
 export function useServices(): Reading<Service[]> {
   const readable = prefixes("service:read");

@@ -2,8 +2,8 @@ import type { Instance } from "@dister/client";
 import { type ConfigReport, configReports, restartKey } from "@dister/model";
 
 /**
- * Returns an instance's reports on the keys that it reads. The report on the restart key is left out unless it shows a restart or
- * a refusal.
+ * Returns what an instance reports about each key that it reads, such as the version in use. The internal key that triggers
+ * restarts is left out, unless the instance is taking part in a restart or has refused one.
  */
 export function shownReports(service: string, { meta }: Pick<Instance, "meta">): ConfigReport[] {
   return configReports(meta).filter(({ key, trial, refused }) => key !== restartKey(service) || (trial ?? refused));

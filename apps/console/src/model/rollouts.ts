@@ -13,7 +13,10 @@ import {
 const RECENT_MS = 3_600_000;
 
 export interface Participant {
-  /** The id in the stages: `SERVICE/ID` for an instance of another service that follows the same key. */
+  /**
+   * The id by which the stages of the rollout list this instance. It is `SERVICE/ID` if the instance belongs to another service
+   * that reads the same key.
+   */
   readonly id: string;
   readonly service: string;
   readonly instance: Instance;
@@ -33,7 +36,10 @@ export function rolloutTitle({ key }: Rollout): string {
   return key === undefined ? "Restart" : `Rollout of ${key}`;
 }
 
-/** The status in a word. A failed restart is not called undone, because files that were overwritten cannot be brought back. */
+/**
+ * Returns the status of a rollout in one word. A failed change of a key is shown as `undone`. A failed restart stays `failed`,
+ * because program files that were overwritten before the restart cannot be brought back.
+ */
 export function statusText({ status, key }: Rollout): string {
   return status === "failed" && key !== undefined ? "undone" : status;
 }
@@ -77,7 +83,10 @@ export function isReturning({ id, status, key }: Rollout, { trial, prepared }: C
   return (trial ?? prepared?.trial) === id && key !== undefined && status !== "running" && status !== "done";
 }
 
-/** Returns the names of the services that can have a rollout. Services whose instances report a trial or a refusal come first. */
+/**
+ * Returns the names of the services that can have a rollout. A service comes first if one of its instances is trying out a new
+ * value, or has refused one.
+ */
 export function rolloutCandidates(services: readonly Service[]): string[] {
   const all = services
     .map(({ name, instances }) => ({ name, reports: instances.flatMap(({ meta }) => configReports(meta)) }))

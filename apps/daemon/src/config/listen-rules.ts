@@ -53,8 +53,8 @@ export function assertSecured(config: Config): void {
 }
 
 /**
- * Requires TLS for an API that other machines can reach. Tokens cannot be required here, because a node learns only after joining
- * whether its cluster has any. With TLS, it refuses other machines until then.
+ * Requires TLS for an API that other machines can reach. This check cannot require tokens too, because a node learns only after
+ * joining whether its cluster has any. Until the node knows of tokens, its API refuses requests from other machines.
  * @throws DisterError `DISTER_ERR_CONFIG` if the API would be open to the network without TLS.
  */
 export function assertApiSecured(config: Config): void {

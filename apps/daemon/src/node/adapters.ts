@@ -79,7 +79,10 @@ export async function openMemberAdapters(node: MemberNode, parts: AdapterParts):
   retry(() => backend.sync("local"), { ...parts, signal: running.signal }).catch(() => undefined);
 }
 
-/** As {@link openMemberAdapters}, for a client node. With the Consul API, a client node is a node of the catalog from its start. */
+/**
+ * As {@link openMemberAdapters}, for a client node. If the Consul API is enabled, the client node registers itself in Consul's
+ * catalog of nodes as soon as it starts.
+ */
 export async function openClientAdapters(node: ClientNode, parts: AdapterParts): Promise<void> {
   const { Consul, Dns, Agent } = parts.config;
   if (Dns.port > 0) await openDns(node, node.catalog(Agent.token || undefined), parts);

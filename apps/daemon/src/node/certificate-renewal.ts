@@ -136,7 +136,10 @@ export class CertificateRenewal {
     }
   }
 
-  /** Returns the reasons for an immediate review. Not being ready is one, because the node may have missed a new CA. */
+  /**
+   * Returns the reasons to check at once whether the certificate or the CA needs an update. One reason is that the node is not
+   * ready, because the cluster may have replaced its CA while the node was disconnected.
+   */
   #reasons(node: RenewedNode): string[] {
     const reasons = {
       unready: !node.isReady(),
@@ -183,8 +186,8 @@ export class CertificateRenewal {
   }
 
   /**
-   * Returns the servers that present a different CA; the request for a certificate then verifies that CA. Several are returned,
-   * because any one of them may have been removed from the cluster.
+   * Returns the servers that present a CA other than this node's. That CA is not trusted yet; the later request for a certificate
+   * verifies it. Several servers are returned, because any one of them may have been removed from the cluster.
    */
   async #withOtherAuthority(node: RenewedNode): Promise<string[]> {
     const { signal } = this.#stopped;

@@ -79,8 +79,8 @@ export async function startMember(
 }
 
 /**
- * Moves the data folder of a stopped member aside. This is in a module that is already loaded, because a later import could find
- * the files of a newer version.
+ * Moves the data folder of a stopped member aside. The function is in this module because a member has loaded it at its start. A
+ * module that is imported only now could come from a newer version of dister that was installed meanwhile.
  */
 export function moveDataAside(savePath: string): ReturnType<typeof reset> {
   return reset(offlineParts(), { savePath, remove: false, confirm: async () => {} });

@@ -45,8 +45,8 @@ export function onlyVoter(
 }
 
 /**
- * Appends the entries and commits the complete log, which is then durable on the only voter. At its next start, the node
- * campaigns in a higher term, as usual.
+ * Appends the entries that make this node the only voter, and marks the whole log as committed, which is safe because one voter
+ * is a majority. At its next start, the node campaigns in a higher term, as usual.
  */
 export async function forceConfiguration(log: DiskLog, configuration: ForcedConfiguration, rng: Rng): Promise<void> {
   const { term, after } = configuration;

@@ -42,7 +42,7 @@ export interface RecoverOptions {
   readonly confirm: (found: RecoverFound) => Promise<void>;
 }
 
-/** The data of the survivor, and the recovery plan. */
+/** What a recovery has found in the data folder of the surviving node, and what it plans to do. */
 export interface RecoverFound {
   readonly identity: Identity;
   readonly plan: RecoveryPlan;

@@ -16,15 +16,18 @@ export interface RecoverableData {
   readonly restoredFrom: LogPosition;
   /** Term of the log at `applied.index`; undefined if the log does not include it. */
   readonly termAtApplied: number | undefined;
-  /** The latest membership, from the log, the state, or the founding. */
+  /** The latest membership: from the log, else from the saved state, else the one with which the cluster was founded. */
   readonly membership: Membership;
 }
 
-/** The retained entries and the removed members. */
+/** Which log entries a recovery keeps, and which members it removes. */
 export interface RecoveryPlan {
   /** The last entry that is retained: the end of the log, or the position of the state if the log does not match it. */
   readonly last: LogPosition;
-  /** Number of entries after the state. They are retained, although some may never have been acknowledged. */
+  /**
+   * The number of log entries that the saved state does not include yet. The recovery keeps them, although some may never have
+   * been acknowledged.
+   */
   readonly tailCount: number;
   /** How many of the entries in `tailCount` are not known to be committed. */
   readonly unsureCount: number;

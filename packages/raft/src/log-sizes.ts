@@ -35,14 +35,14 @@ export class LogSizes {
     return this.#marks.findLast((mark) => mark.bytes <= wanted)?.index ?? 0;
   }
 
-  /** Drops the marks of compacted entries. */
+  /** Forgets the recorded sizes of the entries up to `index`, which were removed from the log. */
   compacted(index: number): void {
     const first = this.#marks.findIndex((mark) => mark.index > index);
     // One earlier mark remains, so that the bytes up to it are known.
     if (first > 1) this.#marks = this.#marks.slice(first - 1);
   }
 
-  /** Bytes up to the first mark at or after an index. */
+  /** Returns the total payload bytes up to the first recorded position at or after `index`. */
   #bytesUpTo(index: number): number {
     return this.#marks.find((mark) => mark.index >= index)?.bytes ?? this.#total;
   }

@@ -25,15 +25,15 @@ export class RunningClock {
   #stalledMs = 0;
 
   /**
-   * @param timerMaxMs - maximum delay of the timer. A stall is detected only by a late timer, so up to this much of a stall goes
-   * unnoticed.
+   * @param timerMaxMs - the longest delay of the timer that `wakeAt` sets. A stall of the process is detected only when that
+   * timer is late, so up to this much of a stall goes unnoticed.
    */
   constructor(clock: Clock, timerMaxMs: number) {
     this.#clock = clock;
     this.#timerMaxMs = timerMaxMs;
   }
 
-  /** Returns monotonic milliseconds. The time does not advance while the timer is overdue. */
+  /** Returns monotonic milliseconds. The time stands still while the timer of `wakeAt` is overdue, which indicates a stall. */
   nowMs(): number {
     const nowMs = this.#clock.nowMs() - this.#stalledMs;
     if (nowMs <= this.#dueMs + STALL_MS) return nowMs;

@@ -122,8 +122,8 @@ export class SnapshotSender {
   }
 
   /**
-   * Handles the end of the last transfer: the snapshot is deleted unless it may be needed again, the log is released
-   * later.
+   * Called when no transfer is running any more. Deletes the prepared snapshot, unless an interrupted transfer may resume. The
+   * log entries after the snapshot are kept for another `graceMs`.
    */
   #release(graceMs: number): void {
     if (!this.#isResumable) this.#parts.stateMachine.discardOutgoing();

@@ -23,14 +23,14 @@ const NO_LEADER: ReadonlySet<ErrorCode> = new Set([
 ]);
 
 /**
- * A header that marks an error as temporary, which the status alone does not show. An agent then repeats a request that it has
- * kept during an outage.
+ * A response header that marks an error as temporary, which the HTTP status alone does not show. When a client node delivers a
+ * write that it has queued during an outage, this header tells it to try again.
  */
 export const RETRYABLE_HEADER = "X-Dister-Retryable";
 
 /**
- * The text with which the error begins if an agent's name is taken. After a reboot at another address, the error lasts until the
- * old lease ends.
+ * The start of the error message for an agent whose name is in use by another agent. A machine that reboots with a new address
+ * gets this error too, until its lease from before the reboot ends.
  */
 export const CANNOT_JOIN = "This agent cannot join";
 

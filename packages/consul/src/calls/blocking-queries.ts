@@ -99,8 +99,9 @@ export class BlockingQueries {
   }
 
   /**
-   * Returns a name that is equal for queries with the same reply body, so that they can share it. The index of keys identifies
-   * their content. The index of the catalog ignores some fields, so the applied index is used there.
+   * Returns a cache key that is equal for queries with the same reply body, so that they can share the body. For a query of keys,
+   * the query's `X-Consul-Index` identifies the content. For a catalog query, some fields can change without raising that index,
+   * so the node's applied log index is used instead.
    */
   #bodyName({ targets }: Query, url: string, index: number, { prefixes }: VisibleNames): string {
     const isExact = targets.every(({ type }) => type === "key" || type === "prefix");

@@ -185,7 +185,10 @@ export class Catalog {
   }
 }
 
-/** Returns the instances of a service, without local and absent ones, which Consul's clients must not see. */
+/**
+ * Returns the instances of a service that Consul's clients can see. This leaves out instances that listen only on loopback, and
+ * installed instances that are not running.
+ */
 export function entriesOf(service: Service): Entry[] {
   return service.node.filter(isAdvertised).map((instance) => ({ service, instance }));
 }

@@ -63,9 +63,9 @@ export class ChangeIndexes {
   }
 
   /**
-   * Returns the index of the last change of a node. A client node can use the index in its record, so that a restart of this
-   * server does not count as its change. Members have no such index. If the node used to be a member, its lease ended after its
-   * removal, so its record covers that too.
+   * Returns the log index of the last change of a catalog node. If the node has not changed since this server started, that is
+   * normally the index of the start. For a client node, the older index in its machine record is used instead, so that a restart
+   * of this server does not look like a change. That also holds for a former member, whose record changed after its removal.
    */
   #node({ name, member, machine }: CatalogNode): number {
     const { start, nodes } = this.#known;

@@ -16,7 +16,10 @@ export interface Call {
   readonly access: BackendCall;
   /** Returns the current record of the node at which the request has arrived. */
   readonly node: () => CatalogNode;
-  /** Lets the agent of that node join, and returns its id. Returns undefined if a member was called from another machine. */
+  /**
+   * Registers the agent of the node at which the request has arrived, if necessary, and returns the agent's id. Returns undefined
+   * if that node is a member and the request came from another machine.
+   */
   readonly joinAgent: () => Promise<string | undefined>;
   body(bytesMax: number): Promise<Buffer>;
   /** The body as a JSON object. */
@@ -27,13 +30,13 @@ export interface Call {
 export interface Query {
   /** The permissions without which the read is refused. Absent for a list, which is filtered instead. */
   readonly needs?: readonly Permission[];
-  /** The right that makes a name visible. */
+  /** The right that a caller needs for a key or service to see it in the result. */
   readonly right: Right;
-  /** The targets whose changes can raise the index. */
+  /** The keys, services, or other data whose changes can affect the result. A blocking query waits for a change of these. */
   readonly targets: readonly WaitTarget[];
   /** Returns a log index that lies between the last change of the result and the current index. */
   index(visible: VisibleNames): number;
-  /** True if computing the index and the reply is so cheap that the query need not wait for its turn. */
+  /** True if the query is so cheap to answer that it need not queue behind other work when the node is busy. */
   isSmall?(): boolean;
   /** Builds the reply. It must depend only on the URL and the visible names, because queries that agree in both share its bytes. */
   reply(visible: VisibleNames): AdapterReply;

@@ -9,7 +9,10 @@ import { assertPlainService, Draft } from "./draft.ts";
 
 /** An instance, or the node, to which files can add checks. */
 interface Target {
-  /** The service id in Consul. Empty for the node, and undefined for an instance in dister's own format. */
+  /**
+   * The service id in Consul. It is empty if the checks belong to the node itself, and undefined for an instance that is defined
+   * in dister's own file format.
+   */
   readonly id?: string;
   /** Returns the definition with these additional checks. @throws DisterError if the result is invalid. */
   readonly withChecks: (checks: readonly CheckDefinition[]) => ServiceConfig;

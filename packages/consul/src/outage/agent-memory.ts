@@ -18,7 +18,8 @@ const EXPIRED = { Status: "critical", Output: "TTL expired" } as const;
 
 export interface MemoryComponents {
   /**
-   * The file in which the memory is stored. Only the daemon's user must be able to read it, because kept requests contain tokens.
+   * The file that stores the data from which the agent answers during an outage. Only the daemon's user must be able to read it,
+   * because the queued requests in it contain tokens.
    */
   readonly file: {
     /** Returns undefined if the file does not exist. */
@@ -40,7 +41,10 @@ export interface Sent {
 export interface KeptRequest extends Sent {
   /** The name of the token that sent the request. */
   readonly owner: string;
-  /** The id of the service that the request changes. Empty if it changes the machine, and absent for a report. */
+  /**
+   * The id of the service that the request changes. Empty if the request changes the machine, and absent if it reports the status
+   * of a TTL check.
+   */
   readonly serviceId?: string;
   /** Set for the report of a TTL check. The time is wall-clock time, because it must stay valid across a restart. */
   readonly report?: { readonly checkId: string; readonly wallMs: number; readonly ttlMs: number };
@@ -49,9 +53,9 @@ export interface KeptRequest extends Sent {
 /**
  * The data from which the agent of a client node answers during an outage, and the file that stores it.
  *
- * - `inventory` is the last inventory from a server, plus all later changes through this agent, including the `kept` ones.
+ * - `inventory` lists this machine's services and checks as a server last sent them, plus all later changes through this agent.
  * - `kept` holds the writes that wait for a server, in the order of their acknowledgment, with at most one report per check.
- * - `rights` are stored by the hash of a token, so the file contains a token only while one of its requests is kept.
+ * - `rights` are stored by the hash of a token, so the file contains a token only while one of its requests is in `kept`.
  */
 export class AgentMemory {
   inventory: Inventory | undefined;
@@ -128,7 +132,10 @@ export class AgentMemory {
     return reply;
   }
 
-  /** Adds a write that a server has accepted to the inventory, because an outage can begin before the next briefing. */
+  /**
+   * Applies a write that a server has accepted to the local list of this machine's services and checks. An outage can begin
+   * before that list is next fetched from a server.
+   */
   applied(request: LocalRequest, { secret, body }: Sent): void {
     if (!this.canAnswer(secret)) return;
     const call = new LocalCall(this.inventory!, this.rightsOf(secret)!);

@@ -14,7 +14,10 @@ export interface Rights {
   readonly hasTokens: boolean;
   readonly token?: { readonly name: string; readonly expiresMs: number } | undefined;
   readonly prefixes: Readonly<Partial<Record<Right, readonly string[]>>>;
-  /** The rules from the invitation of a node, which name whole services and not prefixes. */
+  /**
+   * For the token of a node, the access rules that it got when the node was invited. They match whole service names, not
+   * prefixes.
+   */
   readonly exactRules?: readonly string[] | undefined;
   /** True if the token can drain the machine of the client node. */
   readonly ownsMachine: boolean;

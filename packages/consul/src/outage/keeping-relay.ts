@@ -25,27 +25,28 @@ export interface KeepingComponents extends MemoryComponents {
 }
 
 /**
- * A relay that lets the agent of a client node work through an outage (docs/reference/agents.md). It is in one of three states:
+ * A relay that lets the agent of a client node work through an outage (docs/reference/agents.md). Its {@link AgentMemory} stores
+ * a copy of this machine's services and checks, and a queue of writes. The relay is in one of three states:
  *
- * - Connected, and nothing is kept: servers answer all requests, and briefings keep the memory current.
- * - Cut off: the memory answers the requests about this machine, and keeps the writes among them.
- * - Connected, and requests are kept: they are delivered one at a time. No later write of the agent goes to a server before them.
+ * - Connected, with an empty queue: servers answer all requests, and the copy is refreshed from a server at intervals.
+ * - Cut off: requests about this machine are answered from the copy, and the writes among them are queued ("kept").
+ * - Connected, with queued writes: they are delivered one at a time, before any later write of the agent.
  */
 export class KeepingRelay implements AdapterRelay {
   readonly #components: KeepingComponents;
   readonly #agentToken: string | undefined;
   readonly #memory: AgentMemory;
   readonly #stopped = new AbortController();
-  /** The secrets of the tokens that have rights in the memory and were used since the start, by their hash. */
+  /** The secrets of the tokens that were used since this node started and whose rights are cached for outages, by their hash. */
   readonly #secrets = new Map<string, string | undefined>([[keyOf(undefined), undefined]]);
   /**
-   * Attempts that were still open when their requests were kept. Delivery waits for them, so that they cannot overtake later
-   * requests.
+   * The calls to a server that were still open when an outage began and their writes were queued. The queue is delivered only
+   * after these calls have ended, so that none of them can take effect after a later write.
    */
   readonly #abandoned = new Set<Promise<unknown>>();
   #connectedMs: number;
   #briefingDueMs = 0;
-  /** The number of writes that a server has accepted directly, without being kept. */
+  /** The number of writes that a server has accepted directly, without having been queued during an outage. */
   #writeCount = 0;
 
   constructor(components: KeepingComponents, agentToken: string | undefined) {
@@ -99,7 +100,10 @@ export class KeepingRelay implements AdapterRelay {
     return reply;
   }
 
-  /** Returns the reply of a server, or undefined if an outage has begun and the memory can answer. */
+  /**
+   * Sends a request to a server, and returns the reply. Returns undefined if an outage has begun meanwhile, and this node can
+   * answer from its own copy of the data.
+   */
   async #attempt(request: RelayedRequest, canAnswer: () => boolean): Promise<AdapterReply | undefined> {
     const { relay, clock } = this.#components;
     const [ended, abandoned] = [new AbortController(), new AbortController()];

@@ -51,8 +51,8 @@ export function localRequestOf(method: string, url: string): LocalRequest | unde
 }
 
 /**
- * Executes one request on a copy of the inventory, with the rights of its caller. It changes only its own fields, which hold the
- * result unless {@link run} throws.
+ * Executes one Consul request during an outage, with the rights of its caller, on a copy of this machine's services and checks
+ * (the inventory). It changes only its own fields, which hold the result unless {@link run} throws.
  */
 export class LocalCall {
   inventory: Inventory;
@@ -202,7 +202,10 @@ export class LocalCall {
     return Draft.ofService(new Fields(shown), this.#node, "Service", () => scope);
   }
 
-  /** Validates a draft and the rights for it. The entry has only the fields that the views read, and no index in the log yet. */
+  /**
+   * Validates a new instance definition, checks the caller's right to register it, and converts it to a catalog entry. The entry
+   * has only the fields that Consul replies need, and its log indexes are 0.
+   */
   #entryOf(draft: Draft): Entry {
     const service = draft.validated();
     for (const need of registrationNeeds([service])) if (need.right !== "lease") this.#require(need.right, need.name);

@@ -6,7 +6,10 @@ import { type Backend, machineNeeds } from "@dister/types";
 import { ConsulError } from "../base/errors.ts";
 import { type Call, EMPTY, type RouteParts, type Routes } from "../calls/route.ts";
 
-/** Longest wait for the callers of a machine that leaves. It fits into the `TimeoutStopSec` of the node's unit. */
+/**
+ * After `consul leave` has removed a machine's instances, the longest time to wait until the programs that call those instances
+ * have acknowledged the removal. It is shorter than `TimeoutStopSec` in the systemd unit of the node.
+ */
 export const LEAVE_WAIT_MS = 10_000;
 
 /** The process that serves the Consul API. */

@@ -6,12 +6,14 @@ import type { Call, Query, RouteParts } from "../calls/route.ts";
 import type { VisibleNames } from "../calls/visible-names.ts";
 import type { Entry } from "../definitions/checks.ts";
 
-/** Returns the right, the targets, and the index of a query that covers all services. */
+/**
+ * Returns the common fields of a blocking query over all services: the required right, the data to watch, and the index function.
+ */
 export function allServices(index: () => number): Omit<Query, "reply"> {
   return { right: "service:read", targets: [{ type: "services" }, { type: "members" }, { type: "machines" }], index };
 }
 
-/** Returns the right, the targets, and the index of a query that covers one service and the nodes of its instances. */
+/** As {@link allServices}, for a blocking query over one service and the nodes of its instances. */
 export function oneService(
   { indexes, catalog }: RouteParts,
   name: string,

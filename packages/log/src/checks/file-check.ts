@@ -15,7 +15,7 @@ export interface FileBeginning {
   readonly header: FileHeader;
   /** CRC of the last record of the previous file, as recorded in this file. */
   readonly previousCrc: number;
-  /** Start of the chain of the file: the end of the first record. */
+  /** The end offset and the CRC of the file's first record. Verification of the following records starts here. */
   readonly point: ChainPoint;
 }
 

@@ -15,7 +15,7 @@ export interface TailFacts {
   readonly baseIndex: number;
   /** Last entry of the chain. */
   readonly lastIndex: number;
-  /** Highest index that the chain proves to have been durable or committed. */
+  /** The highest log index that the file's valid records prove to have been durable or committed. */
   readonly knownIndex: number;
   /** Highest index that was committed: entries up to it are never replaced. */
   readonly committedIndex: number;
@@ -25,7 +25,7 @@ export interface TailFacts {
 
 /** What follows the last valid record of a log. Unless it is damage, appending can continue once those bytes are zeroed. */
 export interface Tail {
-  /** The offset after the last non-zero byte that follows the chain; the end of the chain if only zeros follow. */
+  /** The offset after the last non-zero byte that follows the valid records; the end of those records if only zeros follow. */
   readonly dirtyEnd: number;
   /** Size of a last batch that a crash left half written, estimated from its records and index items; 0 if there is none. */
   readonly tornBytes: number;
@@ -34,10 +34,11 @@ export interface Tail {
 }
 
 /**
- * Classifies the end of the chain: the end of the log, a torn batch, or damage (docs/formats/log-file.md, "Recovery").
+ * Classifies what follows the last valid record of a file: the end of the log, a torn batch, or damage (docs/formats/log-file.md,
+ * "Recovery").
  *
- * A batch is written only after the previous one is durable. So a crash can tear only the last batch: its lost sectors
- * read as zeros, and there is no record of a later batch. Everything else is damage.
+ * A batch is written only after the previous one is durable. So a crash can tear only the last batch: its lost sectors read as
+ * zeros, and there is no record of a later batch. Everything else is damage.
  */
 export function inspectTail(facts: TailFacts): Tail {
   const { window, stop } = facts;
@@ -66,9 +67,9 @@ interface Claim {
 interface BytesAfterTail {
   readonly dirtyEnd: number;
   readonly claims: readonly Claim[];
-  /** The claims whose entries are not in the chain. */
+  /** The index items that refer to entries after the last valid entry of the file. */
   readonly lost: readonly Claim[];
-  /** The index item that points exactly at the end of the chain, if any. */
+  /** The index item that points exactly at the end of the last valid record, if any. */
   readonly here: Item | undefined;
   readonly committed: Claim | undefined;
 }

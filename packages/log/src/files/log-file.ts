@@ -41,7 +41,7 @@ export class LogFile {
   chain = 0;
   /** The file has zeros from `end` to here. */
   filledEnd = 0;
-  /** The index area has zeros from the last item to here, in bytes. */
+  /** The byte offset up to which the file's index area is preallocated with zeros. */
   itemsFilled = 0;
   /** The terms of the file's entries. For an older file, they are undefined until they are first needed. */
   terms: TermRuns | undefined;

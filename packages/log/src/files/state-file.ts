@@ -136,7 +136,10 @@ export class StateFile {
     this.#isComplete = first !== undefined && second !== undefined && Math.abs(first.sequence - second.sequence) === 1;
   }
 
-  /** Creates the file, or replaces an unreadable one. The next start removes an incomplete draft. */
+  /**
+   * Creates the state file, or replaces an unreadable one, by renaming a temporary file. If a crash leaves the temporary file
+   * behind, the next start removes it.
+   */
   #create(values: StateValues): void {
     this.close();
     const draft = join(this.#directory, STATE_DRAFT_NAME);

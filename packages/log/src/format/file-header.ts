@@ -47,7 +47,7 @@ export interface FileHeader extends LogIdentity {
   readonly generation: number;
   /** Base index of the previous file, 0 for none. */
   readonly previousBaseIndex: number;
-  /** End of the chain of the previous file when this one was created. */
+  /** The offset at which the records of the previous file ended when this file was created. */
   readonly previousEnd: number;
 }
 

@@ -268,8 +268,8 @@ export class DiskLog implements LogStore {
   }
 
   /**
-   * If a plan truncates back into an older file, determines how far that file is allocated. This must happen before the plan
-   * changes its end.
+   * If a write truncates the log back into an older file, determines how much of that file is preallocated. This must happen
+   * before the truncation changes the file's `end`.
    */
   #measure({ steps: [step] }: WritePlan): void {
     if (step?.kind !== "truncate" || step.file.filledEnd > 0) return;

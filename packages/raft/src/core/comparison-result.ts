@@ -1,6 +1,6 @@
 import type { LogPosition, NodeId } from "@dister/types";
 
-/** Reply of one peer in a comparison round. */
+/** The reply of one peer in a comparison round, in which a node polls the other voters to find the best candidate for leader. */
 export interface PeerScore {
   readonly id: NodeId;
   /** Response time in microseconds; null if the peer did not reply in time. */

@@ -342,7 +342,7 @@ export class RaftCore {
 
   // ---- outputs -----------------------------------------------------------------------------------------------------
 
-  /** Returns true if there is work for the shell. */
+  /** Returns true if the core has output for its caller to execute, such as writes, messages, or entries to apply. */
   get hasReady(): boolean {
     const s = this.#s;
     return (

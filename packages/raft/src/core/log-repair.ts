@@ -19,7 +19,7 @@ export interface LogRepair {
    */
   readonly lost: LogPosition;
   /**
-   * The index at which the log was found to be complete again, compared with the leader of `completeTerm`; 0 while entries are
+   * The index at which the damaged log had regained all lost entries from the leader of `completeTerm`; 0 while entries are still
    * missing.
    */
   completeIndex: number;
@@ -63,8 +63,8 @@ export function requestMarkRepaired(s: CoreState): void {
 }
 
 /**
- * Returns the index up to which the log matches the current leader's, which limits the commit index. A damaged log can
- * end with entries that had been overwritten.
+ * Returns the highest index that this node can treat as committed if the leader says so. For an intact log, that is its last
+ * index. A damaged log can end with obsolete entries, so only the part that is known to match the current leader's log counts.
  */
 export function comparedIndex({ repair, log, term }: CoreState): number {
   if (repair === null) return log.lastIndex;
@@ -86,9 +86,9 @@ export function replyDamaged(s: CoreState, to: NodeId, hint: LogPosition): void 
 }
 
 /**
- * Returns true if a peer with a damaged log has been caught up for a long time, but has still not reached its repair point. The
- * repair point can be too high, because it includes entries that were never committed. Within the same term, the repair then ends
- * only if enough new entries are written. An entry of a later term always ends the repair.
+ * Returns true if a peer with a damaged log has long had all of the leader's entries, but its repair has still not ended. A
+ * repair ends when the peer reaches the highest index that it may have lost. That index can lie beyond the leader's log, because
+ * the lost entries may never have been committed. An entry of a later term also ends the repair, so a new term is needed then.
  */
 export function isHeldBackByTerm(s: CoreState): boolean {
   let isHeldBack = false;

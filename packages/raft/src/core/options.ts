@@ -14,7 +14,10 @@ export interface RaftOptions {
    * of several megabytes can block a process for half a second.
    */
   readonly electionTimeoutMs: number;
-  /** How long a comparison round waits for replies; default 40. It must be below the election timeout. */
+  /**
+   * How long a node waits for replies when it polls the other voters to find the best candidate for leader; default 40. It must
+   * be below the election timeout.
+   */
   readonly compareMs: number;
   /** Average interval at which a node measures the response times of the other voters; default 15,000. */
   readonly measureMs: number;

@@ -28,7 +28,10 @@ export class Progress {
   sentCommit = 0;
   /** Time of the last reply of the peer to a heartbeat. */
   activeMs: number;
-  /** Highest read round that the peer has confirmed. */
+  /**
+   * The number of the newest heartbeat round that the peer has answered. These rounds confirm the leadership for linearizable
+   * reads.
+   */
   readRound = 0;
   /**
    * Since when the leader has been waiting for the peer to make progress with entries or a snapshot; infinity if no reply is

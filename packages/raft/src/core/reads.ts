@@ -37,7 +37,10 @@ function queueRead(s: CoreState, from: NodeId, id: number): void {
   startReadRound(s);
 }
 
-/** Starts a round for the waiting reads, unless no entry of this term is committed yet (scenario R5). */
+/**
+ * Starts a round of heartbeats that confirms this node's leadership for the waiting reads, unless no entry of this term is
+ * committed yet (scenario R5).
+ */
 export function startReadRound(s: CoreState): void {
   if (s.readsWaiting.length === 0 || s.commit < s.termStart) return;
   s.readRounds.push({ round: ++s.readRound, index: s.commit, reads: s.readsWaiting });
@@ -46,7 +49,10 @@ export function startReadRound(s: CoreState): void {
   if (s.readRounds.length > 0) sendHeartbeats(s);
 }
 
-/** Completes the rounds that a majority of the current voters has confirmed. Also called after a membership change. */
+/**
+ * Completes the reads whose round of heartbeats a majority of the current voters has answered. Also called after a membership
+ * change.
+ */
 export function finishReadRounds(s: CoreState): void {
   if (s.readRounds.length === 0) return;
   const roundOf = (voter: NodeId): number => (voter === s.id ? s.readRound : (s.progress.get(voter)?.readRound ?? 0));

@@ -15,8 +15,9 @@ export interface ReadState {
 }
 
 /**
- * Pending work for the shell. The parts can run concurrently, but `write` must be passed to the log store before the
- * next call to the core. Messages that depend on a write come with a later Ready, after the write is durable.
+ * The output of the Raft core, which its caller must execute. The parts can run concurrently, but `write` must be passed to the
+ * log store before the next call to the core. Messages that depend on a write come with a later Ready, after the write is
+ * durable.
  */
 export interface Ready {
   readonly write?: Write;

@@ -65,7 +65,10 @@ export function canCampaign(s: CoreState): boolean {
   return s.configurations.isVoterUnlessCommitted(s.id, s.commit);
 }
 
-/** Returns true while this node does not campaign, because it recently stepped down as a stalled leader. It still votes. */
+/**
+ * Returns true while this node does not campaign, because it recently gave up its leadership after failing to make progress. It
+ * still votes.
+ */
 export function isBackingOff(s: CoreState): boolean {
   return s.nowMs < s.stalls.backOffUntilMs && s.otherVoters.length > 0;
 }

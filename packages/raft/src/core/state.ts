@@ -58,8 +58,8 @@ export class CoreState {
 
   term: number;
   /**
-   * This node's term at the start of the current period, and when that period began. `isTermPlausible` limits the rise from
-   * there.
+   * The start of the current period in which `isTermPlausible` limits how far peers can raise the term: this node's term at that
+   * moment, and the time.
    */
   termRise: { from: number; sinceMs: number };
   /** The node that this node voted for in the current term; null if it has not voted. */
@@ -86,12 +86,16 @@ export class CoreState {
   leaderConnectionLost = false;
   electionDeadlineMs = Number.POSITIVE_INFINITY;
   /**
-   * The candidate of the last comparison did not win: the next timeout starts an election without another comparison.
+   * True if the voters were polled for the best candidate, and that candidate did not win. The next timeout then starts an
+   * election without another poll.
    */
   compareFailed = false;
   /** The replies in the current election or pre-vote: true if the voter granted its vote. */
   votes = new Map<NodeId, boolean>();
-  /** How many times in a row this node has stepped down as a stalled leader, and the time until which it does not campaign. */
+  /**
+   * How many times in a row this node has given up its leadership after failing to make progress, and the time until which it
+   * does not campaign.
+   */
   stalls = { count: 0, backOffUntilMs: Number.NEGATIVE_INFINITY };
 
   /** The comparison round in progress; null if there is none. */
@@ -99,18 +103,18 @@ export class CoreState {
     round: number;
     startedMs: number;
     deadlineMs: number;
-    /** True if the round selects a candidate, false if it only measures the score. */
+    /** True if this poll of the voters selects a candidate for leader, false if it only measures their response times. */
     decides: boolean;
     answers: Map<NodeId, { term: number; index: number; scoreCount: number; score: number; leaderAlive: boolean }>;
     responseUs: Map<NodeId, number>;
   } | null = null;
   comparisonRound = 0;
-  /** Result of the last round, for status output only. */
+  /** The result of this node's last poll of the other voters (a comparison round), for status output only. */
   lastComparison: ComparisonResult | null = null;
   measureDeadlineMs = Number.POSITIVE_INFINITY;
-  /** Number of voters that replied in this node's last comparison round. */
+  /** The number of voters that replied to this node's last poll (a comparison round). */
   scoreCount = 0;
-  /** Sum of the response times in this node's last comparison round, in microseconds. */
+  /** The sum of the voters' response times in this node's last poll (a comparison round), in microseconds. */
   score = 0;
 
   /** A snapshot is being received: this node neither campaigns nor appends. */
@@ -133,7 +137,7 @@ export class CoreState {
   readRound = 0;
   /** Unconfirmed rounds, oldest first. */
   readRounds: { round: number; index: number; reads: { from: NodeId; id: number }[] }[] = [];
-  /** On the leader: the reads that wait for the next round to start. */
+  /** On the leader: the linearizable reads that wait for the next round of heartbeats, which will confirm the leadership. */
   readsWaiting: { from: NodeId; id: number }[] = [];
   /** On a follower: the ids of the reads for which it has asked the leader and has no reply yet. */
   readsAsked = new Set<number>();

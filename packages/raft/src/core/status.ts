@@ -35,9 +35,9 @@ export interface CoreStatus {
   /** Index of the entry with the current membership. */
   readonly membershipIndex: number;
   readonly scoreCount: number;
-  /** Sum of the response times in the last comparison round, in microseconds. */
+  /** The sum of the voters' response times in this node's last poll (a comparison round), in microseconds. */
   readonly score: number;
-  /** Result of the last comparison round; null before the first. */
+  /** The result of this node's last poll of the other voters for their log positions and response times; null before the first. */
   readonly comparison: ComparisonResult | null;
   /** Milliseconds since the last message from the leader; 0 on the leader, null without a leader. */
   readonly leaderSilentMs: number | null;

@@ -45,7 +45,10 @@ interface Run {
   readonly ended: AbortController;
   /** The events received so far while the initial state arrives in pages; undefined once the state is complete. */
   state: WatchEvent[] | undefined;
-  /** True once the server makes drains wait for this watch, and from the start for a key. False in the pause after a failure. */
+  /**
+   * True once the server has registered this watch as one that drains must wait for. A watch of a key needs no registration, and
+   * starts with true. False during the pause after a failure.
+   */
   isListed: boolean;
   /** True while a request of `#catchUp` is open, so that concurrent reads share it. */
   isCatchingUp: boolean;
@@ -87,7 +90,10 @@ export class CachedWatch<T extends Copy = Copy> {
   readonly #options: CachedWatchOptions<T>;
   /** One callback for each pending wait. Each is called whenever the watch makes progress. */
   readonly #waits = new Set<() => void>();
-  /** The current run, or a placeholder during the pause after a failure. Undefined without a server. */
+  /**
+   * The current session of this watch with one server, or a placeholder during the pause after a failure. Undefined while no
+   * server is available.
+   */
   #run: Run | undefined;
   #logId: LogId | undefined;
   #changedLogId: LogId = 0;
@@ -125,7 +131,10 @@ export class CachedWatch<T extends Copy = Copy> {
     return Math.max(0, Math.round(this.#parts.clock.nowMs() - this.#confirmedMs));
   }
 
-  /** True if the watch is live, the heartbeat is fresh, and the copy includes all changes up to `logId`. */
+  /**
+   * True if the cached copy is current and includes all changes up to `logId`. Current means that the watch is running at a
+   * server, and that this server has recently answered a heartbeat.
+   */
   includes(logId: LogId): boolean {
     const { isFresh, minLogId } = this.#parts.heartbeat;
     return isFresh && this.#isLive && this.#logId! >= Math.max(logId, minLogId);
@@ -141,7 +150,7 @@ export class CachedWatch<T extends Copy = Copy> {
     });
   }
 
-  /** Starts or resumes the watch at the server that the heartbeat follows, if there is such a server. */
+  /** Starts or resumes the watch at the server to which this node sends its heartbeats, if there is such a server. */
   connect(): void {
     this.#end();
     const server = this.#parts.heartbeat.following;
@@ -155,7 +164,7 @@ export class CachedWatch<T extends Copy = Copy> {
     this.#notify();
   }
 
-  /** Ends the current run and empties the copy. */
+  /** Stops watching at the current server, and empties the cached copy. */
   clear(): void {
     this.#end();
     this.#logId = undefined;
@@ -226,8 +235,8 @@ export class CachedWatch<T extends Copy = Copy> {
   }
 
   /**
-   * Advances `logId` with a request that returns at once. The long poll cannot do this: it stays silent while the target is
-   * unchanged.
+   * Advances `logId` to the server's current log id, with a request that returns at once. The watch's long poll cannot do this,
+   * because it does not return while the watched key or service is unchanged.
    */
   #catchUp(run: Run): void {
     if (run.isCatchingUp) return;
@@ -280,7 +289,7 @@ export class CachedWatch<T extends Copy = Copy> {
     };
   }
 
-  /** If `work` fails, ends the run and starts the next run after a pause. */
+  /** If `work` fails, stops watching at the server of `run`, and connects again after a pause. */
   #guard(run: Run, work: Promise<void>): void {
     void work.catch(async (error: unknown) => {
       if (run.ended.signal.aborted) return;

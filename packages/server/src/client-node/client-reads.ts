@@ -33,8 +33,8 @@ export class ClientReads implements ServiceReads {
   /** The newest log id that this node has returned or written, separately for keys and for services. */
   #returned: Record<Subject, LogId> = { keys: 0, services: 0 };
   /**
-   * A stale copy of a key is returned only if it has reached this log id. Stale answers do not raise the value, because one read
-   * would then make other keys unreadable.
+   * While the cache is stale, a cached key is returned only if its copy has reached this log id. Stale answers do not raise this
+   * minimum, because reading one recently updated key would then make all older copies unreadable.
    */
   #staleKeysMin: LogId = 0;
 

@@ -52,7 +52,7 @@ interface ForwarderParts {
 
 /**
  * Carries the requests of a client node to servers. {@link send} forwards an operation of the API, and tries another server if
- * the first fails and the effect of the operation allows it. `Relay` has its own rules for that, and uses only {@link exchange}.
+ * the first fails and the operation is safe to repeat. The class `Relay` chooses servers itself, and uses only {@link exchange}.
  */
 export class Forwarder {
   readonly #parts: ForwarderParts;

@@ -21,8 +21,8 @@ export interface HeartbeatParts {
 
 /**
  * Keeps a client node in touch with one server, the *followed* server. The node repeats a call that the server answers once a
- * second, as long as the server's state is current. The cache runs its watches at the same server, so a watch without events is
- * as recent as the last heartbeat.
+ * second, as long as the server's state is current. The node's cache watches keys and services at the same server. Each answer
+ * therefore also confirms that a cached value is still current if its watch has reported no change.
  *
  * The heartbeat is in one of three states: no server is followed (`following` is null); a server is followed and its last answer
  * is recent (`isFresh`); or a server is followed and its answer is late. The last reply is kept when the server is lost, so that
@@ -33,7 +33,7 @@ export class Heartbeat {
   #following: NodeId | null = null;
   /** The last reply of any server. It is always set while a server is followed. */
   #last: HeartbeatReply | undefined;
-  /** The server's log id at the moment when the heartbeat last became fresh. */
+  /** The log id that the server reported in its first answer after a connect, or after a gap in the heartbeats. */
   #firstLogId: LogId = 0;
   /** When the last successful call was sent. The time of arrival proves nothing, because the answer may have been delayed. */
   #sentMs = Number.NEGATIVE_INFINITY;
@@ -42,7 +42,7 @@ export class Heartbeat {
     this.#parts = parts;
   }
 
-  /** Runs until the servers are stopped. */
+  /** Starts sending heartbeats, which continue until this client node stops. */
   start(): void {
     void this.#run();
   }
@@ -83,8 +83,8 @@ export class Heartbeat {
   }
 
   /**
-   * The log id that a watch must reach to count as current. A watch that is further behind may lack changes from a time without a
-   * server, or its token may have lost its rights.
+   * The log id that a cached watch must reach to count as current. A watch that is further behind may have missed changes while
+   * this node was disconnected, or may not have been checked against the newest access rules.
    */
   get minLogId(): LogId {
     return Math.max(this.#firstLogId, this.#last?.rulesLogId ?? 0);
@@ -101,8 +101,8 @@ export class Heartbeat {
   }
 
   /**
-   * True if a server is followed and has answered recently. A pause of this process also makes it false, because drains may have
-   * stopped waiting for this node in the meantime.
+   * True if this node has a server, and that server has recently answered a heartbeat. It is also false after this process was
+   * paused, because the server may meanwhile have finished a drain without waiting for this node.
    */
   get isFresh(): boolean {
     return this.#following !== null && this.#parts.clock.nowMs() - this.#sentMs <= HEARTBEAT_SILENT_MS_MAX;

@@ -93,7 +93,7 @@ export class WatchCache {
     this.#listeners.push(listener);
   }
 
-  /** Moves all watches to the followed server. */
+  /** Moves all watches to the server to which this node now sends its heartbeats. */
   connect(): void {
     for (const { watch } of this.#entries()) watch.connect();
   }

@@ -10,9 +10,10 @@ interface ClusterServices {
 }
 
 /**
- * Tracks where a server or monitor stands. It is in one of three states: not a member yet (there are no services), a member, or
- * removed (the services exist, but must not answer requests).
- * @typeParam More - the other services of a member that the user of this object needs.
+ * Tracks whether a server or monitor belongs to a cluster, and holds the components that only a member has, such as Raft and the
+ * gateway (`services`). The node is in one of three states: not a member yet (there are no such components), a member, or removed
+ * (the components exist, but must not answer requests).
+ * @typeParam More - further components of a member that the user of this object needs.
  */
 export class MemberState<More extends object = object> {
   readonly #waitingFor: () => string;
@@ -28,8 +29,8 @@ export class MemberState<More extends object = object> {
   }
 
   /**
-   * The services of a current member.
-   * @throws DisterError `DISTER_ERR_NOT_FORMED` with what the node waits for, or that it was removed.
+   * The components that only a member has, such as Raft and the gateway.
+   * @throws DisterError `DISTER_ERR_NOT_FORMED` if the node has no cluster yet, or was removed from it.
    */
   get services(): ClusterServices & More {
     if (this.#services !== null && !this.isRemoved) return this.#services;
@@ -39,7 +40,7 @@ export class MemberState<More extends object = object> {
     throw new DisterError("DISTER_ERR_NOT_FORMED", { reason });
   }
 
-  /** The services, even if the member was removed. Null before the node belongs to a cluster. */
+  /** As {@link services}, but also after the member was removed. Null before the node belongs to a cluster. */
   get current(): (ClusterServices & More) | null {
     return this.#services;
   }

@@ -66,11 +66,17 @@ export class Accounts {
  * empty (`resource` is undefined), as it is at first, or counted in exactly one account.
  */
 export class Holding {
-  /** Ends the connection or call that this holding stands for. Called when the holding is displaced or finds no room. */
+  /**
+   * Ends the connection or call for which the resource is reserved. Called if there is no room for the reservation, or if it is
+   * evicted to make room for another.
+   */
   readonly end: () => void;
   caller: AccountKey = UNKNOWN_CALLER;
   amount = 0;
-  /** From this time on, the holding counts as stalled, and can be displaced even by a caller that uses more. */
+  /**
+   * From this time on, the connection or call counts as stalled, and its reservation can be evicted even for a caller that uses
+   * more.
+   */
   yieldsAtMs = Number.POSITIVE_INFINITY;
   readonly #accounts: Accounts;
   #budget: Budget | undefined;
@@ -116,7 +122,7 @@ export class Holding {
     }
   }
 
-  /** Records progress, so that the holding does not count as stalled for the next `yieldsInMs`. */
+  /** Records that the connection or call has made progress, so that it does not count as stalled for the next `yieldsInMs`. */
   refresh(yieldsInMs: number): void {
     const budget = this.#budget;
     this.release();
@@ -214,8 +220,8 @@ class Budget {
   }
 
   /**
-   * Returns the total and the largest accounts. The account of a connection is left out if it uses at most 1% of its limit,
-   * because each connection has a new name.
+   * Returns the total use of the resource, and the callers that use the most. In a cluster without tokens, each connection counts
+   * as a caller with a new name. To keep the number of names small, it is listed only if it uses over 1% of its limit.
    */
   report(): AccountUse[] {
     const { resource } = this;

@@ -18,7 +18,7 @@ export const STALLED_MS = 1_000;
 
 /** The connection of a call. */
 export interface Connection {
-  /** The account of the connection in a cluster without tokens. */
+  /** The account to which the connection's resources are charged if the cluster has no tokens. */
   readonly key: AccountKey;
   /** The holding that counts this connection against the node's limit. Absent for the connection of a client node. */
   readonly place?: Holding;
@@ -58,9 +58,9 @@ export class CallAccount {
   }
 
   /**
-   * Enters the call and its connection into the caller's account. Renewals have a separate budget, so that a caller at its limits
-   * still keeps its leases.
-   * @param name - the name of the account. Until a promise resolves, the call counts as that of an unknown caller.
+   * Charges the call and its connection to the caller's account. Lease renewals have a separate budget, so that a caller at its
+   * limits still keeps its leases.
+   * @param name - the name of the account. If this is a promise, the call counts as that of an unknown caller until it resolves.
    */
   open(name: AccountName | Promise<AccountName>, effect: Effect): Promise<void> | undefined {
     if (name instanceof Promise) return this.#openLater(name, effect);

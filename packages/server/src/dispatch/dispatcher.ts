@@ -50,8 +50,9 @@ const RENEWALS_MS = 100;
 const REPLY_BYTES = 16 * 1024;
 
 /**
- * The one path of every request, whatever its transport: identify the caller and open its account, then read and validate,
- * check the needs, run the handler, check again, audit, reply, count. It is the only place that turns an error into a reply.
+ * Processes every API request, whatever its transport. It identifies the caller and reserves resources for the request, reads and
+ * validates the request, checks the caller's rights, runs the handler, and checks the rights again. It then writes the audit
+ * record, replies, and updates the metrics. It is the only place that turns an error into a reply.
  */
 export class Dispatcher {
   readonly #parts: DispatcherParts;

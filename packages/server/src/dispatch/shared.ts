@@ -22,9 +22,9 @@ export class SharedChunks {
   }
 
   /**
-   * Yields all chunks of the text.
-   * @param own - the reader's own generator. Every reader's generator must yield the same chunks. Only that of the first reader
-   * runs, unless the sharing is cut.
+   * Yields all chunks of the shared text.
+   * @param own - the reader's own generator. Every reader's generator must yield the same chunks. Only the first reader's
+   * generator runs, unless the text is too long to be shared or that generator fails.
    */
   *read(own: Generator<Chunk, void>): Generator<Chunk, void> {
     this.#source ??= own;

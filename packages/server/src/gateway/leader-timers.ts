@@ -21,9 +21,9 @@ export interface LeaderTerm {
 }
 
 /**
- * Prepares the timers of one kind on a new leader: waits until its state is current, and writes deadlines for timers that have
- * none. Returns early if the term ends.
- * @param isMissing - returns true if some timer has no deadline in the state.
+ * Prepares the TTLs of either leases or checks on a new leader: waits until the leader's state is current, and writes a deadline
+ * to the log for each TTL that has none. Returns early if the term ends.
+ * @param isMissing - returns true if some lease or check has no deadline in the state.
  */
 export async function startTimers(
   { gateway, clock, isOver }: LeaderTerm,

@@ -13,11 +13,12 @@ export interface LogClockParts {
 }
 
 /**
- * Log time, in milliseconds since founding: the time of the newest command that this node has applied, continued by its
- * monotonic clock while there is a leader. It never depends on wall clocks, which can be wrong by years.
+ * Log time, in milliseconds since the cluster was founded: the time of the newest command that this node has applied, continued
+ * by its monotonic clock while there is a leader. It never depends on wall clocks, which can be wrong by years.
  *
- * Between any two commands, log time advances by at most the real time, so a deadline in log time is never early. Therefore a
- * follower also sets its clock back to each command: the leader can be behind it, for example after a restart.
+ * Between any two commands, log time advances by at most the real time, so a deadline in log time never passes early. A
+ * follower's estimate can run ahead of the leader's, for example after the leader has restarted. If that follower became the
+ * leader, log time would jump forward. To prevent this, a follower resets its estimate to the time of each command it applies.
  */
 export class LogClock {
   readonly #parts: LogClockParts;
@@ -25,7 +26,7 @@ export class LogClock {
   #timeMs = 0;
   #atMs: number;
   #isRunning = false;
-  /** The last term in which this node was the leader, and its monotonic time at the start. */
+  /** The last term in which this node was the leader, and the time on the monotonic clock at which that leadership began. */
   #led = { term: 0, sinceMs: 0 };
 
   constructor(parts: LogClockParts) {

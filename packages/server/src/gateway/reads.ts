@@ -56,8 +56,9 @@ export class Reads {
   }
 
   /**
-   * Allows a local read of a stale state, which is better than no answer. Throws if the node has no state yet, or if it is known
-   * to be behind and is either unconfirmed since its start or has tokens, which may have been revoked.
+   * Allows a local read of a stale state, which is better than no answer. Throws if the node has no state yet. If the node knows
+   * that it lacks committed entries, this also throws in two cases: no leader has confirmed its state since it started, or the
+   * cluster has tokens, which the missing entries may revoke.
    */
   async #readyIfStale(): Promise<void> {
     const { member, state } = this.#parts;

@@ -12,7 +12,10 @@ export interface MetricsSource {
   keyCount(): number;
   /** Approximate memory of keys, services, leases, and locks. */
   stateBytes(): number;
-  /** Returns the usage of each owner, the one closest to its share first. Absent on a client node. */
+  /**
+   * Returns how much of the state each owner (a token name) uses. The owner closest to its limit comes first. Absent on a client
+   * node.
+   */
   owners?(): readonly OwnerUsage[];
   /** Number of connected members. */
   peersUp(): number;
@@ -129,7 +132,7 @@ export function accountMetrics(registry: Registry, { accounts }: MetricsSource):
   });
 }
 
-/** Gauges with one series per resource for the owners with the fullest shares. */
+/** Registers gauges for the usage and the limit of each resource, for the owners (token names) that are closest to their limits. */
 export function ownerGauges(registry: Registry, source: MetricsSource): void {
   const perOwner = (name: string, help: string, field: "used" | "share"): Gauge<"owner" | "resource"> =>
     new Gauge({

@@ -46,9 +46,12 @@ export type ObserverReport = Readonly<z.output<typeof ObserverReportSchema>>;
 /** A subscriber that a drain may have to wait for. */
 export interface PendingFollower {
   readonly name: string;
-  /** Present if the subscriber has the change, but still has open requests to the instances in `busy`. */
+  /** Present if the subscriber has acknowledged the drain, but still has open requests to the instances listed in `busy`. */
   readonly requests?: { readonly service: string; readonly busy: string };
-  /** The key of the subscriber, if it has no waiting acknowledgment request at this member. */
+  /**
+   * Set to the subscriber's identifying key if it has no acknowledgment request open at this member, and so may have moved to
+   * another member.
+   */
   readonly absent?: string;
 }
 
@@ -58,7 +61,10 @@ export interface Acknowledgments {
   readonly pending: readonly PendingFollower[];
   /** The number of pending subscribers that were left out of `pending`. */
   readonly omitted: number;
-  /** The keys of subscribers that were absent in the last round, and have now acknowledged the change at this member. */
+  /**
+   * The identifying keys of subscribers that some member reported as disconnected when the drain last asked, and that have now
+   * acknowledged the change at this member.
+   */
   readonly moved: readonly string[];
   /** One subscriber of each token that has delayed drains for too long. A drain reports them, but does not wait for them. */
   readonly overdue?: readonly string[];

@@ -62,7 +62,7 @@ export class Peers {
 
   /**
    * Calls another node.
-   * @param timeoutMs - overrides the time limit in the table.
+   * @param timeoutMs - overrides the time limit that {@link PEER_CALLS} defines for this call.
    * @throws DisterError as {@link PeerRpc.call}.
    */
   async call<N extends PeerCall>(

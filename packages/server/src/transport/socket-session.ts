@@ -113,8 +113,8 @@ export class SocketSession {
   }
 
   /**
-   * Reserves memory for the socket. The holdings of unknown callers can be displaced at once, because those callers share one
-   * account, in which the newest socket must find room for its `AUTH`.
+   * Reserves memory for the socket. Until the caller is identified, the reservation can be evicted at any time. All unidentified
+   * callers share one budget, and a new socket must always find room in it to send its `AUTH` message.
    */
   #hold(holding: Holding, resource: NodeResource, bytes: number): void {
     holding.setOrEnd(resource, this.#account, bytes, this.#account === UNKNOWN_CALLER ? 0 : STALLED_MS);
@@ -229,8 +229,8 @@ export class SocketSession {
   }
 
   /**
-   * Moves the socket into its caller's account as a long-lived connection. If there is no room, the socket can still make calls,
-   * but cannot wait, and new connections can displace it.
+   * Charges the socket to its caller's account as a long-lived connection. If the account has no room, the socket can still make
+   * calls that return at once, but none that wait, and it can be closed to make room for new connections.
    */
   #identified(account: AccountKey): void {
     if (account === UNKNOWN_CALLER || account === this.#account || this.#isEnded) return;

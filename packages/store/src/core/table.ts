@@ -41,7 +41,10 @@ interface TableBasics<S, Row> {
   isPlausible?(row: Row, snapshot: { readonly position: LogPosition; readonly logTimeMs: number }): boolean;
   /** Number of records that a digest has to read; default: the number of rows. */
   weight?(state: S): number;
-  /** True if every write can add a row. While such a table is large, only some digests include it. */
+  /**
+   * True if every write can add a row. While such a table is large, it is left out of most of the state digests that members
+   * compare.
+   */
   readonly isHistory?: true;
   /**
    * True if most rows are hardly longer than their keys. The table is then stored without a separate index, which would add half

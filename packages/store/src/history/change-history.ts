@@ -37,8 +37,8 @@ interface Room {
  */
 export class ChangeHistory {
   /**
-   * An upper bound for the number of parts in the database. It never decreases, because after a restart the same events may be
-   * divided into fewer parts.
+   * The history is saved in parts, one per database row. This is an upper bound for the number of those rows. It never decreases,
+   * because after a restart the same events may be divided into fewer parts than are saved.
    */
   savedPartCount = 0;
   /**

@@ -49,8 +49,8 @@ export class KeyBlock {
   /** The lower bound of the block. All its keys are at or above this key, and all keys of earlier blocks are below it. */
   readonly from: string;
   /**
-   * The generation of the key table in which this block was last changed. The table uses it to copy shared blocks before a
-   * change.
+   * The value of `KeyTable`'s generation counter when this block was last changed. If the counter has increased since, a reader
+   * may hold this block, so the table copies it before a change.
    */
   generation = 0;
   #bytes: Buffer;

@@ -12,7 +12,10 @@ export interface KeysState extends LedgerState {
   readonly keys: KeyTable;
   readonly versions: KeyVersions;
   readonly leasedKeys: Attachments;
-  /** `history` and `requests` also contain values of keys. Only the members that a purge needs are declared here. */
+  /**
+   * The change history and the stored request outcomes also contain values of keys, which a purge must erase. Only the methods
+   * and fields that a purge needs are declared here.
+   */
   readonly history: { needsNewDatabase: boolean; purge(key: string, logId: LogId, exists: boolean): void };
   readonly requests: { eraseResults(key: string): void };
 }
@@ -52,7 +55,7 @@ export function putKey(
   if (previous?.autoPurge && !autoPurge) purgeKey(context, key);
 }
 
-/** The fields of a key on which shares and leases depend. */
+/** The fields of a key record that determine its owner's memory usage and the lease to which it belongs. */
 export type PlannedKey = Pick<KvRecord, "key" | "value" | "lease" | "owner" | "message">;
 
 /**

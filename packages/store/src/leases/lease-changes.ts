@@ -48,7 +48,10 @@ export function startLeaseTimers({ state }: Context): number {
   return renewed.length;
 }
 
-/** Renews leases by removing their deadlines. @returns the number of leases that had a deadline. */
+/**
+ * Renews leases by removing their deadlines from the state. The leader then tracks their expiry in memory only.
+ * @returns the number of leases that had a deadline.
+ */
 export function renewLeases({ state }: Context, ids: readonly LeaseId[]): number {
   const leases = [...new Set(ids)]
     .flatMap((id) => state.leases.get(id) ?? [])
@@ -106,7 +109,9 @@ export function dependentCount({ leasedKeys, locks, services }: LeasesState, id:
   return leasedKeys.count(id) + locks.countOfLease(id) + services.countOfLease(id);
 }
 
-/** Ends the implicit leases on which nothing depends after a command. */
+/**
+ * Ends the leases that a transaction created implicitly, if the current command has removed the last thing that depended on them.
+ */
 export function endUnusedLeases(context: Context): void {
   const { leases, vacatedLeases } = context.state;
   if (vacatedLeases.size === 0) return;

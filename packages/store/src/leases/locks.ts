@@ -77,7 +77,7 @@ export class Locks {
     return [...this.#delayed].filter((name) => this.#byName.get(name)!.delayedUntilMs <= timeMs);
   }
 
-  /** Names of the locks whose delay belongs to an owner. */
+  /** Returns the names of the locks that cannot be granted for a while (a lock delay) because a lease of this owner lost them. */
   delayedBy(owner: string): string[] {
     return [...this.#delayed].filter((name) => this.#byName.get(name)!.delayOwner === owner);
   }

@@ -139,9 +139,9 @@ export class RequestIds implements Rows<Session> {
   }
 
   /**
-   * Rejects a request if there is no room to store its outcome. Only two kinds of requests are checked: ids without a number,
-   * which are kept for the full retention time, and requests that return records. The lowest open request of a session always
-   * passes, so that the client can go on to confirm the others.
+   * Rejects a request if there is no room to store its outcome for retries. Only two kinds of requests are checked: those whose
+   * id has no sequence number, which are kept for the full retention time, and those that return records. A client's oldest
+   * unfinished request always passes, so that the client can make progress and release its other outcomes.
    * @throws Rejection `DISTER_ERR_SHARE`, `DISTER_ERR_BUSY`.
    */
   assertRoom({ session: id, number, openFrom }: RequestIdParts, owner: Owner, returnsRecords: boolean): void {
@@ -202,8 +202,8 @@ export class RequestIds implements Rows<Session> {
   }
 
   /**
-   * Removes all sessions of an owner that were last used in its oldest second. They go together because a restart loses the order
-   * among them.
+   * Removes an owner's least recently used client session, and all its other sessions that were last used in the same second.
+   * They are removed together because a restart loses the order among them.
    * @returns the number of removed sessions.
    */
   removeOldest(owner: Owner): number {

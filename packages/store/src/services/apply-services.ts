@@ -25,8 +25,8 @@ export function deleteServices(context: Context, names: readonly string[]): numb
 
 /**
  * Deletes instances.
- * @param leaseEnd - given if the cause is that their leases have ended. Installed instances, and those that become a last resort,
- * then stay listed as absent.
+ * @param leaseEnd - given if the cause is that their leases have ended. Two kinds of instances then stay listed as `absent`:
+ * those registered as installed, and those that may still work and are kept as a last resort for callers.
  */
 export function deleteInstances(
   context: Context,

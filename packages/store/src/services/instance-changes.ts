@@ -70,8 +70,8 @@ export function registered(
 }
 
 /**
- * Returns the instance as absent: without its lease, without a drain that the lease holder has set, and without check results. A
- * mode that an operator has set remains.
+ * Returns the instance in the state `absent` (listed, but not running): without its lease, without check results, and without a
+ * drain that its own program has set. A mode that an operator has set remains.
  */
 export function asAbsent(old: ServiceInstance, { index, wallMs }: Cause): ServiceInstance {
   const {

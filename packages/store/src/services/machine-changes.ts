@@ -27,8 +27,8 @@ export function endAgentLeases(context: Context, leases: readonly LeaseId[]): vo
 }
 
 /**
- * Updates the instances of agents that have gone away or returned. For instances that are already a last resort, the time limit
- * starts again.
+ * Updates the instances of agents that have lost their lease or have returned. If an instance is already kept as a last resort
+ * (used only when no other is available), the time for which it is kept starts again.
  */
 export function updatePresence(context: Context, agents: readonly string[]): void {
   const names = agents.flatMap((agent) => context.state.services.ofAgent(agent));

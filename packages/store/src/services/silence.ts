@@ -55,8 +55,8 @@ export function afterResult(
 }
 
 /**
- * Returns the newly registered instance `next`, which replaces `old`. If `old` was a last resort at the same address, `next`
- * remains one until its checks have results.
+ * Returns the newly registered instance `next`, which replaces `old`. If `old` had the same address and was kept as a last resort
+ * (used only when no other instance is available), `next` is kept as one too until its checks have results.
  */
 export function afterRegistration(
   context: Context,
@@ -71,8 +71,9 @@ export function afterRegistration(
 }
 
 /**
- * Call this when an instance falls silent or is heard from again, and so changes from `old` to `next`. Returns `next` with a new
- * last-resort deadline if it is not passing now, but was healthy or a last resort before.
+ * Call this when an instance stops reporting or is heard from again, and so changes from `old` to `next`. If the instance is not
+ * passing now, but was healthy or a last resort before, it is returned with a new deadline. Until then, callers can use it as a
+ * last resort, when no other instance is available.
  */
 export function afterSilence(
   context: Context,

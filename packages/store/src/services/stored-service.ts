@@ -15,7 +15,7 @@ export class StoredService extends ServiceState {
   #passingCount = 0;
   #presentCount = 0;
 
-  /** The instances that have a `failedAtMs`. Protection can keep only these instances in use. */
+  /** The instances that have a `failedAtMs`. Mass-failure protection can keep only these instances in use. */
   get failed(): ServiceInstance[] {
     return this.#failed.values();
   }
@@ -25,7 +25,7 @@ export class StoredService extends ServiceState {
     return this.#presentCount;
   }
 
-  /** Number of active instances with status 1. */
+  /** The number of instances that are active and not critical (status 1). */
   get passingCount(): number {
     return this.#passingCount;
   }

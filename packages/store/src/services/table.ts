@@ -27,7 +27,7 @@ export interface InstanceRow extends InstanceName {
   readonly state: InstanceStatus;
 }
 
-/** A UTF-16 unit has at most three bytes in UTF-8. */
+/** The output of a check. Its limit counts UTF-16 units, each of which takes at most three bytes in UTF-8. */
 export const CHECK_OUTPUT: Codec<string> = text(0, 3 * LIMITS.checkOutputCharsMax);
 
 const WRITERS: Fields<Writers> = { owner: optional(NAME), author: optional(NAME) };

@@ -9,8 +9,9 @@ import { HEAD_TABLE } from "./schema.ts";
 const BATCH_BYTES = 256 * 1024;
 
 /**
- * Writes the head and the changed rows of a state into the persister's open transaction. Each row is written once, however often
- * it has changed. The changes are captured at the time of the call, so the state can keep changing while they are written.
+ * Writes the changed rows of a state, and its `StateHead` (such as the applied log position), into an open database transaction.
+ * Each row is written once, however often it has changed. The changes are captured at the time of the call, so the state can keep
+ * changing while they are written.
  * @param parts.isNew - true if the database is empty, so that all rows are written.
  * @param parts.scheduler - if undefined, the work is not divided into turns of the event loop.
  */

@@ -22,7 +22,7 @@ export class ClientConnections {
   #bytesTotal = 0;
   /** How many frames each connection has had handled in this turn of the event loop. */
   #frames = new Map<Connection, number>();
-  /** Number of connections with frames in the turn before. */
+  /** The number of connections that had frames handled in the previous turn of the event loop. */
   #activeBefore = 0;
 
   constructor(logger: Logger) {

@@ -22,7 +22,7 @@ export interface PeerEvents {
   down(): void;
   /** The peer is receiving a large frame. */
   progress(): void;
-  /** Returns true once a receiver for these events is registered. */
+  /** Returns true once a listener for the peer's `up` and `down` events is registered. */
   bound(): boolean;
 }
 

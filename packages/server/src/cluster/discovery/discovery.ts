@@ -25,9 +25,10 @@ export interface DiscoveryParts {
 }
 
 /**
- * Finds the other nodes of the group. Sends hellos to the configured addresses, scans the local network if enabled, and
- * asks known nodes for their peers. In a cluster, it contacts only configured addresses that are not connected, and the
- * addresses of unreachable members: a wiped server answers there with another id, and may have no running peer.
+ * Finds the other nodes of the group. It introduces this node at the configured addresses, scans the local network if enabled,
+ * and asks known nodes for their peers. Once this node is in a cluster, it contacts only configured addresses that are not
+ * connected, and the addresses of unreachable members. A member that has lost its data answers at its old address with a new id,
+ * and may know no running peer through which it could find the cluster itself.
  */
 export class Discovery {
   readonly #parts: DiscoveryParts;

@@ -9,7 +9,7 @@ type RaftView = Pick<CoreStatus, "id" | "membership" | "progress" | "lastIndex">
  * restarted, so leadership moves at most twice.
  */
 export class TransferTarget {
-  /** The boot id of each node. The node whose current process was seen first comes first. */
+  /** For each node, the id of its current process, which changes at every restart. The most recently restarted node comes last. */
   readonly #boots = new Map<NodeId, string>();
 
   observe({ id, boot }: Pick<NodeInfo, "id" | "boot">): void {

@@ -30,8 +30,9 @@ export function keyOf({ name, node }: ServiceConfig): string {
 }
 
 /**
- * Compares the instances in the files with the marks in the cluster, and returns the changes that make the cluster match.
- * @param secret - the HMAC key for the digests in the marks, which are computed over the passwords of checks, too.
+ * Compares the instances in an agent's service files with those in the cluster, and returns the changes that make the cluster
+ * match. Each instance that came from a file carries a mark in its metadata, with a digest of its definition.
+ * @param secret - the HMAC key for these digests, which also cover the passwords of checks.
  */
 export function changesOf(
   instances: readonly FileInstance[],

@@ -35,7 +35,10 @@ export interface HealthAggregatorParts {
   readonly observersOf: (known: KnownCheck) => readonly NodeId[];
   /** Returns how long each other member has been silent. */
   readonly peers: () => readonly Pick<PeerProgress, "id" | "silentMs">[];
-  /** True if a `ttl` check has a deadline in log time, so that the leader must keep writing the time to the log. */
+  /**
+   * True if the replicated state contains a deadline of a `ttl` check. The leader must then write the time to the log at
+   * intervals, because the state has no other clock.
+   */
   readonly waitsForLogTime: () => boolean;
 }
 
@@ -144,8 +147,9 @@ export class HealthAggregator {
   }
 
   /**
-   * Decides a check without a majority. If its only observer is down or removed, the check is critical, because the instance is
-   * on the same machine. Otherwise, the check stays undecided (null).
+   * Decides the status of a check whose observers have no majority for any result. If the check has a single observer that is
+   * down or removed, the check is critical, because the instance runs on that observer's machine. Otherwise, returns null
+   * (undecided).
    */
   #uncheckedOf([observer, ...others]: readonly NodeId[]): Decision | null {
     if (others.length > 0) return null;

@@ -84,7 +84,7 @@ export class HealthMonitor {
   #aggregator: HealthAggregator | null = null;
   #ttlChecks: TtlChecks | null = null;
   #pool: ObserverPool;
-  /** Cached observers per check key. They are the same for all checks with one key. */
+  /** For each check key, the members that were chosen by hashing to run the check. The cache is cleared when the members change. */
   readonly #ranked = new Map<string, readonly NodeId[]>();
   readonly #stopListening: (() => void)[] = [];
   /** Keys of the checks that must be started, updated, or stopped. */

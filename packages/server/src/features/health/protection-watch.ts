@@ -20,17 +20,22 @@ interface WatchParts {
   readonly gateway: Pick<LeaderGateway, "writeAsLeader" | "logClock">;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Called periodically for each retained instance, which may be reachable again. */
+  /**
+   * Called periodically for each critical instance that mass-failure protection keeps in use, because it may be reachable again.
+   */
   readonly recheck: (key: string) => void;
-  /** True if a `ttl` check has a deadline in log time, so that the leader must keep writing the time to the log. */
+  /**
+   * True if the replicated state contains a deadline of a `ttl` check. The leader must then write the time to the log at
+   * intervals, because the state has no other clock.
+   */
   readonly waitsForLogTime: () => boolean;
 }
 
 /**
  * Runs on the leader, and triggers the time limits of services, because the state machine has no clock. When a limit is due, it
- * writes an empty command that carries the time. The state machine then ends protections and last resorts, and removes instances
- * and machines that have been gone for too long. While a limit is pending, it writes the time at intervals. It also reports the
- * start and end of each protection to the logger.
+ * writes an empty command that carries the time. The state machine then stops keeping failed instances in use (under mass-failure
+ * protection, or as a last resort), and removes instances and machines that have been gone for too long. While a limit is
+ * pending, this class writes the time at intervals. It also logs the start and end of each protection.
  */
 export class ProtectionWatch {
   readonly #parts: WatchParts;

@@ -27,7 +27,10 @@ export const WRITE_INSTANCES = 250;
 export interface Decision {
   readonly status: Exclude<CheckStatus, "unknown">;
   readonly output: string;
-  /** True if the check is critical although its target is reachable. Protection does not retain such an instance. */
+  /**
+   * True if the check is critical although the instance is reachable. Mass-failure protection does not keep such an instance in
+   * use.
+   */
   readonly reachable?: boolean;
 }
 

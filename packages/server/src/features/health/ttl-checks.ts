@@ -28,7 +28,10 @@ interface Countdown {
   reportCount: number;
   /** When the last report of this term arrived. */
   reportedMs?: number;
-  /** The last write, until it has succeeded. While it is set, the state may be outdated. */
+  /**
+   * The status change that was last sent to the log, until that write has succeeded. Meanwhile, the replicated state may still
+   * show an older status.
+   */
   pending?: StatusChange | undefined;
 }
 
@@ -56,7 +59,10 @@ export class TtlChecks {
     void this.#start();
   }
 
-  /** True if a check has a deadline in log time, so that the leader must keep writing the time to the log. */
+  /**
+   * True if the replicated state contains a deadline of a `ttl` check. The leader must then write the time to the log at
+   * intervals, because the state has no other clock.
+   */
   get hasLoggedDeadlines(): boolean {
     return this.#logged.size > 0;
   }
@@ -126,8 +132,8 @@ export class TtlChecks {
   }
 
   /**
-   * Reads a check from the state, because its deadline changes without an event. Falls back to the published copy, because the
-   * state may already lack the check while it delivers events.
+   * Reads a check directly from the replicated state, because its deadline can change without a change event. Falls back to the
+   * copy from the last event if the check has been removed, and the event for that removal has not arrived yet.
    */
   #stored({ service, instance: { id }, published }: KnownCheck): CheckState {
     return this.#parts.state.instance({ service, id })?.checkStates.find((one) => one.id === published.id) ?? published;

@@ -54,7 +54,7 @@ export class LeaseKeeper {
   readonly #clock: UnpausedClock;
   /** The term in which this node is the leader; 0 while it is not. */
   #term = 0;
-  /** Time at which each lease expires; null until the timers of the term have started. */
+  /** The time at which each lease expires. Null until this node, as a new leader, has written the leases' deadlines to the log. */
   #expiresMs: Map<LeaseId, number> | null = null;
   #renewals: BatchedWrites<LeaseId> | null = null;
   /** Log time at which the delay of each lock is over. */

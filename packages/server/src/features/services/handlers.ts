@@ -36,7 +36,10 @@ export function serviceHandlers(parts: ServiceParts): Handlers<"service" | "inst
 
 type ModeReply = OperationReply<"instance.setMode">;
 
-/** Returns the reply to a change of modes, after waiting for the nodes and callers if the call asks for that. */
+/**
+ * Returns the reply to a change of instance modes, such as a drain. If the request asks for it, first waits until all nodes and
+ * the subscribers of the service have acknowledged the change.
+ */
 export async function withPropagation(
   tracker: ServiceParts["propagation"],
   { waitMs, signal }: Call,

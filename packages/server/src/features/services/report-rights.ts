@@ -7,7 +7,10 @@ import type { Rule, ServiceConfig } from "@dister/types";
 /** The note that replaces a forbidden report. It is shorter than any valid report, so `meta` stays within its size limit. */
 const REFUSED = "ignored: needs kv:read";
 
-/** Replaces the reports about forbidden keys with a note. Refusing the whole registration would take a healthy instance out of use. */
+/**
+ * An instance reports in its metadata which keys it uses. This replaces each such report with a note if the registering token
+ * cannot read the key. Refusing the whole registration instead would take a healthy instance out of use.
+ */
 export function withAllowedReports(services: ServiceConfig[], rules: readonly Rule[]): ServiceConfig[] {
   if (rules.includes("kv:read")) return services;
   const readable = grantedPrefixes(rules, "kv:read");

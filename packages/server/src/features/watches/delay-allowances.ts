@@ -8,9 +8,9 @@ const PERIOD_MS = 3_600_000;
 const GAP_MS_MAX = 1_000;
 
 /**
- * Limits how long the subscribers of each token can delay drains without naming a request that is still running. The time is
- * counted per token name, because any reader of a service can subscribe under any number of names. Each token can use as much
- * time per hour as a drain waits for one stalled process. Delays that overlap in time count once.
+ * Limits how long the subscribers of a service can delay its drains, unless they report open requests to a specific instance. The
+ * time is counted per token name, because any reader of a service can subscribe under any number of names. Each token can use as
+ * much time per hour as a drain waits for one stalled subscriber. Delays that overlap in time count once.
  */
 export class DelayAllowances {
   readonly #clock: Pick<Clock, "nowMs">;

@@ -71,8 +71,8 @@ export interface PropagationOptions {
 export class PropagationTracker {
   readonly #parts: PropagationParts;
   /**
-   * Until this time, this member reports itself as pending, because subscribers from before its restart may still be moving to
-   * another member.
+   * After a restart, this member does not acknowledge drains until this time. It has forgotten its earlier subscribers, and they
+   * may not have reconnected to another member yet.
    */
   readonly #completeAtMs: number;
   #askedCount = 0;
@@ -122,7 +122,10 @@ export class PropagationTracker {
     }
   }
 
-  /** Returns the acknowledgments at this member. The member itself counts as one, because its later replies include the change. */
+  /**
+   * Returns which subscribers at this member have acknowledged a change. The member itself counts as one acknowledgment once it
+   * has applied the change, because all its later replies include it.
+   */
   async acknowledgedHere({ logId, services, absent, waitMs, waitedMs = 0 }: RoundCall): Promise<Acknowledgments> {
     const { followers, member, scheduler, clock, self } = this.#parts;
     await member.services.gateway.applied(logIdIndex(logId), waitMs);

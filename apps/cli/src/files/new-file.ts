@@ -1,6 +1,6 @@
 import { type FileHandle, link, lstat, open, rename, unlink } from "node:fs/promises";
 import { dirname } from "node:path";
-import { DisterError } from "@dister/types";
+import { DisterError, diskError } from "@dister/types";
 
 /** Only the owner can read the file, because a backup contains the passwords of services. */
 const FILE_MODE = 0o600;
@@ -117,10 +117,4 @@ async function guard<T>(operation: string, path: string, run: () => Promise<T>):
   } catch (error) {
     throw diskError(operation, path, error);
   }
-}
-
-function diskError(operation: string, path: string, cause: unknown): DisterError {
-  const { code, message } = cause as NodeJS.ErrnoException;
-  if (code === "ENOSPC" || code === "EDQUOT") return new DisterError("DISTER_ERR_DISK_FULL", { path }, { cause });
-  return new DisterError("DISTER_ERR_DISK", { operation, path, reason: code ?? message }, { cause });
 }

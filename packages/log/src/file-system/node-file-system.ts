@@ -22,6 +22,7 @@ import { promisify } from "node:util";
 import {
   type BackgroundFiles,
   DisterError,
+  diskError,
   type FileHandle,
   type FilePart,
   type FileSystem,
@@ -212,7 +213,7 @@ function attempt<T>(operation: string, path: string, run: () => T): T {
   try {
     return run();
   } catch (error) {
-    throw diskError(operation, path, error);
+    throw error instanceof DisterError ? error : diskError(operation, path, error);
   }
 }
 
@@ -220,14 +221,6 @@ async function attemptAsync<T>(operation: string, path: string, run: () => Promi
   try {
     return await run();
   } catch (error) {
-    throw diskError(operation, path, error);
+    throw error instanceof DisterError ? error : diskError(operation, path, error);
   }
-}
-
-function diskError(operation: string, path: string, error: unknown): Error {
-  if (error instanceof DisterError) return error;
-  const code = error instanceof Error && "code" in error ? String(error.code) : String(error);
-  if (code === "ENOSPC" || code === "EDQUOT")
-    return new DisterError("DISTER_ERR_DISK_FULL", { path }, { cause: error });
-  return new DisterError("DISTER_ERR_DISK", { operation, path, reason: code }, { cause: error });
 }

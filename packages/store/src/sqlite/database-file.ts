@@ -1,6 +1,6 @@
 import { access, chmod, open, rename, rm, stat, statfs, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
-import { DisterError } from "@dister/types";
+import { diskError } from "@dister/types";
 import { MEMORY_PATH } from "./database.ts";
 
 /** Access for the owner only, because services can have passwords. SQLite uses the same mode for its side files. */
@@ -140,8 +140,6 @@ export async function guarded<T>(operation: string, path: string, run: () => Pro
   try {
     return await run();
   } catch (cause) {
-    const { code, message: reason } = cause as NodeJS.ErrnoException;
-    if (code === "ENOSPC") throw new DisterError("DISTER_ERR_DISK_FULL", { path }, { cause });
-    throw new DisterError("DISTER_ERR_DISK", { operation, path, reason }, { cause });
+    throw diskError(operation, path, cause, (cause as Error).message);
   }
 }

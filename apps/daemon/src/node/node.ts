@@ -94,8 +94,8 @@ export async function createNode({ logger = NO_LOGGER, audit, ...keys }: CreateN
 }
 
 /**
- * As {@link createNode}, but with a complete configuration, and without waiting for a cluster. Only this file and `member.ts`
- * name the concrete classes for disk, sockets, clock, and database.
+ * As {@link createNode}, but with a complete configuration, and without waiting for a cluster. This file and `member.ts`
+ * choose the concrete classes for the disk, sockets, clock, and database of a running node. The offline commands choose their own.
  */
 export async function openNode(config: Config, outputs: Outputs): Promise<RunningNode> {
   assertNodeVersion();

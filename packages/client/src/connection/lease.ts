@@ -175,7 +175,8 @@ export class Leases {
     const shortestMs = leases.reduce((least, { ttlMs }) => Math.min(least, ttlMs), LIMITS.leaseTtlMsMax as number);
     this.#renewal = undefined;
     this.#renewAt(platform.clock.nowMs() + shortestMs / RENEWALS);
-    // Give each node half of the TTL: enough for a slow node to reply, and for trying the next node if one hangs.
+    // With several nodes, give each node half of the TTL: enough for a slow node to reply, and for trying the next node if one
+    // hangs. A single node gets the whole TTL. The client's `timeoutMs` limits the total in both cases.
     const timeoutMs = Math.min(settings.timeoutMs, Math.max(1, settings.urls.length / 2) * shortestMs);
     for (const batch of batches(leases)) {
       this.#renew(batch, timeoutMs).catch((error: unknown) => {

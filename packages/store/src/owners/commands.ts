@@ -13,7 +13,8 @@ type OwnersState = LeasesState & { readonly requests: RequestIds };
 type Context = ApplyContext<OwnersState>;
 
 /**
- * How many records one `ownerEnd` command removes. It removes more only if they must go together, such as the keys of one lease.
+ * How many records one `ownerEnd` command removes. It removes more if they must go together, such as the keys of one lease.
+ * Earlier versions of keys are an exception: one command removes all of them.
  */
 const STEP_RECORDS = 1_000;
 /** How many machines one command removes. The number is low, because each machine's instances are removed with it. */
@@ -29,7 +30,7 @@ const STEPS = [
   deleteSomeInstances,
   deleteSomeMachines,
   deleteSomeServices,
-  forgetSomeVersions,
+  forgetAllVersions,
   forgetSomeRequests,
 ];
 
@@ -94,7 +95,8 @@ function deleteSomeServices(context: Context, owner: string): number {
   );
 }
 
-function forgetSomeVersions({ state }: Context, owner: string): number {
+/** Forgets all earlier versions of keys that count against the owner. Unlike the other steps, this step has no batch size. */
+function forgetAllVersions({ state }: Context, owner: string): number {
   let count = 0;
   while (state.ledger.used(owner).versions > 0) count += state.versions.removeOldest(owner);
   return count;

@@ -17,7 +17,10 @@ export interface TreeOptions {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Default: the working directory of this process. */
   readonly cwd?: string;
-  /** With `ignore`, the tree has its own process group, so Ctrl-C at a terminal reaches only this process. */
+  /**
+   * With `inherit` at a terminal, the tree shares the process group of this process, so that it can read from the terminal.
+   * Otherwise the tree has its own group, and Ctrl-C reaches only this process. On Windows, a tree never has its own group.
+   */
   readonly stdin: "inherit" | "ignore";
   /**
    * `ignore` discards the standard output and standard error of the tree; `capture` provides both in

@@ -1,7 +1,7 @@
 import { type DisterError, invariant, isDisterError, LIMITS } from "@dister/types";
 import {
   badFrame,
-  FRAME_CRC_COVERS,
+  CRC_OFFSET,
   FRAME_HEADER_BYTES,
   type Frame,
   type FrameHeader,
@@ -135,7 +135,7 @@ function checkedFrame(header: FrameHeader, source: Uint8Array, offset: number): 
   const start = offset + FRAME_HEADER_BYTES;
   // Not a Buffer, because `slice` of a Buffer returns a view instead of a copy.
   const body = new Uint8Array(source.buffer, source.byteOffset + start, header.length);
-  const crc = frameCrc(source.subarray(offset, offset + FRAME_CRC_COVERS), body);
+  const crc = frameCrc(source.subarray(offset, offset + CRC_OFFSET), body);
   if (crc !== header.crc) throw badFrame("the checksum does not match");
   return { kind: header.kind, flags: header.flags, correlation: header.correlation, body };
 }

@@ -23,7 +23,8 @@ import { DisterError, LIMITS } from "@dister/types";
 export const FRAME_MAGIC = 0x44535452;
 export const FRAME_VERSION = 1;
 export const FRAME_HEADER_BYTES = 20;
-const CRC_OFFSET = 16;
+/** Position of the checksum in the header. The checksum covers the header bytes before it, and the body. */
+export const CRC_OFFSET = 16;
 
 /** Kinds of frames. Numbers are never reused. */
 export const FRAME_KIND = Object.freeze({
@@ -135,9 +136,6 @@ export function readFrameHeader(source: Uint8Array, offset: number, bodyBytesMax
 export function frameCrc(head: Uint8Array, body: Uint8Array): number {
   return crc32(body, crc32(head));
 }
-
-/** Header bytes that the checksum covers. */
-export const FRAME_CRC_COVERS = CRC_OFFSET;
 
 export function badFrame(reason: string): DisterError {
   return new DisterError("DISTER_ERR_FRAME", { reason });

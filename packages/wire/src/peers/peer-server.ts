@@ -180,6 +180,3 @@ export class PeerServer {
     logger[isNew ? "warn" : "debug"](message, { port: this.#options.name, address, reason });
   }
 }
-
-/** Default limit of connections per port. */
-export const CONNECTIONS_MAX = LIMITS.peerConnectionsMax;

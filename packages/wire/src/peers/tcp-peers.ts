@@ -33,7 +33,7 @@ import { receiveSnapshotFrom, sendSnapshotOver } from "../connection/snapshot-st
 import type { PeerTls } from "../tls/peer-tls.ts";
 import { ClientConnections } from "./client-connections.ts";
 import { Peer } from "./peer.ts";
-import { CONNECTIONS_MAX, PeerServer } from "./peer-server.ts";
+import { PeerServer } from "./peer-server.ts";
 import { Refusals } from "./refusals.ts";
 
 /** Runtime dependencies of {@link TcpPeers}. */
@@ -121,7 +121,7 @@ export class TcpPeers implements Transport, PeerRpc {
     return peers;
   }
 
-  async #listen({ host, ports, connectionsMax = CONNECTIONS_MAX }: TcpPeersOptions): Promise<void> {
+  async #listen({ host, ports, connectionsMax = LIMITS.peerConnectionsMax }: TcpPeersOptions): Promise<void> {
     const open = (name: "raft" | "repl", purposes: readonly Purpose[]): Promise<PeerServer> =>
       PeerServer.listen(this.#side, {
         name,

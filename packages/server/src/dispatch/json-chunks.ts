@@ -9,8 +9,8 @@ const SMALL_CHARS = 16 * 1024;
 /** Estimated length of a number, name, or bracket. */
 const TOKEN_CHARS = 8;
 
-/** Size limit of a reply that is sent as one message. It must fit into one frame between nodes. */
-const MESSAGE_BYTES_MAX = LIMITS.frameBytesMax - 64 * 1024;
+/** Size limit of a reply that is sent as one message. It must fit into one frame between nodes, with its headers. */
+export const MESSAGE_BYTES_MAX = LIMITS.frameBytesMax - 64 * 1024;
 
 /**
  * A `T` that can be generated while it is encoded: lists can be any iterables, records can be {@link LazyFields}, and any part

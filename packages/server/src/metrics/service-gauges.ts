@@ -1,6 +1,7 @@
 import { hasCrashLoop, stateOf } from "@dister/model";
 import { type InstanceState, LIMITS, type Service } from "@dister/types";
 import { Counter, Gauge, type Registry } from "prom-client";
+import { gauge } from "./gauges.ts";
 
 /** Statistics of the checks that a member runs. */
 export interface CheckStats {
@@ -56,7 +57,7 @@ export function serviceGauges(registry: Registry, source: ServiceMetricsSource):
       }
     },
   });
-  const gauge = (name: string, help: string, read: (service: Service) => number): void => {
+  const perService = (name: string, help: string, read: (service: Service) => number): void => {
     new Gauge({
       name,
       help,
@@ -68,24 +69,19 @@ export function serviceGauges(registry: Registry, source: ServiceMetricsSource):
       },
     });
   };
-  gauge(
+  perService(
     "dister_service_protected",
     "1 while critical instances of a service stay in use during a mass failure.",
     ({ protectedMs }) => (protectedMs > 0 ? 1 : 0),
   );
-  gauge(
+  perService(
     "dister_service_crash_loops",
     "Instances of a service in which a process keeps failing soon after each start.",
     ({ node }) => node.filter(hasCrashLoop).length,
   );
-  new Gauge({
-    name: "dister_services_left_out",
-    help: "Services without metrics because of the limit.",
-    registers,
-    collect() {
-      this.set(Math.max(0, source.services().length - LIMITS.metricServicesMax));
-    },
-  });
+  gauge(registry, "dister_services_left_out", "Services without metrics because of the limit.", () =>
+    Math.max(0, source.services().length - LIMITS.metricServicesMax),
+  );
 }
 
 /** Check latency of each instance, on the leader, and the number of omitted instances. */
@@ -116,14 +112,12 @@ export function latencyGauges(registry: Registry, source: ServiceMetricsSource):
     },
   });
   // Registered last, because a scrape reads the metrics in this order.
-  new Gauge({
-    name: "dister_check_latency_left_out",
-    help: "Instances without check latency because of the limit.",
-    registers,
-    collect() {
-      this.set(omitted);
-    },
-  });
+  gauge(
+    registry,
+    "dister_check_latency_left_out",
+    "Instances without check latency because of the limit.",
+    () => omitted,
+  );
 }
 
 /** Counters and gauges of the checks that this node runs. */
@@ -141,18 +135,13 @@ export function checkMetrics(registry: Registry, source: ServiceMetricsSource): 
       },
     });
   };
-  const gauge = (name: string, help: string, read: () => number): void => {
-    new Gauge({
-      name,
-      help,
-      registers,
-      collect() {
-        this.set(read());
-      },
-    });
-  };
   counter("dister_checks_total", "Checks that this node started.", () => stats().checks);
   counter("dister_checks_late_total", "Checks that this node started late.", () => stats().late);
-  gauge("dister_check_targets", "Instances that this node checks.", () => stats().targets);
-  gauge("dister_check_lateness_max_seconds", "Maximum delay of a check.", () => stats().worstMs / MS_PER_SECOND);
+  gauge(registry, "dister_check_targets", "Instances that this node checks.", () => stats().targets);
+  gauge(
+    registry,
+    "dister_check_lateness_max_seconds",
+    "Maximum delay of a check.",
+    () => stats().worstMs / MS_PER_SECOND,
+  );
 }

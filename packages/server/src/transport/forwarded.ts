@@ -6,7 +6,6 @@ import {
   DisterError,
   type HttpAdapter,
   isOperationName,
-  LIMITS,
   type LogId,
   type NodeInfo,
   ROUTES,
@@ -17,7 +16,7 @@ import * as z from "zod";
 import type { Accounts } from "../dispatch/accounts.ts";
 import { CallAccount, SMALL_REPLY_BYTES } from "../dispatch/call-account.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
-import { encodeInSlices, isSmall } from "../dispatch/json-chunks.ts";
+import { encodeInSlices, isSmall, MESSAGE_BYTES_MAX } from "../dispatch/json-chunks.ts";
 import { countValues } from "../dispatch/json-text.ts";
 import type { Reply } from "../dispatch/request.ts";
 import { type AgentCredentials, AgentSchema } from "../peers/agent-messages.ts";
@@ -60,8 +59,6 @@ const RelayedReplySchema = z.object({
 });
 
 const HEAD_LENGTH_BYTES = 4;
-/** Maximum size of a relayed reply body. The rest of the frame is left for the headers. */
-const RELAYED_BYTES_MAX = LIMITS.frameBytesMax - 64 * 1024;
 
 /**
  * Encodes a forwarded request: the length of the head (4 bytes), the head as JSON, and the body. The reply to an API request is a
@@ -212,9 +209,9 @@ export class ForwardedRequests {
       const added = Buffer.byteLength(part);
       parts.push(part);
       bytes += added;
-      if (bytes > RELAYED_BYTES_MAX) {
+      if (bytes > MESSAGE_BYTES_MAX) {
         const field = "reply through a client node (ask for less, or a server)";
-        throw new DisterError("DISTER_ERR_TOO_LARGE", { field, bytes, allowed: RELAYED_BYTES_MAX });
+        throw new DisterError("DISTER_ERR_TOO_LARGE", { field, bytes, allowed: MESSAGE_BYTES_MAX });
       }
       if (bytes > SMALL_REPLY_BYTES) account.sending(added);
       if (scheduler.isBusy) await scheduler.next(account.caller);

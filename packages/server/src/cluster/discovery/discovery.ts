@@ -5,7 +5,7 @@ import type { Self } from "../identity/self.ts";
 import { HelloRound } from "./hello-round.ts";
 import type { HostNetwork } from "./host-network.ts";
 import { LanScan } from "./lan-scan.ts";
-import type { HelloAddress } from "./peer-address.ts";
+import { addressKey, type HelloAddress } from "./peer-address.ts";
 import type { KnownPeer, PeerDirectory } from "./peer-directory.ts";
 import { PeerNames } from "./peer-names.ts";
 
@@ -72,7 +72,7 @@ export class Discovery {
 
   /** Returns the address together with the configured names that resolve to it. These aliases outlast a replacement of the node. */
   aliasesOf(address: HelloAddress): string[] {
-    return [`${address.host} ${address.raftPort}`, ...this.#names.namesOf(address)];
+    return [addressKey(address), ...this.#names.namesOf(address)];
   }
 
   /** Sends a hello to the address and adds the node there to the directory. */

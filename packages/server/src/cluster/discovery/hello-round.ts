@@ -1,5 +1,5 @@
 import { type Clock, isDisterError, type NodeId, type NodeInfo } from "@dister/types";
-import type { HelloAddress } from "./peer-address.ts";
+import { addressKey, type HelloAddress } from "./peer-address.ts";
 
 /** Shortest and longest time between two hellos to one address, in milliseconds. */
 const HELLO_MS_MIN = 100;
@@ -35,7 +35,7 @@ export class HelloRound {
 
   /** Replaces the set of addresses. Addresses that stay in the set keep their backoff. */
   setAddresses(addresses: readonly HelloAddress[]): void {
-    const wanted = new Map(addresses.map((address) => [keyOf(address), address]));
+    const wanted = new Map(addresses.map((address) => [addressKey(address), address]));
     for (const key of this.#targets.keys()) if (!wanted.has(key)) this.#targets.delete(key);
     for (const [key, address] of wanted) {
       if (this.#targets.has(key)) continue;
@@ -50,7 +50,7 @@ export class HelloRound {
 
   /** True if the node at the address is connected or is this node. */
   isSettled(address: HelloAddress): boolean {
-    const target = this.#targets.get(keyOf(address));
+    const target = this.#targets.get(addressKey(address));
     if (target === undefined) return false;
     return target.isItself || (target.node !== null && this.#isUp(target.node));
   }
@@ -80,8 +80,4 @@ export class HelloRound {
       target.nextMs = this.#clock.nowMs() + target.waitMs;
     }
   }
-}
-
-function keyOf({ host, raftPort }: HelloAddress): string {
-  return `${host} ${raftPort}`;
 }

@@ -7,6 +7,11 @@ export interface HelloAddress {
   readonly raftPort: number;
 }
 
+/** Returns a text that identifies an address, for use as the key of a map. */
+export function addressKey({ host, raftPort }: HelloAddress): string {
+  return `${host} ${raftPort}`;
+}
+
 /** Configured or observed address of a node. */
 export function addressOf(info: NodeInfo): PeerAddress {
   return { host: info.ip, ports: info.ports };

@@ -1,7 +1,7 @@
 import { isIP } from "node:net";
 import { type Clock, LIMITS, type Logger } from "@dister/types";
 import type { HostNetwork } from "./host-network.ts";
-import type { HelloAddress } from "./peer-address.ts";
+import { addressKey, type HelloAddress } from "./peer-address.ts";
 
 /** Shortest and longest time between two lookups of a name, in milliseconds. The shortest applies at first and after a change. */
 const LOOKUP_MS_MIN = 1_000;
@@ -54,7 +54,8 @@ export class PeerNames {
   addresses(): HelloAddress[] {
     const all = new Map<string, HelloAddress>();
     for (const { hosts, configured } of this.#peers) {
-      for (const host of hosts) all.set(`${host} ${configured.raftPort}`, { host, raftPort: configured.raftPort });
+      const { raftPort } = configured;
+      for (const host of hosts) all.set(addressKey({ host, raftPort }), { host, raftPort });
     }
     return [...all.values()];
   }
@@ -64,7 +65,7 @@ export class PeerNames {
     const leading = this.#peers.filter(({ hosts, configured }) => {
       return configured.raftPort === raftPort && hosts.includes(host);
     });
-    return leading.map(({ configured }) => `${configured.host} ${raftPort}`);
+    return leading.map(({ configured }) => addressKey(configured));
   }
 
   /** Starts the lookups that are due. A name is skipped if `isSettled` is true for all its addresses. */

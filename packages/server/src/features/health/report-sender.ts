@@ -105,17 +105,12 @@ export class ReportSender {
       if (next.done) this.#rest = undefined;
       else this.#changed.add(next.value);
     }
-    const keys = nextPart(this.#changed.keys(), VOTES_MAX);
-    for (const key of keys) this.#changed.delete(key);
+    const keys: string[] = [];
+    for (const key of this.#changed.keys()) {
+      if (keys.length === VOTES_MAX) break;
+      keys.push(key);
+      this.#changed.delete(key);
+    }
     return keys;
   }
-}
-
-/** Takes the next items for one message and leaves the iterator open. Only the last part is shorter than `size`. */
-function nextPart<T>(items: Iterator<T>, size: number): T[] {
-  const part: T[] = [];
-  for (let next = items.next(); !next.done; next = items.next()) {
-    if (part.push(next.value) === size) break;
-  }
-  return part;
 }

@@ -5,7 +5,7 @@ import { type Amounts, DisterError, RESOURCE_NAMES, type Rule } from "@dister/ty
 import { type Command, InvalidArgumentError } from "commander";
 import { DAEMON_FLAGS, forDaemon } from "../backup/commands.ts";
 import { keyLine } from "../secrets/key-line.ts";
-import { durationOption, readList, readNonEmpty, repeatable } from "../session/arguments.ts";
+import { DAY_MS, durationOption, readList, readNonEmpty, repeatable } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
 import { done, type Reply } from "../terminal/output.ts";
@@ -18,7 +18,6 @@ import { ownersTable } from "./usage-table.ts";
 const RULES =
   "kv:read, kv:write, service:read, service:write, agent, each optionally with a prefix; checks, observe, operate, admin";
 const SHARE = `Override the default limits of the owner, such as bytes=200MiB,leases=20000. Resources: ${RESOURCE_NAMES.join(", ")}`;
-const DAY_MS = 86_400_000;
 
 interface ShareOption {
   readonly share?: Partial<Amounts>;

@@ -1,4 +1,4 @@
-import { bytesText, countText, durationText, type InstanceProblem } from "@dister/model";
+import { bytesText, countText, durationText, type InstanceProblem, UNITS_MS } from "@dister/model";
 import { type ClientStatus, type MemberStatus, STATUS } from "@dister/types";
 import { callersTable, ownersTable } from "../access/usage-table.ts";
 import { type Column, formatTable, printable } from "../terminal/table.ts";
@@ -8,7 +8,6 @@ import { MEMBER_COLUMNS, memberRow } from "./members.ts";
 const PREVIOUS_SHOWN = 4;
 /** How many problems the text output shows; `--json` shows all. */
 const PROBLEMS_SHOWN = 20;
-const DAY_MS = 86_400_000;
 
 /** Formats the status of a member: facts, members, the largest owners and callers, and the last comparison round. */
 export function statusText(report: MemberStatus): string {
@@ -55,7 +54,7 @@ export function problemsText(problems: readonly InstanceProblem[]): string {
 
 function certificateFact({ certificateExpires }: MemberStatus | ClientStatus): [string, string][] {
   if (!certificateExpires) return [];
-  const days = Math.floor((Date.parse(certificateExpires) - Date.now()) / DAY_MS);
+  const days = Math.floor((Date.parse(certificateExpires) - Date.now()) / UNITS_MS.d);
   const left = days < 0 ? "expired" : `${countText(days, "day")} left`;
   return [["cert", `valid until ${certificateExpires.slice(0, 10)} (${left})`]];
 }

@@ -9,6 +9,7 @@ import {
   readInteger,
   readList,
   readNonEmpty,
+  readPort,
   repeatable,
 } from "../session/arguments.ts";
 import { clientName } from "../session/connection.ts";
@@ -155,10 +156,6 @@ function lasting(service: string): CallDefaults {
 function readName(text: string): string {
   if (SERVICE_NAME.test(text) && text.length <= LIMITS.nameCharsMax) return text;
   throw new InvalidArgumentError(`Expected up to ${LIMITS.nameCharsMax} letters, digits and _ . : @ % -.`);
-}
-
-function readPort(text: string): number {
-  return readInteger(text, 1, 65_535);
 }
 
 function readListen(text: string): Listen {

@@ -11,7 +11,16 @@ import {
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { listFollowers } from "../kv/followers.ts";
 import { addRestart } from "../rollout/commands.ts";
-import { durationOption, filled, formatDuration, readInteger, readList, readNonEmpty } from "../session/arguments.ts";
+import {
+  durationOption,
+  filled,
+  formatDuration,
+  readInteger,
+  readList,
+  readNonEmpty,
+  readPort,
+  repeatable,
+} from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
 import { done } from "../terminal/output.ts";
@@ -156,7 +165,7 @@ function checksOfFlags({
 function readAddress(text: string): Address {
   const [, ipv6, host = ipv6, port = ""] = /^(?:\[(.+)\]|([^:]+)):(\d+)$/.exec(text) ?? [];
   if (host === undefined) throw new InvalidArgumentError("Expected host:port or [IPv6]:port.");
-  return { host, port: readInteger(port, 1, 65_535) };
+  return { host, port: readPort(port) };
 }
 
 function readCheck(text: string): readonly CheckDefinition[] {
@@ -189,7 +198,7 @@ function addRegistration(service: Command, session: Session): void {
       new Option(
         "--instance <id>",
         "Remove only this instance; repeatable. A service without settings is removed with its last instance",
-      ).argParser(readIds),
+      ).argParser(repeatable(readNonEmpty)),
     )
     .addHelpText("after", examples("dister service rm web", "dister service rm web --instance web-1"))
     .action((names: string[], { instance: ids }: { instance?: readonly string[] }) => {
@@ -200,11 +209,6 @@ function addRegistration(service: Command, session: Session): void {
       }
       return session.write(({ client, write }) => removeInstances(client, { name, ids }, write));
     });
-}
-
-/** Parses one `--instance`, which is repeatable. */
-function readIds(id: string, before: readonly string[] = []): readonly string[] {
-  return [...before, readNonEmpty(id)];
 }
 
 export interface WaitFlags {

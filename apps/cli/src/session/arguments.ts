@@ -60,6 +60,11 @@ export function readInteger(text: string, min: number, max: number): number {
   throw new InvalidArgumentError(`Expected an integer from ${min} to ${max}.`);
 }
 
+/** Parses a port number. */
+export function readPort(text: string): number {
+  return readInteger(text, 1, 65_535);
+}
+
 /** Parses `a,b,c` with at least one part. */
 export function readList(text: string): string[] {
   const parts = splitList(text);

@@ -1,6 +1,6 @@
 import { LIMITS } from "@dister/types";
 import type { Command } from "commander";
-import { readInteger } from "../session/arguments.ts";
+import { readInteger, readPort } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import type { Session, UpOptions } from "../session/session.ts";
 
@@ -22,5 +22,3 @@ export function addUp(program: Command, session: Session): void {
     .addHelpText("after", examples("dister up --nodes 5 --data /tmp/cluster"))
     .action((options: UpOptions) => session.up(options));
 }
-
-const readPort = (text: string): number => readInteger(text, 1, 65_535);

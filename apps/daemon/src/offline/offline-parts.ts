@@ -2,7 +2,7 @@ import { createReadStream, rmSync } from "node:fs";
 import { type DiskLog, type LogIdentity, type LogTuning, NodeFileSystem, openLog } from "@dister/log";
 import { openStore, type Store, takeFileLock } from "@dister/store";
 import { DisterError, type FileSystem, NO_LOGGER, type Rng } from "@dister/types";
-import { systemClock, systemRng } from "@dister/types/system";
+import { onDisk, systemClock, systemRng } from "@dister/types/system";
 
 /** Access to disk, log, and database for the offline commands. */
 export interface OfflineParts {
@@ -37,12 +37,7 @@ export function offlineParts(
 }
 
 function removeTree(path: string): void {
-  try {
-    rmSync(path, { recursive: true, force: true });
-  } catch (cause) {
-    const reason = String((cause as NodeJS.ErrnoException).code);
-    throw new DisterError("DISTER_ERR_DISK", { operation: "remove", path, reason }, { cause });
-  }
+  onDisk("remove", path, () => rmSync(path, { recursive: true, force: true }));
 }
 
 async function* readFile(path: string): AsyncGenerator<Uint8Array> {

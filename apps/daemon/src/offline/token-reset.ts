@@ -26,7 +26,7 @@ const FILE_NAME = "token-reset";
  */
 export function resetToken({ fileSystem, rng }: OfflineParts, savePath: string): { id: string; secret: string } {
   const { folder } = dataFolders(savePath);
-  if (!IdentityFile.read(fileSystem, folder)?.clusterId)
+  if (!IdentityFile.read(fileSystem, folder).clusterId)
     throw unusable(`${folder} does not contain the data of a member`);
   const unlock = fileSystem.lock(join(folder, LOCK_NAME));
   try {

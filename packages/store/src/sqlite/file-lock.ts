@@ -2,8 +2,8 @@ import { closeSync, openSync, readFileSync, statSync, truncateSync } from "node:
 import { DisterError } from "@dister/types";
 import { type Database, openExclusively } from "./database.ts";
 import { databaseError } from "./database-error.ts";
+import { FILE_MODE } from "./database-file.ts";
 
-const FILE_MODE = 0o600;
 /** Offset of the first byte that SQLite locks. */
 const PENDING_BYTE = 0x4000_0000;
 

@@ -67,7 +67,7 @@ export class WriteThread {
     this.#worker.unref();
   }
 
-  /** Resolves when the parts are durable. One call at a time. @throws an error with the `code` of the system. */
+  /** Resolves when the parts are durable. One call at a time. @throws an error with the `code` and `errno` of the system. */
   async write(descriptor: number, parts: readonly FilePart[]): Promise<void> {
     invariant(!this.#isBusy, "a thread has one write at a time");
     const slots = this.#slots;
@@ -89,7 +89,7 @@ export class WriteThread {
     if (this.#failure !== undefined) throw this.#failure;
     if (slots[SLOT.errno] === 0) return;
     const code = getSystemErrorName(slots[SLOT.errno]!);
-    throw Object.assign(new Error(code), { code });
+    throw Object.assign(new Error(code), { code, errno: slots[SLOT.errno] });
   }
 
   async close(): Promise<void> {

@@ -20,7 +20,10 @@ export function processesWith(args: readonly string[]): number[] {
   return pids.filter((pid) => {
     // Skip processes in containers. The host sees them too, but the same path refers to a different file there.
     const isHere = () => procFile(pid, "mountinfo") === procFile(process.pid, "mountinfo");
-    return procFile(pid, "cmdline").split("\0").slice(2, -1).join("\0") === args.join("\0") && isHere();
+    const words = procFile(pid, "cmdline").split("\0").slice(1, -1);
+    // The flags of Node.js stand between the program and its script.
+    const scriptAt = words.findIndex((word) => !word.startsWith("-"));
+    return words.slice(scriptAt + 1).join("\0") === args.join("\0") && isHere();
   });
 }
 

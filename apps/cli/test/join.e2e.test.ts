@@ -213,7 +213,8 @@ test("a backup and the secrets bring the cluster back on a new machine, with its
   expect(await site.dister(["node", "reset", "--yes", ...config])).toMatchObject({ code: 0 });
   expect(await site.dister(["snapshot", "restore", backup, ...config])).toMatchObject({ code: 0 });
   writeFileSync(join(next.dir, "root.token"), one.read("root.token"));
-  const { out, err } = await next.setUp("init");
+  const { code, out, err } = await next.setUp("init");
+  expect(code, err).toBe(0);
   expect(caOf(next), err).toBe(caOf(one));
   expect(await site.add("last").setUp("join", /dister_join_\S+/.exec(out)![0])).toMatchObject({ code: 0 });
   expect((await site.admin(next, "kv", "get", "agent")).out).toBe("1\n");

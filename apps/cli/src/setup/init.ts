@@ -105,19 +105,23 @@ async function joinItself(admin: Client, machine: Machine, service: Service): Pr
       return admin.nodes.invite();
     });
   let invitation: JoinToken | undefined;
+  const node = { name, role: "server", secret: readText(paths.nodeToken).trim() } as const;
   // Wait until the node and the cluster have the same CA. Shortly after becoming the leader, the node stores its CA in the
-  // cluster, or adopts the CA of a restored backup.
+  // cluster, or adopts the CA of a restored backup. It writes that CA to its file a moment before it serves the new certificate.
   await service.waitFor(async () => {
     try {
       invitation ??= parseJoinToken((await invite()).token);
-      return fingerprintOf(readText(paths.ca)) === invitation.authority ? undefined : OTHER_CA;
+      const ca = readText(paths.ca);
+      if (fingerprintOf(ca) !== invitation.authority) return OTHER_CA;
+      await useInvitation({ servers: [machine.api], ca }, invitation.secret, node);
+      return undefined;
     } catch (error) {
-      if (!isDisterError(error, "DISTER_ERR_CONFLICT")) throw error;
+      const isEarly =
+        isDisterError(error, "DISTER_ERR_CONFLICT") || isDisterError(error, "DISTER_ERR_PEER_UNREACHABLE");
+      if (!isEarly) throw error;
       return error.message;
     }
   });
-  const node = { name, role: "server", secret: readText(paths.nodeToken).trim() } as const;
-  await useInvitation({ servers: [machine.api], ca: readText(paths.ca) }, invitation!.secret, node);
 }
 
 /**

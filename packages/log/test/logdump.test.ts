@@ -109,7 +109,7 @@ describe("dister-logdump", () => {
     await again.close();
     const { status, stdout } = dump(folder);
     expect(status, stdout).toBe(0);
-    expect(stdout).toContain("DAMAGED up to index 12, since term 1");
+    expect(stdout).toContain("DAMAGED up to index 12; the damage was found in term 1");
     expect(stdout).not.toContain(".damaged");
     const backup = dump(join(folder, "0000000000000001.dlog.damaged"));
     expect([backup.status, backup.stdout.includes("damaged command")]).toEqual([1, true]);

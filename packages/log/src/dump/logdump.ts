@@ -121,7 +121,7 @@ function printState({ path, slots }: DumpedState): void {
     const { term, vote, commit } = hardState;
     console.log(`  sequence ${sequence}, node ${nodeId}: term ${term}, vote ${vote ?? "none"}, commit ${commit}`);
     if (repairPoint.index > 0)
-      console.log(`    DAMAGED up to index ${repairPoint.index}, since term ${repairPoint.term}`);
+      console.log(`    DAMAGED up to index ${repairPoint.index}; the damage was found in term ${repairPoint.term}`);
     if (damagedFile > 0) console.log(`    damage detected in the file with base index ${damagedFile}`);
     if (cut.baseIndex > 0)
       console.log(`    unfinished truncation of the file with base index ${cut.baseIndex} at byte ${cut.end}`);

@@ -23,14 +23,17 @@ export interface BalancerOptions<T> {
    * Default: the position.
    */
   readonly idOf?: ((candidate: T, position: number) => string) | undefined;
-  /** Default: candidates start with their full weight. */
+  /** Raises a candidate's weight gradually after it becomes healthy. Default: candidates start with their full weight. */
   readonly slowStart?: SlowStart | undefined;
   /**
    * For the policy `hash`: limits the load of each candidate, by sending the keys of an overloaded candidate to another one.
    * Default: load is ignored.
    */
   readonly bound?: LoadBound<T> | undefined;
-  /** For `first`: candidates with an earlier tag come first. Default: the order of the list. */
+  /**
+   * For the policy `first`: tags in order of preference. A candidate whose tag is earlier in this list is chosen first. Default:
+   * candidates are preferred in the order of their own list.
+   */
   readonly tagOrder?: readonly string[] | undefined;
 }
 

@@ -3,13 +3,16 @@ import { type Candidate, checkCandidate, exclusionOf, invalid } from "./candidat
 import type { Entries, Entry, Strategy } from "./policies/strategy.ts";
 import { SLOW_START_STEPS, type SlowStart, slowStartShare } from "./slow-start.ts";
 
-/** A candidate as it was at the last update; later changes of the object have no effect before the next one. */
+/**
+ * A candidate, with a copy of its fields from the balancer's last update. Changes to the original object take effect only at the
+ * next update.
+ */
 export interface Member<T> {
   readonly candidate: T;
   /** Identifies it across updates. */
   readonly id: string;
   readonly weight: number;
-  /** Why it is not eligible; null when it is. */
+  /** Why the candidate cannot be chosen; null if it can. */
   readonly excluded: string | null;
   readonly healthySinceMs: number | undefined;
 }
@@ -116,7 +119,10 @@ export class CandidatePool<T extends Candidate> {
     for (const position of this.#warming) this.#weigh(position, nowMs);
   }
 
-  /** Closes the gaps in the list, and reserves room for twice as many candidates, so that rebuilds are rare. */
+  /**
+   * Rebuilds the list of candidates without the gaps that removed candidates have left. It reserves room for twice as many
+   * candidates, so that rebuilds are rare.
+   */
   #rebuild(withGaps: readonly (Member<T> | undefined)[]): void {
     const members = withGaps.filter((member) => member !== undefined);
     this.#members = members;

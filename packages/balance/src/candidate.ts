@@ -6,7 +6,10 @@ export interface Candidate {
   readonly weight: number;
   /** False: never chosen. */
   readonly alive: boolean;
-  /** Why it is never chosen although it is alive, for example `draining`. Explanations show this text. */
+  /**
+   * If set, the candidate is never chosen even though it is alive. The text is the reason that `explain` shows, such as
+   * `draining`.
+   */
   readonly excluded?: string | undefined;
   /** For slow start: when it became healthy, by the balancer's clock. Omitted: long ago. */
   readonly healthySinceMs?: number | undefined;

@@ -23,7 +23,7 @@ export interface Explanation<T> {
   readonly chosen: readonly T[];
   /** All candidates, in the order of the list. */
   readonly candidates: readonly CandidateReport<T>[];
-  /** Sum of the effective weights before the first draw. */
+  /** The sum of the effective weights of all eligible candidates, before any of them was chosen. */
   readonly totalWeight: number;
   /** One sentence that explains each of `chosen` and names its id, or a single sentence if nothing was chosen. */
   readonly draws: readonly string[];
@@ -38,7 +38,7 @@ interface Outcome<T> {
   readonly chosen: readonly Entry<T>[];
   /** The reason for each of `chosen`. */
   readonly reasons: readonly string[];
-  /** By position: load and limit of candidates over their load bound. */
+  /** The candidates that were skipped for too much load. Maps each one's list position to a text with its load and its limit. */
   readonly overloaded: ReadonlyMap<number, string>;
 }
 

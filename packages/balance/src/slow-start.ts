@@ -2,7 +2,10 @@ import { invalid } from "./candidate.ts";
 
 /** After a candidate becomes healthy, its weight grows linearly to the full weight. */
 export interface SlowStart {
-  /** Milliseconds from healthy to full weight, above 0. Too long: new candidates idle. Too short: full load hits cold caches. */
+  /**
+   * Milliseconds that a candidate takes to reach its full weight after it becomes healthy; above 0. If this is too long, new
+   * candidates sit idle. If it is too short, they get the full load while their caches are cold.
+   */
   readonly durationMs: number;
   /** Share of the weight at the beginning, 0.001 to 1; default {@link SLOW_START_FLOOR}. */
   readonly floor?: number | undefined;
@@ -10,7 +13,7 @@ export interface SlowStart {
 
 export const SLOW_START_FLOOR = 0.1;
 
-/** Number of steps in which the weight grows; each step computes the weights of the candidates in slow start. */
+/** The number of steps in which a newly healthy candidate reaches its full weight. Weights are recomputed only once per step. */
 export const SLOW_START_STEPS = 100;
 
 /**

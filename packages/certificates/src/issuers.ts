@@ -18,9 +18,9 @@ import { fingerprintOf, publicKeyOf } from "./certificate.ts";
 /** The time limit for one server. It must exceed the four seconds for which a server holds a request while it has no leader. */
 const ANSWER_MS = 6_000;
 
-/** The servers that a node can ask, in this order. */
+/** The servers that a node can ask for a certificate, and the CA by which it verifies them. */
 export interface Issuers {
-  /** Addresses of their API, as `host:port`. */
+  /** The API addresses of the servers, as `host:port`, in the order in which they are tried. */
   readonly servers: readonly string[];
   /** The certificate of the servers' CA, or a cross-signed certificate (bridge) of that CA. */
   readonly ca: string;

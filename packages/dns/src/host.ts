@@ -1,6 +1,6 @@
 import { isIPv4, isIPv6 } from "node:net";
 
-/** The address of an instance or a node as a record. */
+/** The address of an instance or a node, as the type and the data of a DNS record. */
 export interface Host {
   readonly type: "A" | "AAAA" | "CNAME";
   readonly data: string;
@@ -8,7 +8,10 @@ export interface Host {
   readonly hex: string;
 }
 
-/** Distinct hosts by type, in no defined order. A host remains until it was removed as often as it was added. */
+/**
+ * A set of hosts, grouped by DNS record type and in no defined order. It counts references: a host stays in the set until it has
+ * been removed as often as it was added.
+ */
 export class HostSet {
   readonly byType: Readonly<Record<Host["type"], Host[]>> = { A: [], AAAA: [], CNAME: [] };
   readonly #places = new Map<string, { at: number; count: number }>();

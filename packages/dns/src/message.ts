@@ -19,7 +19,7 @@ export interface Query {
   readonly flags: number;
   readonly question?: Question;
   readonly edns?: OptAnswer | undefined;
-  /** Present if the question cannot be answered. */
+  /** The DNS error code to reply with. Present only if the query cannot be answered. */
   readonly rcode?: number;
 }
 
@@ -35,7 +35,7 @@ export interface Resolution {
   readonly items?: Iterable<Item>;
   /** The SOA record to send if the reply has no answers (RFC 2308). */
   readonly soa?: Answer;
-  /** The answers can be outdated: they are marked, and must not be cached. */
+  /** True if the answers may be outdated. The reply then marks them as stale, and resolvers must not cache them. */
   readonly isStale?: boolean;
 }
 
@@ -72,7 +72,7 @@ export function udpBytesOf({ edns }: Query, limit: number): number {
   return Math.min(Math.max(edns?.udpPayloadSize ?? 0, UDP_BYTES), limit);
 }
 
-/** Encodes as many whole items as fit, and sets TC if there are more. */
+/** Encodes a DNS reply with as many answers as fit into `bytesMax`. If some do not fit, it sets the truncation flag (TC). */
 export function encodeReply(
   { id, flags, question, edns }: Query,
   { rcode, items = [], soa, isStale }: Resolution,

@@ -4,7 +4,7 @@ import type { Endpoint } from "./endpoints.ts";
 import type { HostSet } from "./host.ts";
 import type { Item } from "./message.ts";
 
-/** A question within a domain of the zone. */
+/** A DNS question about a name in one of the domains that this server answers for. */
 export interface Asked {
   /** The name exactly as in the question. Some resolvers randomize its case, and check that the reply matches. */
   readonly name: string;

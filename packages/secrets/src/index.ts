@@ -1,4 +1,7 @@
-/** Seals the values of an environment for a key pair, and opens them with the private keys of this machine. */
+/**
+ * Encrypts (seals) the values of environment variables with a public key, and decrypts (opens) them with the private keys on this
+ * machine.
+ */
 
 export { type OpenOptions, openEnvironment, openVariables } from "./open.ts";
 export {

@@ -28,10 +28,11 @@ export async function openEnvironment(
 }
 
 /**
- * Returns the same variables, with their sealed values opened. No error quotes a value or a private key.
- * @param keys - the keys that the variables come from.
- * @throws DisterError `DISTER_ERR_INVALID` if a private key is missing, or a value is damaged or was sealed for another place;
- *   `DISTER_ERR_DISK` or `DISTER_ERR_CONFIG` if a key file is unreadable or unsafe.
+ * Returns the same environment variables, with their encrypted (sealed) values decrypted. No error quotes a value or a private
+ * key.
+ * @param keys - the cluster keys in which the variables are stored, such as `shop/env`.
+ * @throws DisterError `DISTER_ERR_INVALID` if a private key is missing, or a value is damaged or was encrypted for another key or
+ * variable; `DISTER_ERR_DISK` or `DISTER_ERR_CONFIG` if a private key's file is unreadable or unsafe.
  */
 export async function openVariables(
   keys: readonly string[],

@@ -4,8 +4,8 @@ import { sealedText } from "@dister/model";
 import { DisterError } from "@dister/types";
 
 /**
- * The plaintext of a sealed value. It includes its key and variable name, so that nobody can move the value to a variable that
- * the program prints.
+ * What is encrypted for a secret environment variable. Besides the value, it contains the variable's name and the cluster key
+ * that stores it, so that nobody can copy the ciphertext to a variable that the program prints.
  */
 export interface Secret {
   /** The key of the environment, such as `shop/env`. */

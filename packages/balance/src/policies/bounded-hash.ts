@@ -10,8 +10,9 @@ export interface LoadBound<T> {
   /** Current load of the candidate, for example open requests: finite, 0 or more. Called at each pick. */
   readonly loadOf: (candidate: T) => number;
   /**
-   * Largest load of a candidate relative to its share: 1 or more, default {@link BOUND_FACTOR}. Near 1 loads are even and many
-   * keys move; with a large factor keys stay and loads differ.
+   * How far a candidate's load may exceed its fair part of the total load, as a factor: 1 or more, default {@link BOUND_FACTOR}.
+   * Near 1, the load is even, but many keys move to another candidate. With a large factor, keys stay where they are, but the
+   * load is uneven.
    */
   readonly factor?: number | undefined;
 }
@@ -63,7 +64,10 @@ export class BoundedHash<T> implements Strategy<T> {
     return best;
   }
 
-  /** Returns the best candidate for a key, among the candidates that are not taken and are below their load limit. */
+  /**
+   * Returns the best candidate for a hashed key. It skips the positions in `taken`, which were chosen already, and those for
+   * which `room` is false, which have reached their load limit.
+   */
   #best(keyHash: number, taken: ReadonlySet<number>, room?: readonly boolean[]): Entry<T> | undefined {
     const hashes = this.#hashes;
     const inverses = this.#inverses;

@@ -3,8 +3,8 @@ import { PositionTree } from "./position-tree.ts";
 import type { Draw, Entries, Entry, Strategy } from "./strategy.ts";
 
 /**
- * Policy `first`: the first candidate of the list, or with `tagOrder` the first one with the earliest tag. Ignores weights
- * above 0.
+ * Implements the policy `first`, which chooses the first eligible candidate in the list. With `tagOrder`, it prefers the
+ * candidates whose tag comes earliest in `tagOrder`. Weights do not affect the order.
  */
 export class FirstInOrder<T extends Candidate> implements Strategy<T> {
   readonly #ranks: ReadonlyMap<string, number>;

@@ -30,7 +30,7 @@ export class PositionTree {
     }
   }
 
-  /** The first position with the minimum; -1 without any value. */
+  /** Returns the first position that holds the smallest value, or -1 if no position has a value. */
   lowest(): number {
     if (this.total === this.#none) return -1;
     let node = 1;

@@ -35,8 +35,8 @@ export class SmoothRoundRobin<T> implements Strategy<T> {
   #now = 0;
 
   /**
-   * Starts a new list. Candidates from the old list keep their turns. In the very first list, the start times are staggered, so
-   * that candidates with low weights are spread over the cycle.
+   * Replaces the list of candidates. A candidate that was in the old list keeps its place in the round-robin schedule. In the
+   * very first list, the first picks are staggered, so that candidates with low weights are not all due at once.
    */
   reset(entries: Entries<T>, capacity: number): void {
     const old = new Map(this.#turns.filter((turn) => turn !== undefined).map((turn) => [turn.id, turn]));
@@ -82,7 +82,10 @@ export class SmoothRoundRobin<T> implements Strategy<T> {
     return entry;
   }
 
-  /** @param wait - the fraction of the candidate's interval until it is due. */
+  /**
+   * Creates the round-robin schedule of a candidate, which is due to be picked once in every interval of 1 / weight.
+   * @param wait - the fraction of that interval that passes before the first pick.
+   */
   #turnOf({ id, weight }: Entry<T>, wait: number): Turn {
     return { id, weight, start: this.#now + wait / weight, picks: 0 };
   }

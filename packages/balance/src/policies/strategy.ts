@@ -5,13 +5,19 @@ export interface Entry<T> {
   readonly position: number;
   /** Identifies it across updates. */
   readonly id: string;
-  /** The effective weight, above 0: the candidate's weight times `slowStartShare`. */
+  /**
+   * The weight that the policy uses, above 0: the candidate's own weight times `slowStartShare`, which is below 1 while the
+   * candidate is warming up.
+   */
   readonly weight: number;
   /** The fraction of its weight that slow start allows: above 0 and at most 1. It is 1 without slow start. */
   readonly slowStartShare: number;
 }
 
-/** The eligible candidates by position; undefined where a candidate is not eligible or was removed. */
+/**
+ * The candidates that can be chosen, each at its index in the balancer's list. An element is undefined if the candidate at that
+ * index cannot be chosen, or was removed.
+ */
 export type Entries<T> = readonly (Entry<T> | undefined)[];
 
 /**
@@ -19,7 +25,7 @@ export type Entries<T> = readonly (Entry<T> | undefined)[];
  * collect the reasons for `explain`.
  */
 export interface Draw {
-  /** Positions chosen by earlier draws, not to be chosen again. */
+  /** The list positions of the candidates that this call has already chosen, and must not choose again. */
   readonly taken: ReadonlySet<number>;
   /** Receives the reason for the choice. */
   readonly explain?: ((reason: string) => void) | undefined;
@@ -34,7 +40,7 @@ export interface Strategy<T> {
    * @param entries - the caller changes this array in place until the next reset, and may grow it up to `capacity`.
    */
   reset(entries: Entries<T>, capacity: number): void;
-  /** Reads the entry at a position again. */
+  /** Tells the strategy that the entry at this position of the list has been added, changed, or removed. */
   changed(position: number): void;
   /** Chooses one candidate without allocating memory; undefined if the list is empty. */
   next(key: string | undefined): Entry<T> | undefined;

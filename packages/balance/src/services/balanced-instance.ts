@@ -8,7 +8,7 @@ export interface BalancedInstance extends BalancingState, Timing {
   readonly host?: string | undefined;
   readonly port?: string | number | undefined;
   readonly url?: string | undefined;
-  /** The address of its machine, if it listens only on loopback. */
+  /** Set if the instance listens only on loopback: the address of the machine that it runs on. */
   readonly local?: string | undefined;
   readonly installed?: string | true | undefined;
   readonly lease?: string | number | undefined;

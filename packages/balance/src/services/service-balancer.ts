@@ -20,7 +20,7 @@ export interface Selection {
 export interface Measures {
   /** When each instance came back into use, for slow start. See `RecoveryTimes`. */
   readonly backSinceMs?: ReadonlyMap<string, number> | undefined;
-  /** Instances that the process avoids because its requests failed. */
+  /** The instances that this process avoids for a while, because its requests to them have failed. The keys are instance ids. */
   readonly ejected?: ReadonlyMap<string, unknown> | undefined;
 }
 
@@ -103,7 +103,7 @@ export class ServiceBalancer<T extends BalancedInstance> {
     return this.#current().size > 0;
   }
 
-  /** The addresses of the machines that have local instances. */
+  /** The addresses of the machines on which an instance listens only on loopback. */
   get localMachines(): Pick<ReadonlySet<string>, "has" | "size"> {
     return this.#localCounts;
   }

@@ -30,7 +30,7 @@ export interface ConfigDefinition<Output> {
 export interface ConfigState<Output> {
   readonly version: Version<Output>;
   readonly logid?: LogId;
-  /** The `version` of the key, if its value is in use. */
+  /** The version number of the configuration key. Absent if the application does not use the value that is stored in the key. */
   readonly number?: number | undefined;
   /** Set if the stored value is invalid: its version, and why it was refused. */
   readonly refused?: Refusal | undefined;
@@ -73,8 +73,8 @@ export class ConfigSource<Output> {
   }
 
   /**
-   * Yields the current state, and each later state.
-   * @throws the reason of the signal. Before the first state, it also throws if there is no valid value, or the token cannot read
+   * Watches the configuration key, and yields the value to use: first the current value, and then again as the key changes.
+   * @throws the reason of the signal. Before the first value, it also throws if there is no valid value, or the token cannot read
    * the key.
    */
   async *follow(signal: AbortSignal): AsyncGenerator<ConfigState<Output>, never> {

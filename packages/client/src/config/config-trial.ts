@@ -20,7 +20,10 @@ export interface TrialState<Output> {
   readonly untilIndex?: number | undefined;
 }
 
-/** Yields a new state whenever a rollout starts or stops trying a new value of a key on this instance, until the signal aborts. */
+/**
+ * Watches for a rollout that tries a new value of a configuration key on this instance. Yields a new state whenever such a
+ * rollout starts or stops doing so, until the signal aborts.
+ */
 export async function* followTrial<Output>(
   core: Core,
   { key, schema }: ConfigDefinition<Output>,

@@ -71,7 +71,7 @@ export interface Schedule {
   readonly onlyReads?: boolean;
 }
 
-/** The connection of a client, according to the last attempt at its node. */
+/** The state of a client's connection to the cluster, judged by its last attempt to call a node. */
 export interface ConnectionState {
   /** `connecting`: no attempt has ended yet. `disconnected`: the node was unreachable, or had no leader. */
   readonly status: "connecting" | "connected" | "disconnected" | "closed";
@@ -82,7 +82,7 @@ export interface ConnectionState {
 }
 
 export interface Stream {
-  /** Returns the query for the next attempt. */
+  /** Returns the query parameters of the stream. It is called again for each reconnection. */
   readonly query: () => EncodedCall["query"];
   readonly onPush: (message: object) => void;
   /** Time without a message after which an attempt has failed. */
@@ -233,8 +233,8 @@ export class Caller {
   }
 
   /**
-   * Receives a stream and reconnects after outages, until the signal aborts. Resolves if the node cannot push, as over plain
-   * HTTP.
+   * Opens a stream on which a node pushes messages, and reconnects after outages until the signal aborts. Resolves if the
+   * connection cannot carry pushed messages, as with plain HTTP.
    * @throws DisterError that is not retryable.
    */
   async stream(name: OperationName, { query, onPush, silenceMs, signal }: Stream): Promise<void> {

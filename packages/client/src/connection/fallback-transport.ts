@@ -45,7 +45,10 @@ export class FallbackTransport implements Transport {
   readonly #open = new Set<OpenAttempt>();
   /** The open probe of each node, with the function that cancels it. */
   readonly #probes = new Map<Link, Cancel>();
-  /** The server in use, followed by those not tried yet. Empty without a fallback. */
+  /**
+   * While the node on this machine is down: the server that gets the calls instead, followed by the servers that have not been
+   * tried yet. Empty while calls go to the local node.
+   */
   #servers: Link[] = [];
   /** The failure of the local node that started the latest fallback. */
   #localError: DisterError | undefined;

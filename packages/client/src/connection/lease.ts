@@ -258,9 +258,9 @@ export class HeldLease implements Lease {
   }
 
   /**
-   * Checks that the lease is still held. It reads the clock, so it is also right just after a pause of the process, before timers
-   * have run.
-   * @throws the reason of the signal.
+   * Throws unless the lease is still held. It compares the expiry time with the clock, so it also detects an expiry right after
+   * this process was paused, before any timer has run.
+   * @throws the abort reason of the lease's `signal`.
    */
   assertHeld(): void {
     if (this.#parts.platform.clock.nowMs() >= this.#expiresMs) this.lost();

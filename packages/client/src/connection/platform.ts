@@ -49,7 +49,7 @@ export interface Platform {
   supervision?(): Supervision | undefined;
 }
 
-/** The instance of the `dister run` that has started this process. */
+/** Describes the `dister run` command that has started this process, and the service instance that it has registered. */
 export interface Supervision extends RunInstance {
   /**
    * Opens a connection over which one `config()` reports to `dister run`. It does not keep the process alive. Returns undefined
@@ -61,7 +61,10 @@ export interface Supervision extends RunInstance {
 /** Lets a `config()` take part in rollouts, by publishing which value it uses on behalf of a registered instance. */
 export interface ConfigReporter {
   readonly startId: string;
-  /** Publishes which value of its key a `config()` uses. If `use` is undefined, that `config()` stops reporting for good. */
+  /**
+   * Publishes which value a `config()` call currently uses for its key. If `use` is undefined, that `config()` stops reporting
+   * for good.
+   */
   report(config: object, use: ConfigUse | undefined): void;
 }
 

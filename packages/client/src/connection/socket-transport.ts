@@ -19,13 +19,16 @@ const PONG_TICKS = 4;
 /** Time after which a refused WebSocket is tried again, in milliseconds. */
 const REFUSED_MS = 30_000;
 
-/** Returns the transport that the settings ask for. */
+/** Returns the transport that `settings.transport` selects: plain HTTP, or WebSockets with HTTP as a fallback. */
 export function openTransport(platform: Platform, settings: Settings): Transport {
   const http = new HttpTransport(settings.fetches);
   return settings.transport === "http" ? http : new SocketTransport(platform, http, settings);
 }
 
-/** Sends calls by the name of their operation over a WebSocket, any number at the same time. */
+/**
+ * Sends calls over a WebSocket, on which any number of calls can be open at once. Each call names its API operation instead of an
+ * HTTP route.
+ */
 class SocketTransport implements Transport {
   readonly #platform: Platform;
   readonly #http: Transport;
@@ -173,7 +176,10 @@ class Connection {
     return () => this.#cancel(call);
   }
 
-  /** Closes the connection when its calls have ended. Its streams then continue at the current node. */
+  /**
+   * Closes this connection once its open calls have ended, because the client has moved to another node. Streams on this
+   * connection then reconnect to that node.
+   */
   retire(): void {
     this.#isRetired = true;
     this.#supervise();

@@ -48,8 +48,9 @@ export class Subscriptions {
 }
 
 /**
- * Receives the changes of a target, from any node, and passes them to the watches that wait. It retains none, so a slow
- * consumer costs the others nothing: it catches up with requests of its own.
+ * Receives the changes of one watch target, such as a key, from any node, and passes them to the watches that are waiting for
+ * them. It buffers no changes for a watch whose consumer is busy. That watch later requests the missed changes itself, and so
+ * does not slow down the other watches.
  */
 class Subscription {
   readonly #parts: CallParts;

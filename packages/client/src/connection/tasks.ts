@@ -13,7 +13,10 @@ export interface Task {
 /** An abort signal for one activity of the client, such as a watch or a registration, with the function that ends the activity. */
 export interface Scope {
   readonly signal: AbortSignal;
-  /** Aborts the signal. Whoever created the scope must call this, or the scope leaks. */
+  /**
+   * Ends the activity by aborting `signal`. Whoever created this object must call it, or the client keeps the object until it
+   * closes.
+   */
   readonly end: (reason?: unknown) => void;
 }
 
@@ -112,7 +115,7 @@ export class Tasks {
     return this.#release;
   }
 
-  /** Ends all scopes, and waits for their work at most for the time limit of a call. */
+  /** Aborts all background work, and waits up to the client's `timeoutMs` for that work to end. */
   async close(): Promise<void> {
     this.#isClosed = true;
     const reason = closedError();

@@ -46,7 +46,7 @@ export interface Transport {
 
 /** An error that a node has sent. All other errors arise in the client. */
 export class ReplyError extends DisterError {
-  /** `data` of the reply: null, except for the readiness of a node. */
+  /** The field `data` of the error reply. It is null, except in the reply of a node that reports that it is not ready. */
   readonly data: unknown;
 
   constructor({ code, details, message, data }: ApiReply) {

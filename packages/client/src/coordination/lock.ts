@@ -35,7 +35,10 @@ export interface ReleaseLockOptions extends CallOptions {
 
 /** What a function that runs under a lock receives. */
 export interface LockHolding {
-  /** Aborts when the work must stop: before another owner can get the lock, unless this process was paused. */
+  /**
+   * Aborts when the work under the lock must stop. This happens before anyone else can get the lock, unless this process was
+   * paused.
+   */
   readonly signal: AbortSignal;
   /** Fencing token: higher than that of every earlier holder. Pass it on with each write that the lock protects. */
   readonly token: LogId;
@@ -124,7 +127,9 @@ export function acquireLock(core: Core, request: LockRequest, signal: AbortSigna
   return core.tasks.retry(() => claim.acquire(), signal, isRepeated);
 }
 
-/** A request for a lock. It takes one log entry, which also creates its lease. */
+/**
+ * A request to acquire a lock. A single write to the cluster creates a lease, and lets that lease take the lock or queue for it.
+ */
 class Claim {
   readonly #core: Core;
   readonly #request: LockRequest;

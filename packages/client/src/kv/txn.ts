@@ -4,7 +4,10 @@ import { assertOptions, checkedName, invalid } from "../connection/settings.ts";
 import { decodeRecord, encodeValue, type KvRecord, type Value } from "../connection/values.ts";
 import { absolutePrefix } from "./kv.ts";
 
-/** A condition on a key, with exactly one field besides `key` and `is`, or on the holder of a lock. */
+/**
+ * A condition of a transaction, which tests either a key or the holder of a lock. A condition on a key must set exactly one field
+ * to compare, in addition to `key` and `is`.
+ */
 export type Condition =
   | {
       readonly key: string;
@@ -49,7 +52,7 @@ export interface Transaction {
   readonly ttlMs?: number;
 }
 
-/** `succeeded`: all conditions were true. Otherwise like the result of a write. */
+/** The result of a transaction. `succeeded` is true if all conditions were true. It also has the fields of a write's result. */
 export interface TransactionResult extends Omit<OperationReply<"txn.run">, "results"> {
   /** The records of the `get` operations in order, null for missing keys. */
   readonly results: readonly (KvRecord | null)[];

@@ -21,7 +21,10 @@ export class CanaryCounts {
     this.#service = service;
   }
 
-  /** The sum over all services, for display. Undefined before the first report. */
+  /**
+   * The request counts of the canaries and the old version, added up over all services for display. Undefined until an instance
+   * has reported its counts.
+   */
   get total(): CanaryComparison | undefined {
     return this.#instances.size === 0 ? undefined : sumOf([...this.#instances.values()]);
   }

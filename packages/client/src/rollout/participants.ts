@@ -21,9 +21,9 @@ export class Participants {
   readonly #atStart: readonly Service[];
 
   /**
-   * Finds the services that take part in a rollout.
-   * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`; `DISTER_ERR_DENIED` if the token cannot read a service that follows the
-   * key.
+   * Finds the services that take part in a rollout: the given service, and all others whose instances use the key that is rolled
+   * out.
+   * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`; `DISTER_ERR_DENIED` if the token cannot read one of these services.
    */
   static async find(
     caller: Caller,

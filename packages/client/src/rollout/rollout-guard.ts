@@ -23,15 +23,16 @@ export class RolloutGuard {
   }
 
   /**
-   * Makes every later transaction require this `modifyIndex` of a key.
-   * @param modifyIndex - 0 for a missing key.
+   * Makes every later call of `transact` fail unless the key still has this `modifyIndex`.
+   * @param modifyIndex - 0 if the key must not exist.
    */
   expect(key: string, modifyIndex: number): void {
     this.#expected.set(key, modifyIndex);
   }
 
   /**
-   * Runs operations, and guards the keys that they write from then on. Without operations, it only checks.
+   * Runs operations in a transaction, provided that the rollout still holds its lock and nobody else has changed its keys. Later
+   * calls also check the keys that these operations write. With no operations, it only makes the check.
    * @throws Ended if the lock is lost, or a key has changed.
    */
   async transact(then: readonly Operation[]): Promise<void> {

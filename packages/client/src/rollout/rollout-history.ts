@@ -25,7 +25,7 @@ export interface HistoryOptions extends CallOptions {
 
 /** One change of a service, or one attempted change. It contains no values of variables, except the name of the release. */
 export interface HistoryEntry {
-  /** Its position in the log of the cluster, which is unique within a history. */
+  /** The index of this change in the cluster's log. No two entries of a service's history have the same index. */
   readonly index: number;
   /** `written` and `deleted`: the key was changed without a rollout, or the record of the rollout is no longer kept. */
   readonly status: Rollout["status"] | "written" | "deleted";
@@ -82,7 +82,7 @@ export function recordsOf({ current, versions }: KeyHistory): readonly KvRecord[
   return current === null ? versions : [current, ...versions];
 }
 
-/** Returns the release of an environment, if its name is valid. */
+/** Returns the variable `RELEASE` from a stored environment, or undefined if it is missing or is not a valid release name. */
 export function releaseOf(value: Value = ""): string | undefined {
   const release = parseEnvironment(value).variables?.[RELEASE_VARIABLE] ?? "";
   return releaseProblem(release) ? undefined : release;

@@ -33,7 +33,10 @@ export interface RolloutOptions extends Pick<CallOptions, "signal">, CanaryLimit
    * slower.
    */
   readonly replyTimeoutMs?: number | undefined;
-  /** Milliseconds without progress after which a stage fails, default 120,000. Also the limit of `verify`. */
+  /**
+   * Milliseconds without progress after which a stage of the rollout fails, default 120,000. Each call of the `verify` function
+   * must also finish within this time.
+   */
   readonly stageTimeoutMs?: number | undefined;
   /** Milliseconds after the death of this process until all instances return to the stored value, default 10,000. */
   readonly ttlMs?: number | undefined;
@@ -45,11 +48,11 @@ export interface RolloutOptions extends Pick<CallOptions, "signal">, CanaryLimit
   readonly onProgress?: ((progress: RolloutProgress) => void) | undefined;
 }
 
-/** The stage that `verify` is called for. */
+/** The argument of a rollout's `verify` function, which describes the stage to test. */
 export interface VerifiedStage {
   /** The number of the stage, starting at 1. */
   readonly stage: number;
-  /** The instances that run the change. Their addresses reach only the new version. */
+  /** The instances that already run the new version. A request to one of their addresses never reaches the old version. */
   readonly instances: readonly RolloutInstance[];
   /** Aborts when the rollout has ended. */
   readonly signal: AbortSignal;
@@ -60,7 +63,10 @@ export interface RolloutProgress {
   /** The record of the rollout, with the live request counts in `comparison`. */
   readonly rollout: Rollout;
   readonly instances: readonly RolloutInstance[];
-  /** Milliseconds of the present soak that have passed. More than `soakMs` while a doubtful comparison extends the soak. */
+  /**
+   * For how many milliseconds the changed instances have stayed healthy in the current stage. It exceeds `soakMs` if the rollout
+   * waits longer, because it cannot tell yet whether the canaries fail more often than the old version.
+   */
   readonly soakedMs: number;
   /**
    * After a failure: the ids of the instances that have not yet been seen back on the old version. Instances listed in the last

@@ -19,7 +19,10 @@ import type { Instance, InstanceChecks } from "../services/instances.ts";
 /** An instance as a rollout evaluates it. */
 export interface RolloutInstance {
   readonly service: string;
-  /** `SERVICE/ID` for an instance of another service that follows the same key. */
+  /**
+   * The id of the instance. It has the form `SERVICE/ID` if the instance belongs to another service that also uses the key that
+   * is rolled out.
+   */
   readonly id: string;
   /** `host:port`. */
   readonly address: string;
@@ -38,7 +41,7 @@ export interface RolloutInstance {
   readonly silentMs: number;
   /** The output of the critical check, if there is one. */
   readonly output?: string | undefined;
-  /** Milliseconds that its checks need to detect a failure. */
+  /** Milliseconds that the instance's health checks need to detect a failure. */
   readonly detectionMs: number;
   /** What the instance reports about the rollout's key. Absent if it does not follow that key. */
   readonly report?: ConfigReport | undefined;
@@ -121,7 +124,10 @@ const SILENT_MS_MAX = 3_000;
  */
 export const SOAK_STEP_MS = 1_000;
 
-/** Returns the sizes of stages, of which the last is `100%`. @throws DisterError `DISTER_ERR_INVALID`. */
+/**
+ * Validates the option `stages`, and returns the size of each stage as text. Adds a final `100%` if it is missing.
+ * @throws DisterError `DISTER_ERR_INVALID`.
+ */
 export function checkedStages(stages: readonly (number | string)[] = DEFAULT_STAGES): string[] {
   if (!Array.isArray(stages) || stages.length > STAGES_MAX) {
     throw invalid(

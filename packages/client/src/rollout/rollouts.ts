@@ -21,16 +21,18 @@ export type RolloutChange =
 /** Changes of running services, in stages. See docs/guides/rollouts.md. */
 export interface RolloutsClient {
   /**
-   * Tries a change at more and more instances, and stores the value when all have passed. After a failure, it waits until they
-   * have returned to the stored value. After a failed restart, they return to their old folder. An abort of the signal aborts the rollout.
-   * @throws DisterError `DISTER_ERR_ROLLOUT` with the `status` in `details`: the key is unchanged. `DISTER_ERR_LOCK_HELD` while the
-   *   service has another rollout. `DISTER_ERR_UNKNOWN_OUTCOME` if the cluster was lost during the last step. And as {@link plan}.
+   * Rolls out a change to more and more instances, and stores the new value in its key once all have stayed healthy. After a
+   * failure, it waits until the instances have returned to the stored value, or, if a restart has failed, to their old working
+   * directory. Aborting the signal aborts the rollout.
+   * @throws DisterError `DISTER_ERR_ROLLOUT` with the `status` in `details`; the key is then unchanged. `DISTER_ERR_LOCK_HELD`
+   * while the service has another rollout. `DISTER_ERR_UNKNOWN_OUTCOME` if the cluster became unreachable during the last step.
+   * Also the errors of {@link plan}.
    */
   run(change: RolloutChange, options?: RolloutOptions): Promise<Rollout>;
   /**
-   * Returns the stages that `run` would have now, and changes nothing.
-   * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`; `DISTER_ERR_INVALID` if no instance is in use, one does not follow the key,
-   *   or the soak is too short.
+   * Returns the stages in which `run` would roll out a change now, and changes nothing.
+   * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`; `DISTER_ERR_INVALID` if no instance is in use, if an instance does not
+   * watch the key for rollouts, or if `soakMs` is too short for the health checks to detect a failure.
    */
   plan(change: RolloutChange, options?: RolloutOptions): Promise<RolloutPlan>;
   /** Returns the latest rollout of a service, or undefined. */

@@ -5,7 +5,10 @@ import { textOf } from "../connection/tasks.ts";
 import { Ended } from "./rollout-record.ts";
 import type { RolloutInstance } from "./rollout-stages.ts";
 
-/** One call of `verify`, which runs while the rollout keeps watching its instances. */
+/**
+ * One call of the application's `verify` function, which tests the new version in a rollout. The call runs in the background, so
+ * that the rollout keeps monitoring its instances.
+ */
 export class Verification {
   readonly #clock: Core["platform"]["clock"];
   readonly #limitMs: number;
@@ -22,7 +25,10 @@ export class Verification {
     );
   }
 
-  /** Returns false while the call runs. @throws Ended if it has failed, or has taken too long. */
+  /**
+   * Returns true once the application's `verify` function has succeeded, and false while it is still running.
+   * @throws Ended if the function has failed, or has taken too long.
+   */
   hasPassed(): boolean {
     if (this.#clock.nowMs() > this.#startMs + this.#limitMs) {
       this.#outcome ??= { error: `no result within ${durationText(this.#limitMs)}` };

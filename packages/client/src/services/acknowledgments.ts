@@ -7,7 +7,7 @@ import type { Scope } from "../connection/tasks.ts";
 export interface CallerPosition {
   /** The log id of the state from which the process chooses instances; 0 before the first state has arrived. */
   readonly logid: LogId;
-  /** The ids of the instances that are out of use in that state, but still have open requests from this process. */
+  /** The ids of the instances that have been taken out of use as of `logid`, but still have open requests from this process. */
   readonly busy: readonly string[];
 }
 

@@ -17,7 +17,7 @@ export interface InstanceFilters {
   readonly prefer?: readonly string[] | undefined;
 }
 
-/** Filters, and the policy of a choice in this process. */
+/** Options for choosing an instance within this process: which instances qualify, and the load-balancing policy. */
 export interface ChoiceOptions extends InstanceFilters {
   /** Default: `weighted`. */
   readonly policy?: BalancePolicy | undefined;

@@ -33,9 +33,12 @@ export class Chooser {
   readonly #selection: Selection;
   /** Consecutive failures by the id of the instance. */
   readonly #failures = new Map<string, number>();
-  /** When each ejected instance returns, in the order of the ejections. */
+  /**
+   * The instances that are left out because their requests keep failing, in the order in which they were left out. Maps each id
+   * to the time at which the instance is used again.
+   */
   readonly #ejected = new Map<string, number>();
-  /** The earliest time at which an ejection ends. */
+  /** The earliest time at which an instance that was left out after failed requests is used again. */
   #returnsMs = Number.POSITIVE_INFINITY;
   #balancer: Balancer;
   /** True if `#balancer` must be reloaded with all instances of the service before its next use. */
@@ -70,7 +73,10 @@ export class Chooser {
     return balancer.canPick ? balancer.pickMany(balancer.count) : [];
   }
 
-  /** Returns an instance that has not been tried yet, for a retry. It returns an ejected instance if no other is left. */
+  /**
+   * Returns an instance for a retry, other than those in `tried`. If no other is left, it returns an instance that is being
+   * avoided because of failed requests.
+   */
   pickOther(tried: ReadonlySet<string>, key?: string): FollowedInstance | undefined {
     const balancer = this.#current();
     const chosen = balancer.canPick ? balancer.pickMany(tried.size + 1, key) : [];

@@ -9,7 +9,10 @@ export interface FollowedInstance extends BalancedInstance {
 
 export type InstanceEvent = Extract<WatchEvent, { type: "instance" }>;
 
-/** Returns the instance that an event describes. Returns null for a removed instance, unless it still serves as a last resort. */
+/**
+ * Returns the instance that a watch event describes, or null if it was removed. An instance that was removed only because it
+ * stopped reporting is still returned while callers may use it for lack of any other.
+ */
 export function followed({ balancing, ...event }: InstanceEvent): FollowedInstance | null {
   const instance = event.lastResort ?? event.instance;
   return instance && { ...instance, ...balancing!, shown: fromApi(instance) };

@@ -23,7 +23,7 @@ const NESTED = ["node", "instances", "checks", "protect", "chosen", "settings", 
 
 type Renamed<Name, Names> = Name extends keyof Names ? Names[Name] : Name;
 
-/** A type of the HTTP API with the names of the library. */
+/** Converts a type of the HTTP API to the names that the client library uses, such as `instances` instead of `node`. */
 export type FromApi<T> = T extends readonly unknown[]
   ? { [Index in keyof T]: FromApi<T[Index]> }
   : T extends object
@@ -105,8 +105,8 @@ export function fromApi<T>(value: T): FromApi<T> {
 }
 
 /**
- * Converts services, instances, explanations, and their events to the format of the HTTP API. Whatever has that format already
- * remains as it is.
+ * Converts services, instances, balancing explanations, and watch events from the names of the client library to the names of the
+ * HTTP API. A value that already uses the API's names stays as it is.
  */
 export const toApi: (value: unknown) => unknown = converter(inverted(FIELDS), inverted(VALUES));
 

@@ -54,7 +54,9 @@ export class LeasedRegistration implements Registration {
   readonly #reports = new Map<object, ConfigReport>();
   /** One scope for each call of `written` that is waiting for the cluster to store the instance. Ending a scope wakes that call. */
   readonly #waiting = new Set<Scope>();
-  /** The waiting `ready` calls. They fail when the phase `serving` ends. */
+  /**
+   * The calls of `ready` that are waiting for the instance to pass its checks. They fail if the instance drains or leaves first.
+   */
   readonly #awaitingUse = new Set<Scope>();
   #startId: string | undefined;
   #ownMeta: RegisterOptions["meta"];
@@ -64,7 +66,10 @@ export class LeasedRegistration implements Registration {
    */
   #meta: RegisterOptions["meta"];
   #task: Task | undefined;
-  /** Ends the wait of `start`, with an error if the registration is refused; undefined afterwards. */
+  /**
+   * Lets the pending call of `start` return, or makes it throw if the cluster has refused the registration. Undefined once that
+   * call has ended.
+   */
   #endStart: ((refusal?: unknown) => void) | undefined;
   /** The delay until the next round. */
   #pause: Scope | undefined;

@@ -29,7 +29,7 @@ export async function outgoingRequest(input: Parameters<Fetch>[0], given?: Reque
   return { input, url, method: (init.method ?? "GET").toUpperCase(), init, isReplayable: !isStream };
 }
 
-/** False if `fetch` refuses the request itself, whatever its address. */
+/** Returns false if the request is malformed, so that `fetch` would refuse it whichever instance it is sent to. */
 export function isValid({ url, init, isReplayable }: OutgoingRequest): boolean {
   try {
     // The failed attempt has consumed a streamed body, so validate with an empty body instead.

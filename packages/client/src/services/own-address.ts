@@ -13,7 +13,7 @@ export interface ListeningServer {
   off(event: "listening" | "close", listener: () => void): unknown;
   /** Stops listening, and calls back when the last connection has ended. */
   close(callback: () => void): unknown;
-  /** Ends the connections without a request. */
+  /** Closes the connections that have no request in progress. */
   closeIdleConnections?(): void;
   /** Ends all connections. */
   closeAllConnections?(): void;

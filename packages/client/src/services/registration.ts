@@ -56,7 +56,10 @@ export type RegistrationState = "registering" | "registered" | "draining" | "lef
 
 /** The instance of this process. It remains until `leave`, or until its server or the client is closed. */
 export interface Registration extends AsyncDisposable {
-  /** Undefined until the address has been found. It changes when the machine gets a new address. */
+  /**
+   * The id and the address of the registered instance. Undefined until the address has been found. It changes when the machine
+   * gets a new address.
+   */
   readonly instance: OwnInstance | undefined;
   readonly state: RegistrationState;
   /** Whether the cluster has confirmed the instance, and its lease is valid. It can also be true during a drain. */
@@ -80,7 +83,10 @@ export interface Registration extends AsyncDisposable {
    * @throws the reason of the signal; DisterError `DISTER_ERR_CLOSED` if the registration leaves first.
    */
   written(options?: Pick<CallOptions, "signal">): Promise<LogId>;
-  /** Removes the instance. Never rejects: without a cluster, the instance ends with its lease. */
+  /**
+   * Removes the instance from the cluster. Never rejects: if the cluster is unreachable, the instance is removed when its lease
+   * expires.
+   */
   leave(): Promise<void>;
 }
 

@@ -41,7 +41,10 @@ const CONNECT_MS = 2_500;
 /** Marks an agent that is balanced already. A second change would treat the address of an instance as the name of a service. */
 const BALANCED = Symbol.for("dister.balanced");
 
-/** Changes the given agent, and returns it. */
+/**
+ * Modifies an `Agent` of `node:http` or `node:https` so that it treats the host of each request as a service name, and sends the
+ * request to an instance of that service. Returns the same agent.
+ */
 export function balanceAgent<Given extends { destroy(): void }>(
   core: Core,
   tables: ServiceTables,
@@ -157,7 +160,7 @@ class RoutedRequest {
     }
   }
 
-  /** Obtains a socket from the agent, and gives it to the request as soon as it is connected. */
+  /** Obtains a socket from the Node.js HTTP agent, and gives it to the request as soon as it is connected. */
   #connect(target: HttpOptions): Promise<void> {
     return new Promise((resolve, reject) => {
       const { signal } = this.#canceled;

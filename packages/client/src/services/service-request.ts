@@ -9,7 +9,7 @@ import type { ServiceTable, ServiceTables } from "./service-table.ts";
 
 /** How HTTP requests choose their instances. */
 export interface RequestOptions extends ChoiceOptions {
-  /** Further instances that one request can try, default 2; 0 turns retries off. */
+  /** How many other instances a failed request may be retried at, default 2; 0 turns retries off. */
   readonly retries?: number | undefined;
   /** Required for policy `hash`, invalid for others: requests with equal keys get the same instance. */
   readonly key?: ((url: URL, headers: Headers) => string) | undefined;

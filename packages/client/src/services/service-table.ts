@@ -19,7 +19,7 @@ const IDLE_CHECK_MS = 10_000;
  */
 const CHOOSERS_MAX = 64;
 
-/** The services that a client follows for its balancers and for `fetch`. */
+/** Holds a client's local copies of the instances of services, which its balancers and `fetch` choose from. */
 export class ServiceTables {
   readonly #core: Core;
   readonly #tables = new Map<string, ServiceTable>();
@@ -44,10 +44,10 @@ export class ServiceTables {
 }
 
 /**
- * The last known instances of a service, and the open requests from this process to them.
+ * A client's local copy of a service's instances, with the open requests from this process to each instance.
  *
- * The table is *loading* until its watch delivers the first state (`#logid` is undefined). From then on it keeps its instances,
- * also during an outage. It is *closed* for good after it has been unused for a while, or when the client closes.
+ * The table is *loading* until its watch delivers the first list of instances (`#logid` is undefined). From then on it keeps its
+ * instances, also during an outage. It is *closed* for good after it has been unused for a while, or when the client closes.
  */
 export class ServiceTable {
   readonly name: string;

@@ -22,7 +22,8 @@ export interface InstanceName {
 export interface InstanceModeChange extends InstanceName {
   readonly mode: InstanceMode;
   /**
-   * Ties the drain to this lease, so that it ends with the lease. Nothing changes unless the instance is attached to this lease.
+   * The id of a lease. A drain that is set with it lasts only as long as that lease. The change is ignored unless the instance is
+   * attached to this lease.
    */
   readonly lease?: number;
 }
@@ -43,13 +44,19 @@ export interface ModeOptions extends WriteOptions {
 
 export const MODE_OPTIONS = ["waitMs", "minWaitMs", ...WRITE_OPTIONS] as const;
 
-/** The part of a request that makes a change of modes wait for the callers. */
+/**
+ * Returns the call parameters that make a node delay its reply to a mode change, such as a drain, until the callers of the
+ * instances have acknowledged the change.
+ */
 export function modeWait({ waitMs = 0, minWaitMs }: ModeOptions) {
   const wait = checkedInteger("waitMs", waitMs, 0, LIMITS.propagationWaitMsMax) || undefined;
   return { query: { minWait: minWaitMs }, waitMs: wait };
 }
 
-/** The result of a write; with `propagation` if `waitMs` is above 0. */
+/**
+ * The result of changing the mode of instances. If `waitMs` is above 0, its field `propagation` says how many nodes and callers
+ * have acknowledged the change, and which have not.
+ */
 export type ModeResult = OperationReply<"instance.setMode">;
 
 /** Status report of an application; `status` is 1 (alive) by default. */
@@ -87,10 +94,14 @@ export interface ServicesClient {
     services: ServiceDefinition | readonly ServiceDefinition[],
     options?: WriteOptions,
   ): Promise<WriteResult>;
-  /** Removes instances atomically; missing instances are ignored. A service without settings ends with its last instance. */
+  /**
+   * Removes instances atomically; missing instances are ignored. A service is removed with its last instance, unless it has
+   * settings of its own, such as `protect`.
+   */
   removeInstances(instances: InstanceName | readonly InstanceName[], options?: WriteOptions): Promise<WriteResult>;
   /**
-   * Sets the mode of instances atomically. Without `lease`, it persists across registrations.
+   * Sets the mode of instances atomically, for example to `draining`. Unless the change has a `lease`, an instance keeps that
+   * mode when it is registered again.
    * @throws DisterError `DISTER_ERR_INSTANCE_NOT_FOUND`.
    */
   setMode(changes: InstanceModeChange | readonly InstanceModeChange[], options?: ModeOptions): Promise<ModeResult>;

@@ -39,8 +39,8 @@ type WithPrevious<Event> = Omit<Event, "previous"> & { readonly previous?: KvRec
 type ApiEvent<Type> = Extract<api.WatchEvent, { readonly type: Type }>;
 
 /**
- * Converts an event of the API to the form that applications get. The original stays unchanged, because all watches of its target
- * share it.
+ * Converts a watch event from the API's form to the form that applications get. It does not modify the original event, because
+ * several watches may share it.
  */
 export function decodeEvent(event: api.WatchEvent, namespace: string): WatchEvent {
   switch (event.type) {

@@ -19,7 +19,7 @@ import { decodeEvent, type WatchEvent, type Watched } from "./watch-events.ts";
 export interface WatchOptions {
   /** Ends the watch without an error. */
   readonly signal?: AbortSignal;
-  /** Only changes after this log id; default: first the current state as `put` events. */
+  /** Yields only the changes after this log id. By default, the watch first yields the current state as `put` events. */
   readonly from?: LogId;
   /** Whether events of keys, services, and instances have the value before the change as `previous`. */
   readonly previous?: boolean;
@@ -41,9 +41,10 @@ export interface BackgroundWatchOptions extends WatchOptions {
 }
 
 /**
- * Follows a target until its signal aborts, the loop ends, or the client closes. Survives outages of any length: it continues at
- * another node, and receives every change once and in order, or `compacted` followed by the current state.
- * @throws DisterError for errors that cannot end by themselves.
+ * Watches keys, services, locks, or the members until the signal aborts, the consumer leaves its loop, or the client closes. It
+ * survives outages of any length by continuing at another node. It yields every change once and in order; if changes were lost,
+ * it yields a `compacted` event and then the current state.
+ * @throws DisterError for errors that a retry cannot fix.
  */
 export async function* watch<Target extends Watched>(
   core: Core,
@@ -83,8 +84,8 @@ export function openWatch(
 }
 
 /**
- * Supplies one watch with data. While the watch is up to date, changes come from the shared subscription of its target. The
- * initial state and missed changes are requested separately.
+ * Supplies one watch with data. While the watch is up to date, its changes come from a subscription that all watches of the same
+ * key, service, or other target share. The initial state and missed changes are requested separately.
  */
 class WatchSource implements Watches {
   readonly #core: Core;

@@ -9,7 +9,10 @@ export interface CustomProbeOptions extends ProbeOptions {
   /** The executable and its arguments: words separated by blanks, or a JSON list of strings. No shell is used. */
   readonly script: string;
   readonly allowed: CustomChecks;
-  /** The convention of Nagios and Consul: the exit code 0 is ok, 1 a warning, and the output is ignored. */
+  /**
+   * If set, the script's exit code decides the result, as in Nagios and Consul: 0 is ok, and 1 is a warning. The output is
+   * ignored.
+   */
   readonly result?: "exit-code" | undefined;
 }
 

@@ -44,7 +44,9 @@ export function databaseProbe(
   });
 }
 
-/** Finishes a probe with the result of `select 1 as one`. */
+/**
+ * Ends a database probe with the value that the query `select 1 as one` has returned. The probe succeeds only if that value is 1.
+ */
 export function finishWithResult(one: unknown, finish: Finish): void {
   finish(one === 1, one === 1 ? "select 1 succeeded" : "invalid reply");
 }

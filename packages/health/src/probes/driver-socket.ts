@@ -44,7 +44,7 @@ export class DriverSocket extends Socket {
     this.#dial = () => super.connect({ host, port, lookup });
   }
 
-  /** Connects to the target of the probe and ignores the address from the driver. */
+  /** Connects to the target of the probe, whatever address the database driver passes to this method. */
   override connect(): this {
     this.#dial();
     return this;

@@ -1,6 +1,6 @@
 /** Receives the parts of a response, in this order. */
 export interface ResponseHandler {
-  /** The status of the final response, after its headers, and the header `Location`. */
+  /** Called once the headers of the final (not 1xx) response have arrived, with its status and its `Location` header. */
   onStatus(status: number, location: string | undefined): void;
   onBody(bytes: Buffer): void;
   onEnd(): void;

@@ -45,14 +45,17 @@ export const BODY_BYTES_MAX = 64 * 1024;
  */
 export const ANSWER_BYTES_MAX = 512 * 1024;
 
-/** Limit of the bytes that are read after the result, so that the target can finish writing. */
+/**
+ * The most bytes of a response that are still read after the result of the check is known. Reading on lets the checked server
+ * finish writing.
+ */
 export const REST_BYTES_MAX = 16 * 1024 * 1024;
 /** Milliseconds without data after which the rest of a response is no longer read. An event stream, for example, never ends. */
 const REST_IDLE_MS = 1_000;
 
 /**
- * Sends a request: ok if the status is accepted, and the body, or its first {@link BODY_BYTES_MAX} bytes, arrives in
- * time and matches. Each request has its own connection.
+ * Checks a target with an HTTP request. The check succeeds if the status is an expected one, and the body (or its first
+ * {@link BODY_BYTES_MAX} bytes) arrives in time and satisfies `contains` and `equals`. Each request has its own connection.
  * @throws DisterError `DISTER_ERR_INVALID` for malformed `headers` or `expect`.
  */
 export async function webProbe(options: WebProbeOptions, components: ProbeComponents = {}): Promise<ProbeResult> {
@@ -185,7 +188,10 @@ interface Expectation {
   /** Status that is a warning, with any body. */
   readonly warningStatus: number | null;
   readonly statuses: readonly (readonly [first: number, last: number])[];
-  /** Returns why a body does not match; undefined if it does. `complete` is false if only its start was read. */
+  /**
+   * Returns why a response body fails the options `contains` or `equals`, or undefined if it passes. `complete` is false if only
+   * the start of the body was read.
+   */
   readonly mismatch: (body: () => Buffer, complete: boolean) => string | undefined;
 }
 

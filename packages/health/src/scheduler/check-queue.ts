@@ -19,16 +19,17 @@ export interface Slot {
    * towards `openMax`. A second call does nothing.
    */
   release(): void;
-  /** Ends the check, which also releases its slot. */
+  /** Records that the check has ended, so that it no longer counts towards `slotsMax` or `openMax`. */
   end(): void;
 }
 
 /**
- * Decides which checks start and which ones wait.
+ * Decides which health checks start and which wait. A check needs one of `slotsMax` slots to start, and at most `openMax` checks
+ * run at once.
  *
- * Targets that responded to their last check are separate from the others, which are new or hanging. The others get at
- * most half of the slots and half of the running checks. So hanging targets cannot block the responsive ones, and the
- * others are checked even if responsive targets need every slot.
+ * Targets that responded to their last check have their own queue, apart from new and hanging targets. New and hanging targets
+ * get at most half of each limit, but start first. So they cannot block the responsive targets, and are still checked when
+ * responsive targets could fill every slot.
  */
 export class CheckQueue<C extends { readonly answered: boolean }> {
   readonly #limits: QueueLimits;
@@ -59,7 +60,8 @@ export class CheckQueue<C extends { readonly answered: boolean }> {
   }
 
   /**
-   * Removes and returns the next check that can start, in order of arrival, with its slot; undefined if there is none.
+   * Takes the next check that may start out of the queue, and returns it with a handle that frees its place among the running
+   * checks. Returns undefined if no check may start.
    */
   next(isReady: (check: C) => boolean): { readonly check: C; readonly slot: Slot } | undefined {
     const { slotsMax, openMax } = this.#limits;

@@ -37,7 +37,7 @@ export interface CheckSchedulerComponents<T extends CheckTarget> {
    * current status. Must not throw.
    */
   readonly onState?: (key: string) => void;
-  /** Called for each check that starts late: the machine is too slow, or there are too few slots. Must not throw. */
+  /** Called for each check that starts late, because the machine is too slow or too few checks may run at once. Must not throw. */
   readonly onLate?: (late: LateCheck) => void;
 }
 
@@ -47,14 +47,14 @@ interface Check<T> {
   riseFall: RiseFall;
   /** Time of the next check without jitter. */
   dueMs: number;
-  /** Time of the next check with jitter. */
+  /** The time at which the next check is to start: `dueMs` plus a random delay. */
   plannedMs: number;
   timer: Timer;
-  /** Planned start of the check that waits for a slot. */
+  /** While a check waits in the queue because too many others are running: the time at which it should have started. */
   waitingSinceMs: number;
   /** True if the last check succeeded, or failed within `LIMITS.checkSlotMs`; false before the first. */
   answered: boolean;
-  /** True if the last success had a warning. */
+  /** True if the last successful check reported a warning. */
   warning: boolean;
   readonly latency: LatencyAverage;
   /** Number of completed checks, and the output of the last one. */
@@ -76,22 +76,25 @@ interface Run {
   timer: Timer;
   /** True if the check has timed out and was counted as a failure, but the promise of its probe has not settled yet. */
   overdue: boolean;
-  /** True if its target was removed or redefined, so that its result is ignored. */
+  /** True if the checked target was removed or redefined while this check ran. The result of the check is then ignored. */
   dropped: boolean;
 }
 
 /**
- * Checks targets periodically, and reports a target whose current status is wrong.
+ * Runs health checks of targets periodically, and reports when the results contradict a target's recorded status.
  *
- * Each check goes through these states: its timer is pending, it waits in a queue for a slot, and it runs. `intervalMs` is the
- * time from the start of one check to the start of the next. A check is skipped if the previous check still runs or waits. A key
- * never has two checks running at once, not even while its definition changes.
+ * Each check goes through these states: its timer is pending, it waits in a queue while too many checks are running, and it runs.
+ * `intervalMs` is the time from the start of one check to the start of the next. A check is skipped if the previous check still
+ * runs or waits. A target, identified by its key, never has two checks running at once, not even while its definition changes.
  */
 export class CheckScheduler<T extends CheckTarget = CheckTarget> {
   readonly #components: CheckSchedulerComponents<T>;
   readonly #options: Required<CheckSchedulerOptions>;
   readonly #checks = new Map<string, Check<T>>();
-  /** Checks that are due and wait for a slot. Checks that run processes have their own slots. */
+  /**
+   * The checks that are due, but wait because too many others are running. Checks that start a process have their own queue and
+   * limit.
+   */
   readonly #queues: { readonly sockets: CheckQueue<Check<T>>; readonly processes: CheckQueue<Check<T>> };
   /** The running probe of each key. It stays here until it settles, even if its target was removed. */
   readonly #runs = new Map<string, Run>();
@@ -327,7 +330,10 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
     if (status !== current && !this.#isDamped(check, status)) onChange({ key, definedIndex, status, output });
   }
 
-  /** True if a change follows another one too soon. Repeating the same change is always allowed. */
+  /**
+   * Returns true if a status change must not be reported yet, because a different change was reported less than `dampingMs` ago.
+   * Reporting the same status again is always allowed.
+   */
   #isDamped(check: Check<T>, status: Status): boolean {
     const nowMs = this.#components.clock.nowMs();
     if (check.reported?.status === status) return false;

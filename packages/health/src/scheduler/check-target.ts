@@ -14,7 +14,9 @@ export interface CheckTarget {
   readonly rise: number;
   /** Consecutive failures that make the target dead. */
   readonly fall: number;
-  /** Current status, regardless of its origin; null if there is none. */
+  /**
+   * The status that is currently recorded for the target, whether or not this scheduler has determined it; null if there is none.
+   */
   readonly status: Status | null;
   /** Replaces the `jitter` option of the scheduler for this target. */
   readonly jitter?: number | undefined;
@@ -47,7 +49,7 @@ export interface LateCheck {
   readonly lateMs: number;
 }
 
-/** A decision that the current status of a target is wrong. */
+/** Says that the checks of a target contradict its recorded status, and which status the target should have instead. */
 export interface StatusDecision {
   readonly key: string;
   readonly definedIndex: number;

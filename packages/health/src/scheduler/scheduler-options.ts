@@ -3,14 +3,14 @@ import { DisterError, LIMITS } from "@dister/types";
 /** Options of a check scheduler. */
 export interface CheckSchedulerOptions {
   /**
-   * Limit of checks that hold a slot, 1 or more, default `LIMITS.checksAtOnceMax`; others wait in the order of their
-   * times. A check releases its slot at its end or after `LIMITS.checkSlotMs`, one that runs a process only at its end.
-   * If the limit is too low, checks start late.
+   * The most checks that run at once, 1 or more, default `LIMITS.checksAtOnceMax`. Further checks wait in the order in which they
+   * became due, so a limit that is too low makes checks late. A slow check stops counting towards this limit after
+   * `LIMITS.checkSlotMs`, unless it runs a process.
    */
   readonly checksAtOnceMax?: number;
   /**
-   * Limit of running checks, including those without a slot, 1 or more, default `LIMITS.checksOpenMax`. Each of them
-   * holds a file descriptor.
+   * The most checks that run at once, including slow checks that no longer count towards `checksAtOnceMax`: 1 or more, default
+   * `LIMITS.checksOpenMax`. Each running check holds a file descriptor.
    */
   readonly checksOpenMax?: number;
   /**
@@ -32,7 +32,10 @@ export interface CheckSchedulerOptions {
   readonly lateFrom?: number;
 }
 
-/** Adds the defaults. @throws DisterError `DISTER_ERR_INVALID` with the name of the option. */
+/**
+ * Validates the options of a check scheduler, and fills in the defaults.
+ * @throws DisterError `DISTER_ERR_INVALID` with the name of the option.
+ */
 export function schedulerOptions(options: CheckSchedulerOptions): Required<CheckSchedulerOptions> {
   const { checksAtOnceMax = LIMITS.checksAtOnceMax, checksOpenMax = LIMITS.checksOpenMax } = options;
   const { startSpreadMs = 5_000, jitter = 0, dampingMs = 0, lateFrom = 0.2 } = options;

@@ -57,7 +57,7 @@ interface Session {
   readonly open: Set<number>;
 }
 
-/** A request that can still be repeated. */
+/** A request that the client may still retry with the same request id. */
 export interface OpenRequest {
   readonly id: string;
   readonly number: number;

@@ -11,8 +11,8 @@ import {
 import { compareText } from "../basics/compare-text.ts";
 
 /**
- * Returns, for each owner, the limits that override the default share. If several of the owner's tokens or roles set a limit, the
- * highest applies.
+ * Returns the storage limits that override the default quota, for each owner (the name of a token). If several of the owner's
+ * tokens or roles set a limit, the highest applies.
  */
 export function sharesByOwner({ tokens, roles }: Access): Map<string, Partial<Amounts>> {
   const shares = new Map<string, Partial<Record<Resource, number>>>();

@@ -4,7 +4,10 @@
 import type { Clock, Rng } from "@dister/types";
 import { sleep } from "./sleep.ts";
 
-/** The longest delay after the first failure, and after any failure, in milliseconds. */
+/**
+ * The bounds of a growing retry delay, in milliseconds. The delay is at most `firstMs` after the first failure, and never more
+ * than `maxMs`.
+ */
 export interface Backoff {
   readonly firstMs: number;
   readonly maxMs: number;

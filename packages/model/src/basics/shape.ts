@@ -61,7 +61,10 @@ export function list<T>(item: Shape<T>, countMax: number): Shape<T[]> {
   return (value) => when<unknown[]>(Array.isArray)(value).slice(0, countMax).map(item);
 }
 
-/** The compiler demands a shape for each field of `T`, so a new field cannot stay unchecked. */
+/**
+ * Returns a validator for an object, which checks each field and drops unknown fields. The compiler demands a validator for every
+ * field of `T`, so a new field cannot stay unchecked.
+ */
 export function object<T>(fields: { readonly [Name in keyof Required<T>]: Shape<T[Name]> }): Shape<T> {
   return (value) => {
     const entries = Object.entries<Shape<unknown>>(fields).map(([name, shape]) => [

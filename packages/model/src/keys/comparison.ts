@@ -4,14 +4,19 @@
 import { integer, list, object, when } from "../basics/shape.ts";
 import { countText } from "../basics/units.ts";
 
-/** Counts how one version answered its requests. Only first attempts count. */
+/**
+ * Counts how one version of a program, either the canary or the old version, has answered its requests. Retries are not counted.
+ */
 export interface Tally {
   readonly requests: number;
   /** Requests with a status of 500 or more, a broken connection, or no reply in time. */
   readonly failures: number;
   /** Replies with a status from 400 to 499 that do not count as failures. */
   readonly clientErrors: number;
-  /** Replies whose body has not ended for seconds, or whose caller has left before its end. That is normal for streams and downloads. */
+  /**
+   * The number of replies whose body was still incomplete after several seconds, or whose caller left before the body ended. That
+   * is normal for streams and downloads.
+   */
   readonly unfinished: number;
   /** A histogram of the times until the headers of a reply, without failures. Read it with {@link latencyMs}. */
   readonly latencies: readonly number[];
@@ -26,17 +31,17 @@ export interface CanaryComparison {
    * times as often.
    */
   readonly sums: readonly number[];
-  /** Failed GET and HEAD requests of the canary that were repeated at an old process. */
+  /** The number of GET and HEAD requests that failed at the canary, and were retried at a process of the old version. */
   readonly repeated: number;
   /** Requests that have been waiting at the canary for unusually long, and may still turn out to hang. */
   readonly overdue: number;
 }
 
-/** What the user demands of a change beyond the defaults. */
+/** Optional conditions that the canaries of a rollout must meet, in addition to not failing more often than the old version. */
 export interface CanaryLimits {
   /** The change fails if the median latency of the canaries is more than this many times that of the old version. Above 1. */
   readonly maxSlowdown?: number | undefined;
-  /** The change fails if the canaries get fewer requests, even in an extended soak. */
+  /** The rollout fails if its canaries get fewer requests than this, even after it has waited beyond `soakMs` for more. */
   readonly minRequests?: number | undefined;
 }
 
@@ -88,7 +93,7 @@ const TALLY = object<Tally>({
   latencies: list(integer(), BUCKETS.count),
 });
 
-/** Reads a comparison from another machine. */
+/** Validates a {@link CanaryComparison} that another machine has reported. */
 export const COMPARISON = object<CanaryComparison>({
   canary: TALLY,
   old: TALLY,

@@ -67,12 +67,18 @@ function searchPage(state: Pick<StateReader, "kvPage" | "kvHasMore">, query: KvP
   return { records, more: state.kvHasMore({ prefix, after: examined }), examined };
 }
 
-/** Returns the `after` of the page that follows a key and its folder. */
+/**
+ * Returns the value of `after` with which the next page starts behind a key. If the key is in a folder (see {@link folderOf}),
+ * that page also skips the rest of the folder.
+ */
 export function afterFolder(key: string, query: KvPageQuery): string {
   return folderOf(key, query)?.concat(AFTER_ALL) ?? key;
 }
 
-/** Returns a key up to and including its first separator after the prefix; undefined without one. */
+/**
+ * Returns the folder of a key: its name up to and including the first `separator` after `prefix`. Returns undefined if there is
+ * no such separator.
+ */
 export function folderOf(key: string, { prefix, separator }: KvPageQuery): string | undefined {
   if (separator === undefined || !key.startsWith(prefix)) return undefined;
   const at = key.indexOf(separator, prefix.length);

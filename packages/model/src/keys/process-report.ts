@@ -29,7 +29,7 @@ export interface ProcessReport {
   readonly pid?: number | undefined;
   /** The version for display, such as `v7` or `trial`. It contains no values of the environment. */
   readonly version?: string | undefined;
-  /** The value of the variable `RELEASE`. */
+  /** The name of the release that the process runs, from its environment variable `RELEASE`. */
   readonly release?: string | undefined;
   /** The working directory, with links resolved. */
   readonly folder?: string | undefined;
@@ -46,7 +46,7 @@ export interface ProcessReport {
   readonly lastEnd?: { readonly reason: string; readonly at: string } | undefined;
 }
 
-/** The value of the key {@link reportKey}. */
+/** What `dister run` reports about the processes of one instance. It is stored in the key that {@link reportKey} returns. */
 export interface InstanceReport {
   /** The processes, sorted by number and then by age, oldest first. */
   readonly processes: readonly ProcessReport[];
@@ -91,7 +91,10 @@ export function reportKey(service: string, instanceId: string): string {
   return reportsPrefix(service) + instanceId;
 }
 
-/** Returns undefined for anything that is not a valid report, because any writer can set these keys. Drops unknown fields. */
+/**
+ * Parses the report that `dister run` stores about an instance's processes, and drops unknown fields. Returns undefined if it is
+ * invalid, which can happen because any client with write access can set the report's key.
+ */
 export function parseReport(json: unknown): InstanceReport | undefined {
   return parse(REPORT, json);
 }

@@ -53,18 +53,24 @@ export interface CanaryRules {
    * is slower.
    */
   readonly replyTimeoutMs: number;
-  /** Further statuses that count as failures, such as `429` or `4xx`. */
+  /** HTTP statuses below 500 that also count as failed requests, such as `429` or `4xx`. */
   readonly failOn: readonly string[];
-  /** The proxy is to open a second port that reaches only the new version. */
+  /** True if the instance's proxy should open a second port that reaches only the new version. */
   readonly hasPreview: boolean;
 }
 
-/** What an instance reports about a key that it follows. */
+/**
+ * What an instance reports about a key from which it takes its configuration: which value it uses, and how far it is in a
+ * rollout.
+ */
 export interface ConfigReport {
   readonly key: string;
   /** A random id for this start of the instance. Unlike the id of the instance, it is never used again. */
   readonly startId: string;
-  /** The `version` of the stored value in use; absent for a trial, a missing key, and a value from a file. */
+  /**
+   * The version number of the key whose value the instance uses. Absent if the key does not exist, or if the value comes from a
+   * file or from a rollout that has not stored it yet.
+   */
   readonly version?: number | undefined;
   /**
    * The id of the rollout whose new, not yet stored value the instance is using. `dister run` reports it once all its processes
@@ -77,18 +83,27 @@ export interface ConfigReport {
    */
   readonly prepared?: { readonly trial: LogId; readonly step?: TrialStep | undefined } | undefined;
   /**
-   * True if the report comes from `dister run`, which follows the key as its environment or for restarts. Absent for `config()`.
+   * True if the report comes from `dister run`, which watches the key for the program's environment or for restart requests.
+   * Absent if it comes from the client library's `config()`.
    */
   readonly isSupervised?: true | undefined;
-  /** The folder of the program depends on the variable `RELEASE`. */
+  /** True if the path of the program's working directory contains the variable `RELEASE`. */
   readonly usesRelease?: true | undefined;
-  /** The instance can run a canary: its program speaks HTTP, and may run twice. */
+  /**
+   * True if the instance can run a canary, which requires that its program speaks HTTP and that two copies of it may run at once.
+   */
   readonly canCompare?: true | undefined;
-  /** A trial or a stored version that the instance cannot use, with the reason. */
+  /**
+   * A value that the instance cannot use, with the reason. It is either the value that a rollout is trying, or the value that is
+   * stored in the key.
+   */
   readonly refused?: Refusal | undefined;
   /** `dister run` is replacing its processes with another version. */
   readonly isChanging?: true | undefined;
-  /** Milliseconds that `dister run` needs to notice a failure. It checks its processes itself, and reports the result at once. */
+  /**
+   * Milliseconds that `dister run` needs to notice that one of its processes has failed. It checks the processes itself, and
+   * reports the result to the cluster at once.
+   */
   readonly detectionMs?: number | undefined;
 }
 
@@ -104,7 +119,10 @@ export interface Refusal extends Pick<ConfigReport, "version" | "trial"> {
  */
 export type RolloutStatus = "running" | "done" | "failed" | "aborted" | "conflict" | "interrupted";
 
-/** The latest rollout of a service, in the key `<service>/@rollout`. It contains no values except the release. */
+/**
+ * The record of a service's latest rollout, stored in the key `<service>/@rollout`. It contains no configuration values, except
+ * the name of the release.
+ */
 export interface Rollout {
   /** The id of the rollout, which is the fencing token of its lock. */
   readonly id: LogId;
@@ -137,7 +155,10 @@ export interface Rollout {
 
 /** One stage of a rollout. */
 export interface RolloutStage {
-  /** `prepare`: the instances fetch the release and start their canaries. `compare`: their canaries get requests. Absent: they switch. */
+  /**
+   * What the instances do in this stage. With `prepare`, they fetch the release and start their canaries. With `compare`, their
+   * canaries get requests. If the field is absent, they move all their processes to the new version.
+   */
   readonly step?: "prepare" | "compare" | undefined;
   /** How many instances have the change after this stage: a number, or a percentage such as `50%`. */
   readonly size: string;
@@ -249,7 +270,7 @@ export function restartKey(service: string): string {
   return `${service}/${RESTART_SUFFIX}`;
 }
 
-/** Returns the key of the {@link Rollout}, which is also the name of its lock. */
+/** Returns the key that stores a service's latest {@link Rollout}. The lock that a running rollout holds has the same name. */
 export function rolloutKey(service: string): string {
   return `${service}/${ROLLOUT_SUFFIX}`;
 }
@@ -268,17 +289,28 @@ export function isRolloutKey(key: string): boolean {
   return isNamed || key.endsWith(TRIAL_SUFFIX) || key.includes(reportsPrefix(""));
 }
 
-/** Parses a trial. Returns undefined if it is invalid, because any writer can set these keys. */
+/**
+ * Parses the record in which a rollout publishes the value that it is trying. Returns undefined if the record is invalid, which
+ * can happen because any client with write access can set its key.
+ */
 export function parseTrial(json: unknown): Trial | undefined {
   return parse(TRIAL, json);
 }
 
-/** Returns the step that a trial asks of the instance with this start id, or undefined if the instance takes no part yet. */
+/**
+ * Returns how far a rollout asks an instance to go with the new value, or undefined if the rollout has not selected the instance
+ * yet.
+ * @param startId - the random id that the instance got when it started.
+ */
 export function trialStep({ startIds, steps }: Trial, startId: string): TrialStep | undefined {
   return startIds.includes(startId) ? "switch" : TRIAL_STEPS.find((step) => step === steps?.[startId]);
 }
 
-/** Parses the value of a {@link trialKey}, and returns the trial if it asks the instance with this start id to switch. */
+/**
+ * Parses the value that a rollout publishes in a {@link trialKey}. Returns the result only if the rollout asks the given instance
+ * to use the new value now.
+ * @param startId - the random id that the instance got when it started.
+ */
 export function chosenTrial(text: unknown, startId: string): Trial | undefined {
   const trial = parseTrial(text);
   return trial?.startIds.includes(startId) ? trial : undefined;
@@ -295,7 +327,10 @@ export function currentStage({ stages }: Rollout): number {
   return stages.findLastIndex(({ instances }) => instances !== undefined);
 }
 
-/** Encodes reports as entries for the `meta` of an instance. The reason of a refusal is shortened to fit. */
+/**
+ * Encodes an instance's reports on its configuration keys as entries of its `meta`. If a report says why a value was refused,
+ * that text is shortened to fit.
+ */
 export function reportsMeta(reports: readonly ConfigReport[]): Record<string, string> {
   return Object.fromEntries(reports.map((report, at) => [REPORT_META + (at + 1), encodeReport(report)]));
 }
@@ -307,7 +342,10 @@ export function configReports(meta: Readonly<Record<string, string>> = {}): Conf
     .flatMap(([, json]) => parse(CONFIG_REPORT, json) ?? []);
 }
 
-/** Returns the names of the services with a present instance that takes part in the rollouts of a key. */
+/**
+ * Returns the names of the services that have an instance which takes part in the rollouts of a key. Instances in the state
+ * `absent` do not count.
+ */
 export function servicesFollowing(key: string, services: readonly ReportingService[]): string[] {
   const isFollowing = ({ state, meta }: ReportingService["instances"][number]): boolean =>
     state !== "absent" && configReports(meta).some((report) => report.key === key);

@@ -6,7 +6,7 @@ const SEALED = /^sealed:([a-z0-9]{8}):(.*)$/s;
 
 /** The parts of a variable's value that has the form `sealed:KEYID:BASE64`. */
 export interface SealedValue {
-  /** The last eight characters of the public key that it was sealed for. */
+  /** The last eight characters of the public key with which the value was encrypted. */
   readonly keyId: string;
   /** A file in the format of age (age-encryption.org/v1), as base64. */
   readonly ciphertext: string;
@@ -44,7 +44,10 @@ export function keypairOf(key: string): string | undefined {
   return /^(.+?)\/(?:env\/.*|[^/]*)$/s.exec(key)?.[1];
 }
 
-/** Returns the key pairs of several environments, each once. */
+/**
+ * Takes the keys of several environments, such as `shop/env`, and returns the distinct names of the key pairs that encrypt their
+ * secret values.
+ */
 export function keypairsOf(keys: readonly string[]): string[] {
   return [...new Set(keys.flatMap((key) => keypairOf(key) ?? []))];
 }

@@ -18,7 +18,10 @@ export const NODE_CHECKS_SERVICE = "consul.checks";
 /** The name for which a caller needs `service:read` to list Consul's nodes, and `service:write` to register external ones. */
 export const NODES_SCOPE = "consul.";
 
-/** The service that lists the servers. It is not stored, and a registered one of this name replaces it. */
+/**
+ * The name of the service that lists the cluster's servers, as in Consul. This service is computed and not stored. If someone
+ * registers a service with this name, it replaces the computed one.
+ */
 export const SERVERS_SERVICE = "consul";
 
 /**
@@ -66,12 +69,15 @@ export function escapedId(id: string): string {
   return id.replaceAll(/[ %@]/g, encodeURIComponent);
 }
 
-/** The id of a node in {@link NODE_CHECKS_SERVICE}. */
+/** Returns the id of the instance of {@link NODE_CHECKS_SERVICE} that holds the Consul checks of the node with this name. */
 export function nodeInstanceId(name: string): string {
   return escapedId(name.toLowerCase());
 }
 
-/** The node at which an instance was registered; its host if it was not registered through the Consul API. */
+/**
+ * Returns the name of the Consul node at which an instance was registered. For an instance that was not registered through the
+ * Consul API, it returns the instance's host.
+ */
 export function nodeNameOf(instance: ServiceNode): string {
   return instance.meta?.[CATALOG_META.node] ?? instanceAddress(instance).host ?? "";
 }

@@ -69,9 +69,10 @@ export function memberMachine(member: Member, resolved: readonly string[] = []):
 }
 
 /**
- * Returns why an agent cannot take over the machine record with its name, or undefined if it can.
- * @param lease - the lease of that machine.
- * @param caller - the name of the agent's token.
+ * Decides whether an agent (a node that checks the instances on its own machine) may take over the existing machine record with
+ * the same name. Returns the reason if it may not, and otherwise undefined.
+ * @param lease - the lease of the machine's current agent.
+ * @param caller - the name of the joining agent's token.
  */
 export function joinConflict(
   claim: AgentClaim,

@@ -33,7 +33,8 @@ export class ServiceCache<Value> {
   }
 
   /**
-   * Returns the up-to-date value for a service and a variant.
+   * Updates and returns a cached value of a service.
+   * @param variant - distinguishes several values that are cached for the same service.
    * @param update - computes the current value from the previous value and the changes that {@link PendingChanges.take} returns.
    */
   use(

@@ -26,7 +26,10 @@ export function instanceKey({ service, id }: InstanceName): string {
   return `${service}/${id}`;
 }
 
-/** An instance in the state machine or in a reply. The two forms have different types for these fields. */
+/**
+ * The fields that tell whether an instance is absent. Their types fit both a stored instance and an instance in an API reply,
+ * which represent these fields differently.
+ */
 export interface Installable {
   readonly installed?: string | true | undefined;
   readonly lease?: string | number | undefined;
@@ -56,8 +59,8 @@ export function listed(service: Service | undefined): Service | undefined {
 }
 
 /**
- * Whether DNS, the Consul API, and the targets for Prometheus include an instance. They give all machines the same answer, so
- * they leave out local instances, and also absent ones.
+ * Whether DNS, the Consul API, and the targets for Prometheus include an instance. They leave out absent instances. They also
+ * leave out instances that listen only on loopback, because they give all machines the same answer.
  */
 export function isAdvertised(instance: ServiceInstance): boolean {
   return instance.local === undefined && !isAbsent(instance);
@@ -97,14 +100,18 @@ export function isLastResort({
 }
 
 /**
- * Whether the time in which an instance may serve as a last resort has ended.
- * @param nowMs - log time.
+ * An instance that has stopped reporting is still offered to callers for a while, if no other instance is available. Returns
+ * whether that time is over.
+ * @param nowMs - log time, in milliseconds since the cluster was founded.
  */
 export function isLastResortOver({ lastResortUntilMs }: ServiceInstance, nowMs: number): boolean {
   return lastResortUntilMs !== undefined && lastResortUntilMs <= nowMs;
 }
 
-/** Time after which a machine that is away is removed with its instances: three days, as in Consul. */
+/**
+ * Milliseconds after which a machine whose agent has stopped renewing its lease is removed, with its instances: three days, as in
+ * Consul.
+ */
 export const AWAY_FORGET_MS: number = 72 * 3_600_000;
 
 /** The status of an instance with these checks; unknown without any. */
@@ -124,10 +131,13 @@ export function isDependencyMet({ check }: LeaseDependency, instance: ServiceIns
   return instance.checkStates.some(({ id, status }) => id === check && !failing.includes(status));
 }
 
-/** Settings of mass-failure protection with defaults; null if it is off. */
+/**
+ * The settings of mass-failure protection, with their defaults filled in. This protection keeps critical instances in use when so
+ * many fail at once that the network is the likely cause.
+ */
 export interface Protection {
   /**
-   * Protection starts when more than this percentage of the instances in use became critical within the window, 1 to
+   * Mass-failure protection starts when more than this percentage of the instances in use become critical within `windowMs`; 1 to
    * 99.
    */
   readonly percent: number;
@@ -139,7 +149,7 @@ export interface Protection {
   readonly limitMs: number;
 }
 
-/** Services with fewer instances are not protected. */
+/** Mass-failure protection applies only to services with at least this many instances. */
 export const PROTECTED_INSTANCES_MIN = 3;
 
 export function protectionOf({ protect }: Pick<ServiceConfig, "protect">): Protection | null {
@@ -166,8 +176,9 @@ export function isProtectionOver(service: Service, settings: Protection, nowMs: 
 }
 
 /**
- * Whether an instance has been critical for as long as `forget` allows, and is not in maintenance.
- * @param nowMs - log time.
+ * Whether an instance is to be removed, because it has been critical for as long as the setting `forget` allows. An instance in
+ * maintenance is never removed.
+ * @param nowMs - log time, in milliseconds since the cluster was founded.
  */
 export function isForgotten(
   { checked, status, mode, statusChangedAtMs, away, machineDrained, forget: own }: ServiceInstance,

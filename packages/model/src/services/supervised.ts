@@ -21,9 +21,11 @@ export interface InstanceProblem {
   readonly type: "absent" | "crashLoop";
   readonly service: string;
   readonly id: string;
-  /** What has happened, without a final period. It contains the id as it is, so escape it for output. */
+  /**
+   * A short description of the problem, without a final period. It contains the instance's id unescaped, so escape it for output.
+   */
   readonly title: string;
-  /** What to do, as sentences. Escape it like the title. */
+  /** What the operator should do, in whole sentences. It may contain unescaped names, so escape it for output. */
   readonly advice: string;
 }
 
@@ -37,7 +39,7 @@ export function hasCrashLoop(instance: Supervised): boolean {
   return instance.meta?.[CRASH_LOOP_META] !== undefined && !isAbsent(instance);
 }
 
-/** Returns a problem for each instance of a service that is absent or has a crash loop. */
+/** Returns a problem for each instance of a service that is installed but not running, or whose processes keep crashing. */
 export function instanceProblems(service: string, instances: readonly Supervised[]): InstanceProblem[] {
   return instances.flatMap((instance): InstanceProblem[] => {
     const { id } = instance;

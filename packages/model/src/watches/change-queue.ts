@@ -8,7 +8,7 @@ export interface Cursor {
 
 /** A memory budget, in estimated bytes, for changes that wait for busy consumers. Several watches can share one budget. */
 export interface QueueRoom {
-  /** Returns false, and takes nothing, if the bytes do not fit. */
+  /** Reserves bytes from the memory budget. Returns false, and reserves nothing, if they do not fit. */
   take(bytes: number): boolean;
   release(bytes: number): void;
 }
@@ -65,7 +65,8 @@ export class ChangeQueue {
 
   /**
    * Returns the next changes, and waits if there are none.
-   * @throws the error of a request, even if changes are still queued, because the token may have been revoked.
+   * @throws the error of a failed request for more changes. It is thrown even if changes are still queued, because the caller's
+   * token may have been revoked.
    */
   async next(): Promise<WatchChanges> {
     this.#isAwaited = true;
@@ -78,7 +79,10 @@ export class ChangeQueue {
     return changes;
   }
 
-  /** Returns all events up to at least a log id, and leaves them queued; undefined if they are lost or do not fit. */
+  /**
+   * Waits until the queue has received all changes up to a log id, and returns the queued events without removing them. Returns
+   * undefined if changes were lost, or exceed the memory budget.
+   */
   async through(logid: LogId): Promise<WatchEvent[] | undefined> {
     while (this.#cursor.logid < logid && !this.#isEnded) {
       const cursor = this.#cursor;
@@ -136,7 +140,9 @@ export class ChangeQueue {
   }
 }
 
-/** Drops the events up to `from`, which a request from an earlier position may have returned. */
+/**
+ * Keeps only the events after the log id `from`. A reply can contain earlier events if its request started at an earlier log id.
+ */
 export function changesAfter(changes: WatchChanges, from: LogId): WatchChanges {
   if (changes.compacted || (changes.events[0]?.logid ?? changes.logid) > from) return changes;
   const events = changes.events.filter(({ logid }) => logid > from);

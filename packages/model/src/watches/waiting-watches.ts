@@ -15,7 +15,10 @@ interface Due {
  */
 const LONG_MS = 10_000;
 
-/** Watches that wait for the next change of their target. A change only costs time for the watches that follow it. */
+/**
+ * Holds the watches that wait for the next change of a key, service, or other target. They are indexed by target, so a change
+ * takes no time for the watches that it does not concern.
+ */
 export class WaitingWatches {
   readonly #clock: Pick<Clock, "nowMs" | "setTimer">;
   readonly #applied: () => LogId;
@@ -27,7 +30,7 @@ export class WaitingWatches {
     leases: new Map(),
     machines: new Map(),
   };
-  /** Number of watched prefixes of each length, of keys and of locks. */
+  /** For each prefix length, the number of watched key prefixes and lock prefixes with that length. */
   readonly #prefixLengths = new Map<number, number>();
   /**
    * The waiting watches, grouped by the millisecond at which they time out. All watches of a group wake in the same turn of the

@@ -10,8 +10,9 @@ export interface Watches {
    */
   changes(query: WatchQuery, from: LogId, waitMs: number): Promise<WatchChanges>;
   /**
-   * Returns one page of the current state. Each page includes every acknowledged write.
-   * @param after - `next` of the previous page; undefined for the first.
+   * Returns one page of the current state of what the query watches. Each page reflects all writes that were acknowledged before
+   * the call.
+   * @param after - `next` of the previous page; undefined for the first page.
    */
   state(query: WatchQuery, after?: string): Promise<WatchState>;
 }
@@ -37,12 +38,13 @@ export const PROGRESS_MS = 10_000;
 const STATE_WAIT_MS = 1_000;
 
 /**
- * Watches a target. It yields the state at one log id, unless `from` is given, and then every change once and in order. It ends
- * only with an error, or when the consumer stops.
+ * Watches a target, such as a key or a service. It yields the state at one log id, unless `from` is given, and then every change
+ * once and in order. It ends only with an error, or when the consumer stops.
  *
- * The consumer can take any time. If it falls so far behind that neither the queue nor the nodes' history holds its changes, it
- * gets `compacted` and the current state again. The same happens if the cluster was replaced.
- * @param open - returns the source, whose waits end with the signal.
+ * The consumer can take any time. If it falls so far behind that neither the watch's queue nor the nodes' history holds its
+ * changes, it gets a `compacted` event and the current state again. The same happens if the cluster was replaced.
+ * @param open - returns the object from which the watch reads the state and the changes. That object's pending calls must end
+ * when the signal passed to `open` aborts.
  */
 export async function* follow(
   open: (signal: AbortSignal) => Watches,
@@ -76,7 +78,7 @@ class WatchRun {
   readonly #query: WatchQuery;
   readonly #room: QueueRoom;
   #queue: ChangeQueue | undefined;
-  /** True while parts of the state remain to be read. */
+  /** True while pages of the watch's initial state remain to be read. */
   #isPaging = false;
 
   constructor(watches: Watches, query: WatchQuery, room: QueueRoom) {

@@ -12,7 +12,7 @@ export interface Timing {
   readonly checkTimeoutMs: number;
   /** The time that a new process gets to pass its check. */
   readonly startTimeoutMs: number;
-  /** A process that answers neither checks nor requests for this long is replaced. */
+  /** Milliseconds after which a process that answers neither health checks nor requests is replaced. */
   readonly hangTimeoutMs: number;
   /** The time that a process gets to finish its open requests before it is stopped. */
   readonly drainTimeoutMs: number;

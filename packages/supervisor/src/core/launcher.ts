@@ -10,7 +10,7 @@ export interface CheckResult {
 /** A started program, with all processes that it has started in turn. */
 export interface RunningProcess {
   readonly pid: number;
-  /** The port at 127.0.0.1 on which the program must listen; undefined for a worker. */
+  /** The port at 127.0.0.1 on which the program must listen. Undefined for a background worker, which serves no requests. */
   readonly port: number | undefined;
   /** Resolves when its main process has ended, with words such as `exited with code 1`. Never rejects. */
   readonly exited: Promise<string>;
@@ -37,7 +37,7 @@ export interface Launch {
 export interface FetchFailure {
   /** A sentence such as `the fetch of v18 exited with code 1`. */
   readonly reason: string;
-  /** The last lines of the command, as in {@link RunningProcess.lastLines}. */
+  /** The last lines that the failed fetch command has printed, limited and masked as in {@link RunningProcess.lastLines}. */
   readonly output: readonly string[];
 }
 

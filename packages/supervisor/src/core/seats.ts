@@ -9,7 +9,7 @@ import type { RunningTrial, Version } from "./versions.ts";
 export interface Seat extends Pick<ProcessReport, "number"> {
   /** The process that occupies the seat: starting, serving, or failing. Undefined while the seat waits for its next process. */
   current?: Child | undefined;
-  /** A process of another version that is starting beside `current`. */
+  /** A process of another version that is starting, and is to replace the process in `current`. */
   successor?: Child | undefined;
   /**
    * During a rollout: a process of the new version that runs beside `current`, until the instance switches all its processes to
@@ -80,7 +80,8 @@ function portsOf(children: readonly (Child | undefined)[], isChosen: (child: Chi
 }
 
 /**
- * Returns a report for each process, and for each seat that waits for a process.
+ * Returns a report for each process. A seat (one of the supervisor's `count` places for a process) also gets a report while it
+ * waits for its next process.
  * @param children - all processes, the oldest first.
  */
 export function processReports(seats: readonly Seat[], children: readonly Child[]): ProcessReport[] {

@@ -25,11 +25,11 @@ export interface SupervisorComponents extends Pick<ChildParts, "clock" | "launch
 
 /** What to run. All times are in milliseconds. */
 export interface SupervisorOptions extends Timing {
-  /** Number of processes; 1 for an exclusive program. */
+  /** The number of processes to run. It is 1 for a program that must not run twice (`isExclusive`). */
   readonly count: number;
   /** The program must not run twice, so the old process stops before the new one starts. */
   readonly isExclusive: boolean;
-  /** The version that was last passed to `save`, in an earlier run. */
+  /** The last version known to work, which the `save` callback received in an earlier run of the supervisor. */
   readonly saved?: SavedVersion | undefined;
 }
 
@@ -63,7 +63,7 @@ export interface SupervisorStatus {
   readonly detectionMs: number;
 }
 
-/** How far a trial has come on this machine, and what it has shown. */
+/** The progress of the new version that a rollout is trying on this machine, and what has been observed about that version. */
 export interface TrialStatus extends Omit<TrialReport, "id"> {
   readonly proposal: Proposal;
   /**
@@ -82,14 +82,15 @@ const PROOF_MS = 60_000;
 
 /**
  * Keeps a number of processes alive, and replaces them when another version is wanted. Each event is followed by one synchronous
- * pass of `#advance`, which starts and retires processes until the seats match the target of {@link Versions}.
+ * pass of `#advance`, which starts processes and retires them (takes them out of use for good), until `count` processes run the
+ * version that {@link Versions} has chosen. A program is *exclusive* if it must not run twice.
  *
  * Invariants:
  * 1. A failure retires only the process that has failed.
- * 2. A serving process is retired only when its successor serves, unless the program is exclusive or the supervisor stops.
- * 3. At most one successor is starting. Processes that drain or stop hold up nothing, unless the program is exclusive.
+ * 2. A serving process is retired only when its replacement serves, unless the program is exclusive or the supervisor stops.
+ * 3. At most one replacement is starting. Processes that drain or stop hold up nothing, unless the program is exclusive.
  * 4. Every process is in `#children` until nothing is left of it.
- * 5. There is at most one canary and one standby, and neither outlasts the trial.
+ * 5. There is at most one canary, and one standby (an old process kept to undo a rollout). Neither outlasts the rollout.
  */
 export class Supervisor {
   readonly #components: SupervisorComponents;
@@ -205,7 +206,10 @@ export class Supervisor {
     if (this.#children.size + this.#fetches.size === 0) this.#stopping?.resolve();
   }
 
-  /** Fetches the versions that are wanted, while the processes keep serving, and ends all other fetches. */
+  /**
+   * Starts to fetch the code of each wanted version that is not on this machine yet, while the processes keep serving. Aborts the
+   * fetches of versions that are no longer wanted.
+   */
   #advanceFetches(nowMs: number): void {
     const { clock, launcher, log } = this.#components;
     const wanted = this.#stopping === undefined ? this.#versions.unfetched(nowMs) : [];

@@ -23,7 +23,7 @@ export type Route =
  * route's `ports`.
  */
 export interface TrialRoute extends CanaryRules {
-  /** Identifies the trial. A new id starts a new comparison. */
+  /** Identifies the new version that a rollout is trying. When the id changes, the proxy starts its request counts afresh. */
   readonly id: string;
   readonly newPorts: readonly number[];
   readonly oldPorts: readonly number[];
@@ -44,12 +44,15 @@ export interface TrialRoute extends CanaryRules {
 export interface Traffic {
   route(route: Route): void;
   /**
-   * Resolves when a port that the route does not list has no open request. Never rejects.
+   * Waits until the process at a port has no open request. The port must already have been removed from the route. Never rejects.
    * @param limitMs - the time that open requests get to finish. Then the proxy closes them one by one.
    */
   drain(port: number, limitMs: number): Promise<void>;
   /** Returns how many requests the process at a port has answered. A process that still answers is busy, and does not hang. */
   answerCount(port: number): number;
-  /** Returns what the proxy knows about the trial with this {@link TrialRoute.id}. */
+  /**
+   * Returns what the proxy has recorded for the rollout with this {@link TrialRoute.id}: the request counts of the canary and the
+   * old version, and the port that reaches only the new version.
+   */
   observed(trialId: string): Pick<TrialReport, "comparison" | "previewPort">;
 }

@@ -2,22 +2,25 @@
 
 import type { CanaryRules, ConfigReport, TrialStep, Variables } from "@dister/model";
 
-/** An environment that the processes are asked to run. */
+/** A set of environment variables with which the supervisor is asked to run its processes. */
 export interface Proposal {
-  /** Identifies the proposal. A proposal with a new id gets a fresh attempt, even if the previous one failed. */
+  /** Identifies this request to run an environment. With a new id, the environment is tried afresh even if it has failed before. */
   readonly id: string;
   /** The name for display, such as `v7`. */
   readonly label: string;
   /** The environment variables, sorted by name. */
   readonly variables: Variables;
-  /** Why it cannot be run, such as a malformed line. */
+  /** Why no process can be started with this environment, for example because one of its lines is malformed. */
   readonly problem?: string | undefined;
   /**
    * The ids of the restarts that users have requested, newest first. A running process must be replaced unless its own list
    * includes the newest id. A newly started process counts as restarted for all ids in the list. Default: none.
    */
   readonly restarts?: readonly string[] | undefined;
-  /** The keys that the proposal was read from, with their versions. The supervisor only passes them on. */
+  /**
+   * The cluster keys that this environment was read from, with their versions. The supervisor does not use them, and only passes
+   * them on in its status.
+   */
   readonly origins?: readonly Pick<ConfigReport, "key" | "version" | "trial">[] | undefined;
 }
 
@@ -41,7 +44,7 @@ export interface SavedVersion extends Proposal {
   readonly folder: string;
 }
 
-/** A proposal, with what this machine has learned about it. */
+/** An environment that the processes were asked to run, with what this machine has learned about it, such as whether it works. */
 export interface Version {
   readonly proposal: Proposal;
   readonly isTrial: boolean;
@@ -54,9 +57,9 @@ export interface Version {
   isFetched: boolean;
   hasPassed: boolean;
   failureCount: number;
-  /** Why the version was given up; cleared when one of its processes passes again. */
+  /** Why the supervisor has given up this version. It is cleared when a process of the version passes its check again. */
   refusal: string | undefined;
-  /** The last lines of the process or fetch that has caused the refusal. */
+  /** If this version was given up: the last lines printed by the process or the fetch command that failed. */
   output?: readonly string[] | undefined;
   refusalCount: number;
   /** The version is not used before this time. */
@@ -66,7 +69,7 @@ export interface Version {
 /** Why a version is given up. */
 type Cause = { readonly reason: string } & Pick<Version, "output">;
 
-/** A trial, and what its rollout asks for at present. */
+/** The new version that a rollout is trying, and how far the rollout currently asks this machine to go with it. */
 export interface RunningTrial extends Pick<Wanted, "canary"> {
   readonly version: Version;
   readonly step: TrialStep;
@@ -84,14 +87,16 @@ const FAILURES_MAX = 3;
 const RETRY = { firstMs: 15_000, maxMs: 600_000, exclusiveMaxMs: 86_400_000 };
 
 /**
- * Knows up to four versions, and chooses the first one that is fetched and not refused:
- * 1. the trial, from its step `switch` on. It is refused for good at its first failure;
- * 2. the stored version, which is tried again after a growing delay;
- * 3. the last stored version that has passed but is not proven yet, so that a broken successor does not undo it;
- * 4. the fallback, which is never refused.
+ * Chooses the version that the processes should run. It takes the first of these four whose code is on this machine, and that has
+ * not been given up after a failure:
+ * 1. the version that a rollout is trying, once the rollout reaches the step `switch`. Its first failure ends it for good;
+ * 2. the version that is stored in the cluster. After a failure, it is tried again with a growing delay;
+ * 3. the last stored version that passed its check but is not the fallback yet, so that a broken later version does not undo it;
+ * 4. the fallback, which is never given up.
  *
- * A version becomes the fallback when it is proven: a rollout has committed it, or it has served for a while. While there is no
- * fallback, the first stored version that passes becomes the fallback at once. A trial never does.
+ * A version becomes the fallback when it is proven: a rollout has stored it, or it has served for a while. While there is no
+ * fallback, the first stored version that passes its check becomes the fallback at once. A version that is still being tried by a
+ * rollout never does.
  */
 export class Versions {
   readonly #retryMaxMs: number;
@@ -131,8 +136,8 @@ export class Versions {
   }
 
   /**
-   * The time at which {@link target} may change without any event, because the stored version is tried again. It may be in the
-   * past.
+   * The time at which the version stored in the cluster is tried again after a failure. The result of {@link target} may change
+   * then, without any other event. The time may be in the past.
    */
   get retryAtMs(): number {
     return this.#stored?.retryAtMs ?? 0;
@@ -162,7 +167,9 @@ export class Versions {
     return best ?? this.#fallback ?? (stored?.isFetched ? stored : undefined);
   }
 
-  /** Returns the versions whose code is to be fetched now. */
+  /**
+   * Returns the wanted versions whose code is not on this machine yet, except those that are waiting for a retry after a failure.
+   */
   unfetched(nowMs: number): Version[] {
     const isDue = (version?: Version): version is Version => version?.isFetched === false && version.retryAtMs <= nowMs;
     return [this.#trial, this.#stored].filter(isDue);
@@ -187,7 +194,7 @@ export class Versions {
     this.#unproven = undefined;
   }
 
-  /** Records that a process of this version has failed. Returns whether the version is refused because of that. */
+  /** Records that a process of this version has failed. Returns true if the version is given up because of this failure. */
   fail(version: Version, failure: Cause, nowMs: number): boolean {
     const isCandidate = [this.#trial, this.#stored, this.#unproven].includes(version) && version !== this.#fallback;
     if (!isCandidate || version.retryAtMs > nowMs) return false;
@@ -197,7 +204,10 @@ export class Versions {
     return true;
   }
 
-  /** Gives a version up: a trial for good, and a stored version until its next attempt. */
+  /**
+   * Gives up a version after a failure. A version that a rollout is trying is given up for good. A version that is stored in the
+   * cluster is tried again after a growing delay.
+   */
   refuse(version: Version, { reason, output }: Cause, nowMs: number): void {
     const delayMs = Math.min(RETRY.firstMs * 2 ** version.refusalCount++, this.#retryMaxMs);
     version.refusal = reason;

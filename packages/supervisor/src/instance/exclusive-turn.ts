@@ -5,24 +5,24 @@ import type { ClusterParts } from "./followed-keys.ts";
 export interface TurnOptions {
   readonly service: string;
   readonly id: string;
-  /** Null for a worker, which has no callers to drain. */
+  /** The port of the instance. Null for a background worker, which serves no requests and so needs no drain. */
   readonly port: number | null;
   readonly ttlMs: number;
   readonly startTimeoutMs: number;
   readonly drain: ModeOptions;
   /** Aborts when the new process serves requests, or when the old process no longer needs to be replaced. */
   readonly over: AbortSignal;
-  /** Aborts when the instance is drained for good, and must not return into use. */
+  /** Aborts when the instance begins to shut down. After that, the instance must not be put back into use. */
   readonly final: AbortSignal;
-  /** Called when the old process may stop. */
+  /** Called when it is this instance's turn to replace its process, so that the old process may stop. */
   readonly begin: () => void;
 }
 
 /**
- * Takes and holds this instance's turn to replace its exclusive process, during which it cannot serve. The instances of a service
- * take turns through a lock, so that they never all stop at once. The instance is drained for its turn if another instance can
- * take its callers. If the cluster does not answer, the replacement goes ahead anyway, because the proxy holds the requests.
- * Never rejects.
+ * For a program that must not run twice, and so is down while its process is replaced: waits for this instance's turn to do that,
+ * and holds the turn until the replacement is over. The instances of a service take turns through a lock, so that they never all
+ * stop at once. The instance is drained for its turn if another instance can take its callers. If the cluster does not answer,
+ * the replacement goes ahead anyway, because the proxy queues the requests meanwhile. Never rejects.
  */
 export async function holdTurn(parts: ClusterParts, options: TurnOptions): Promise<void> {
   const { client, log } = parts;

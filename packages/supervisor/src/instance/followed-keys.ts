@@ -18,7 +18,7 @@ import {
 import { type Clock, DisterError, isDisterError, type Rng } from "@dister/types";
 import type { Proposal, SavedVersion, Wanted } from "../core/versions.ts";
 
-/** What the parts of an instance share. */
+/** The dependencies of the components that connect `dister run` to the cluster. */
 export interface ClusterParts {
   readonly client: Client;
   readonly clock: Clock;
@@ -38,7 +38,10 @@ export interface FollowOptions {
   readonly saved?: SavedVersion | undefined;
   readonly startId: string;
   readonly signal: AbortSignal;
-  /** Called when all keys have been read, and after each change. */
+  /**
+   * Receives the environment that the processes should run. It is first called when all watched keys have been read, and then
+   * after each change.
+   */
   readonly onWanted: (wanted: Wanted) => void;
   /**
    * Called for an error that waiting does not cure, such as a refused token or a missing key. The keys are still read again
@@ -93,12 +96,15 @@ export class FollowedKeys {
     for (const key of [...this.#envKeys, this.#restartKey]) void this.#follow(key);
   }
 
-  /** The keys whose rollouts this instance takes part in. */
+  /**
+   * The keys for which this instance takes part in rollouts: the keys with its environment, and the key through which restarts
+   * are requested, if the token may read it.
+   */
   get keys(): readonly string[] {
     return this.#isRestartDenied ? this.#envKeys : [...this.#envKeys, this.#restartKey];
   }
 
-  /** Reads a key again whenever the key or its trial changes. */
+  /** Watches a key, and reads it again whenever its value changes, or the new value that a rollout is trying for it. */
   async #follow(key: string): Promise<void> {
     const { client, clock } = this.#parts;
     const { signal } = this.#options;

@@ -30,7 +30,10 @@ export class ProgramConfigs {
     this.#clock = clock;
   }
 
-  /** The newest trial of any key, with the last lines of a process that has failed during it. */
+  /**
+   * The newest rollout that is trying a new configuration value in the program, for any key. If a process has failed during that
+   * rollout, the result includes the last lines of its output.
+   */
   get trial(): TrialReport | undefined {
     const [newest] = [...this.#currentTrials().values()].sort((a, b) => b.id - a.id);
     return newest && { id: newest.id, output: newest.failure?.output };

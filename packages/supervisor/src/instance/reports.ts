@@ -4,7 +4,10 @@ import { type ConfigReport, CRASH_LOOP_META, type InstanceReport, reportsMeta } 
 import type { SupervisorStatus } from "../core/supervisor.ts";
 import type { Proposal } from "../core/versions.ts";
 
-/** Returns the `meta` of the instance, with one report for each key that it or its program follows. */
+/**
+ * Returns the `meta` to register for the instance. It reports which version is in use for each key that `dister run` watches, and
+ * for each key that the program reads with `config()`.
+ */
 export function metaOf(
   status: SupervisorStatus,
   keys: readonly string[],

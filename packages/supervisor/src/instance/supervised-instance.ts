@@ -31,7 +31,10 @@ export interface OwnMachine {
   hasAddress(address: string): boolean;
   /** Whether the machine has lost the address that was found for the instance. */
   hasMoved(): boolean;
-  /** Finds the new address, and moves the proxy there. Rejects while the cluster cannot be asked. */
+  /**
+   * Finds the machine's new address, and makes the proxy listen there. Rejects if that needs the cluster, and the cluster is
+   * unreachable.
+   */
   follow(): Promise<InstanceAddress>;
 }
 
@@ -41,7 +44,10 @@ export interface InstanceOptions
     Pick<FollowOptions, "service" | "envKeys" | "needsRelease" | "startId">,
     Pick<RegisterOptions, "tags" | "weight" | "local" | "installed"> {
   readonly id: string;
-  /** The address of the proxy. A worker has the address of its machine, and no port. */
+  /**
+   * The address at which the instance's proxy listens. A background worker has no proxy; it has the address of its machine, and
+   * no port.
+   */
   readonly host: string;
   readonly port: number | null;
   /** The proxy speaks HTTP, and can therefore compare a canary with the old version. */
@@ -83,21 +89,22 @@ const LISTENERS_MAX = 200;
 export class SupervisedInstance {
   readonly supervisor: Supervisor;
   /**
-   * Resolves with an error if the cluster refuses the instance before any process has run: a token without the rights, or a
-   * missing or malformed environment. With a saved version it never resolves, and such errors are only logged.
+   * Resolves with an error if the instance cannot start before any process has run: the token lacks a right, or the environment
+   * in the cluster is missing or malformed. If this machine has saved a working version in an earlier run, the promise never
+   * resolves, and such errors are only logged.
    */
   readonly refused: Promise<Error>;
   readonly #parts: InstanceComponents;
   #options: InstanceOptions;
   readonly #keys: FollowedKeys;
   readonly #configs: ProgramConfigs;
-  /** Aborts when the final drain begins. */
+  /** Aborts when the instance begins to shut down, which takes it out of use for good. */
   readonly #final = new AbortController();
   /** Aborts when all processes have stopped. */
   readonly #ending = new AbortController();
   readonly #published: Promise<void>;
   #refuse!: (error: Error) => void;
-  /** Aborts when something has changed that the cluster should know. */
+  /** Aborts when the state of this instance has changed, which wakes the loop that publishes that state to the cluster. */
   #change = new AbortController();
   #registration: Registration | undefined;
   /**
@@ -158,13 +165,19 @@ export class SupervisedInstance {
     this.#published = this.#publish().catch(() => undefined);
   }
 
-  /** Records the report of one `config()` in a process. `use` is undefined when its connection has closed. */
+  /**
+   * Records which value a `config()` call in one of the processes uses. Each such call reports over its own connection, and `use`
+   * is undefined when that connection has closed.
+   */
   reportConfig(connection: object, use: ConfigUse | undefined): void {
     this.#configs.update(connection, use);
     this.#change.abort();
   }
 
-  /** Takes the instance out of use for good, and waits for its callers. The processes keep serving. Never rejects. */
+  /**
+   * Takes the instance out of use for good, and waits until the programs that call it have acknowledged that. The processes keep
+   * serving. Never rejects.
+   */
   async drain(): Promise<void> {
     const { log } = this.#parts;
     this.#final.abort();
@@ -176,7 +189,10 @@ export class SupervisedInstance {
     }
   }
 
-  /** Stops all processes, and removes the instance from the cluster. An installed instance stays listed as absent. */
+  /**
+   * Stops all processes, and removes the instance from the cluster. With the option `installed`, the instance stays listed in the
+   * state `absent` instead.
+   */
   async stop(): Promise<void> {
     this.#final.abort();
     await this.supervisor.stop();

@@ -15,7 +15,10 @@ const LINE_CHARS_MAX = 16_384;
 /** The longest path of a Unix socket. A longer path may be truncated silently, and would then lie outside of the private folder. */
 const PATH_BYTES_MAX = 103;
 
-/** Listens in a new folder that only this user can enter. Disposing of the result removes the folder. */
+/**
+ * Opens the Unix socket on which the `config()` calls of the program report which values they use. The socket is in a new folder
+ * that only this user can enter. Disposing of the result removes the folder.
+ */
 export async function openConfigChannel(listener: UseListener): Promise<AsyncDisposable & { readonly path: string }> {
   const folder = await mkdtemp(join(tmpdir(), "dister-channel-"));
   const path = join(folder, "socket");

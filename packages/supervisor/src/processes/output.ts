@@ -16,7 +16,7 @@ export interface CaptureOptions {
   readonly sinks: readonly [LineSink, LineSink] | undefined;
   /** The values to mask in the last lines. What goes to the sinks is not masked. */
   readonly variables: Variables;
-  /** The names of the variables that were sealed. */
+  /** The names of the environment variables whose values are stored encrypted (sealed) in the cluster. */
   readonly sealed?: readonly string[];
 }
 

@@ -38,7 +38,7 @@ export interface ProcessTree {
   readonly outputs: readonly Readable[];
   /** Resolves when the first process has ended: with its exit code, or with 128 plus the number of the signal that ended it. */
   readonly exited: Promise<number>;
-  /** Resolves with the same code when the last process has ended. */
+  /** Resolves when the command and all processes that it has started have ended, with the same exit code as `exited`. */
   readonly ended: Promise<number>;
   /** Sends a signal to all processes. */
   signal(signal: NodeJS.Signals): void;
@@ -52,7 +52,10 @@ export interface ProcessTree {
   stop(programSignal?: NodeJS.Signals): Promise<number>;
   /** Kills all processes after this time, even if this process is paused. Replaces the time of an earlier call. */
   killAfter(ms: number): void;
-  /** Whether one of its processes runs as this user, for example after `runuser`. False without `/proc`. */
+  /**
+   * Whether the command or one of its descendants runs as this user, for example after `runuser`. False on systems without
+   * `/proc`.
+   */
   hasUser(uid: number): boolean;
 }
 

@@ -36,7 +36,10 @@ export class ReleaseFolder {
     this.#done = join(this.records, `${this.name}.done`);
   }
 
-  /** `unknown`: dister has no record of the folder. `partial`: a fetch or a removal is running, or was interrupted. */
+  /**
+   * The state of the release's folder. It is `unknown` if dister has no record of creating the folder, and `partial` if a fetch
+   * or a removal is running or was interrupted.
+   */
   get state(): "unknown" | "partial" | "complete" {
     if (!existsSync(this.#made)) return "unknown";
     return existsSync(this.#done) && existsSync(this.path) ? "complete" : "partial";

@@ -62,8 +62,9 @@ export class Releases {
   }
 
   /**
-   * Waits for any other fetch of the release, and calls `fill` with an empty folder unless that fetch has succeeded.
-   * @throws the errors of the file system, and when the signal aborts during a wait.
+   * Fetches a release into its folder. It first waits for any other process that is fetching the same release. If the release is
+   * still incomplete then, it empties the folder and calls `fill`.
+   * @throws the errors of the file system, and an error if the signal aborts while it waits.
    */
   async fetch(
     folder: ReleaseFolder,

@@ -56,7 +56,10 @@ export interface Program {
   readonly sinks?: CaptureOptions["sinks"];
   /** How releases are fetched and kept. Used only if `cwd` contains `$RELEASE`. */
   readonly releases?: ReleaseOptions | undefined;
-  /** Opens sealed values, as `openVariables` of `@dister/secrets` does. Without it, a version with such values is refused. */
+  /**
+   * Decrypts the encrypted (sealed) values among the variables, as `openVariables` of `@dister/secrets` does. Without this
+   * function, a version with such values cannot run.
+   */
   readonly open?: (variables: Variables) => Promise<Variables>;
 }
 
@@ -76,8 +79,9 @@ const OWN_VARIABLES = ["PORT", "DISTER_PROCESS"];
 const WITHHELD_FROM_FETCH = { DISTER_TOKEN: undefined, DISTER_TOKEN_FILE: undefined, [RUN_VARIABLE]: undefined };
 
 /**
- * The launcher for real processes. Each gets `PORT`, its number in `DISTER_PROCESS`, and `HOST` unless its version sets that.
- * Sealed values are opened only here, so nothing that the supervisor saves or reports contains them.
+ * Starts a program as real operating system processes. Each process gets the variables `PORT`, `DISTER_PROCESS` (its number), and
+ * `HOST`, unless its environment sets `HOST` itself. Encrypted (sealed) values are decrypted only here, so nothing that the
+ * supervisor saves or reports contains their plaintext.
  */
 export class SystemLauncher implements Launcher {
   readonly #program: Program;
@@ -85,7 +89,10 @@ export class SystemLauncher implements Launcher {
   readonly #trees = new Set<ProcessTree>();
   readonly #noted = new Set<string>();
   readonly #releases: Releases | undefined;
-  /** The opened variables of each version, so that a crashed process restarts even if its private key is gone. */
+  /**
+   * The decrypted variables of each version. They are kept so that a crashed process can restart even if the private key has been
+   * removed since.
+   */
   readonly #opened = new WeakMap<Variables, Variables>();
 
   constructor(program: Program, log: (line: string) => void) {
@@ -95,8 +102,8 @@ export class SystemLauncher implements Launcher {
   }
 
   /**
-   * Fetches the release of a version. It also opens the sealed values, so that a missing private key refuses the version before
-   * any process is stopped for it.
+   * Fetches the code for the version with these variables. It also decrypts their encrypted (sealed) values, so that a missing
+   * private key fails the version before any running process is stopped for it.
    */
   fetch(variables: Variables, signal: AbortSignal): Promise<FetchFailure | undefined> | undefined {
     if (sealedNames(variables).length === 0) return this.#provideRelease(variables, signal);
@@ -128,7 +135,7 @@ export class SystemLauncher implements Launcher {
     }
   }
 
-  /** Keeps the release of a version that has been saved, and removes old releases. */
+  /** Records that the release named in these variables works, so that its folder stays on disk. Removes older releases. */
   async keepRelease(variables: Variables): Promise<void> {
     const folder = this.#releaseFolder(variables);
     if (folder !== undefined) await this.#releases!.keepSaved(folder);
@@ -177,7 +184,10 @@ export class SystemLauncher implements Launcher {
     return this.#running({ tree, output }, ports["PORT"] === undefined ? undefined : Number(ports["PORT"]), options);
   }
 
-  /** Passes a signal on to the program of each process. */
+  /**
+   * Sends a signal to every running copy of the program, but not to wrappers such as `npm` or to the program's own child
+   * processes.
+   */
   signal(signal: NodeJS.Signals): void {
     for (const tree of this.#trees) tree.signalProgram(signal);
   }
@@ -195,7 +205,10 @@ export class SystemLauncher implements Launcher {
     });
   }
 
-  /** Returns the folder of a version's release; undefined if the program has no releases. */
+  /**
+   * Returns the folder for the release that these variables name. Undefined if the program's working directory does not depend on
+   * `RELEASE`.
+   */
   #releaseFolder(variables: Variables): ReleaseFolder | undefined {
     const part = this.#releases && releasePart(this.#program.cwd);
     if (part === undefined) return undefined;
@@ -310,9 +323,9 @@ export class SystemLauncher implements Launcher {
   }
 
   /**
-   * Verifies that the listener on a port belongs to the process, before the process passes for the first time. Otherwise any user
-   * could bind the port while the program starts, answer its check, and receive its requests. Returns undefined if the port is
-   * fine, or if the system does not tell.
+   * Verifies that no other user is listening on the port of a process, before the process first counts as healthy. Otherwise any
+   * user could bind the port while the program starts, answer its check, and receive its requests. Returns a failed check result,
+   * or undefined if the port is fine or the system does not reveal its listeners.
    */
   async #checkListener(port: number, tree: ProcessTree): Promise<CheckResult | undefined> {
     const listeners = await listenersAt(port);

@@ -1,7 +1,10 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { basename } from "node:path";
 
-/** Environment variable that marks the processes of a tree: `/ID`, or `/OUTER/INNER` for a tree within a tree. */
+/**
+ * The environment variable that marks a command and all its descendants as one process tree. Its value is `/ID`, or
+ * `/OUTER/INNER` if a process of one tree has started another tree.
+ */
 export const TREE_VARIABLE = "DISTER_TREE";
 
 /** Programs that start the real program and wait for it. Many do not pass signals on, or end without waiting after a signal. */
@@ -21,11 +24,15 @@ interface ProcessStat {
 }
 
 /**
- * Finds and signals the processes of a tree. On Linux, these are the members of its process group, processes with its
- * mark in their environment, and the descendants of both. Elsewhere, only {@link TreeMembers.target} is found.
+ * Finds and signals the processes of a tree, which is a command and its descendants. On Linux, it finds the members of the
+ * command's process group, the processes with the tree's id in {@link TREE_VARIABLE}, and the descendants of both. On other
+ * systems, it finds only {@link TreeMembers.target}.
  */
 export class TreeMembers {
-  /** The first process, or its group as a negative id. */
+  /**
+   * The pid of the command's first process. It is negated if the command has its own process group, so that a signal reaches the
+   * whole group.
+   */
   readonly target: number;
   readonly #id: string;
   /** The first process of the tree; undefined without `/proc`. */
@@ -53,7 +60,7 @@ export class TreeMembers {
     );
   }
 
-  /** Sends a signal once to each process. */
+  /** Sends a signal to the command and all its descendants, so that no process gets it twice. */
   signal(signal: NodeJS.Signals): void {
     // The terminal has already sent these signals to its foreground group, and many programs skip their cleanup if they get a
     // second one.
@@ -73,7 +80,8 @@ export class TreeMembers {
   }
 
   /**
-   * Sends a signal to the first processes of the tree that are not launchers. Without `/proc`, all processes get it.
+   * Sends a signal to the actual program: the topmost processes of the tree that are not wrappers such as `npm` or `sh`. On
+   * systems without `/proc`, all processes get it.
    * @returns a function that tells whether one of the receivers is still running.
    */
   signalProgram(signal: NodeJS.Signals): () => boolean {

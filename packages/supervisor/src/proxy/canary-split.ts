@@ -7,7 +7,10 @@ import type { Rng } from "@dister/types";
 /** The assignment of one request's first attempt to the canary or the old version. */
 export interface Draw {
   readonly side: "canary" | "old";
-  /** The probability with which the request could go to the canary. If it is 0, a failure of the request is not evidence. */
+  /**
+   * The probability with which this request could have gone to the canary. If it is 0, the statistical test that compares the
+   * versions ignores a failure of this request.
+   */
   readonly share: number;
   readonly startMs: number;
   /**
@@ -44,11 +47,12 @@ const UNFINISHED_MS = 3_000;
 const GIVE_UP_MS = 200;
 
 /**
- * Decides which requests go to the canary, and counts their outcomes.
+ * Decides which requests go to the canary and which to the old version, and counts their outcomes.
  *
- * The canary is *open*, *resting* after a failure, or *on probation* from the end of a rest until a request succeeds. While it
- * rests it gets no requests, and on probation one at a time, apart from long polls. Whether a request can go to the canary
- * depends only on earlier requests, which keeps the statistical test valid.
+ * The canary is in one of three states. Normally it is *open*, and gets its part of the requests. After a failure it is
+ * *resting*, and gets none. It is then *on probation* until a request succeeds, and gets one request at a time, apart from long
+ * polls. Whether a request can go to the canary depends only on earlier requests, which keeps the statistical comparison of the
+ * versions valid.
  */
 export class CanarySplit {
   readonly #rng: Pick<Rng, "next">;
@@ -56,7 +60,7 @@ export class CanarySplit {
   readonly #tallies = { canary: newTally(), old: newTally() };
   /** The requests that have no outcome yet. */
   readonly #waiting = { canary: new Set<Draw>(), old: new Set<Draw>() };
-  /** The requests between `bodyBegun` and `bodyEnded`. */
+  /** The requests whose reply body has begun, but has not ended yet. */
   readonly #sending = new Set<Draw>();
   /**
    * How many unanswered requests the canary may have without looking stuck, judging by the unanswered requests at the old
@@ -132,20 +136,26 @@ export class CanarySplit {
     if (isAtCanary && isFresh) this.#rest(nowMs);
   }
 
-  /** Records that the caller has left before a reply. */
+  /**
+   * Records that the sender of a request has disconnected before the reply began. This counts as a failure if the sender has
+   * waited for at least `GIVE_UP_MS`.
+   */
   abandoned(draw: Draw, nowMs: number): void {
     if (nowMs - draw.startMs >= GIVE_UP_MS) this.failed(draw, "error", nowMs);
     else this.discard(draw);
   }
 
-  /** Forgets a request that says nothing about its version. Returns whether it was still waiting. */
+  /**
+   * Leaves a request out of the counts, because its outcome says nothing about the version that got it. Returns whether the
+   * request was still waiting for an outcome.
+   */
   discard(draw: Draw): boolean {
     const wasWaiting = this.#waiting[draw.side].delete(draw);
     if (wasWaiting) this.#explained -= explainedBy(draw);
     return wasWaiting;
   }
 
-  /** Records that a failed request of the canary is repeated at an old process. */
+  /** Records that a request which failed at the canary is retried at a process of the old version. */
   repeated(): void {
     this.#repeated++;
   }

@@ -7,7 +7,7 @@ import type { IdlePool } from "./idle-pool.ts";
 import type { RoutedRequest, Router } from "./router.ts";
 import { breakOff, destroy, splice } from "./sockets.ts";
 
-/** What all exchanges of a proxy share. */
+/** The objects that all HTTP requests in a proxy share. */
 export interface ExchangeContext {
   readonly router: Router;
   readonly pool: IdlePool;

@@ -91,7 +91,7 @@ export function trailersOf(message: IncomingMessage): [string, string][] {
   return pairsOf(endToEnd(message.rawTrailers, undefined, false)).filter(([name]) => name.toLowerCase() !== "host");
 }
 
-/** Returns the bytes of a reply with a status below 200. Node.js has no method that sends such a reply with any headers. */
+/** Serializes an informational (1xx) HTTP reply. Node.js has no method that sends such a reply with arbitrary headers. */
 export function interimReply(reply: Pick<IncomingMessage, "statusCode" | "statusMessage" | "rawHeaders">): Buffer {
   const lines = pairsOf(reply.rawHeaders).map(([name, value]) => `${name}: ${value}\r\n`);
   return Buffer.from(`HTTP/1.1 ${reply.statusCode} ${reply.statusMessage}\r\n${lines.join("")}\r\n`, "latin1");

@@ -14,7 +14,7 @@ interface Idle {
   readonly timer: Timer;
 }
 
-/** The kept-alive connections to the processes that carry no request at present. */
+/** Holds the proxy's idle keep-alive connections to the program's processes, so that later requests can reuse them. */
 export class IdlePool {
   readonly #clock: Clock;
   /** The idle connections, least recently used first. */

@@ -26,7 +26,10 @@ export interface ProxyOptions {
   readonly port: number;
   /** Addresses or CIDR ranges whose X-Forwarded-* headers are passed on, besides loopback. */
   readonly trustedPeers: readonly string[];
-  /** The longest wait of a request for a process. Then it gets 503, or with tcp its connection is closed. */
+  /**
+   * The most milliseconds for which a request waits until a process is available. After that the request gets status 503, or with
+   * the protocol `tcp`, its connection is closed.
+   */
   readonly holdMs: number;
   /** Decides whether `HEALTH_PATH` is answered with 200 or with 503. */
   readonly isHealthy: () => boolean;
@@ -37,9 +40,10 @@ export interface LocalProxy extends Traffic {
   /** Listens on the same port at another address. Never rejects: a failure is logged, and tried again. */
   move(host: string): Promise<void>;
   /**
-   * Closes the port for good, and resolves when the callers' connections have ended. Never rejects. Until then, requests still
-   * follow the route, so stop the processes afterwards.
-   * @param limitMs - the time that open and held requests get. Then held ones are rejected, and open ones end as in `drain`.
+   * Closes the port for good, and resolves when the callers' connections have ended. Never rejects. Until then, requests are
+   * still forwarded to the processes, so stop the processes afterwards.
+   * @param limitMs - the time that requests get to finish. Then the requests that still wait for a process are rejected, and the
+   * requests in progress are closed as in `drain`.
    */
   close(limitMs: number): Promise<void>;
 }
@@ -69,7 +73,10 @@ class ListeningProxy implements LocalProxy {
   readonly #callers = new Set<Socket>();
   /** For each waiting call of `close`, the function that ends its wait. */
   readonly #waitsForCallers: (() => void)[] = [];
-  /** A second proxy that reaches only the processes of a trial, for the verification of a rollout. */
+  /**
+   * A second proxy that reaches only the processes of the new version during a rollout, so that the rollout's `verify` function
+   * can test that version.
+   */
   #preview: ListeningProxy | undefined;
   #state: "running" | "closing" | "closed" = "running";
 

@@ -35,14 +35,14 @@ export interface RoutedRequest {
   start(port: number): void;
   /** Ends the present attempt, because the request is repeated at another process. */
   cancel?(): void;
-  /** No process takes the request. The router has already forgotten it. */
+  /** Called if no process can take the request, which must then fail. The router no longer tracks the request. */
   reject(): void;
   /** The time limit of a drain has passed, so the request must be closed. The router has already forgotten it. */
   cut(): void;
 }
 
 export interface RouterOptions {
-  /** The longest wait of a request for a process. */
+  /** The most milliseconds for which a request waits until a process is available. */
   readonly holdMs: number;
   /** What a drain does with the requests that are open at its time limit: close them, or leave them to the program. */
   readonly atDrainLimit: "cut" | "leave";
@@ -54,7 +54,7 @@ export interface RouterOptions {
 interface Backend {
   readonly port: number;
   readonly open: Set<RoutedRequest>;
-  /** For each running drain, the function that ends it. */
+  /** One function for each call of `drain` that waits for this process's open requests. The function ends that wait. */
   readonly drains: Set<() => void>;
   answerCount: number;
   /** The number of attempts that were sent to this process. `lastAnswered` is the highest attempt number that it has answered. */
@@ -69,7 +69,7 @@ interface Progress {
   backend: Backend | undefined;
   /** The processes that have refused the request since it last waited. */
   refusedBy: Backend[];
-  /** Set when the request first has to wait. */
+  /** The time at which the request stops waiting for an available process. It is set when the request first has to wait. */
   deadlineMs: number | undefined;
   /** The number of the current attempt, as counted by the process's `sentCount`. */
   number?: number;
@@ -85,7 +85,7 @@ interface Progress {
    * version.
    */
   hasCrossed?: boolean;
-  /** Set while the outcome of the request counts in a comparison. */
+  /** Set while the outcome of this request counts in the comparison of a canary with the old version. */
   sample?: { readonly split: CanarySplit; readonly draw: Draw } | undefined;
   hangTimer?: Timer | undefined;
 }
@@ -179,7 +179,10 @@ export class Router implements Traffic {
     return this.#compared?.id === trialId ? { comparison: this.#compared.split.comparison(this.#clock.nowMs()) } : {};
   }
 
-  /** Starts a new request at the canary or at the process with the fewest open requests, or holds it, or rejects it. */
+  /**
+   * Sends a new request to the canary, or to the process with the fewest open requests. If no process is available, the request
+   * waits or is rejected.
+   */
   submit(request: RoutedRequest): void {
     const progress: Progress = { backend: undefined, refusedBy: [], deadlineMs: undefined };
     this.#requests.set(request, progress);
@@ -230,8 +233,8 @@ export class Router implements Traffic {
   }
 
   /**
-   * Moves an open request to another process. If there is no other one, a request whose connection was `refused` is held, and
-   * one whose connection has `broken` goes to the same process again.
+   * Retries a request in progress at another process. If there is no other process, the cause decides: after a `refused`
+   * connection the request waits for a process, and after a `broken` connection it goes to the same process again.
    */
   retry(request: RoutedRequest, cause: "refused" | "broken"): void {
     const progress = this.#requests.get(request);
@@ -246,7 +249,9 @@ export class Router implements Traffic {
     this.#place(request, progress, this.#choose([...progress.refusedBy, failed]) ?? this.#choose(progress.refusedBy));
   }
 
-  /** Forgets a request that has ended, or whose caller has left. Does nothing if the request is already forgotten. */
+  /**
+   * Stops tracking a request that has ended, or whose sender has disconnected. Does nothing if the request is no longer tracked.
+   */
   finish(request: RoutedRequest, isComplete = true): void {
     const progress = this.#requests.get(request);
     if (progress === undefined) return;

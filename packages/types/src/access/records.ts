@@ -39,7 +39,10 @@ export interface Token {
   /** Present only in an invitation, and in the token that a node received in exchange for an invitation. */
   readonly node?: {
     readonly role: Role;
-    /** When the invitation was used, in milliseconds since 1970; 0: this is the invitation. */
+    /**
+     * When the node exchanged its invitation for this token, in milliseconds since 1970. It is 0 if this token is itself the
+     * invitation.
+     */
     readonly joinedMs: number;
   };
   /**
@@ -61,7 +64,7 @@ export interface Authority {
   /** 1 for the first CA of a cluster, and one more for each replacement. */
   readonly generation: number;
   readonly cert: string;
-  /** Its private key, encrypted with the `Secret` (PKCS #8). */
+  /** The CA's private key (PKCS #8), encrypted with the `Secret` from the cluster's configuration. */
   readonly key: string;
   /**
    * Cross-signed certificates: this CA and some earlier CAs, each signed by its predecessor. They let a node that trusts only an
@@ -80,13 +83,16 @@ export interface TokenView extends Omit<Token, "hash" | "expiresMs" | "node"> {
 export interface AccessRole {
   readonly name: string;
   readonly rules: readonly Rule[];
-  /** Overrides parts of the default share, like `Token.share`. Each owner with this role gets a separate share of this size. */
+  /**
+   * Overrides some of the default storage limits, like `Token.share`. The limits apply separately to each owner (token name) with
+   * this role.
+   */
   readonly share?: Partial<Amounts>;
 }
 
 /** Tokens and roles. Access control is on if there is a token. A change replaces the whole object. */
 export interface Access {
-  /** Index of the last entry that changed the rules of existing callers; 0 for none. */
+  /** The index of the last log entry that changed the access rules of existing callers; 0 if none has. */
   readonly rulesIndex: number;
   /** By id, oldest first. */
   readonly tokens: ReadonlyMap<string, Token>;
@@ -111,7 +117,7 @@ export interface Authorization {
 export interface AuditView {
   /** ISO 8601 in UTC. */
   readonly time: string;
-  /** Id of the token that the caller has sent, valid or not. */
+  /** The id of the token that the audited request carried, whether or not that token was valid. */
   readonly token: string | null;
   readonly address: string;
   readonly call: string;

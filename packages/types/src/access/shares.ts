@@ -60,8 +60,8 @@ export function byResource<T>(valueFor: (resource: Resource) => T): Record<Resou
 }
 
 /**
- * Returns how full an owner's fullest share is: 0 is empty, 1 is full, and more is possible. Only resources whose limit refuses
- * writes are considered.
+ * Returns how close an owner is to its nearest storage limit: 0 means nothing is used, and 1 means the limit is reached. The
+ * result can exceed 1. Only limits that refuse writes count, and not those that evict old records.
  */
 export function fullness({ used, share }: OwnerUsage): number {
   const refusing = RESOURCE_NAMES.filter((resource) => RESOURCES[resource].atShare === "refuse");

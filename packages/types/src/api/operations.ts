@@ -51,7 +51,7 @@ type WithNumberTexts<Query> = {
 /** The body that a client sends; undefined for none. */
 export type OperationBody<Name extends OperationName> = Frozen<z.input<DeclaredBody<Name>["schema"]>>;
 
-/** `data` of a successful reply; for a stream, each of its values. */
+/** The type of the field `data` in an operation's successful reply. For an operation that streams, it is the type of each value. */
 export type OperationReply<Name extends OperationName> = Readonly<z.output<Declared<Name>["reply"]>>;
 
 type Frozen<T> = T extends object ? { readonly [Field in keyof T]: Frozen<T[Field]> } : T;

@@ -24,7 +24,10 @@ export interface ReplyMetadata {
 /** Who has acknowledged a change: the members that have applied it, and the client nodes and callers that watch it. */
 export interface Propagation {
   readonly acknowledged: number;
-  /** Those that had not acknowledged when the wait ended: a node by its name, a caller as `name at address`. */
+  /**
+   * The nodes and callers that had not acknowledged the change when the wait ended. A node is listed by its name, and a caller as
+   * `name at address`.
+   */
   readonly pending: readonly string[];
   /** Number of further pending callers. */
   readonly omitted?: number;

@@ -18,7 +18,7 @@ export interface LogEntry {
   readonly index: number;
   /** Term of the leader that created the entry, 1 or more. */
   readonly term: number;
-  /** Random number from that leader, 0 to 9999: the last four digits of the log id. */
+  /** A random number from 0 to 9999, chosen by the leader that created the entry. It forms the last four digits of the log id. */
   readonly r: number;
   readonly kind: EntryKind;
   /** At most `LIMITS.entryPayloadBytesMax` bytes; must not be modified. */
@@ -45,7 +45,7 @@ export function entryLogId(entry: LogEntry): LogId {
 /** State that a node must never forget (Raft figure 2, "persistent state"), and a hint for the commit index. */
 export interface HardState {
   readonly term: number;
-  /** Candidate that got the vote of this node in `term`; null for none. */
+  /** The id of the candidate that this node has voted for in `term`; null if it has not voted. */
   readonly vote: string | null;
   /** Highest known committed index at the time of the write; can be too low, never too high. */
   readonly commit: number;
@@ -55,8 +55,8 @@ export interface HardState {
 export const HARD_STATE_START: HardState = Object.freeze({ term: 0, vote: null, commit: 0 });
 
 /**
- * Decodes the payload of a committed entry.
- * @throws DisterError `DISTER_ERR_ENTRY` where decoding throws `DISTER_ERR_COMMAND`.
+ * Decodes the payload of a committed entry with the given function.
+ * @throws DisterError `DISTER_ERR_ENTRY` if `decode` throws `DISTER_ERR_COMMAND`.
  */
 export function readEntry<T>({ index, payload }: LogEntry, decode: (payload: Uint8Array) => T): T {
   try {

@@ -5,7 +5,7 @@ import type { NodeInfo } from "./node-info.ts";
  * @see docs/formats/message.md
  */
 export interface Msg {
-  /** Message type, 0 to 65535; types below 600 have the same meaning as in the original. */
+  /** The type of the message, 0 to 65535. Types below 600 have the same meaning as in dister's predecessor, a Go project. */
   readonly head: number;
   readonly body: Uint8Array;
   readonly info: NodeInfo;

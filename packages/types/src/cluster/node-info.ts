@@ -15,9 +15,12 @@ export type Status = (typeof STATUS)[keyof typeof STATUS];
 
 /** TCP ports of a node, 1 to 65535. */
 export interface Ports {
-  /** Hello messages, heartbeats, votes, comparisons: small messages that never queue after bulk data. */
+  /**
+   * The port for small messages between nodes, such as greetings, heartbeats, and votes. It is separate so that they never queue
+   * behind bulk data.
+   */
   readonly raft: number;
-  /** Log entries, snapshots, forwarded writes and reads. */
+  /** The port for bulk data between nodes: log entries, snapshots, and forwarded writes and reads. */
   readonly repl: number;
   /** HTTP API. */
   readonly api: number;
@@ -34,7 +37,10 @@ export interface NodeInfo {
   readonly name: string;
   readonly group: string;
   readonly id: NodeId;
-  /** Address for peers; empty until a peer sets it to the address of the connection. */
+  /**
+   * The address at which other nodes reach this node. If it is empty, the receiver of this information fills in the remote
+   * address of its connection to the node.
+   */
   readonly ip: string;
   readonly status: Status;
   readonly role: Role;

@@ -62,7 +62,10 @@ export interface Heartbeat extends WithTerm {
   readonly commit: number;
   /** The commit index of the leader, by which the receiver detects that it lacks entries. */
   readonly leaderCommit: number;
-  /** Number of the read round that this heartbeat confirms, 0 for none. Unique within a term. */
+  /**
+   * The leader confirms linearizable reads in batches, each with one round of heartbeats. This is the number of that round, which
+   * is unique within a term; 0 if the heartbeat confirms no reads.
+   */
   readonly round: number;
 }
 
@@ -80,7 +83,10 @@ export interface DamagedReply extends WithTerm {
   readonly type: "damagedReply";
   /** Highest index that matches the log of the leader of this term, 0 for none. */
   readonly matched: number;
-  /** With `matched` 0: where the leader can continue, as in {@link AppendReply}; otherwise `{index: 0, term: 0}`. */
+  /**
+   * If `matched` is 0: the log position from which the leader can continue to send entries, as in {@link AppendReply}. Otherwise
+   * `{index: 0, term: 0}`.
+   */
   readonly hint: LogPosition;
 }
 
@@ -91,7 +97,10 @@ export interface ReadIndexRequest extends WithTerm {
   readonly id: number;
 }
 
-/** Reply to a read index request; `index` -1: not available now. */
+/**
+ * The leader's reply to a follower that asks up to which index it must apply the log before a linearizable read. An `index` of -1
+ * means that no such index is available now.
+ */
 export interface ReadIndexReply extends WithTerm {
   readonly type: "readIndexReply";
   readonly id: number;
@@ -109,11 +118,14 @@ export interface TimeoutNow extends WithTerm {
  */
 export interface CompareRequest extends WithTerm {
   readonly type: "compare";
-  /** Number of the sender's round; replies to earlier rounds are ignored. */
+  /** Numbers the sender's attempts to find the best candidate for an election. The sender ignores replies to earlier attempts. */
   readonly round: number;
 }
 
-/** Reply to a comparison. `term` has no effect on the receiver. */
+/**
+ * The reply to a {@link CompareRequest}. It tells how up to date and how well connected the sender is, so that the best candidate
+ * for an election can be found. `term` has no effect on the receiver.
+ */
 export interface CompareReply extends WithTerm {
   readonly type: "compareReply";
   readonly round: number;
@@ -177,11 +189,14 @@ export interface SnapshotOffer extends SnapshotHeader {
   readonly content: SnapshotContent;
 }
 
-/** Reply of the receiver, sent when the snapshot is durable and in use, or rejected. */
+/**
+ * The reply of a node that was sent a snapshot. The node replies once it has stored the snapshot durably and uses it, or has
+ * rejected it.
+ */
 export interface SnapshotReply {
   readonly term: number;
   readonly ok: boolean;
-  /** Highest index at which both logs match. */
+  /** The highest index at which the log of the snapshot's receiver matches the leader's log. */
   readonly index: number;
 }
 

@@ -30,7 +30,7 @@ export type FilePart = readonly [position: number, bytes: Uint8Array];
 export interface DurableWriter {
   /** As {@link BackgroundFiles.write} followed by {@link FileHandle.datasync}. One call at a time, with at most 32 MiB. */
   write(file: FileHandle, parts: readonly FilePart[]): Promise<void>;
-  /** Frees its thread. No write may be pending. */
+  /** Closes the writer, and frees its background thread. No write may be pending. */
   close(): Promise<void>;
 }
 

@@ -77,8 +77,8 @@ export interface LogStore {
    */
   repairPoint(): LogPosition;
   /**
-   * Clears the repair point, durably when the promise resolves. Call it when the log has all entries up to that point
-   * again.
+   * Records that the damaged log is complete again, which clears {@link LogStore.repairPoint}. The change is durable when the
+   * promise resolves. Call it when the log has all entries up to that point again.
    */
   markRepaired(): Promise<void>;
   /**

@@ -29,11 +29,12 @@ export interface PeerRpc {
    */
   call(to: NodeId, method: string, body: Uint8Array, options: { timeoutMs: number }): Promise<Uint8Array>;
   /**
-   * Contacts an address whose node id is unknown.
-   * @returns the node info of the peer; without a configured `ip`, the address of the connection.
+   * Greets the node at an address whose node id is not known yet.
+   * @returns what that node says about itself. If the node has no configured `ip`, the result's `ip` is the remote address of the
+   * connection.
    * @param options - `timeoutMs` is at most `LIMITS.handshakeTimeoutMs`, which is the default.
    * @throws DisterError `DISTER_ERR_PEER_UNREACHABLE`, `DISTER_ERR_HANDSHAKE` (different group, secret, or version;
-   *   `details.itself` is true if the address belongs to this node).
+   * `details.itself` is true if the address belongs to this node).
    */
   hello(address: { host: string; raftPort: number }, options?: { timeoutMs: number }): Promise<NodeInfo>;
   /** The bound ports; they differ from the configured ones only if those are 0. */

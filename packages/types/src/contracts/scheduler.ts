@@ -13,8 +13,10 @@ export interface Scheduler {
    */
   readonly isBusy: boolean;
   /**
-   * Resolves after pending input and timers have been handled, when the budget allows another slice.
-   * @param owner - any value that stands for a caller; by default the node itself.
+   * Pauses a long task. Resolves once pending input and timers have been handled, and the event loop has time for another piece
+   * of the task.
+   * @param owner - any value that identifies whom the task works for, so that different owners take turns. Default: the node
+   * itself.
    */
   next(owner?: unknown): Promise<void>;
 }

@@ -39,8 +39,8 @@ export interface SnapshotSink {
   /** Cancels the transfer and removes the received chunks; no effect after the end. */
   abort(): void;
   /**
-   * Stops the transfer and keeps the received chunks for the next `restore` of the same content. Without a content
-   * identity, equivalent to `abort`. No effect after the end.
+   * Stops receiving the snapshot, and keeps the received chunks so that the next `restore` of the same content can resume. If
+   * `restore` was called without `content`, this is the same as `abort`. It has no effect once the transfer has ended.
    */
   suspend(): void;
 }
@@ -67,7 +67,7 @@ export interface SnapshotSink {
 export interface StateMachine<R = unknown> {
   applied(): LogPosition;
   durable(): LogPosition;
-  /** Position of the last restored snapshot, `{0, 0}` for none. */
+  /** Returns the log position of the last snapshot that was restored, or `{0, 0}` if none was. */
   restoredFrom(): LogPosition;
   /** Membership as of `applied`; undefined before the first membership entry or restored snapshot. */
   membership(): Membership | undefined;
@@ -76,7 +76,9 @@ export interface StateMachine<R = unknown> {
    * @throws DisterError `DISTER_ERR_ENTRY` for an entry that no member can apply. Every failure is final.
    */
   apply(entries: readonly LogEntry[]): Promise<readonly (R | undefined)[]>;
-  /** Makes all applied entries durable and returns the durable position. */
+  /**
+   * Writes the effects of all applied entries durably to disk, and returns the log position up to which the state is now durable.
+   */
   checkpoint(): Promise<LogPosition>;
   /**
    * Takes a snapshot of the applied state.

@@ -8,9 +8,10 @@ export type ChunksFrom = (first: number) => AsyncIterable<Uint8Array>;
 /** Handles the input of a transport. */
 export interface TransportReceiver {
   /**
-   * A message of a peer; ordered per peer and port, possibly late, duplicated, or lost.
-   * @throws DisterError `DISTER_ERR_MESSAGE`, and nothing else, for a message that no correct member sends; the message
-   *   then has no effect, and the transport closes its connection.
+   * Receives a message from a peer. Messages from the same peer on the same port arrive in order, but may be late, duplicated, or
+   * lost.
+   * @throws DisterError `DISTER_ERR_MESSAGE`, and nothing else, for a message that no correct member sends. The message then has
+   * no effect, and the transport closes the connection that carried it.
    */
   message(from: NodeId, message: RaftMessage): void;
   /** A connection to the peer is established. */
@@ -20,8 +21,9 @@ export interface TransportReceiver {
   /** A large message to or from the peer is incomplete, but its bytes are arriving. Repeated a few times per second. */
   peerProgress(peer: NodeId): void;
   /**
-   * A snapshot of a peer; resolves when it is durable and in use, or rejected.
-   * @param chunksFrom - requests the chunks from a number on; called at most once, and not for a rejected snapshot.
+   * Receives a snapshot from a peer. Resolves when the snapshot is durable and in use, or has been rejected.
+   * @param chunksFrom - requests the snapshot's chunks, starting at the given chunk number. It is called at most once, and not
+   * for a rejected snapshot.
    */
   snapshot(from: NodeId, offer: SnapshotOffer, chunksFrom: ChunksFrom): Promise<SnapshotReply>;
 }

@@ -52,7 +52,10 @@ export interface Comparison {
   readonly is: "=" | "!=" | "<" | ">";
   /** What the field is compared to: a text for `value`, otherwise a number. */
   readonly to: string | number;
-  /** For `value`: `to` is bytes in base64. Values are compared by their bytes, text in UTF-8. */
+  /**
+   * Set if a key's value is compared, and `to` contains bytes encoded as base64. Values are always compared by their bytes, and
+   * text counts as its UTF-8 bytes.
+   */
   readonly encoding?: KvRecord["encoding"];
 }
 
@@ -77,7 +80,7 @@ export interface LockOperation {
   readonly value: string;
   /** Time for which the lock remains free after the lease of its holder has expired, in log time. */
   readonly delayMs: number;
-  /** Whether to wait for the lock, behind all earlier claims. */
+  /** Whether to queue for the lock if it is not free, behind all earlier requests for it. */
   readonly waits: boolean;
 }
 

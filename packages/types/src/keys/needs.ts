@@ -3,8 +3,8 @@ import type { TxnCommand, TxnOperation } from "./commands.ts";
 import type { KvWriteQuery } from "./txn-schema.ts";
 
 /**
- * Returns the permissions needed to write keys. A condition reveals something about its key or lock, so it needs the right to
- * read.
+ * Returns the permissions needed to write keys. A conditional write also needs the right to read the key or lock in its
+ * condition, because the outcome reveals something about it.
  */
 export function keyWriteNeeds(keys: readonly string[], query: KvWriteQuery): Permission[] {
   const { ifVersion, ifModifyIndex, ifAbsent, fence, lease } = query;

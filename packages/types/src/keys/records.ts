@@ -12,7 +12,7 @@ export interface KvRecord {
   readonly flags?: string;
   /** How often sessions of the Consul API have acquired the key; absent for 0. */
   readonly lockIndex?: number;
-  /** Name of the first token that wrote the key since it was created; absent if none did. */
+  /** The name of the first token that has written the key since the key was created. Absent if no write had a token. */
   readonly owner?: string;
   /** Name of the token that wrote this version; absent without one. */
   readonly author?: string;

@@ -136,7 +136,7 @@ function operationOf({ op: type, ...fields }: TxnStep, newLease: number | undefi
 
 const FENCE = "the name of a lock, a colon, and its token from 1";
 
-/** Query of `POST /kv` and `DELETE /kv`: conditions for every key of the body. */
+/** The query parameters of `POST /kv` and `DELETE /kv`. They are conditions that every key in the request's body must meet. */
 export const KvConditionsSchema = z.strictObject({
   ifVersion: integerText(0).optional().describe("Only if the key has this version."),
   ifModifyIndex: integerText(0).optional().describe("Only if the key was last written by this log entry."),

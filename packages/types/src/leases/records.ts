@@ -16,13 +16,13 @@ export interface LeaseOptions {
   readonly keepsKeys?: true;
   /** When the lease ends, the locks named after its keys cannot be acquired for this many milliseconds. */
   readonly lockDelayMs?: number;
-  /** The lease expires when this member is removed. */
+  /** The id of a cluster member. The lease expires when that member is removed from the cluster. */
   readonly member?: NodeId;
   /** The lease expires when one of these instances is removed or becomes critical. */
   readonly instances?: readonly LeaseDependency[];
   /** The lease expires when the machine of this agent is removed or gets another agent. */
   readonly agent?: string;
-  /** With `agent`: the lease also expires when the agent's own lease ends. */
+  /** Applies only together with `agent`. If set, this lease also expires when that agent's own lease ends. */
   readonly needsAgent?: true;
 }
 
@@ -30,7 +30,10 @@ export interface Lease extends LeaseOptions {
   readonly id: LeaseId;
   /** Name of the token that created it; absent without one. */
   readonly owner?: string;
-  /** The lease was created for the keys or lock claims of a transaction, and ends as soon as nothing depends on it. */
+  /**
+   * Set if a transaction has created the lease for its keys or its requests for locks. Such a lease ends as soon as nothing
+   * depends on it.
+   */
   readonly isImplicit?: true;
   /** The lease predates a restore or recovery of the cluster. It cannot be renewed, and ends at once if it has no TTL. */
   readonly isInherited?: true;
@@ -51,12 +54,18 @@ export interface LockClaim {
   readonly token: LogId;
 }
 
-/** A lock that is held, claimed, or delayed. */
+/** A lock that is in use: a lease holds it or waits for it, or it is kept free for a while after its holder's lease has expired. */
 export interface Lock {
   readonly name: string;
-  /** The claims in the order in which they were made. The first is the holder, unless the lock is delayed. */
+  /**
+   * The leases that hold the lock or wait for it, in the order in which they asked. The first is the holder, unless the lock is
+   * being kept free until `delayedUntilMs`.
+   */
   readonly claims: readonly LockClaim[];
-  /** Log time until which the lock remains free; 0 without a delay. */
+  /**
+   * After a holder's lease has expired, the lock may be kept free for a while. This is the log time at which that delay ends, or
+   * 0 if there is no delay.
+   */
   readonly delayedUntilMs: number;
   /**
    * While the lock is kept free after its holder's lease has ended: the owner of that lease. For that time, the lock still counts

@@ -23,7 +23,10 @@ export interface AgentClaim extends Pick<Machine, "name" | "address" | "aliases"
 export interface MachineJoinCommand extends AgentClaim {
   readonly type: "machineJoin";
   readonly leaseMs: number;
-  /** The machine can still be reached at its previous address, so only instances that were registered without an address move. */
+  /**
+   * True if the machine can still be reached at its previous address. Only the instances that were registered without an explicit
+   * address then move to the new address.
+   */
   readonly keepsAddress: boolean;
 }
 

@@ -18,7 +18,7 @@ export interface AgentPlace {
 
 /** A machine in the state machine. A member has a record only if it has been an agent, is drained, or has metadata. */
 export interface Machine {
-  /** Unique among machines, ignoring case. */
+  /** The name of the machine. No two machines have the same name, ignoring case. */
   readonly name: string;
   readonly address: string;
   /**
@@ -29,7 +29,7 @@ export interface Machine {
   readonly mode: MachineMode;
   /** Metadata that was set through Consul's `catalog/register`. */
   readonly meta: Readonly<Record<string, string>>;
-  /** Index of the entry that last changed it. */
+  /** The index of the log entry that last changed this machine record. */
   readonly modifyIndex: number;
   /** Why it is drained. */
   readonly reason?: string;
@@ -50,5 +50,5 @@ export interface Machine {
   readonly formerAddress?: string;
 }
 
-/** What Consul's clients and DNS can see of a machine. */
+/** The fields of a machine that the Consul API and DNS may reveal. */
 export type PublicMachine = Omit<Machine, "owner" | "place">;

@@ -56,8 +56,9 @@ export interface Operation<Query extends z.ZodType, Sent extends z.ZodType, Pars
   /** The reply is a stream of values of `reply`. */
   readonly stream?: "events" | "bytes";
   /**
-   * Lets an operation with the effect `once` work on a node that has no cluster. Before such an operation, a node normally
-   * catches up with the leader to check the caller's rights. With this flag, it skips that step while no tokens exist.
+   * Lets an operation that must not be repeated (effect `once`) work on a node that has no cluster. Before such an operation, a
+   * node normally catches up with the leader to check the caller's rights. With this flag, it skips that step while no tokens
+   * exist.
    */
   readonly worksAlone?: true;
 }

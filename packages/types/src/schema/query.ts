@@ -21,7 +21,7 @@ export const pageLimit = integerText(1, LIMITS.pageKeysMax).optional();
 /** Longest wait of a poll. */
 export const waitText = integerText(0, LIMITS.watchWaitMsMax);
 
-/** Parameters of reads that wait for a state. */
+/** The query parameters that make a read wait, either for the next change or until the node has applied a given log id. */
 export const WAITING_READ = {
   index: integerText(0)
     .optional()

@@ -13,7 +13,10 @@ export interface BalanceCandidate {
   readonly port: number | null;
   /** The instance's `priority`. */
   readonly weight: number;
-  /** The weight after slow start; 0 for an excluded instance. */
+  /**
+   * The weight that balancing uses. It is reduced while a recovered instance warms up (slow start), and is 0 for an excluded
+   * instance.
+   */
   readonly effectiveWeight: number;
   /** Why it is excluded, for example `critical` or `weight 0`; null when it is eligible. */
   readonly excluded: string | null;

@@ -2,9 +2,9 @@ import type { Status } from "../cluster/node-info.ts";
 import type { ServiceType } from "./check-types.ts";
 import type { CheckStatus, InstanceState, Writers } from "./records.ts";
 
-/** Result of the checks that one observer runs for an instance. */
+/** The results of the health checks that one node (an observer) runs for an instance. */
 export interface ObserverChecks {
-  /** The id of a member, or the name of an agent. */
+  /** The node that runs the checks: the id of a cluster member, or the name of the agent on the instance's machine. */
   readonly node: string;
   readonly state: CheckStatus;
   /** One line that explains the result of the last check. It contains nothing from the target's reply except the status code. */
@@ -42,7 +42,7 @@ export interface InstanceChecks extends Writers {
    * network is the likely cause.
    */
   readonly retained: boolean;
-  /** Present if it is critical because its agent is away. */
+  /** Present if the instance is critical because the agent on its machine has stopped renewing its lease. */
   readonly away?: true;
   /**
    * The results from each node that checks this instance and has reported. A majority of all nodes assigned to check the instance
@@ -56,7 +56,10 @@ export interface InstanceChecks extends Writers {
 export interface ServiceChecks {
   readonly name: string;
   readonly type?: ServiceType | undefined;
-  /** True during a mass failure that is attributed to the network, see docs/guides/health-checks.md. */
+  /**
+   * True while critical instances of the service stay in use, because so many have failed at once that the network is the likely
+   * cause. See docs/guides/health-checks.md.
+   */
   readonly protected: boolean;
   readonly instances: readonly InstanceChecks[];
 }

@@ -32,7 +32,10 @@ export interface InstanceName {
   readonly id: string;
 }
 
-/** Removes instances atomically; missing instances are ignored. A service without settings ends with its last instance. */
+/**
+ * Removes instances atomically; missing instances are ignored. A service is removed with its last instance, unless it has
+ * settings of its own, such as `protect`.
+ */
 export interface InstanceDeleteCommand {
   readonly type: "instanceDelete";
   readonly instances: readonly InstanceName[];
@@ -57,7 +60,7 @@ export interface InstanceModeCommand {
 export interface StatusChange extends InstanceName {
   /** Id of the check; an unknown one is ignored. */
   readonly check: string;
-  /** `definedIndex` of the checked instance; results for an older definition are ignored. */
+  /** The instance's `definedIndex` at the time of the check. The result is ignored if the instance has been redefined since. */
   readonly definedIndex: number;
   /**
    * The new status. `unknown` discards the previous result; if no check of the instance has a result then, the instance counts as

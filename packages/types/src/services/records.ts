@@ -28,7 +28,7 @@ export interface CheckState {
   readonly status: CheckStatus;
   /** Log time at which the check got this status; 0 while it is unknown. */
   readonly statusChangedAtMs: number;
-  /** The same time by the wall clock, milliseconds since 1970. */
+  /** When the check got its current status, by the wall clock, in milliseconds since 1970. */
   readonly sinceMs: number;
   /** Reason for the status, at most `LIMITS.checkOutputCharsMax` characters. */
   readonly output: string;
@@ -44,9 +44,14 @@ export interface CheckState {
  * returns them.
  */
 export interface Writers {
-  /** The first token that registered it since it was created; absent if no token did. */
+  /**
+   * The name of the first token that has registered the service or instance since its creation. Absent if no registration had a
+   * token.
+   */
   readonly owner?: string;
-  /** The token that last registered it or changed its mode; absent if that command had no token. */
+  /**
+   * The name of the token that last registered the service or instance, or changed its mode. Absent if that command had no token.
+   */
   readonly author?: string;
 }
 
@@ -61,7 +66,10 @@ export interface ServiceInstance extends Omit<InstanceConfig, "draining">, Write
   readonly status: Status;
   /** With status 1: a check has a warning. Setting or clearing it is not a status change. */
   readonly warning?: true;
-  /** Index of the entry that defined the checked target; results for other definitions are ignored. */
+  /**
+   * The index of the log entry that last defined what the instance's checks test. Check results for another definition are
+   * ignored.
+   */
   readonly definedIndex: number;
   /** False until the first check result. */
   readonly checked: boolean;
@@ -70,15 +78,21 @@ export interface ServiceInstance extends Omit<InstanceConfig, "draining">, Write
    * again counts as a change.
    */
   readonly statusChangedAtMs: number;
-  /** The same time by the wall clock, milliseconds since 1970; 0 for none. For an absent instance, when it became absent. */
+  /**
+   * The wall-clock time of the last status change by checks, in milliseconds since 1970; 0 if there was none. For an absent
+   * instance, it is the time at which the instance became absent.
+   */
   readonly sinceMs: number;
   /** Log time at which the instance became critical while in use; 0 if it has not, or has recovered. */
   readonly failedAtMs: number;
-  /** The mode that an operator has set, or else `draining` while the holder of its lease drains it or its machine is drained. */
+  /**
+   * The current mode of the instance. It is the mode that an operator has set; otherwise it is `draining` while the process that
+   * holds the instance's lease drains the instance, or while the instance's machine is drained.
+   */
   readonly mode: InstanceMode;
   /** Present while the holder of the instance's lease drains it: the mode that the instance would have without this drain. */
   readonly operatorMode?: InstanceMode;
-  /** Present if it is `draining` only because its machine is. */
+  /** Present if the instance is `draining` only because its whole machine is drained. */
   readonly machineDrained?: true;
   /** Present while the instance is critical because the agent on its machine has stopped renewing its lease. */
   readonly away?: true;
@@ -88,7 +102,8 @@ export interface ServiceInstance extends Omit<InstanceConfig, "draining">, Write
    */
   readonly lastResortUntilMs?: number;
   /**
-   * Present if the instance's lease has expired, and it is kept only as a last resort. It counts as absent, and no list shows it.
+   * Present if the instance's lease has expired, and the instance is kept only for callers that find no other instance. It counts
+   * as absent, and no list shows it.
    */
   readonly expired?: true;
   /**
@@ -113,7 +128,7 @@ export interface ServiceRecord extends ServiceSettings, Writers {
   readonly nextPosition: number;
   /** Log time at which mass-failure protection started; 0 if it is not active. */
   readonly protectedMs: number;
-  /** The same time by the wall clock, milliseconds since 1970; 0 if it is not active. */
+  /** When mass-failure protection started, by the wall clock, in milliseconds since 1970; 0 if it is not active. */
   readonly protectedSinceMs: number;
 }
 
@@ -141,14 +156,14 @@ export const NUMBER_FIELDS = Object.freeze([
   ...(["redirects", "slowstart", "forget", "percent", "window", "limit"] as const),
 ]);
 
-/** A definition with numbers instead of text. */
+/** Converts the type of a stored definition to its form in API replies, in which the numeric fields are numbers instead of text. */
 export type WithNumbers<T> = {
   readonly [Field in keyof T]: Field extends (typeof NUMBER_FIELDS)[number]
     ? Exclude<T[Field], string> | number
     : T[Field];
 };
 
-/** An instance in replies: the definition without secrets, and the state. */
+/** An instance as API replies show it: its definition without secrets, and its current state. */
 export interface InstanceView extends WithNumbers<Omit<InstanceConfig, "checks" | "installed">> {
   /** Present if the instance stays listed, in the state `absent`, after its lease has ended. */
   readonly installed?: true;
@@ -174,11 +189,11 @@ export interface SettingsView extends WithNumbers<Omit<ServiceSettings, "protect
 
 /** A service as API replies show it. The field `node` lists its instances. */
 export interface ServiceView extends SettingsView {
-  /** Present while mass-failure protection is active. */
+  /** Present while critical instances stay in use, because so many have failed at once that the network is the likely cause. */
   readonly protection?: {
     /** ISO 8601 in UTC. */
     readonly since: string;
-    /** Ids of critical instances that remain in use. */
+    /** The ids of the instances that are critical, but that mass-failure protection keeps in use. */
     readonly retained: readonly string[];
   };
   readonly node: readonly InstanceView[];

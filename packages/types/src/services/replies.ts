@@ -15,7 +15,10 @@ export const SettingsViewSchema = z
   .describe("The fields of a service, without `node` and `protection`.") as z.ZodType as z.ZodType<SettingsView>;
 export const InstanceViewSchema = ServiceNodeSchema as z.ZodType as z.ZodType<InstanceView>;
 
-/** The reply to a drain: with `wait`, the number of nodes and callers that have acknowledged it, and the names of the others. */
+/**
+ * The reply to a change of mode, such as a drain. If the request had `wait`, `propagation` counts the nodes and callers that have
+ * acknowledged the change, and names those that have not.
+ */
 export const ModeWrittenSchema = WrittenSchema.extend({
   propagation: z
     .object({ acknowledged: count, pending: listOf(z.string()), omitted: count.exactOptional() })

@@ -74,12 +74,12 @@ export interface BackendCall {
 }
 
 /**
- * A node as the adapters for other protocols use it: `@dister/consul` and `@dister/dns`.
+ * The interface through which `@dister/consul` and `@dister/dns`, which implement other protocols, use a node.
  *
  * Duties:
- * 1. `state` includes a write when `write` resolves. Its records are replaced and never modified.
- * 2. A rejection by the state machine is thrown; a false comparison is an outcome.
- * 3. Calls outlast a change of the leader, and fail with a `DisterError` after some seconds without one.
+ * 1. When `write` resolves, `state` includes that write. The records in `state` are replaced, and never modified.
+ * 2. A command that the state machine rejects throws an error. A transaction with a false comparison returns normally.
+ * 3. Calls survive a change of the leader, and fail with a `DisterError` after some seconds without a leader.
  * 4. The backend runs the checks of instances, and ends leases as their options demand.
  */
 export interface Backend {
@@ -90,9 +90,9 @@ export interface Backend {
   leader(): NodeId | null;
   freshness(): Freshness;
   /**
-   * Resolves when `state` can be read.
-   * @param consistency - `linearizable`: the state includes every acknowledged write. `local`: it was that current at some time
-   * since the node started.
+   * Resolves when `state` is current enough to be read.
+   * @param consistency - with `linearizable`, the state includes every acknowledged write. With `local`, it only has to have
+   * included every acknowledged write at some moment since the node started.
    */
   sync(consistency: "linearizable" | "local"): Promise<void>;
   /** Whether callers without a token have a right. */
@@ -107,7 +107,10 @@ export interface Backend {
    * @throws DisterError `DISTER_ERR_LEASE_NOT_FOUND`.
    */
   renew(id: LeaseId): Promise<Lease>;
-  /** Resolves when all callers have stopped using instances that a write has removed, or after `waitMs`. */
+  /**
+   * Waits until the programs that call a service have stopped using the instances that a write has removed, but at most for
+   * `waitMs`.
+   */
   waitForCallers(removed: { logId: LogId; instances: readonly InstanceName[] }, waitMs: number): Promise<void>;
   /** Reports the status of `ttl` checks. */
   report(reports: readonly ServiceReport[]): Promise<void>;

@@ -9,7 +9,7 @@ export interface AgentNode {
   readonly id: string;
   readonly name: string;
   readonly address: string;
-  /** Set if the machine record with this name belongs to someone else: the reason. */
+  /** Set if the machine record with this node's name belongs to someone else. The text says why this node cannot take it over. */
   readonly conflict?: string | undefined;
 }
 
@@ -60,12 +60,13 @@ export interface AdapterReply {
 }
 
 /**
- * The HTTP API of another system, without a server: connections, TLS, and their limits belong to its host.
+ * Implements the HTTP API of another system, such as Consul. It only handles requests: connections, TLS, and their limits are
+ * left to the HTTP server that it runs in.
  *
  * Duties:
  * 1. `handle` never rejects.
- * 2. A reply shows one state, however late its body is generated.
- * 3. No request waits longer than 11 minutes, or beyond its signal.
+ * 2. A reply shows the cluster's state at one moment, however late its body is generated.
+ * 3. No request waits longer than 11 minutes, or after its signal has aborted.
  */
 export interface HttpAdapter {
   handle(request: AdapterRequest): Promise<AdapterReply>;
@@ -82,7 +83,7 @@ export interface HttpAdapter {
 export interface RelayedRequest extends Pick<AdapterRequest, "method" | "url" | "signal"> {
   readonly secret: string | undefined;
   readonly body: Uint8Array;
-  /** Milliseconds for which the server can hold it on purpose. */
+  /** Milliseconds for which the server may delay its reply on purpose, as in a long poll. */
   readonly waitMs: number;
   /** Returns the URL for a retry, given the time since the first attempt. Absent if the request must not be executed twice. */
   readonly repeatUrl?: ((elapsedMs: number) => string) | undefined;
@@ -90,7 +91,7 @@ export interface RelayedRequest extends Pick<AdapterRequest, "method" | "url" | 
   readonly changes: readonly ("keys" | "services")[];
 }
 
-/** A client node as an adapter uses it. */
+/** What an HTTP adapter, such as the Consul API, needs from a client node in order to forward requests to the servers. */
 export interface AdapterRelay {
   /**
    * Verifies that the caller may use its channel. The token itself is verified by the server.

@@ -33,12 +33,17 @@ export type ChangeEvent =
   | ServiceChange
   | ChangeGap;
 
-/** Only in `changesSince`: a placeholder for the deletions of one log entry that were too many to keep in the history. */
+/**
+ * Stands in for the deletions of one log entry, if they were too many to keep in the history of changes. Only `changesSince`
+ * returns it.
+ */
 export interface ChangeGap {
   readonly type: "gap";
   readonly logId: LogId;
   readonly of: "kv" | "lock" | "service";
-  /** Every affected key or name is in one of these ranges, in the order of the operator `<`. */
+  /**
+   * Ranges that together contain every deleted key or name. Both ends are included, and texts are compared with JavaScript's `<`.
+   */
   readonly ranges: readonly (readonly [first: string, last: string])[];
 }
 
@@ -59,7 +64,10 @@ export interface ServiceChange {
   readonly previous: ServiceRecord | null;
   /** Each changed instance once: first those that remain, then the removed ones, both sorted by position. */
   readonly instances: readonly InstanceChange[];
-  /** Time of the command, milliseconds since 1970; absent in the copy of a client node. */
+  /**
+   * The wall-clock time of the command that made the change, in milliseconds since 1970. Absent on a client node, which only has
+   * a copy of the state.
+   */
   readonly wallMs?: number;
   /** Present if instances were removed because their leases have expired. */
   readonly isExpiry?: true;
@@ -160,10 +168,12 @@ export interface StateReader {
   lock(name: string): Lock | undefined;
   /** Tokens and roles: the same object until they change. */
   access(): Access;
-  /** Outcome of an applied request, as long as its id is retained. */
+  /**
+   * Returns the outcome of the applied command with this request id, or undefined if the state machine does not remember that id.
+   */
   outcome(requestId: string): CommandOutcome | undefined;
 
-  /** The newest digests of the state, oldest first. Members with the same index must have the same hash. */
+  /** Returns the latest hashes of the state, oldest first. At the same log index, all members must have the same hash. */
   digests(): readonly StateDigest[];
 
   /** Approximate memory of keys, services, leases, and locks. */
@@ -184,7 +194,10 @@ export interface StateReader {
   onChange(listener: (event: ChangeEvent) => void): () => void;
   /** Calls the listener after each applied batch with commands, before its changes; returns the function that unsubscribes. */
   onCommands(listener: () => void): () => void;
-  /** Subscribes to restores, with the new log id of the state; returns the function that unsubscribes. */
+  /**
+   * Calls the listener whenever the whole state is replaced by a restored snapshot, with the log id of the new state. Returns the
+   * function that unsubscribes.
+   */
   onReset(listener: (logId: LogId) => void): () => void;
   /**
    * Returns the changes after a log id from memory: the newest `LIMITS.changesRetainedMax` events, fewer if they are

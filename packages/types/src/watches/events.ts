@@ -30,15 +30,18 @@ export interface WatchQuery {
   /** For the cache of a client node: services are sent as `record` events, instead of `settings` and `instance` events. */
   readonly records?: boolean;
   /**
-   * If true, older changes are skipped when they are compacted or exceed one reply, and events of instances include `time` and
-   * `output`.
+   * If true, the watch shows only recent activity: it skips older changes that the node no longer keeps, or that do not fit into
+   * one reply. Events of instances then include `time` and `output`.
    */
   readonly recent?: boolean;
-  /** The id of the cluster that issued the log id to continue from. Any other cluster answers `compacted`. */
+  /**
+   * The id of the cluster that issued the log id from which the watch continues. A cluster with another id answers `compacted`,
+   * so that the watch loads the state again.
+   */
   readonly cluster?: ClusterId | undefined;
-  /** If set, the caller is listed under this name as a subscriber of the target. */
+  /** If set, the cluster lists the caller under this name among the subscribers of the watched key or service. */
   readonly name?: string | undefined;
-  /** With `name`: an id that is unique among the subscribers with the same token. */
+  /** Used together with `name`: an id that distinguishes this subscriber from others with the same token. */
   readonly follower?: string | undefined;
 }
 
@@ -48,7 +51,7 @@ export const FOLLOWER_NAME = /^[!-~]+$/;
 /** A subscriber: the caller of a named watch. */
 export interface FollowerView {
   readonly name: string;
-  /** Name of its token; null in a cluster without tokens. */
+  /** The name of the subscriber's token; null in a cluster without tokens. */
   readonly token: string | null;
   readonly address: string;
   /** Name of the member that it uses. */
@@ -188,11 +191,11 @@ export type WatchChanges =
   /** The history does not reach back far enough, a purge has erased a change, or the log id is not one of this cluster. */
   | { readonly compacted: true; readonly logid: LogId; readonly cluster: ClusterId };
 
-/** A part of the current state of a target. */
+/** One page of the current state of what a watch covers, such as the keys with a prefix. */
 export interface WatchState {
   readonly events: readonly WatchEvent[];
   readonly logid: LogId;
-  /** Key after which the next part starts; null for the last part. */
+  /** The key after which the next page starts; null for the last page. */
   readonly next: string | null;
   readonly cluster: ClusterId;
 }

@@ -25,7 +25,10 @@ const FollowerListSchema: z.ZodType<FollowerList> = z.object({
   unreachable: listOf(z.string()).describe("Members whose followers are missing."),
 });
 
-/** Named watches, and the acknowledgments that a drain waits for. */
+/**
+ * The API operations that list the subscribers of a key or a service, and with which subscribers acknowledge that they have
+ * stopped using a drained instance.
+ */
 export const FOLLOWER_OPERATIONS = {
   "follower.list": operation({
     summary: "Returns the followers of a key or a service",

@@ -62,7 +62,7 @@ const LISTS = /^GET \/v1\/(?:kv\/|catalog\/|health\/|session\/|agent\/(?:service
 /** Query parameters that are refused, because ignoring them would give a wrong result. */
 const UNSUPPORTED = ["hash", "peer", "sameness-group"];
 
-/** The HTTP API of Consul as a translation to a backend (docs/reference/consul.md). */
+/** Serves the HTTP API of Consul by translating each request into dister's own reads and writes (docs/reference/consul.md). */
 export class ConsulApi implements HttpAdapter {
   readonly #components: ConsulComponents;
   readonly #queries: BlockingQueries;

@@ -84,7 +84,10 @@ export class ConsulRelay implements HttpAdapter {
     this.#stopped.abort();
   }
 
-  /** Relays a request. For a reload or a leave, also acts on the daemon, once a server has confirmed the caller's rights. */
+  /**
+   * Passes a Consul request on to a server. For `agent/reload` and `agent/leave`, this also reloads or stops the local process,
+   * but only after the server has confirmed that the caller has the necessary rights.
+   */
   async #send(line: string, request: RelayedRequest): Promise<AdapterReply> {
     if (this.#isLeaving && JOINING.test(line)) throw new DisterError("DISTER_ERR_STOPPED", { what: "the agent" });
     const reply = await this.#relay.send(request);

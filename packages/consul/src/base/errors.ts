@@ -29,8 +29,9 @@ const NO_LEADER: ReadonlySet<ErrorCode> = new Set([
 export const RETRYABLE_HEADER = "X-Dister-Retryable";
 
 /**
- * The start of the error message for an agent whose name is in use by another agent. A machine that reboots with a new address
- * gets this error too, until its lease from before the reboot ends.
+ * The start of the error message that an agent (a node that registers its machine in the cluster) gets if another agent has its
+ * name. A machine that reboots with a new address gets this error too, until the lease that its agent held before the reboot has
+ * expired.
  */
 export const CANNOT_JOIN = "This agent cannot join";
 

@@ -93,7 +93,7 @@ export class Fields {
     return filled;
   }
 
-  /** Paths of the fields that have not been read. */
+  /** Returns the paths of the fields, including nested ones, that no method of this reader has been asked for so far. */
   unread(): string[] {
     const own = [...this.#values.values()].filter(({ isRead }) => !isRead).map(({ name }) => this.pathOf(name));
     return [...own, ...this.#children.flatMap((child) => child.unread())];

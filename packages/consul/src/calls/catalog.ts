@@ -63,7 +63,10 @@ export class Catalog {
     if (name && name !== this.datacenter) throw new ConsulError(500, "No path to datacenter");
   }
 
-  /** Returns the visible services: first the built-in service of the servers, then the registered services by name. */
+  /**
+   * Returns the services that the caller is allowed to see. The built-in service that lists the cluster's servers comes first,
+   * followed by the registered services, sorted by name.
+   */
   services(visible: VisibleNames): Service[] {
     const all = [...this.#servers(), ...this.#backend.state.services()];
     return all.filter(({ name }) => name !== NODE_CHECKS_SERVICE && visible.has(name));

@@ -31,7 +31,10 @@ export class ChangeIndexes {
     return logIdIndex(this.#state.appliedLogId());
   }
 
-  /** The index of the last change of each kind of data. `health` includes `definitions` and `nodes`. */
+  /**
+   * The log index of the last change of each kind of data. A change of `definitions` (what is registered) or of `nodes` also
+   * counts as a change of `health`.
+   */
   get last(): Readonly<Record<"keys" | "leases" | "definitions" | "nodes" | "health", number>> {
     return this.#known.last;
   }
@@ -63,9 +66,12 @@ export class ChangeIndexes {
   }
 
   /**
-   * Returns the log index of the last change of a catalog node. If the node has not changed since this server started, that is
-   * normally the index of the start. For a client node, the older index in its machine record is used instead, so that a restart
-   * of this server does not look like a change. That also holds for a former member, whose record changed after its removal.
+   * Returns the log index of the last change of a node in the Consul catalog. If the node has not changed since this server
+   * started, the result is normally the log index at which the server started.
+   *
+   * A node that is not a member (a client node or a former member) gets the older index from the stored record of its machine
+   * instead, so that a restart of this server does not look like a change. This is safe for a former member, because its record
+   * was updated after its removal.
    */
   #node({ name, member, machine }: CatalogNode): number {
     const { start, nodes } = this.#known;
@@ -74,7 +80,7 @@ export class ChangeIndexes {
     return Math.min(index, Math.max(machine.modifyIndex, this.#state.service(NODE_CHECKS_SERVICE)?.modifyIndex ?? 0));
   }
 
-  /** Call this after the state was replaced. */
+  /** Forgets all recorded changes. Call this after the replicated state was replaced as a whole, for example by a snapshot. */
   reset(): void {
     this.#scanned = undefined;
     this.#known = nothingAfter(this.applied);
@@ -116,7 +122,10 @@ export class ChangeIndexes {
     }
   }
 
-  /** True for a change that no reply shows, such as a first result that confirms the registered status of a check. */
+  /**
+   * True if a change of a service is invisible in all Consul replies. An example is the first result of a check, if it equals the
+   * status with which the check was registered.
+   */
   #isHidden({ name, service: record, previous: old, instances }: ServiceChange): boolean {
     const service = this.#state.service(name);
     if (service === undefined || record?.definedIndex !== old?.definedIndex) return false;
@@ -148,7 +157,7 @@ function nothingAfter(index: number) {
 
 /** Remembers the index of the last change for the most recently added names. All other names share one index, the floor. */
 class Tombstones {
-  /** The index of each name, oldest first. */
+  /** For each name, the log index of its last change. The name that was added longest ago comes first. */
   readonly #indexes = new Map<string, number>();
   #floor: number;
 

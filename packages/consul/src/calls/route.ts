@@ -34,7 +34,10 @@ export interface Query {
   readonly right: Right;
   /** The keys, services, or other data whose changes can affect the result. A blocking query waits for a change of these. */
   readonly targets: readonly WaitTarget[];
-  /** Returns a log index that lies between the last change of the result and the current index. */
+  /**
+   * Returns the value for the header `X-Consul-Index`: any log index from the last change of the query's result up to the index
+   * that this node has applied.
+   */
   index(visible: VisibleNames): number;
   /** True if the query is so cheap to answer that it need not queue behind other work when the node is busy. */
   isSmall?(): boolean;

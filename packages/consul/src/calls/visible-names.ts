@@ -6,7 +6,10 @@ export class VisibleNames {
   /** The prefixes of the visible names, sorted. No prefix starts with another. */
   readonly prefixes: string[] = [];
 
-  /** @throws DisterError for a token that is no longer valid. */
+  /**
+   * Collects the name prefixes for which the caller has `right`.
+   * @throws DisterError if the caller's token is no longer valid.
+   */
   constructor(access: BackendCall, right: Right) {
     for (const prefix of access.prefixes(right).toSorted(compareText)) {
       const last = this.prefixes.at(-1);

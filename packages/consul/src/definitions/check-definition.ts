@@ -42,7 +42,7 @@ const TARGETS: Readonly<Record<string, (fields: Fields) => CheckInput>> = {
   Script: (fields) => scriptTarget(["/bin/sh", "-c", fields.text("Script")!]),
 };
 
-/** The checks of a service with their default ids. */
+/** Returns the checks in a Consul service definition, each with the id that it gets if it does not specify one. */
 export function checksIn(service: Fields): [check: Fields, defaultId: string][] {
   const id = service.text("ID") ?? service.text("Name") ?? "";
   const checks = [...service.objects("Check"), ...service.objects("Checks")];

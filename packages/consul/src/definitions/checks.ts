@@ -45,7 +45,7 @@ const TYPES: Readonly<Record<string, string>> = { web: "http", custom: "script" 
 /** Matches the text that dister puts before an application's note in the output of a `ttl` check. */
 const REPORTED = /^reported [a-z ]+(?:: |$)/;
 
-/** The status of an instance, without its mode. */
+/** Returns the health of an instance as a Consul status. It ignores whether the instance is draining or in maintenance. */
 export function statusOf({ status, warning }: ServiceInstance): CheckStatus {
   if (status === 0) return "critical";
   return warning ? "warning" : "passing";
@@ -59,7 +59,10 @@ export function checkIdsOf({ instance }: { readonly instance: InstanceConfig }):
   );
 }
 
-/** Returns the ids of all checks of an instance, including the fixed checks from `catalog/register`. */
+/**
+ * Returns the ids of all checks of an instance. This includes checks that were registered through `catalog/register`, which never
+ * run and only have a fixed status.
+ */
 export function allCheckIdsOf(instance: InstanceConfig): string[] {
   return [...checkIdsOf({ instance }), ...fixedChecksOf(instance).map(({ id }) => id)];
 }

@@ -61,8 +61,9 @@ export class Filter {
   }
 
   /**
-   * Compiles a comparison along the path of its selector. As in Consul, a list matches if any element does, even for `!=`, and a
-   * missing key of a map passes only negated comparisons.
+   * Compiles one comparison of a filter into a test, by descending through the nested fields that the comparison names. Two rules
+   * follow Consul: a list matches if any of its elements does, even for `!=`; and if a map lacks the named key, only negated
+   * comparisons match.
    */
   #descend(comparison: Comparison, selectors: Selectors, [field, ...rest]: readonly string[]): Test {
     if (field === undefined) {

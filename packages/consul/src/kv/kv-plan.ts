@@ -178,7 +178,10 @@ export class KvPlan {
     this.results.push(...[...keys].sort(compareText).flatMap((key) => this.#peek(key) ?? []));
   }
 
-  /** Reads who holds a key. The plan depends on neither its value nor its version, so concurrent plain writes cause no conflict. */
+  /**
+   * Reads a key to find out which session has locked it. The transaction then depends only on the key's creation and its lock,
+   * not on its value, so a concurrent write of the value causes no conflict.
+   */
   #holder(key: string): KvRecord | undefined {
     return this.#read(key, ["createIndex", "lease", "lockIndex"]);
   }

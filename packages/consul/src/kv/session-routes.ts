@@ -24,7 +24,7 @@ const LOCK_DELAY_MS = 15_000;
 const LOCK_DELAY_MS_MAX = 60_000;
 const NAME_CHARS_MAX = 512;
 
-/** `/v1/session`: sessions are leases. */
+/** Returns the routes under `/v1/session`. Each Consul session is implemented as a dister lease. */
 export function sessionRoutes(parts: RouteParts): Routes {
   const { backend, catalog, indexes } = parts;
   const { state } = backend;

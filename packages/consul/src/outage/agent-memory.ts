@@ -51,10 +51,11 @@ export interface KeptRequest extends Sent {
 }
 
 /**
- * The data from which the agent of a client node answers during an outage, and the file that stores it.
+ * The data with which a client node answers Consul requests while it cannot reach a server, and the file that stores this data.
  *
- * - `inventory` lists this machine's services and checks as a server last sent them, plus all later changes through this agent.
- * - `kept` holds the writes that wait for a server, in the order of their acknowledgment, with at most one report per check.
+ * - `inventory` lists this machine's services and checks as a server last sent them, plus all later changes through this node.
+ * - `kept` queues the writes for delivery to a server, in the order in which this node acknowledged them. It contains at most one
+ *   status report per TTL check.
  * - `rights` are stored by the hash of a token, so the file contains a token only while one of its requests is in `kept`.
  */
 export class AgentMemory {
@@ -106,7 +107,10 @@ export class AgentMemory {
     return this.inventory !== undefined && this.rightsOf(secret) !== undefined;
   }
 
-  /** Answers a request in place of a server. A write is stored for later delivery. {@link canAnswer} must be true. */
+  /**
+   * Answers a Consul request from local data while no server is reachable. A write is queued, and delivered to a server later.
+   * Call this only if {@link canAnswer} is true.
+   */
   async answer(request: LocalRequest, sent: Sent): Promise<AdapterReply> {
     const rights = this.rightsOf(sent.secret)!;
     const { token, prefixes } = rights;
@@ -147,7 +151,10 @@ export class AgentMemory {
     }
   }
 
-  /** Returns the body with which a kept request is delivered. A report that is older than the TTL of its check is sent as critical. */
+  /**
+   * Returns the body to send to a server for a request that was queued during an outage. If the request reports the status of a
+   * TTL check, and is older than that TTL by now, the body reports `critical` instead.
+   */
   bodyOf(request: KeptRequest): string {
     return this.#isOutdated(request) ? JSON.stringify(EXPIRED) : request.body;
   }
@@ -175,7 +182,10 @@ export class AgentMemory {
     };
   }
 
-  /** True if a kept report is older than the TTL of its check, or if the clock was set back, so that its age is unknown. */
+  /**
+   * True if a queued request reports the status of a TTL check, and is older than that TTL. Also true if the clock was set back,
+   * because the age of the report is then unknown.
+   */
   #isOutdated({ report }: KeptRequest): boolean {
     const wallMs = this.#components.clock.wallMs();
     return report !== undefined && (wallMs < report.wallMs || wallMs >= report.wallMs + report.ttlMs);
@@ -195,7 +205,10 @@ export class AgentMemory {
   }
 }
 
-/** Returns the key of a token in {@link AgentMemory.rights}. */
+/**
+ * Returns the SHA-256 hash of a token's secret, under which {@link AgentMemory.rights} stores the token's rights. Returns an
+ * empty string for a caller without a token.
+ */
 export function keyOf(secret: string | undefined): string {
   return secret === undefined ? "" : createHash("sha256").update(secret).digest("hex");
 }

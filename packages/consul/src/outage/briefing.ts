@@ -23,7 +23,7 @@ export interface Rights {
   readonly ownsMachine: boolean;
 }
 
-/** A service or a check as the Consul API shows it. */
+/** A service or a check as the Consul API shows it, with the extra data that a client node needs to serve it during an outage. */
 export interface Listed<Shown> {
   readonly shown: Shown;
   /** The name of the service in dister. Rights apply to this name. */
@@ -44,7 +44,10 @@ export interface Inventory {
 
 export interface Briefing {
   readonly rights: Rights;
-  /** Present only if the request has the parameter `inventory`, and uses the token of the agent. */
+  /**
+   * The services and checks of the client node's machine. Present only if the client node has asked for them with the query
+   * parameter `inventory`, using its own agent token.
+   */
   readonly inventory?: Inventory | undefined;
 }
 
@@ -77,7 +80,10 @@ export function hasRight({ prefixes, exactRules }: Rights, right: Right, name = 
   return prefixes[right]?.some((prefix) => needed.startsWith(prefix)) ?? false;
 }
 
-/** Adds the service name and the TTL from its definition to the view of a check. @param entry - the instance of the check. */
+/**
+ * Combines a check, as the Consul API shows it, with its TTL and with the name of its service in dister.
+ * @param entry - the instance to which the check belongs.
+ */
 export function listedCheck(shown: ListedCheck["shown"], entry: Entry | undefined): ListedCheck {
   const ttl = entry?.instance.checks?.[checkIdsOf(entry).indexOf(shown.CheckID)]?.ttl;
   return { shown, scope: entry?.service.name ?? NODE_CHECKS_SERVICE, ttlMs: Number(ttl) || undefined };

@@ -184,7 +184,10 @@ export class KeepingRelay implements AdapterRelay {
     await this.#save();
   }
 
-  /** Learns the rights of a token, or forgets them if the server refuses it. */
+  /**
+   * Asks a server for the rights of a token, and stores them for use during an outage. If the server refuses the token, its
+   * stored rights are deleted.
+   */
   async #brief(secret: string | undefined, query = ""): Promise<Briefing | undefined> {
     const rules = this.#components.rules() ?? -1;
     const { status, text } = await this.#exchange("GET", {
@@ -204,7 +207,10 @@ export class KeepingRelay implements AdapterRelay {
     return briefing;
   }
 
-  /** Returns the final answer of a server. @throws DisterError if the request has to be repeated. */
+  /**
+   * Sends a Consul request to a server, and returns the status and text of the reply.
+   * @throws DisterError if no server answers or the failure is temporary. The request must then be repeated.
+   */
   async #exchange(method: "GET" | "PUT", { url, body, secret }: Sent): Promise<{ status: number; text: string }> {
     const { signal } = this.#stopped;
     const changes = method === "GET" ? [] : (["services"] as const);

@@ -42,7 +42,7 @@ export interface LocalRequest {
   readonly query: URLSearchParams;
 }
 
-/** Returns undefined for a request that only a server can answer. */
+/** Parses a Consul request that a client node can answer by itself during an outage. Returns undefined for any other request. */
 export function localRequestOf(method: string, url: string): LocalRequest | undefined {
   const [path = ""] = url.split("?", 1);
   const [, route, id] = READS.exec(`${method} ${path}`) ?? WRITES.exec(`${method} ${path}`) ?? [];

@@ -206,7 +206,7 @@ export function replacesChecks({ query }: Pick<Call, "query">): boolean {
   return query.has("replace-existing-checks") && booleanOf(query.get("replace-existing-checks") || "true") === true;
 }
 
-/** The status in the body of `check/update`. */
+/** Reads the new status of a check from the body of a `check/update` request. */
 export function updatedStatus(fields: Fields): CheckStatus {
   if (fields.text("Status") === undefined) throw fields.invalid("Status", "passing, warning, critical");
   return statusIn(fields);

@@ -54,7 +54,7 @@ export class Registrar {
     return done.finally(() => this.#lastOf.get(secret) === done && this.#lastOf.delete(secret));
   }
 
-  /** The registered instance that a draft replaces. */
+  /** Returns the instance that is currently registered with this service name and id, if there is one. */
   stored(name: InstanceName): ServiceInstance | undefined {
     return this.#parts.backend.state.instance(name);
   }
@@ -164,8 +164,8 @@ export class Registrar {
   }
 
   /**
-   * Returns a first report for each new TTL check. In Consul, such a check has its status at once, while dister would wait for a
-   * report.
+   * Returns a status report for each TTL check that a registration adds, so that the check starts with its registered status, as
+   * in Consul. Without this report, dister would wait for the application to send one.
    */
   #firstReports(draft: Draft): ServiceReport[] {
     const known = this.stored(draft)?.checks?.map(({ id, type }) => type === "ttl" && id);

@@ -13,7 +13,10 @@ export function allServices(index: () => number): Omit<Query, "reply"> {
   return { right: "service:read", targets: [{ type: "services" }, { type: "members" }, { type: "machines" }], index };
 }
 
-/** As {@link allServices}, for a blocking query over one service and the nodes of its instances. */
+/**
+ * Returns the common fields of a blocking query over one service and the nodes of its instances: the required right, the data to
+ * watch, and the index function. {@link allServices} does the same for all services.
+ */
 export function oneService(
   { indexes, catalog }: RouteParts,
   name: string,
@@ -46,7 +49,10 @@ export function selector({ query }: Call, { nodes }: Catalog): (entry: Entry) =>
   };
 }
 
-/** The selected instances of the service that a call names. */
+/**
+ * Returns the instances of the service in the request's path that match the query parameters `tag` and `node-meta`. The list is
+ * empty if the caller is not allowed to see the service.
+ */
 export function selected(call: Call, catalog: Catalog, visible: VisibleNames): Entry[] {
   const entries = catalog.ofService(call.name);
   return entries[0] && visible.has(entries[0].service.name) ? entries.filter(selector(call, catalog)) : [];

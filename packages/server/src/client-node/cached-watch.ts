@@ -35,7 +35,10 @@ interface CachedWatchOptions<T> {
   readonly query: WatchQuery & { readonly name: string; readonly follower: string };
   readonly copy: T;
   readonly onChanged: () => void;
-  /** Called when the watch fails before it has a state, or with a final error. The watch then retries, unless it is closed. */
+  /**
+   * Called when the watch fails before it has received its first value, or with an error that an immediate retry cannot fix. The
+   * watch still retries after a pause, unless it has been closed.
+   */
   readonly onFailed: (error: unknown) => void;
 }
 
@@ -46,8 +49,8 @@ interface Run {
   /** The events received so far while the initial state arrives in pages; undefined once the state is complete. */
   state: WatchEvent[] | undefined;
   /**
-   * True once the server has registered this watch as one that drains must wait for. A watch of a key needs no registration, and
-   * starts with true. False during the pause after a failure.
+   * True once the server knows that a drain (taking an instance out of use) must wait until this watch has seen the change.
+   * Drains do not concern keys, so a watch of a key starts with true. False during the pause after a failure.
    */
   isListed: boolean;
   /** True while a request of `#catchUp` is open, so that concurrent reads share it. */
@@ -68,20 +71,24 @@ const DENIED_RETRY_MS = 10_000;
 const QUEUE_BYTES = 16 * 1024 * 1024;
 
 /**
- * An entry of the cache: a copy of one target, kept current by a named watch that uses the token of its readers.
+ * An entry in the cache of a client node: a copy of one *target* (a key, a service, or all services). A watch at a server keeps
+ * the copy current, using the token of the callers that read it. A *run* is one attempt to keep that watch open at one server.
  *
- * The copy and the connection are independent. The copy is either empty (`logId` is undefined), or exactly the state of the target at
- * `logId`; it stays readable as a stale value while there is no connection. `changedLogId <= logId`, and the target had the same value
- * at every log id between the two. `#canResume` implies a copy, and says that the next run can ask for the changes after `logId`
- * instead of a new state. A `denial` implies an empty copy.
+ * The copy and the connection are independent. The copy is either empty (`logId` is undefined), or exactly the state of the
+ * target at `logId`; it stays readable as a stale value while there is no connection. `changedLogId <= logId`, and the target had
+ * the same value at every log id between the two. `#canResume` implies that the copy is not empty, and says that the next run can
+ * ask for the changes after `logId` instead of a new state. If the server has refused the token (`denial`), the copy is empty.
  *
- * The watch is *live* while its run has a complete state and is listed. A run for services is listed once the server has answered
- * its first acknowledgment: from then on, drains wait for this node. A run acknowledges only `logId`, so a drain ends only after the
- * copy shows it.
+ * A run for services acknowledges its progress to the server. Once the server has answered the first acknowledgment, the run is
+ * *listed*: a drain (taking an instance out of use) then waits for this node. A run acknowledges only `logId`, so a drain ends
+ * only after the copy shows it. The watch is *live* while its run has a complete state and is listed.
  *
- * A read is current, and not stale, if all of these hold ({@link includes}): the watch is live; the heartbeat is fresh, so the server
- * has not given up on this node; `logId` has reached the heartbeat's `minLogId`, so the server has checked the token against the
- * newest rules, and changes from a time without a server have arrived; and `logId` has reached the log id that the reader needs.
+ * A read is current, and not stale, if all of these hold ({@link includes}):
+ * - The watch is live.
+ * - The server has recently answered a heartbeat, so it has not given up on this node.
+ * - `logId` has reached the heartbeat's `minLogId`. The server has then checked the token against the newest access rules, and
+ *   changes from a time without a server have arrived.
+ * - `logId` has reached the log id that the reader needs.
  */
 export class CachedWatch<T extends Copy = Copy> {
   readonly secret: string | undefined;
@@ -110,7 +117,7 @@ export class CachedWatch<T extends Copy = Copy> {
     this.copy = options.copy;
   }
 
-  /** The copy includes all changes up to this log id. Undefined while the copy is empty. */
+  /** The cached value includes all changes up to this log id. Undefined while no value is cached. */
   get logId(): LogId | undefined {
     return this.#logId;
   }
@@ -191,7 +198,10 @@ export class CachedWatch<T extends Copy = Copy> {
     return this.#run?.isListed === true && this.#run.state === undefined;
   }
 
-  /** The service name that acknowledgments carry. Undefined if the target is a key. */
+  /**
+   * The name of the watched service, which this node sends when it tells the server which changes it has received. Undefined for
+   * the watch of a key.
+   */
   get #service(): string | undefined {
     return watchParameters(this.#options.query)["service"];
   }

@@ -30,11 +30,12 @@ type Subject = "keys" | "services";
 export class ClientReads implements ServiceReads {
   readonly #cache: WatchCache;
   readonly #tally: { hit(): void; miss(): void };
-  /** The newest log id that this node has returned or written, separately for keys and for services. */
+  /** The highest log id of any read or write that this client node has answered, separately for keys and for services. */
   #returned: Record<Subject, LogId> = { keys: 0, services: 0 };
   /**
-   * While the cache is stale, a cached key is returned only if its copy has reached this log id. Stale answers do not raise this
-   * minimum, because reading one recently updated key would then make all older copies unreadable.
+   * While the cache is not known to be current, a cached key is returned only if it includes all changes up to this log id.
+   * Answers that are marked as stale do not raise this minimum. Otherwise, reading one recently updated key would make all keys
+   * that were cached earlier unreadable.
    */
   #staleKeysMin: LogId = 0;
 
@@ -50,12 +51,18 @@ export class ClientReads implements ServiceReads {
     this.#cache.reset();
   }
 
-  /** Log id that a server must have applied before it answers. */
+  /**
+   * The log id that a server must have applied before it answers a request from this client node, so that the answer is not older
+   * than an earlier one.
+   */
   get minLogId(): LogId {
     return Math.max(this.#returned.keys, this.#returned.services);
   }
 
-  /** Records the log id of a server's answer: later reads return this state or a newer one. */
+  /**
+   * Records the log id of an answer that a server has given to this client node. Later reads then return data that is at least as
+   * new.
+   */
   answered(logId: LogId, subjects: readonly Subject[] = ["keys", "services"]): void {
     for (const subject of subjects) this.#returned[subject] = Math.max(this.#returned[subject], logId);
     if (subjects.includes("keys")) this.#staleKeysMin = Math.max(this.#staleKeysMin, logId);

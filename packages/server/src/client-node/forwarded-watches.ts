@@ -24,13 +24,13 @@ interface ForwardedWatchesParts {
 
 interface Watcher {
   readonly secret: string | undefined;
-  /** Aborts the pending requests of this watcher. */
+  /** Cancels the requests that are open at a server on behalf of this caller. */
   readonly signal: AbortSignal;
 }
 
 /**
- * Forwards the watches of a client node's callers to any available server. Watches with the same target, token, and name share
- * their requests, so the server sees them as one subscriber.
+ * Forwards the watches of a client node's callers to any available server. Watches of the same data, with the same token and
+ * subscriber name, share their requests to the server, which therefore sees them as one subscriber.
  */
 export class ForwardedWatches {
   readonly #parts: ForwardedWatchesParts;

@@ -41,12 +41,15 @@ interface ForwarderParts {
   /** Preferred server for writes. */
   readonly leader: () => NodeId | null;
   /**
-   * Returns the log id that a server must have applied before it answers. Commands do not need it, because the log orders them
-   * after earlier commands.
+   * Returns the log id that a server must have applied before it answers a forwarded request. Writes do not need this minimum,
+   * because the log already orders them after all earlier writes.
    */
   readonly minLogId: () => LogId;
   readonly clock: Clock;
-  /** The base of the request ids that this node generates. It must be unique across all nodes and restarts. */
+  /**
+   * The common part of all request ids that this node generates for forwarded writes. It must differ between nodes, and between
+   * restarts of one node.
+   */
   readonly session: string;
 }
 
@@ -145,7 +148,10 @@ export class Forwarder {
     });
   }
 
-  /** Returns a reply, or throws its error if another server may do better. */
+  /**
+   * Returns the reply of a server. If the reply is an error that a retry at another server could avoid, throws that error
+   * instead.
+   */
   #unlessServerFailed(server: NodeId, reply: Reply, isOnce: boolean): Reply {
     const error = reply.status < 500 ? undefined : replyError(reply);
     // For a membership change, "peer unreachable" can refer to the node that the request names. The server itself has not failed.

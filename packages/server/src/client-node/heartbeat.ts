@@ -35,7 +35,10 @@ export class Heartbeat {
   #last: HeartbeatReply | undefined;
   /** The log id that the server reported in its first answer after a connect, or after a gap in the heartbeats. */
   #firstLogId: LogId = 0;
-  /** When the last successful call was sent. The time of arrival proves nothing, because the answer may have been delayed. */
+  /**
+   * When this node sent the last heartbeat that a server has answered. The arrival time of the answer is not used, because the
+   * answer may have been delayed on its way.
+   */
   #sentMs = Number.NEGATIVE_INFINITY;
 
   constructor(parts: HeartbeatParts) {
@@ -53,12 +56,12 @@ export class Heartbeat {
     this.#last = undefined;
   }
 
-  /** Id of the followed server, null for none. */
+  /** The id of the server to which this client node sends its heartbeats; null if there is none. */
   get following(): NodeId | null {
     return this.#following;
   }
 
-  /** Leader according to the followed server, null for none. */
+  /** The leader, as the server named it in its last reply to a heartbeat. Null if there is no leader or no server. */
   get leader(): NodeId | null {
     return this.#following === null ? null : this.#last!.leader;
   }
@@ -77,7 +80,7 @@ export class Heartbeat {
     return this.#parts.requiresTokens || (this.#last?.hasTokens ?? false);
   }
 
-  /** The log id that the followed server had applied at the last heartbeat. */
+  /** The log id that the server had applied when it last answered a heartbeat of this client node. */
   get logId(): LogId {
     return this.#last?.logId ?? 0;
   }
@@ -90,19 +93,22 @@ export class Heartbeat {
     return Math.max(this.#firstLogId, this.#last?.rulesLogId ?? 0);
   }
 
-  /** When the state of the followed server was last confirmed, by the clock of this node. */
+  /** When the server that answers this node's heartbeats last knew its own state to be current, by the clock of this node. */
   get confirmedMs(): number {
     return this.#last === undefined ? Number.NEGATIVE_INFINITY : this.#sentMs + this.#last.confirmedMs;
   }
 
-  /** Milliseconds since `confirmedMs`; null before the first heartbeat. */
+  /**
+   * Milliseconds since the server last knew its own state to be current (`confirmedMs`). Null until a heartbeat has been
+   * answered.
+   */
   get ageMs(): number | null {
     return this.#last === undefined ? null : Math.max(0, Math.round(this.#parts.clock.nowMs() - this.confirmedMs));
   }
 
   /**
-   * True if this node has a server, and that server has recently answered a heartbeat. It is also false after this process was
-   * paused, because the server may meanwhile have finished a drain without waiting for this node.
+   * True if a server has recently answered a heartbeat of this client node. It is false after a long pause of this process,
+   * because the server may meanwhile have taken an instance out of use without waiting for this node's cache to learn of it.
    */
   get isFresh(): boolean {
     return this.#following !== null && this.#parts.clock.nowMs() - this.#sentMs <= HEARTBEAT_SILENT_MS_MAX;

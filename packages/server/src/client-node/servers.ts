@@ -176,7 +176,10 @@ export class Servers {
     if (this.#aliases.size > LIMITS.membersMax) this.#aliases.delete(this.#aliases.keys().next().value!);
   }
 
-  /** If no cluster is followed yet and exactly one is found, follows that cluster. A client node never mixes two clusters. */
+  /**
+   * Chooses the cluster that this client node will use, if none is chosen yet and all servers found belong to the same cluster. A
+   * client node never uses servers of two clusters at once.
+   */
   #settle(): void {
     if (this.#cluster !== "") return;
     const clusters = [...this.#clusters];

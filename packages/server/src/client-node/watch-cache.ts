@@ -8,9 +8,15 @@ const WATCH_BYTES = 8 * 1024;
 const SWEEP_MS = 60_000;
 
 interface WatchCacheOptions {
-  /** Memory limit of the cache, in bytes. With 0, only the permanent watches of `keep` are opened. */
+  /**
+   * Memory limit of the cache, in bytes. With 0, nothing is cached on demand: only the watches that `WatchCache.keep` opens
+   * exist.
+   */
   readonly bytesMax: number;
-  /** The name under which servers list this node as a subscriber. `id` is unique across all nodes and restarts. */
+  /**
+   * The name under which servers list this node among the subscribers of a key or service. Unlike the name, the field `id` is
+   * unique across all nodes and restarts.
+   */
   readonly name: string;
   readonly id: string;
 }
@@ -25,9 +31,9 @@ interface Entry<T extends Copy = Copy> {
 }
 
 /**
- * The cache of a client node: one watch for each token and target. When a limit is exceeded, the token that uses the most loses
- * its least recently used watch. Idle watches are closed, too. The permanent watches of {@link keep} are never evicted, and their
- * memory does not count toward the limit.
+ * The cache of a client node. For each token, it has one watch per key or service that was read with that token. When the cache
+ * is full, the token that uses the most of it loses its least recently used watch. Idle watches are closed, too. Watches that
+ * were opened with {@link keep} are never evicted, and their memory does not count toward the limit.
  */
 export class WatchCache {
   readonly bytesMax: number;
@@ -71,8 +77,8 @@ export class WatchCache {
   }
 
   /**
-   * As {@link key}, for one service or for all services. If no watch can be opened, an existing watch of all services is returned
-   * in place of the watch of one service.
+   * Returns the watch of one service or, without `name`, of all services, and opens it if needed, as {@link key} does for keys.
+   * If no watch can be opened now, this falls back to an existing watch of all services.
    */
   services(secret: string | undefined, name?: string): CachedWatch<ServicesCopy> | undefined {
     const target: WatchTarget = name === undefined ? ALL : { type: "service", name };
@@ -106,7 +112,7 @@ export class WatchCache {
     }
   }
 
-  /** Discards everything, for a change to another cluster. */
+  /** Discards all cached values. Called when this client node switches to another cluster. */
   reset(): void {
     for (const entry of this.#entries()) {
       this.#forgetServices(entry);

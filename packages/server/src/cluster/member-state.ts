@@ -40,7 +40,10 @@ export class MemberState<More extends object = object> {
     throw new DisterError("DISTER_ERR_NOT_FORMED", { reason });
   }
 
-  /** As {@link services}, but also after the member was removed. Null before the node belongs to a cluster. */
+  /**
+   * The components that only a member has, such as Raft; null before the node belongs to a cluster. Unlike {@link services}, this
+   * still returns them after the node was removed from the cluster.
+   */
   get current(): (ClusterServices & More) | null {
     return this.#services;
   }
@@ -60,7 +63,7 @@ export class MemberState<More extends object = object> {
     return this.#services?.raft.freshness() ?? { ageMs: Number.POSITIVE_INFINITY, isStale: true, isBehind: true };
   }
 
-  /** Why the node does not serve; undefined if it does. */
+  /** The reason why this node cannot serve requests; undefined if it is ready. */
   get notReady(): string | undefined {
     if (this.#services === null) return this.#waitingFor();
     if (this.isRemoved) return REMOVED_REASON;

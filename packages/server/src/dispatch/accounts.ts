@@ -3,7 +3,7 @@ import { type AccountUse, type Clock, DisterError, LIMITS, type NodeResource } f
 
 /** The limits of the process from which a node derives the total of each resource. */
 export interface Capacity {
-  /** Default: the heap limit of the process. */
+  /** The heap size of the process, in bytes. Default: the heap limit of Node.js. */
   readonly heapBytes?: number | undefined;
   /** File descriptor limit of the process, if known. */
   readonly openFilesMax?: number | undefined;
@@ -41,8 +41,9 @@ function totalsOf(capacity: Capacity): Record<NodeResource, number> {
 /**
  * Tracks how much of a node's connections and memory each caller uses, on all transports.
  *
- * One caller can use half of the total of a resource. When the total is used up, the caller that uses the most loses its oldest
- * holding to a caller that uses less. A modest caller therefore gets what it needs, however many greedy callers there are.
+ * One caller can reserve up to half of a resource. When a resource is used up and a caller needs more, the oldest reservation of
+ * the caller that uses the most is evicted, provided that the new caller uses less. A modest caller therefore gets what it needs,
+ * however many greedy callers there are.
  */
 export class Accounts {
   readonly clock: Pick<Clock, "nowMs">;
@@ -74,8 +75,8 @@ export class Holding {
   caller: AccountKey = UNKNOWN_CALLER;
   amount = 0;
   /**
-   * From this time on, the connection or call counts as stalled, and its reservation can be evicted even for a caller that uses
-   * more.
+   * From this time on, the connection or call counts as stalled. Its reservation can then be evicted to make room for any caller,
+   * even for one that already uses more of the resource.
    */
   yieldsAtMs = Number.POSITIVE_INFINITY;
   readonly #accounts: Accounts;
@@ -91,8 +92,9 @@ export class Holding {
   }
 
   /**
-   * Replaces the reserved amount, and makes this holding the newest of the caller.
-   * @param yieldsInMs - time after which the holding counts as stalled, unless it is set again; default: never.
+   * Sets the amount of a resource that this object reserves for a caller. It becomes that caller's newest reservation, and so the
+   * last to be evicted.
+   * @param yieldsInMs - time after which the reservation counts as stalled, unless it is set again; default: never.
    * @throws DisterError `DISTER_ERR_ACCOUNT` if there is no room. The previous reservation then stays in place.
    */
   set(resource: NodeResource, caller: AccountKey, amount: number, yieldsInMs?: number): void {
@@ -111,7 +113,10 @@ export class Holding {
     this.#enter(budgets[resource]);
   }
 
-  /** As {@link set}, but calls `end` instead of throwing if there is no room. An amount of 0 releases the holding. */
+  /**
+   * Reserves an amount of a resource, like {@link set}. If there is no room, this ends the connection or call (with `end`)
+   * instead of throwing. An amount of 0 releases the reservation.
+   */
   setOrEnd(resource: NodeResource, caller: AccountKey, amount: number, yieldsInMs?: number): void {
     try {
       if (amount > 0) this.set(resource, caller, amount, yieldsInMs);
@@ -143,19 +148,19 @@ export class Holding {
 
 interface Account {
   used: number;
-  /** The holdings of the caller, oldest first. */
+  /** The caller's reservations of this resource, oldest first. */
   readonly holdings: Set<Holding>;
 }
 
 /**
- * The accounts of all callers for one resource. An account exists only while its caller has a holding, and `used` is the sum of
- * all accounts.
+ * Tracks how much of one resource, such as connections, each caller has reserved. A caller has an account here only while it has
+ * a reservation. `used` is the sum of all accounts.
  */
 class Budget {
   readonly resource: NodeResource;
   readonly total: number;
   used = 0;
-  /** How many holdings were refused or displaced since the start of the node. */
+  /** How many reservations were refused, and how many were evicted to make room for others, since this node started. */
   readonly counts = { refused: 0, displaced: 0 };
   readonly #clock: Pick<Clock, "nowMs">;
   readonly #accounts = new Map<AccountKey, Account>();
@@ -171,8 +176,9 @@ class Budget {
   }
 
   /**
-   * Returns the limit of one caller. A caller below its limit can reserve more, even if that takes it over the limit. New
-   * connections have no limit per caller, because every connection starts in the account of unknown callers.
+   * Returns how much of the resource one caller can reserve. The limit is soft: a caller below it can make one more reservation
+   * of any size. New connections have no limit per caller, because their callers are not identified yet, and so all count as one
+   * caller.
    */
   allowedTo(caller: AccountKey): number {
     if (this.resource === "connections") return this.total;
@@ -180,8 +186,8 @@ class Budget {
   }
 
   /**
-   * Displaces other holdings until `amount` fits.
-   * @throws DisterError `DISTER_ERR_ACCOUNT` if no holding can be displaced.
+   * Evicts other reservations of this resource until the caller can reserve `amount`.
+   * @throws DisterError `DISTER_ERR_ACCOUNT` if there is no room and no reservation can be evicted.
    */
   makeRoom(caller: AccountKey, amount: number): void {
     for (;;) {
@@ -221,7 +227,8 @@ class Budget {
 
   /**
    * Returns the total use of the resource, and the callers that use the most. In a cluster without tokens, each connection counts
-   * as a caller with a new name. To keep the number of names small, it is listed only if it uses over 1% of its limit.
+   * as a separate caller with its own name. To keep the number of names small, such a connection is listed only if it uses over
+   * 1% of what one caller is allowed.
    */
   report(): AccountUse[] {
     const { resource } = this;

@@ -17,7 +17,7 @@ import { tokenOf } from "./token-secret.ts";
 
 /** Decides what callers may do. */
 export interface Authorizer {
-  /** True if this node has tokens, or requires them. */
+  /** True if this node enforces access control: its state contains tokens, or it is configured to require them. */
   readonly isOn: boolean;
   /**
    * Checks the caller's rights against the local state, and returns the caller's policy.

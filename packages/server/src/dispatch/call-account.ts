@@ -11,27 +11,37 @@ const BODY_COPIES = 4;
 const VALUE_BYTES = 64;
 /** Memory of the buffers for a reply that is generated while it is sent. */
 export const GENERATED_BYTES = 256 * 1024;
-/** Replies below this size, which includes all errors, are not accounted. They count as part of their connection's memory. */
+/**
+ * A reply below this size in bytes, such as any error, needs no memory reservation of its own. It counts as part of the memory of
+ * its connection.
+ */
 export const SMALL_REPLY_BYTES = 32 * 1024;
-/** A reply that makes no progress for this many milliseconds counts as stalled, and a new reply can displace it. */
+/**
+ * A reply counts as stalled if its caller has read none of it for this many milliseconds. Its connection can then be closed to
+ * free memory for a new reply.
+ */
 export const STALLED_MS = 1_000;
 
 /** The connection of a call. */
 export interface Connection {
   /** The account to which the connection's resources are charged if the cluster has no tokens. */
   readonly key: AccountKey;
-  /** The holding that counts this connection against the node's limit. Absent for the connection of a client node. */
+  /**
+   * The reservation that counts this connection against the node's connection limit. Absent if the call was forwarded by a client
+   * node.
+   */
   readonly place?: Holding;
   /** Ends the calls of the connection without a reply. */
   readonly close: () => void;
 }
 
 /**
- * Records the resources of one call in the account of its caller, on any transport.
+ * Charges the memory that one API call uses to its caller, on any transport.
  *
- * A call counts as working (`callBytes`, or `renewalBytes` for a renewal) until {@link wait} makes it count as waiting
- * (`waitBytes`). A large reply is counted separately, from {@link sending} until {@link sent}. `open`, `setBody`, `wait`, and
- * `sending` throw `DISTER_ERR_ACCOUNT` if there is no room. If the call is displaced, its connection is closed.
+ * A call is first charged to the budget `callBytes`, or to `renewalBytes` if it renews a lease. {@link wait} moves it to the
+ * budget `waitBytes`. A large reply is counted separately, from {@link sending} until {@link sent}. `open`, `setBody`, `wait`,
+ * and `sending` throw `DISTER_ERR_ACCOUNT` if the budget has no room. If the call is evicted to make room for another, its
+ * connection is closed.
  */
 export class CallAccount {
   readonly #accounts: Accounts;
@@ -45,7 +55,7 @@ export class CallAccount {
   #effect: Effect = "read";
   #resource: "callBytes" | "renewalBytes" | "waitBytes" = "callBytes";
 
-  /** @param headBytes - size of the request without its body. */
+  /** @param headBytes - the size of the request's URL and headers, which is everything except its body. */
   constructor(accounts: Accounts, connection: Connection, headBytes: number) {
     this.#accounts = accounts;
     this.#connection = connection;
@@ -58,9 +68,10 @@ export class CallAccount {
   }
 
   /**
-   * Charges the call and its connection to the caller's account. Lease renewals have a separate budget, so that a caller at its
-   * limits still keeps its leases.
-   * @param name - the name of the account. If this is a promise, the call counts as that of an unknown caller until it resolves.
+   * Charges the memory of the call, and its connection, to the caller. Lease renewals have a separate budget, so that a caller
+   * that has reached its other limits can still keep its leases.
+   * @param name - the name of the caller's token, if any. If this is a promise, the call is charged to the shared account of
+   * unidentified callers until the promise resolves.
    */
   open(name: AccountName | Promise<AccountName>, effect: Effect): Promise<void> | undefined {
     if (name instanceof Promise) return this.#openLater(name, effect);
@@ -73,13 +84,16 @@ export class CallAccount {
     return undefined;
   }
 
-  /** Sets the size of the body, which can grow while it arrives. */
+  /** Updates the memory that is reserved for the request body. Call it again as more of the body arrives. */
   setBody(bytes: number, { valuesMax = 0 }: Pick<BodyLimits, "valuesMax">): void {
     this.#bodyBytes = BODY_COPIES * bytes + VALUE_BYTES * Math.min(bytes >> 1, valuesMax);
     this.#update();
   }
 
-  /** Marks the call as waiting or streaming. It moves to a separate budget, and leaves room for calls that do work. */
+  /**
+   * Marks the call as waiting (as in a long poll) or streaming. Its memory moves to a separate budget, so that waiting calls
+   * cannot crowd out calls that are being processed.
+   */
   wait(): void {
     const { place } = this.#connection;
     // The connection counts as long-lived until it closes, so that it is still open for the next blocking query.
@@ -109,7 +123,7 @@ export class CallAccount {
     this.#reply?.refresh(STALLED_MS);
   }
 
-  /** Returns the memory budget for the queued changes of a watch whose caller reads slowly. */
+  /** Returns an object with which a watch reserves memory for the changes that queue up while its caller reads too slowly. */
   queueRoom(): QueueRoom {
     const queue = new Holding(this.#accounts, this.#connection.close);
     const budget = this.#accounts.budgets.queueBytes;

@@ -52,7 +52,7 @@ export class Call {
   errorData: unknown;
   /** How long the request has asked to wait, for example for a change or a lock, in milliseconds. */
   waitMs = 0;
-  /** The validated request id. It is set only for commands. */
+  /** The id with which the caller can safely retry this request, after validation. It is set only for writes. */
   requestId: string | undefined;
   readonly #parts: { readonly scheduler: Scheduler; readonly writes?: Writes };
 
@@ -97,8 +97,8 @@ export class Call {
   }
 
   /**
-   * True if the node is busy or the caller is not taking replies. A potentially large read must then wait for {@link turn},
-   * because thousands of reads can become ready together.
+   * True if the node is overloaded, or the caller has not yet read its earlier replies. A read with a potentially large reply
+   * must then wait for {@link turn}, because one change can wake thousands of reads at once.
    */
   get isBusy(): boolean {
     return this.#parts.scheduler.isBusy || this.request.isFull === true;

@@ -196,7 +196,7 @@ export class Dispatcher {
     await request.send(last);
   }
 
-  /** Sends an error in place of a reply that the transport could not send. */
+  /** Sends an error to the caller after sending the actual reply has failed, for example because that reply was too large. */
   async #sendFailure(call: Call, error: unknown): Promise<Reply> {
     const reply = this.#failure(call, error);
     try {

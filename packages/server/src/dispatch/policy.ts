@@ -30,7 +30,8 @@ export class Policy {
   readonly #node: string | undefined;
 
   /**
-   * @param token - undefined for a caller without a token. Such a caller can do everything until the cluster has its first token.
+   * @param token - the caller's token, or undefined if it has sent none. While the cluster has no tokens, every caller has all
+   * rights.
    */
   constructor(token: Token | undefined, access: Access) {
     this.token = token;
@@ -94,8 +95,8 @@ export class Policy {
   }
 
   /**
-   * Decides for the token of a node. The state machine further limits a node's commands to its own instances (`confinement.ts` of
-   * the store).
+   * True if a token that was issued to a node grants the permission `need`. In addition, the state machine lets such a token
+   * change only the node's own instances (`confinement.ts` in the package `store`).
    */
   #allowsNode(node: string, need: Permission, state: LeaseOwners): boolean {
     if (need.right === "lease") {

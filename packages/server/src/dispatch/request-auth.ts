@@ -136,8 +136,8 @@ export class RequestAuth {
   }
 
   /**
-   * Runs a write, and passes it the token and the version of the rules that allowed it. If the rules change before the write is
-   * applied, checks the rights again and retries once.
+   * Runs a write after checking the caller's rights. The write receives the caller's token id, and the version of the access
+   * rules that allowed it. If the access rules change before the write is applied, this checks the rights again and retries once.
    */
   async write<T>(write: (authorization: Authorization) => Promise<T>): Promise<T> {
     invariant(this.#needs.length > 0, "a write declares its needs");

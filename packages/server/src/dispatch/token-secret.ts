@@ -5,7 +5,10 @@ type TokenSettings = Omit<Token, "id" | "hash">;
 /** The settings of a token with all rights. */
 export const ROOT_TOKEN: TokenSettings = { name: "root", rules: RIGHTS, roles: [], expiresMs: 0 };
 
-/** Creates a token and its secret, by default with all rights. The token contains only a hash of the secret. */
+/**
+ * Creates a new access token, by default with all rights. Returns the secret that callers send, and the record to store, which
+ * contains only a hash of that secret.
+ */
 export function newToken(rng: Pick<Rng, "bytes">, settings = ROOT_TOKEN): { token: Token; secret: string } {
   const secret = newTokenSecret(rng);
   return { token: tokenWith(secret, settings), secret };

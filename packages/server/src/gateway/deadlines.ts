@@ -17,7 +17,10 @@ export class Deadlines {
     this.#clock = clock;
   }
 
-  /** Returns the result of `work`. @throws DisterError `DISTER_ERR_TIMEOUT` if the work has not ended at `deadlineMs`. */
+  /**
+   * Waits for `work` with a time limit, and returns its result.
+   * @throws DisterError `DISTER_ERR_TIMEOUT` if the work has not ended when the clock reaches `deadlineMs`.
+   */
   within<T>(work: Promise<T>, deadlineMs: number): Promise<T> {
     return new Promise((resolve, reject) => {
       const timeoutMs = Math.max(1, Math.ceil(deadlineMs - this.#clock.nowMs()));

@@ -89,16 +89,22 @@ export class Gateway {
   readonly #requests: RequestNumbers;
   readonly #deadlines: Deadlines;
   readonly #options: GatewayOptions;
-  /** Batches that wait for the reply of a leader. */
+  /** The batches of writes that this node has forwarded to a leader, and for which it still awaits the reply. */
   readonly #forwards = new Set<{ readonly leader: NodeId; readonly reject: (error: DisterError) => void }>();
   /** The writes of this turn of the event loop, which are sent together at its end. */
   #queue: OpenWrite[] = [];
-  /** The read barrier that the reads of this turn share. It is cleared when the barrier starts. */
+  /**
+   * All linearizable reads that arrive in this turn of the event loop share this promise, which resolves when this node has
+   * caught up with the leader. It is cleared when the catching up starts, so that later reads wait for a new one.
+   */
   #nextBarrier: Promise<void> | undefined;
   /** The last term in which this node was the leader and had applied all entries of earlier terms. */
   #caughtUpTerm = 0;
 
-  /** @param parts.session - unique for each start of a node. */
+  /**
+   * @param parts.session - an id from which the request ids of this node's writes are built. It must be unique for each start of
+   * a node.
+   */
   constructor(
     parts: {
       raft: GatewayRaft;
@@ -214,7 +220,10 @@ export class Gateway {
     }
   }
 
-  /** Resolves with the log index or the error of each write when this node has applied them. */
+  /**
+   * Forwards a batch of writes to the leader. Once this node has applied them, resolves with the log index or the error of each
+   * write.
+   */
   async #forward(leader: NodeId, { payloads }: Batch): Promise<Result[]> {
     const { promise, resolve, reject } = Promise.withResolvers<Uint8Array>();
     const forward = { leader, reject };
@@ -259,7 +268,10 @@ export class Gateway {
     else this.#resolve(write, outcome);
   }
 
-  /** Repeats or rejects writes after an attempt without an outcome. */
+  /**
+   * Handles writes whose last attempt has failed or ended without a known result. Each write is retried after a pause if that can
+   * help and time remains, and is rejected otherwise.
+   */
   #retry(writes: readonly OpenWrite[], error: unknown): void {
     for (const write of writes) {
       try {
@@ -329,8 +341,9 @@ export class Gateway {
   }
 
   /**
-   * Rejects commands beyond the state version of the cluster, because members that cannot decode them would stop. The leader
-   * repeats this check with its own membership.
+   * Rejects a command that needs a newer state version (the version of the replicated commands and data) than the cluster has
+   * activated, because members that cannot decode the command would stop. The leader repeats this check, using the version in its
+   * own membership.
    */
   #assertPossible(write: Write): void {
     const { membership } = this.#raft;

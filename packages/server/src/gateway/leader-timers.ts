@@ -55,7 +55,7 @@ export class BatchedWrites<Item> {
   readonly #term: LeaderTerm;
   readonly #itemsMax: number;
   readonly #commandOf: (items: readonly Item[]) => Command;
-  /** The newest batch, which accepts more items until it is sent. */
+  /** The items that will go into the next log entry. More items can be added until that entry is written. */
   #open: Item[] | undefined;
   #last: Promise<void> = Promise.resolve();
 

@@ -22,7 +22,7 @@ export interface LogClockParts {
  */
 export class LogClock {
   readonly #parts: LogClockParts;
-  /** Log time at the monotonic time `#atMs`. */
+  /** The cluster's time, in milliseconds since it was created, at the moment when the local monotonic clock read `#atMs`. */
   #timeMs = 0;
   #atMs: number;
   #isRunning = false;
@@ -44,9 +44,9 @@ export class LogClock {
   }
 
   /**
-   * Returns the milliseconds until the leader should write a command just to record the time, if any deadline is pending. A
-   * restart loses the time since the last command. The interval is short soon after an election, so that frequent restarts cannot
-   * stop log time.
+   * Returns the milliseconds until the leader should write an empty command just to record the cluster's time in the log. This is
+   * needed only while a deadline is pending, because after a restart, time continues from the last command. The interval is short
+   * soon after an election, so that time still advances if leaders restart frequently.
    */
   untilLoggingMs(): number {
     const unloggedMs = this.nowMs() - this.#parts.state.logTimeMs();

@@ -14,7 +14,10 @@ export interface Answer<T> {
   readonly value: T;
   /** The value includes every write up to this log id. */
   readonly logId: LogId;
-  /** Source and age of the value; absent if this node is up to date. */
+  /**
+   * Extra fields for the reply that tell whether the value is stale or came from a cache, and how old it is. Absent if the value
+   * was read from this node's own, current state.
+   */
   readonly metadata?: ReplyMetadata | undefined;
 }
 
@@ -97,7 +100,10 @@ export class Reads {
     throw new DisterError("DISTER_ERR_INVALID", { field: "minIndex", got: logId, allowed });
   }
 
-  /** Wraps a value that was read in this turn with the current log id. A local read is marked if the state is stale. */
+  /**
+   * Combines a value with the log id that this node has applied. The value must have been read in the same turn of the event
+   * loop. Unless the read was linearizable, the answer is marked as stale if this node's state may be outdated.
+   */
   answer<T>(value: T, consistency: Consistency): Answer<T> {
     const { state, member } = this.#parts;
     const logId = state.appliedLogId();
@@ -108,7 +114,10 @@ export class Reads {
   }
 }
 
-/** The age for a reply; absent if the state has not been confirmed since the start. */
+/**
+ * Returns the age of this node's state as the field `ageMs` of a reply. The field is absent if the age is unknown, because no
+ * leader has confirmed the state since this node started.
+ */
 export function knownAge({ ageMs }: Freshness): { ageMs?: number } {
   return Number.isFinite(ageMs) ? { ageMs: Math.ceil(ageMs) } : {};
 }

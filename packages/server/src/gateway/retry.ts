@@ -24,9 +24,10 @@ export interface Attempts {
 }
 
 /**
- * Retries a request until its outcome is known or `holdMs` have passed. The state machine applies each request id only once.
- * @param parts.attempt - makes one attempt; returns undefined if the request was accepted but its outcome is unknown yet.
- * @throws DisterError whose `effect` covers all attempts.
+ * Retries a request until its outcome is known or `holdMs` have passed. Retrying a write is safe, because the state machine
+ * applies each request id only once.
+ * @param parts.attempt - makes one attempt; returns undefined if the request was accepted but its outcome is not known yet.
+ * @throws DisterError. Its `effect` tells whether any of the attempts may have changed the state.
  */
 export async function retryUntilKnown<T>(
   parts: Pick<Attempts, "requestId" | "isRead" | "isRepeatable"> & {
@@ -64,8 +65,9 @@ export function atAnyLeader<N extends LeaderCall>(
 }
 
 /**
- * Records an attempt without an outcome, and throws the error of the request unless another attempt should follow.
- * @param error - undefined if the request was accepted.
+ * Decides what follows an attempt that has failed or ended without a known result. Returns if the request should be retried, and
+ * otherwise throws the error for its caller. Records in `attempts` whether the attempt may have taken effect.
+ * @param error - the error of the attempt, or undefined if the request was accepted but its result is unknown.
  */
 export function assertRetry(attempts: Attempts, error: unknown, nowMs: number): void {
   const { requestId, isRead = false, isRepeatable = true } = attempts;

@@ -1,7 +1,10 @@
 /** Maximum number of open proposals that are measured, enough for a leader under load. Further proposals are not measured. */
 const OPEN_MAX = 65_536;
 
-/** Measures the time from each proposal to its commit. Indexes are ascending, so that a queue is sufficient. */
+/**
+ * Measures the time from when the leader appends an entry to the log until that entry is committed. Entries are committed in
+ * order, so a queue of their start times is sufficient.
+ */
 export class CommitTimes {
   readonly #done: (durationMs: number) => void;
   #open: { index: number; atMs: number }[] = [];
@@ -25,7 +28,10 @@ export class CommitTimes {
     this.#head = 0;
   }
 
-  /** Discards open proposals after a loss of leadership, because their outcome is unknown. */
+  /**
+   * Stops timing the log entries that are not committed yet. Called when this node loses leadership, because it is then unknown
+   * whether they will be committed.
+   */
   forget(): void {
     this.#open = [];
     this.#head = 0;

@@ -13,8 +13,8 @@ export interface MetricsSource {
   /** Approximate memory of keys, services, leases, and locks. */
   stateBytes(): number;
   /**
-   * Returns how much of the state each owner (a token name) uses. The owner closest to its limit comes first. Absent on a client
-   * node.
+   * Returns how much data each owner has stored in the cluster. An owner is the name of the token that wrote the data. The owner
+   * closest to its quota comes first. A client node does not have this method.
    */
   owners?(): readonly OwnerUsage[];
   /** Number of connected members. */
@@ -75,7 +75,7 @@ export function raftGauges(registry: Registry, source: MetricsSource): void {
   );
 }
 
-/** Gauges with one series per current member, on the leader only. */
+/** Registers the gauges for the replication to each other member, with one series per member. Only the leader reports values. */
 export function peerGauges(registry: Registry, source: MetricsSource): void {
   const perPeer = (
     name: string,

@@ -21,9 +21,12 @@ const NO_CHECKS: CheckStats = { targets: 0, checks: 0, late: 0, worstMs: 0 };
 export interface ServiceMetricsSource {
   /** Services in the local state, sorted by name. */
   services(): readonly Service[];
-  /** Null on a node that runs no checks. */
+  /** Returns statistics of the health checks that this node runs, or null if it runs none. */
   checks(): CheckStats | null;
-  /** Latencies of successful checks by the id of the instance; unknown ones are missing. */
+  /**
+   * Returns the latency of each instance's successful health checks in milliseconds, by instance id. Instances without a
+   * measurement are left out.
+   */
   latenciesMs(service: Service): ReadonlyMap<string, number>;
 }
 

@@ -99,7 +99,10 @@ class RateLimiter {
     this.#intervalMs = intervalMs;
   }
 
-  /** @returns the number of events dropped since the last admitted one; null when this one is dropped. */
+  /**
+   * Lets an event through if the interval since the last such event has passed, and otherwise drops it.
+   * @returns null if the event is dropped; otherwise the number of events dropped since the last one that was let through.
+   */
   admit(nowMs: number): number | null {
     if (nowMs < this.#nextMs) {
       this.#dropped++;

@@ -49,7 +49,7 @@ export interface ClientNodeOptions {
   readonly api: ApiOptions;
   readonly agent?: AgentOptions;
   readonly checks?: Partial<CheckerOptions>;
-  /** Approximate memory of the cache in bytes; 0: no cache. */
+  /** Approximate memory limit of the cache for keys and services, in bytes. 0 disables the cache. */
   readonly cacheBytes: number;
   /** Time for which a request waits for an available server; default: 4,000 ms. */
   readonly holdMs?: number;

@@ -26,7 +26,10 @@ type AgentHandlers = {
   readonly [N in AgentCall]: (request: PeerRequest<N>, from: Pick<NodeInfo, "ip" | "role">) => Promise<PeerReply<N>>;
 };
 
-/** A member serves the agents of all nodes, and is the agent of its own machine. */
+/**
+ * The parts of a member that deal with agents. An agent is a node that runs the checks of its own machine's instances. A member
+ * answers the calls of all agents, and also runs an agent for its own machine.
+ */
 export class MemberAgents {
   readonly registry: AgentRegistry;
   readonly server: AgentServer;
@@ -73,8 +76,8 @@ export class MemberAgents {
   }
 
   /**
-   * For a caller on this member's machine, returns a function that lets the member's agent join. Returns undefined for other
-   * callers, whose instances the servers check.
+   * For a caller on this member's machine, returns a function that registers this member as the agent of that machine, so that it
+   * checks the caller's instances. Returns undefined for callers on other machines; their instances are checked by the servers.
    */
   joinFor({ address, channel }: Caller): (() => Promise<string>) | undefined {
     const host = address.replace(/^::ffff:/, "");

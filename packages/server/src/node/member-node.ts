@@ -133,12 +133,18 @@ export class MemberNode {
     return this.#api.backend;
   }
 
-  /** The agent of this node, and the hook for the Consul requests that client nodes relay. */
+  /**
+   * Gives access to the agent that checks the instances on this machine, and to the field `adapter`, in which the Consul API
+   * registers its handler for requests that client nodes relay.
+   */
   get agents(): Pick<MemberAgents, "own" | "joinFor" | "adapter"> {
     return this.#api.agents;
   }
 
-  /** Generates a backup with every acknowledged write, without access control. @throws DisterError as a linearizable read. */
+  /**
+   * Generates a backup that contains every acknowledged write. No access rights are checked.
+   * @throws DisterError with the same codes as a linearizable read, for example without a leader.
+   */
   backup(): AsyncIterable<Uint8Array> {
     return this.#api.backups.stream("linearizable", { logId: undefined });
   }
@@ -238,7 +244,7 @@ export class MemberNode {
     return this.#stopping ? "stopping" : this.#member.notReady;
   }
 
-  /** Records the info that a node of the group sent, and the address that it used. */
+  /** Records what another node has sent about itself, and the address from which it has connected. */
   observe(info: NodeInfo, address?: ObservedAddress): void {
     this.#transferTarget.observe(info);
     this.#directory.observe(info, address);

@@ -9,9 +9,12 @@ import type { ApiOptions } from "../transport/http-api.ts";
 
 /** Options of a node. */
 export interface NodeOptions {
-  /** Number of servers that found a cluster; 1 for a standalone node. */
+  /** The number of servers that must come together to create a new cluster; 1 for a standalone node. */
   readonly minNode: number;
-  /** True if `dister init` or `dister join` set the node up. It changes only the advice while the node waits for its cluster. */
+  /**
+   * True if `dister init` or `dister join` set the node up. This affects only the hint that operators see while the node waits
+   * for its cluster.
+   */
   readonly isInvited?: boolean;
   /** Seed addresses for discovery. */
   readonly peers: readonly HelloAddress[];

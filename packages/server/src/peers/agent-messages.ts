@@ -45,7 +45,7 @@ export const AgentSyncSchema = AgentSchema.extend({
 
 export const AgentVotesSchema = AgentSchema.extend({ votes: z.array(ObserverReportSchema).max(1_000) });
 
-/** The information that an observer needs to run a check, including its secrets. */
+/** The information that a node needs to run a health check, including secrets such as passwords. */
 export interface AssignedCheck {
   readonly key: string;
   readonly type: Check["type"];
@@ -60,7 +60,10 @@ export interface AgentChecks {
   readonly address: string;
   readonly version: string;
   readonly total: number;
-  /** The next checks, starting at the offset of the call, or at the first check if the version has changed. */
+  /**
+   * One page of the agent's checks. It starts at the `offset` that the agent has sent or, if the list has changed since the
+   * `version` that the agent has sent, at the first check.
+   */
   readonly checks: readonly AssignedCheck[];
 }
 
@@ -68,8 +71,14 @@ export interface AgentChecks {
 export interface AgentInstances {
   /** The id of the cluster. It changes in a restore, which may have lost the secrets of checks. */
   readonly cluster: ClusterId;
-  /** The instance that holds the checks of the agent's machine itself, without secrets. If none is stored, a new definition. */
+  /**
+   * The special instance that holds the checks of the agent's machine itself, without their secrets. If no such instance is
+   * stored yet, this is a newly built definition of it.
+   */
   readonly node: InstanceConfig;
-  /** The agent's instances that come from service files, each with its `CATALOG_META.file`. */
+  /**
+   * The agent's instances that were registered from service files. Each `mark` is the metadata value `CATALOG_META.file`, from
+   * which the agent can tell whether the definition in the file has changed.
+   */
   readonly marks: readonly (InstanceName & { readonly mark: string })[];
 }

@@ -12,7 +12,10 @@ export const CLIENT_HOLD_MS = 1_200;
  * before the client node gives up.
  */
 export const CLIENT_ATTEMPT_MS = 1_500;
-/** Time for which a server holds a heartbeat, in milliseconds. */
+/**
+ * How long a server waits before it answers a client node's heartbeat, in milliseconds. The client node then sends the next one,
+ * so this is also the interval between heartbeats.
+ */
 export const HEARTBEAT_MS = 1_000;
 /**
  * After this time without a heartbeat, a server no longer lists a client node, and the node no longer trusts its cache. It is

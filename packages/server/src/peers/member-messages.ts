@@ -8,7 +8,7 @@ import * as z from "zod";
 /** Reply of a founder to a proposal. */
 export interface FounderState {
   readonly clusterId: ClusterId;
-  /** Cluster id of the accepted proposal, empty for none. */
+  /** The id of the proposed new cluster that this node has agreed to create; empty if it has accepted no proposal. */
   readonly accepted: ClusterId;
 }
 
@@ -19,7 +19,7 @@ export interface MembersView {
   readonly index: number;
 }
 
-/** A leadership and the replication progress of the members, as the leader reports them. */
+/** What the leader reports about its own term, and about how far each member has replicated the log. */
 export interface LeaderView extends Pick<CoreStatus, "term" | "reason" | "lastIndex" | "progress"> {
   readonly ledForMs: number;
 }
@@ -55,18 +55,24 @@ export interface PendingFollower {
   readonly absent?: string;
 }
 
-/** The current state of the acknowledgments of one member and its subscribers. */
+/**
+ * One member's report of who has acknowledged a change, such as a drain, and who has not. It covers the member itself and the
+ * subscribers connected to it.
+ */
 export interface Acknowledgments {
   readonly acknowledged: number;
   readonly pending: readonly PendingFollower[];
   /** The number of pending subscribers that were left out of `pending`. */
   readonly omitted: number;
   /**
-   * The identifying keys of subscribers that some member reported as disconnected when the drain last asked, and that have now
-   * acknowledged the change at this member.
+   * The identifying keys of subscribers that have moved to this member: some member reported them as disconnected in the previous
+   * poll, and they have now acknowledged the change here.
    */
   readonly moved: readonly string[];
-  /** One subscriber of each token that has delayed drains for too long. A drain reports them, but does not wait for them. */
+  /**
+   * The names of subscribers for which the drain of an instance no longer waits, because their token has already delayed drains
+   * for too long. Only one subscriber is named per token.
+   */
   readonly overdue?: readonly string[];
 }
 

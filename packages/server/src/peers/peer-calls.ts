@@ -56,7 +56,10 @@ interface Reply<T> {
 
 const reply = <T>(): Reply<T> => ({});
 
-/** Every call between nodes. For Raft messages and snapshots, see `MemberCheck`. */
+/**
+ * Declares every remote call between nodes, and who can make it. Raft messages and snapshots are not calls; `MemberCheck` decides
+ * who can send those.
+ */
 export const PEER_CALLS = Object.freeze({
   /** Returns the called node and all nodes that it knows. */
   peers: { from: "node", request: z.null(), reply: reply<readonly NodeInfo[]>(), timeoutMs: 1_000 },
@@ -220,7 +223,7 @@ export type PeerCall = keyof Calls;
 export type LeaderCall = { [N in PeerCall]: Calls[N] extends { at: "leader" } ? N : never }[PeerCall];
 /** The calls of an agent. */
 export type AgentCall = Extract<PeerCall, `agent.${string}`>;
-/** The calls that a client node handles. */
+/** The calls between nodes that a client node can answer. Only members answer the others. */
 export type ClientNodeCall = "peers";
 
 export type PeerRequest<N extends PeerCall> = Calls[N]["request"] extends z.ZodType<infer T> ? Readonly<T> : Uint8Array;

@@ -22,7 +22,7 @@ import {
   type PeerRequest,
 } from "./peer-calls.ts";
 
-/** The parts of a member that its calls depend on. */
+/** The components of a member that are needed to send and answer calls between nodes. */
 export interface PeerMember {
   readonly raft: Pick<CoreStatus, "leader" | "membership"> & { status(): Pick<CoreStatus, "term"> };
   readonly gateway: { readBarrier(holdMs: number): Promise<void>; caughtUp(withinMs: number): Promise<void> };

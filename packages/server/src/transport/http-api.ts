@@ -24,7 +24,7 @@ export interface ApiOptions
     Pick<AccessControl, "audit" | "insecure"> {
   /** Also listens on 127.0.0.1, if `host` does not include that address. */
   readonly loopback?: boolean | undefined;
-  /** Refuses every call while the node knows no tokens, instead of allowing everything. */
+  /** If true, every call is refused while this node's state contains no access tokens. By default, every call is then allowed. */
   readonly requiresTokens?: boolean | undefined;
   /** Folder of the built console, served under `/ui/`. */
   readonly consoleFolder?: string;

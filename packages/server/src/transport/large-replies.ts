@@ -30,7 +30,10 @@ interface LargeRepliesParts {
 export class LargeReplies {
   readonly #parts: LargeRepliesParts;
   readonly #texts = new WeakValues<SharedChunks>();
-  /** For each token, the last request in the queue for reply memory. Callers without a token share one queue. */
+  /**
+   * Requests queue up while large replies use too much memory. This holds the last request in the queue of each token. Callers
+   * without a token share one queue.
+   */
   readonly #lastTurns = new Map<AccountName, Promise<void>>();
 
   constructor(parts: LargeRepliesParts) {

@@ -38,7 +38,7 @@ export class OpenConnections {
     this.#accounts = accounts;
   }
 
-  /** Manages the connections of a server. */
+  /** Starts tracking and limiting the connections that an HTTP server accepts. Returns that server. */
   attach(server: Server): Server {
     return server.on("connection", (socket: Socket) => this.#accept(socket));
   }
@@ -64,13 +64,13 @@ export class OpenConnections {
     else work();
   }
 
-  /** Creates the account of a request. Nothing is reserved in it yet. */
+  /** Creates the object that charges a request's memory to its caller. It has not reserved any memory yet. */
   accountOf({ socket, url = "", rawHeaders }: IncomingMessage): CallAccount {
     const headBytes = rawHeaders.reduce((sum, text) => sum + text.length, url.length);
     return new CallAccount(this.#accounts, this.#connections.get(socket)!, headBytes);
   }
 
-  /** Returns the connection of a request that turns it into a WebSocket. */
+  /** Marks the connection of a WebSocket upgrade request as permanently busy with that request, and returns the connection. */
   upgrade(request: IncomingMessage): Required<Connection> {
     const connection = this.#connections.get(request.socket)!;
     connection.current = request;

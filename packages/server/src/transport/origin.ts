@@ -5,7 +5,10 @@ import { REPLY_HEADERS } from "./http-errors.ts";
 
 /** Allowed hosts and web origins, in addition to local programs. */
 export interface OriginOptions {
-  /** Allowed host names besides localhost. IP addresses are allowed, except unspecified and mapped ones. */
+  /**
+   * The names that are allowed in the `Host` header, besides localhost. IP addresses are always allowed, except for `0.x.x.x`,
+   * `::`, and IPv4-mapped IPv6 addresses.
+   */
   readonly hosts: readonly string[];
   /** Web origins that may call the API from a browser. */
   readonly origins: readonly string[];
@@ -19,9 +22,9 @@ const DISGUISED_LOOPBACK = /^(?:0\.|::$|::ffff:)/;
 const METHODS = "GET, HEAD, POST, PUT, DELETE";
 
 /**
- * Rejects requests of web pages, except those of allowed origins.
- * @returns the origin of a web page that is allowed by the options.
- * @throws DisterError `DISTER_ERR_FORBIDDEN`.
+ * Protects the API from foreign web pages, by checking the `Host` and `Origin` headers of a request.
+ * @returns the request's origin if it is listed in `options.origins`; undefined if the request is not cross-origin.
+ * @throws DisterError `DISTER_ERR_FORBIDDEN` if the host or the origin is not allowed.
  */
 export function allowedOrigin(
   { headers, url = "", socket }: IncomingMessage,

@@ -18,9 +18,12 @@ export class SocketOutput {
   readonly #onUnsent: (bytes: number) => void;
   readonly #hasLines: boolean;
   #frame = "";
-  /** Approximate size of the large messages that wait to be encoded. */
+  /** The approximate total length, in characters, of the large messages that are queued for this socket but not encoded yet. */
   #waitingChars = 0;
-  /** The unsent bytes of the current large message. They are counted in the account of its call, not of the socket. */
+  /**
+   * The unsent bytes of the large message that is being sent. Their memory is charged to the call that the message answers, not
+   * to the socket.
+   */
   #largeBytes = 0;
   #lastLarge: Promise<unknown> = Promise.resolve();
   /** Resolves when a frame has been sent. */

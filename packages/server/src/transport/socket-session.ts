@@ -37,11 +37,12 @@ export interface SocketSessionParts {
 }
 
 /**
- * Runs the calls of one WebSocket. Messages start in the order of their arrival, and their calls then run concurrently.
+ * Runs the API calls of one WebSocket. The calls start in the order in which their messages arrive, and then run concurrently. A
+ * call is *working* while it neither waits nor streams.
  *
- * The caller is *unknown* until a call has identified it, and again after each `AUTH`. An unknown caller gets one working call at
- * a time. The socket is paused while a message cannot start, for example because too many calls are working or the output is
- * full. After {@link end}, no message starts.
+ * The caller is *unknown* until a call has verified its token, and again after each `AUTH` message, which sets a new token. An
+ * unknown caller gets one working call at a time. Reading from the socket is paused while a call cannot start, for example
+ * because too many calls are working or the output buffer is full. After {@link end}, no call starts.
  */
 export class SocketSession {
   readonly #parts: SocketSessionParts;
@@ -82,8 +83,9 @@ export class SocketSession {
   }
 
   /**
-   * Updates the memory that is reserved for input. Call this after each read from the connection.
-   * @param partialBytes - size of the incomplete message.
+   * Updates the memory that is reserved for received messages that have not been processed. Call this after each read from the
+   * connection.
+   * @param partialBytes - the bytes received so far of a message that is still arriving.
    */
   countInput(partialBytes = this.#partialBytes): void {
     this.#partialBytes = partialBytes;
@@ -91,7 +93,7 @@ export class SocketSession {
     this.#hold(this.#input, "callBytes", bytes > FREE_INPUT_BYTES ? bytes : 0);
   }
 
-  /** Closes the socket unless its caller is known by now. */
+  /** Closes the socket unless its caller has authenticated, or needs no token. Called when the time limit for `AUTH` has passed. */
   async expectCaller(): Promise<void> {
     try {
       if (this.#account === UNKNOWN_CALLER) await this.#parts.dispatcher.identify(this.#caller);
@@ -113,8 +115,9 @@ export class SocketSession {
   }
 
   /**
-   * Reserves memory for the socket. Until the caller is identified, the reservation can be evicted at any time. All unidentified
-   * callers share one budget, and a new socket must always find room in it to send its `AUTH` message.
+   * Reserves memory for this socket's buffers. Until the caller has authenticated, the reservation can be evicted at any time.
+   * The reason is that all unauthenticated callers share one budget, in which a new socket must always find room for its `AUTH`
+   * message.
    */
   #hold(holding: Holding, resource: NodeResource, bytes: number): void {
     holding.setOrEnd(resource, this.#account, bytes, this.#account === UNKNOWN_CALLER ? 0 : STALLED_MS);
@@ -155,7 +158,10 @@ export class SocketSession {
     }
   }
 
-  /** True if no further call can start until a working call ends. An unknown caller gets one call at a time. */
+  /**
+   * True if this socket has reached its limit of calls in progress, so that the next call must wait. Calls that wait or stream do
+   * not count. The limit is one call until the caller has authenticated.
+   */
   get #isWindowFull(): boolean {
     const { count, chars } = this.#working;
     return (
@@ -229,8 +235,9 @@ export class SocketSession {
   }
 
   /**
-   * Charges the socket to its caller's account as a long-lived connection. If the account has no room, the socket can still make
-   * calls that return at once, but none that wait, and it can be closed to make room for new connections.
+   * Called when the socket's caller has authenticated. Counts the socket against that caller's limit of long-lived connections.
+   * If the limit is reached, the socket can still make calls that return at once, but none that wait, and it can be closed to
+   * make room for new connections.
    */
   #identified(account: AccountKey): void {
     if (account === UNKNOWN_CALLER || account === this.#account || this.#isEnded) return;

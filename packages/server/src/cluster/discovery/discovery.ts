@@ -76,7 +76,7 @@ export class Discovery {
     return [addressKey(address), ...this.#names.namesOf(address)];
   }
 
-  /** Sends a hello to the address and adds the node there to the directory. */
+  /** Introduces this node to the node at an address (a "hello"), and adds that node to the list of known nodes. */
   async hello(address: HelloAddress, options?: { timeoutMs: number }): Promise<NodeInfo> {
     const info = await this.#parts.peers.hello(address, options);
     this.#parts.directory.observeIndirectly(info);

@@ -16,7 +16,10 @@ interface Target extends HelloAddress {
   node: NodeId | null;
 }
 
-/** Sends hellos to a changing set of addresses, each with its own backoff, until the node there is connected. */
+/**
+ * Introduces this node (with a "hello" message) at each of a changing set of addresses. It retries each address with its own
+ * backoff, until the node at that address is connected.
+ */
 export class HelloRound {
   readonly #clock: Clock;
   readonly #hello: (address: HelloAddress) => Promise<NodeInfo>;
@@ -48,7 +51,7 @@ export class HelloRound {
     return [...this.#targets.values()].every(({ isTried }) => isTried);
   }
 
-  /** True if the node at the address is connected or is this node. */
+  /** True if an address needs no more contact attempts, because the node there is already connected, or is this node itself. */
   isSettled(address: HelloAddress): boolean {
     const target = this.#targets.get(addressKey(address));
     if (target === undefined) return false;

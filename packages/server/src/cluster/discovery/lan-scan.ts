@@ -18,7 +18,7 @@ export interface LanScanParts {
   readonly network: Pick<HostNetwork, "interfaces">;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Sends a hello to the address; rejects if no node of the group is there. */
+  /** Introduces this node to the node at `host`. Rejects if no node with the same group (the configured cluster name) answers. */
   readonly hello: (host: string, timeoutMs: number) => Promise<unknown>;
   /** True if the node at the address is connected. */
   readonly isConnected: (host: string) => boolean;
@@ -54,7 +54,7 @@ export class LanScan {
     this.#timer?.cancel();
   }
 
-  /** True once the first round is complete. */
+  /** True once the scan has tried every address of the local networks at least once. */
   get finishedOnce(): boolean {
     return this.#finishedOnce;
   }

@@ -60,8 +60,9 @@ export class PeerDirectory {
   }
 
   /**
-   * Records information that a node has sent. Its `ip` is the configured address or, without one, the observed address.
-   * @param sighting - the observed address; without one, `ip` is a configured address.
+   * Records the information that another node has sent about itself. The node's address is stored as the one that it has
+   * configured or, if it has configured none, as the remote address of its connection.
+   * @param sighting - the remote address of the connection. If it is omitted, `info.ip` counts as a configured address.
    */
   observe(info: NodeInfo, sighting: ObservedAddress = { host: info.ip, named: info.ip !== "" }): void {
     if (info.id === this.#self || isClient(info)) return;
@@ -143,7 +144,7 @@ export class PeerDirectory {
     this.#transport.removePeer(id);
   }
 
-  /** Connected servers without a cluster. */
+  /** Returns the connected servers that do not belong to any cluster yet. */
   freeServers(): KnownPeer[] {
     return this.all().filter(
       ({ info }) => info.cluster === "" && info.role === ROLE.server && this.#transport.isUp(info.id),
@@ -169,7 +170,10 @@ export class PeerDirectory {
     return made;
   }
 
-  /** Connects to a known node even if it is not a member, because founding and joining need calls between non-members. */
+  /**
+   * Connects to a known node, even if that node is not a member. Nodes must call each other before they can create or join a
+   * cluster.
+   */
   #connect(id: NodeId, entry: Entry): void {
     if (this.#transport.isUp(id)) return;
     entry.address = { host: entry.route.current, ports: entry.ports };

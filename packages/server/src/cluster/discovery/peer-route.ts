@@ -63,7 +63,10 @@ export class PeerRoute {
     if (restedMs >= TRY_MS_MIN) this.#go(host, nowMs);
   }
 
-  /** Changes to another host if the one in use has not worked for too long. Call this periodically. */
+  /**
+   * Switches to another address of the peer if the connection to its current address has been down for too long. Call this
+   * periodically.
+   */
   update({ isUp, nowMs }: { isUp: boolean; nowMs: number }): void {
     if (isUp) {
       this.#sinceMs = nowMs;

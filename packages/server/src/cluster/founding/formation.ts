@@ -83,7 +83,7 @@ export class Formation {
     this.#formed = options.formed;
   }
 
-  /** Reason for the wait, as text for operators. */
+  /** Explains to operators what this node is waiting for before it can create or join a cluster. */
   get waitingFor(): string {
     return this.#waitingFor;
   }
@@ -199,7 +199,10 @@ export class Formation {
     return own.ip;
   }
 
-  /** Sends the proposal to every founder. Any founder can complete the founding. */
+  /**
+   * Asks each initial member of a proposed new cluster to accept the proposal. Any of these members can drive this step, not only
+   * the one that made the proposal.
+   */
   async #completeFounding(proposal: FoundingProposal): Promise<void> {
     const states = new Map<NodeId, FounderState>();
     states.set(this.#self.id, { clusterId: this.#identity.current.clusterId, accepted: proposal.clusterId });

@@ -46,7 +46,10 @@ export function decideFounding(parts: {
   return { do: "propose", founders };
 }
 
-/** True if all founders have accepted the proposal, or if one founder is already in the cluster, which proves that they have. */
+/**
+ * True if all initial members (the founders) of a proposed new cluster have accepted the proposal. A founder that already belongs
+ * to the new cluster is proof that all have accepted.
+ */
 export function isFounded(proposal: FoundingProposal, states: ReadonlyMap<NodeId, FounderState>): boolean {
   const founders = proposal.membership.members.map((member) => member.id);
   const formed = founders.some((id) => states.get(id)?.clusterId === proposal.clusterId);

@@ -14,7 +14,7 @@ import {
   type Rng,
 } from "@dister/types";
 
-/** Proposal to found a cluster with this id and these first members. */
+/** A proposal to create a new cluster, with its id and its initial members. */
 export interface FoundingProposal {
   readonly clusterId: ClusterId;
   readonly membership: Membership;

@@ -4,9 +4,9 @@ import type { PeerDirectory } from "../discovery/peer-directory.ts";
 import type { Self } from "../identity/self.ts";
 
 /**
- * Detects a copied data folder: two processes with one node id would vote twice. Each node asks each connected peer
- * which process answers on the peer's own connection to that id. If it is another process, this node is the copy
- * because it connected later. Two copies without a common peer are not detected.
+ * Detects that a data folder was copied, because two processes with the same node id would vote twice. This node asks each
+ * connected peer which process the peer reaches when it calls this node's id. If the peer reaches another process, this node
+ * counts as the copy, because it connected later. Two copies that have no peer in common are not detected.
  */
 export class DuplicateIdentityCheck {
   readonly #self: Self;
@@ -29,7 +29,7 @@ export class DuplicateIdentityCheck {
     this.#onDuplicate = onDuplicate;
   }
 
-  /** Asks the peers that have connected since the last call. */
+  /** Asks each newly connected peer whether it knows another process with this node's id. */
   check(connected: readonly NodeId[]): void {
     const asked = this.#asked;
     this.#asked = new Set(connected);

@@ -2,7 +2,8 @@ import { tokenOfNode } from "@dister/model";
 import { type Access, type Logger, type Member, type NodeId, type NodeInfo, ROLE, roleName } from "@dister/types";
 
 /**
- * Enforces the name and role with which a member was invited. Editing its configuration gives it neither a vote nor another name.
+ * Makes a node keep the name and the role that an operator chose when inviting it to the cluster. The node cannot gain a vote or
+ * another name by editing its own configuration.
  */
 export class InvitedMembers {
   readonly #access: () => Access;
@@ -14,7 +15,10 @@ export class InvitedMembers {
     this.#logger = parts.logger;
   }
 
-  /** Returns what a node says about itself, with the name and the role that the leader accepts. */
+  /**
+   * Returns the information that a node has sent about itself. If the node claims a name or a role that its invitation to the
+   * cluster does not allow, the result contains the invited name or role instead.
+   */
   accepted(info: NodeInfo, members: readonly Member[]): NodeInfo {
     const member = members.find(({ id }) => id === info.id);
     const { name } = member ?? info;

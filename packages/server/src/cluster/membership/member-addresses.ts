@@ -12,7 +12,7 @@ interface Check {
   readonly atMs: number;
   /** Null until the check has ended. */
   readonly isRight: boolean | null;
-  /** Host to use instead, empty if unknown. */
+  /** The host that should replace the member's host in the log; empty if no better host is known. */
   readonly better: string;
 }
 

@@ -8,7 +8,7 @@ const KNOWN_MAX = 1_000;
 
 interface Finding {
   readonly atMs: number;
-  /** Null until the members have been asked for the first time and the result is known. */
+  /** Whether a known member has confirmed that the node in question is a member too. Null until the first inquiry has ended. */
   isMember: boolean | null;
 }
 
@@ -32,8 +32,9 @@ export class MemberCheck {
   }
 
   /**
-   * True if a member has confirmed that `id` is a member. Asks in the background if there is no recent answer.
-   * @param known - the newest membership of this node, which does not contain `id`.
+   * True if a known member has confirmed that the node `id` is a member too. If there is no recent answer, this starts asking the
+   * known members in the background.
+   * @param known - the newest membership that this node has stored, which does not contain `id`.
    */
   accepts(id: NodeId, known: Membership): boolean {
     const finding = this.#findings.get(id);

@@ -65,7 +65,7 @@ export class MembershipManager {
   readonly #logger: Logger;
   #timer: Timer | null = null;
   #stopped = false;
-  /** The value of `isRemoved` in the previous round, so that a removal is logged once. */
+  /** The value of `isRemoved` when the periodic timer last ran. It ensures that the removal of this node is logged only once. */
   #wasRemoved = false;
   /** The log index of a committed membership that lacks this node, as other members reported it. 0 if none was reported. */
   #removedAt = 0;
@@ -193,7 +193,8 @@ export class MembershipManager {
   }
 
   /**
-   * On the leader, activates the newest state version of the members, and returns it.
+   * On the leader, raises the state version (the version of the replicated commands and data) to the newest one that all members
+   * support, and returns that version.
    * @throws DisterError as {@link withNewestVersion}.
    */
   async raiseStateVersion(): Promise<number> {

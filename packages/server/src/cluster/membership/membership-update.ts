@@ -150,8 +150,10 @@ function renamed({ membership }: RaftView, { self, connectedPeer }: MembershipFa
 }
 
 /**
- * Returns the membership with the newest state version that its members support, or the same object if that version is active.
- * @param infoOf - returns undefined for a member that is not connected, because its software may have been replaced.
+ * Returns the membership with its state version (the version of the replicated commands and data) raised to the newest one that
+ * the members support. Returns the same object if that version is already active.
+ * @param infoOf - returns what a member reports about itself. It must return undefined for a member that is not connected,
+ * because that member's software may have been replaced since.
  * @throws DisterError `DISTER_ERR_STATE_VERSION` with the members that are not connected or do not support the version.
  */
 export function withNewestVersion(membership: Membership, infoOf: (id: NodeId) => NodeInfo | undefined): Membership {

@@ -2,8 +2,8 @@ import type { CoreStatus } from "@dister/raft";
 import { DisterError, type NodeId } from "@dister/types";
 
 /**
- * A voter is active if its last message is not older than this, in milliseconds. An open connection is not enough, because it can
- * outlive a network partition.
+ * A voting member counts as active if its last message arrived within this many milliseconds. An open connection is not enough,
+ * because a connection can stay open during a network partition.
  */
 export const ACTIVE_WITHIN_MS = 1_000;
 
@@ -37,8 +37,9 @@ export function assertQuorum(voters: readonly NodeId[], isReached: (id: NodeId) 
 }
 
 /**
- * The members that a leader can count on for its next commit: itself and connected members that are active and have an
- * intact log. Checked before a vote is removed: without a majority, no further change is possible.
+ * Returns a test for whether the leader can count on a member for its next commit. That holds for the leader itself, and for
+ * connected members that have recently sent a message and have an intact log. The leader checks this before it removes a voter,
+ * because without a majority no further change would be possible.
  */
 export function answering(
   { id: self, progress }: Pick<CoreStatus, "id" | "progress">,

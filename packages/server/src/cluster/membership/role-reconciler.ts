@@ -15,7 +15,10 @@ export class RoleReconciler {
     this.#logger = parts.logger;
   }
 
-  /** @returns true during a transfer of leadership; then the caller makes no membership change. */
+  /**
+   * Transfers leadership if this leader is now configured as a monitor (a node that must not vote).
+   * @returns true while that transfer is under way. The caller must then make no membership change.
+   */
   reconcile(status: RaftView, facts: RoleFacts): boolean {
     const { held, leaderLeaves } = roleChanges(status.membership, facts);
     const target = leaderLeaves ? transferTargetOf(status, facts) : undefined;

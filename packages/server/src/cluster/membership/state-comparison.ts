@@ -16,7 +16,10 @@ import type { Peers } from "../../peers/peers.ts";
 
 /** Time between two comparisons. */
 export const COMPARE_MS = 10_000;
-/** How often a member requests a digest of the complete state, in milliseconds. Each request is an entry in the log. */
+/**
+ * How often a member asks all members to hash their complete replicated state for comparison, in milliseconds. Each such request
+ * is an entry in the log.
+ */
 export const REQUEST_MS = 600_000;
 /** A request is repeated after this many milliseconds if too few members had its digest for a comparison. */
 const REPEAT_MS = 60_000;
@@ -40,9 +43,9 @@ interface Parts {
 export class StateComparison {
   readonly #parts: Parts;
   readonly #onDifferent: (error: DisterError) => void;
-  /** The log indexes of this node's digests that have already been compared. */
+  /** The log indexes at which this node's state hash has already been compared with those of the other members. */
   #compared = new Set<number>();
-  /** The log index of the last digest that this member requested, and the time of its next request. */
+  /** The log index at which this member last asked all members to hash their state, and the time at which it will ask again. */
   #requested: { readonly index: number; nextMs: number } | undefined;
   #timer: Timer | undefined;
   #stopped = false;

@@ -75,7 +75,10 @@ export class Backups {
     }
   }
 
-  /** For a backup of a stale state, returns the age of that state and the number of log entries that it lacks. */
+  /**
+   * If a backup is taken from an outdated local state, returns the age of that state and the number of log entries that this node
+   * has not applied. Otherwise, returns an empty object.
+   */
   #missing(consistency: Consistency): Pick<BackupFacts, "stale"> {
     const { freshness, status } = this.#parts.member;
     if (consistency === "linearizable" || !freshness.isStale) return {};

@@ -22,7 +22,7 @@ export interface Leadership {
   readonly ended: { readonly at: Timestamp; readonly reason: string } | null;
 }
 
-/** The leadership that ended and the one that began with a new Raft status. Either can be null. */
+/** A change of leader: the record of the leader that was lost, and that of the leader that was elected. Either can be null. */
 export interface LeaderChange {
   readonly lost: Leadership | null;
   readonly elected: Leadership | null;
@@ -55,8 +55,9 @@ export class LeaderHistory {
   }
 
   /**
-   * Updates the history with a new Raft status. Returns null for both parts if the leader did not change.
-   * @param endReason - why the previous leader was lost, if it differs from the reason in the status.
+   * Updates the history of leaders with a new Raft status, and returns the lost and the elected leader. Both are null if the
+   * leader did not change.
+   * @param endReason - why the previous leader was lost, if that differs from the reason in the status.
    */
   observe(
     { term, leader, reason }: Pick<CoreStatus, "term" | "leader" | "reason">,
@@ -77,7 +78,7 @@ export class LeaderHistory {
     return { lost, elected };
   }
 
-  /** Updates reason and start of a leadership with the report of its leader. */
+  /** Corrects the record of why and when a leader was elected, with the values that this leader has reported itself. */
   amend(report: {
     readonly term: number;
     readonly leader: NodeId;

@@ -9,7 +9,7 @@ export interface Health {
   readonly leader: NodeId | null;
   /** Why the node is not ready; null if it is. */
   readonly reason: string | null;
-  /** The error code of the readiness probe while the node is not ready. */
+  /** The error code with which the readiness endpoint answers while the node is not ready. */
   readonly code: ErrorCode;
 }
 

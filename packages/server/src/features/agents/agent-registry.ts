@@ -44,7 +44,10 @@ export class AgentRegistry {
     ];
   }
 
-  /** Returns the instances of an agent. Absent instances are left out, because an agent neither checks nor removes them. */
+  /**
+   * Returns the instances that an agent (the node on their machine) is responsible for. Instances that are installed but not
+   * running are left out, because an agent neither checks nor removes them.
+   */
   instancesOf(agent: string): (InstanceName & { readonly instance: ServiceInstance })[] {
     const all = this.#state.instancesOfAgent(agent).map((name) => ({ ...name, instance: this.#state.instance(name)! }));
     return all.filter(({ instance }) => !isAbsent(instance));
@@ -71,7 +74,10 @@ export class AgentRegistry {
     return all;
   }
 
-  /** Adds the current status to a check from {@link checksOf}. After a restart, the agent continues from that status. */
+  /**
+   * Converts a check from {@link checksOf} into the form that is sent to the agent that runs it. This form includes the check's
+   * current status, so that a restarted agent can continue from that status.
+   */
   assigned({ key, type, definition, service, instance: { id, definedIndex } }: KnownCheck): AssignedCheck {
     const { status } = this.#state.instance({ service, id })!.checkStates.find((one) => one.id === definition.id)!;
     return { key, type, definition, instance: { definedIndex }, published: { status } };

@@ -54,8 +54,9 @@ interface AgentServerParts extends LeaderCaller {
 }
 
 /**
- * Serves the calls of agents on a member. The agent of a client node needs the right `agent` for its name. The agent of a member
- * needs no token, because members trust each other.
+ * Runs on a member, and answers the calls of agents (nodes that run the checks of their own machine's instances). The agent on a
+ * client node needs a token with the right `agent` for its node name. The agent on a member needs no token, because members trust
+ * each other.
  */
 export class AgentServer {
   readonly #parts: AgentServerParts;

@@ -6,7 +6,10 @@ import type { Dispatcher } from "../../dispatch/dispatcher.ts";
 /** Runs an operation of the API with the token of the agent. @throws DisterError if the reply is an error. */
 export type AgentWrite = (operation: "instance.set" | "instance.delete", body: unknown) => Promise<void>;
 
-/** Lets the agent write through the dispatcher like a caller on loopback, with the same rights, limits, and audit trail. */
+/**
+ * Returns the function with which this node's agent registers and removes instances. Its writes are handled like API requests
+ * from 127.0.0.1, with the same access control, limits, and audit trail.
+ */
 export function agentWrite(
   dispatcher: () => Pick<Dispatcher, "dispatch">,
   accounts: Accounts,

@@ -41,8 +41,8 @@ export interface AgentOptions {
    */
   readonly leaseMs?: number;
   /**
-   * Identifies the data folder and the boot of the machine. Without it, the cluster cannot tell a copy of the folder from a
-   * restart.
+   * Identifies this node's data folder and the current boot of its machine. Without this option, the cluster cannot tell whether
+   * the node has restarted, or a second node runs on a copy of the folder.
    */
   readonly place?: AgentPlace;
   /** The folder of service files. Without this option, instances that came from files are left as they are. */
@@ -87,8 +87,8 @@ export class Agent {
   readonly #stopped = new AbortController();
   #sender: ReportSender | undefined;
   /**
-   * The current or last attempt to join, which resolves with the agent's id. It is cleared when the attempt fails or a call is
-   * refused.
+   * The current or last attempt to register this agent with the cluster; it resolves with the agent's id. It is cleared when the
+   * attempt fails, or when the cluster refuses a later call of the agent.
    */
   #joined: Promise<string> | undefined;
   /** True once the loop has started. The loop runs until the agent is stopped. */
@@ -232,7 +232,10 @@ export class Agent {
     }
   }
 
-  /** Renews the lease, and receives the next part of the checks, or waits for a change. */
+  /**
+   * Makes one `agent.sync` call, which renews this agent's lease and returns the next page of the checks that the agent must run.
+   * If the agent already has all of them, the call waits up to `waitMs` for them to change.
+   */
   async #sync(received: { version: string; checks: AssignedCheck[] }, waitMs: number): Promise<void> {
     const request = {
       ...(await this.credentials()),

@@ -45,7 +45,7 @@ export class ServiceFolder {
    * write them.
    */
   readonly #scripts = new Map<string, Set<string>>();
-  /** Resolves when the first pass has ended, successfully or not. */
+  /** Resolves when the first attempt to apply the service files to the cluster has ended, successfully or not. */
   readonly #firstPass = Promise.withResolvers<void>();
   /** The warnings that have been logged since the files were last read, so that each is logged once. */
   readonly #warned = new Set<string>();
@@ -73,7 +73,10 @@ export class ServiceFolder {
     if (!this.#isRunning) void this.#run();
   }
 
-  /** True if the files define exactly this check's command for its instance. After a start, it waits for the first pass. */
+  /**
+   * True if the local service files define exactly this script command for the check's instance. After the node has started, the
+   * answer waits until the first attempt to apply the files has ended.
+   */
   async hasScript({ key, definition: { script = "" } }: AssignedCheck): Promise<boolean> {
     await this.#firstPass.promise;
     return this.#scripts.get(instanceKeyOf(key))?.has(script) ?? false;

@@ -80,7 +80,10 @@ export class Checker {
     );
   }
 
-  /** Starts or updates a check. With an unchanged definition it keeps its counters. */
+  /**
+   * Starts running a check, or updates its definition. If the definition is unchanged, the check keeps its counts of consecutive
+   * successes and failures.
+   */
   set(known: AssignedCheck): void {
     const target = targetOf(known);
     this.#targets.set(known.key, target);

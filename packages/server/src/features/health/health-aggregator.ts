@@ -33,7 +33,7 @@ export interface HealthAggregatorParts {
   readonly checker: Pick<Checker, "vote">;
   /** Returns the nodes that run a check. */
   readonly observersOf: (known: KnownCheck) => readonly NodeId[];
-  /** Returns how long each other member has been silent. */
+  /** Returns, for each other member, the milliseconds since the leader last received a message from it. */
   readonly peers: () => readonly Pick<PeerProgress, "id" | "silentMs">[];
   /**
    * True if the replicated state contains a deadline of a `ttl` check. The leader must then write the time to the log at
@@ -42,7 +42,10 @@ export interface HealthAggregatorParts {
   readonly waitsForLogTime: () => boolean;
 }
 
-/** Collects the reports of the observers on the leader, decides by their majority, and replicates changes. */
+/**
+ * Runs on the leader, and collects check results from the nodes that run the checks (the observers). It decides the status of
+ * each check by the majority of its observers, and writes changes of status to the log.
+ */
 export class HealthAggregator {
   readonly #parts: HealthAggregatorParts;
   readonly #reports = new ObserverReports();
@@ -104,7 +107,7 @@ export class HealthAggregator {
     return isNew;
   }
 
-  /** The known reports of the observers of a check. */
+  /** Returns the latest result of a check from each node that runs it and has reported one. */
   votesOf(known: KnownCheck): NamedReport[] {
     return this.#votesOf(known, this.#parts.observersOf(known));
   }
@@ -128,7 +131,7 @@ export class HealthAggregator {
     return this.#reports.of(known, observers);
   }
 
-  /** Result of a check by the majority of its observers; null while undecided. */
+  /** Returns the status of a check according to the majority of the nodes that run it, or null while no status can be decided. */
   decisionOf(known: KnownCheck): Decision | null {
     if (known.type === "ttl" || known.instance.away) return null;
     const observers = this.#parts.observersOf(known);

@@ -87,7 +87,7 @@ export class HealthMonitor {
   /** For each check key, the members that were chosen by hashing to run the check. The cache is cleared when the members change. */
   readonly #ranked = new Map<string, readonly NodeId[]>();
   readonly #stopListening: (() => void)[] = [];
-  /** Keys of the checks that must be started, updated, or stopped. */
+  /** The keys of the checks for which this node has yet to decide whether to start, update, or stop running them. */
   readonly #unassigned = new Set<string>();
   #isAssigning = false;
   #stopped = false;
@@ -191,7 +191,7 @@ export class HealthMonitor {
   }
 
   /**
-   * Check results of a service.
+   * On the leader, returns the latest check results for each instance of a service.
    * @throws DisterError `DISTER_ERR_NOT_LEADER`.
    */
   checksOf({ name, type, node, protectedMs }: Service): ServiceChecks {
@@ -292,7 +292,7 @@ export class HealthMonitor {
     this.#isAssigning = false;
   }
 
-  /** Starts, updates, or stops a check according to the current assignment. */
+  /** Starts or updates a check if this node is one of the nodes that should run it, and otherwise stops it. */
   #assign(key: string): void {
     const known = this.#instances.check(key);
     if (known === undefined) this.#ranked.delete(key);
@@ -311,7 +311,10 @@ export class HealthMonitor {
     return observers;
   }
 
-  /** Handles a new check result of this node. */
+  /**
+   * Passes on a changed result of a check that this node runs. The leader evaluates the result itself; any other node sends it to
+   * the leader.
+   */
   #resultChanged(key: string): void {
     if (this.#aggregator !== null) this.#aggregator.schedule(key);
     else this.#sender.changed(key);

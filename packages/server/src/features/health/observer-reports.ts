@@ -19,8 +19,9 @@ export class ObserverReports {
   }
 
   /**
-   * Keeps only the reports of a check's current observers. An old report would be outdated if its observer got the check again.
-   * @param observers - empty for a removed check.
+   * Deletes the results of a check from nodes that no longer run it. Otherwise, an outdated result would count again if the check
+   * later returned to such a node.
+   * @param observers - the nodes that now run the check; empty if the check was removed.
    */
   keep(key: string, observers: readonly NodeId[]): void {
     const votes = this.#votes.get(key);
@@ -29,7 +30,10 @@ export class ObserverReports {
     if (votes.size === 0) this.#votes.delete(key);
   }
 
-  /** Reports of the given observers about the current definition of an instance, in their order. */
+  /**
+   * Returns the results that the nodes in `observers` have reported for a check, in the order of `observers`. Results for an
+   * older definition of the instance are left out.
+   */
   of({ key, instance }: Pick<KnownCheck, "key" | "instance">, observers: readonly NodeId[]): NamedReport[] {
     const votes = this.#votes.get(key);
     const reports = observers.map((observer): [NodeId, ObserverReport | undefined] => [observer, votes?.get(observer)]);

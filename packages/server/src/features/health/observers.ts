@@ -27,7 +27,7 @@ export function poolOf(membership: Membership, leader: NodeId | null, observers:
   return { members: voterIds(membership), leader, observers, machines };
 }
 
-/** True if both pools have the same members, regardless of the leader. */
+/** True if two pools offer the same members for running checks. It does not matter which member is the leader. */
 export function isSamePool(a: ObserverPool, b: ObserverPool): boolean {
   const membersOf = ({ members, machines }: ObserverPool): string => JSON.stringify([members, [...(machines ?? [])]]);
   return membersOf(a) === membersOf(b);

@@ -21,7 +21,8 @@ interface WatchParts {
   readonly clock: Clock;
   readonly logger: Logger;
   /**
-   * Called periodically for each critical instance that mass-failure protection keeps in use, because it may be reachable again.
+   * Evaluates the checks of an instance again. When most of a service fails at once, its unreachable instances are kept in use.
+   * This is called periodically for each of them, because it may have become reachable again.
    */
   readonly recheck: (key: string) => void;
   /**

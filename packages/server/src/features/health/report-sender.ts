@@ -26,7 +26,9 @@ export class ReportSender {
   readonly #parts: SenderParts;
   /** The keys of the checks whose reports are waiting to be sent. */
   readonly #changed = new Set<string>();
-  /** While all reports are being sent, the keys that have not been taken yet. */
+  /**
+   * While this node sends the results of all its checks to the leader, this iterates over the checks that are still to be queued.
+   */
   #rest: Iterator<string> | undefined;
   #timer: Timer | null = null;
   /** Due time of the timer. */
@@ -47,7 +49,9 @@ export class ReportSender {
     this.#plan(COALESCE_MS);
   }
 
-  /** Sends all reports again. A new leader needs this, because it has none. */
+  /**
+   * Sends the results of all of this node's checks again. This is needed after an election, because a new leader has no results.
+   */
   sendAll(): void {
     this.#addAll();
     this.#plan(COALESCE_MS);
@@ -98,7 +102,10 @@ export class ReportSender {
     this.#rest = this.#parts.keys()[Symbol.iterator]();
   }
 
-  /** Removes and returns the keys of the reports for the next call. Changed reports come first. */
+  /**
+   * Takes the keys of the checks whose results go into the next call to the leader out of the queue. Checks whose results have
+   * changed come first.
+   */
   #takeKeys(): string[] {
     while (this.#rest !== undefined && this.#changed.size < VOTES_MAX) {
       const next = this.#rest.next();

@@ -40,7 +40,7 @@ export interface PublisherParts {
   readonly scheduler: Scheduler;
   readonly logger: Logger;
   readonly instances: Pick<Instances, "get">;
-  /** Returns the decision of the observers about a check, or null while they are undecided. */
+  /** Returns the status of a check according to the nodes that run it, or null while no status can be decided. */
   readonly decide: (check: KnownCheck) => Decision | null;
 }
 
@@ -113,7 +113,7 @@ export class StatusPublisher {
     });
   }
 
-  /** Returns the changes of an instance that are due. */
+  /** Returns the changes of an instance's check statuses that should be written to the log now. */
   #evaluate(key: string): StatusChange[] {
     const { instances, clock } = this.#parts;
     const known = instances.get(key);

@@ -29,8 +29,8 @@ interface Countdown {
   /** When the last report of this term arrived. */
   reportedMs?: number;
   /**
-   * The status change that was last sent to the log, until that write has succeeded. Meanwhile, the replicated state may still
-   * show an older status.
+   * The change of this check's status that the leader is writing to the log. It is cleared when the write has succeeded. Until
+   * then, the replicated state may still show an older status.
    */
   pending?: StatusChange | undefined;
 }
@@ -47,7 +47,7 @@ export class TtlChecks {
   readonly #clock: UnpausedClock;
   readonly #writes: BatchedWrites<StatusChange>;
   readonly #countdowns = new Map<string, Countdown>();
-  /** Keys of the running countdowns whose deadlines are in the state. */
+  /** The keys of the TTL checks that have a running timer, and whose deadline is also stored in the replicated state. */
   readonly #logged = new Set<string>();
   #isStarted = false;
 
@@ -132,8 +132,8 @@ export class TtlChecks {
   }
 
   /**
-   * Reads a check directly from the replicated state, because its deadline can change without a change event. Falls back to the
-   * copy from the last event if the check has been removed, and the event for that removal has not arrived yet.
+   * Returns the stored status and deadline of a TTL check. They are read directly from the replicated state, because the deadline
+   * can change without a change event. If the check has just been removed from the state, this returns the last known values.
    */
   #stored({ service, instance: { id }, published }: KnownCheck): CheckState {
     return this.#parts.state.instance({ service, id })?.checkStates.find((one) => one.id === published.id) ?? published;

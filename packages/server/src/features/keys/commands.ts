@@ -2,7 +2,8 @@ import { type Command, type Comparison, NEW_LEASE } from "@dister/types";
 import type { KvConditions, KvWriteQuery } from "@dister/types/schemas";
 
 /**
- * Builds the command that sets keys to values. If the query has conditions, a lease, or attributes, the command is a transaction.
+ * Builds the log command that sets keys to values. If the request has any options, such as conditions, a lease, or flags, the
+ * command is a transaction.
  */
 export function setCommand(pairs: readonly (readonly [string, string])[], query: KvWriteQuery): Command {
   if (Object.keys(query).length === 0) return { type: "kvSet", pairs };

@@ -167,7 +167,10 @@ function pageVersion({ records, more, examined }: KvPage): unknown[] {
   return [newest, records.length, records.at(-1)?.key, more, examined];
 }
 
-/** Error for a false condition, with the current state of its key. */
+/**
+ * Builds the error for a conditional write whose condition is false. The message names the lock, or the key with its actual
+ * version or index.
+ */
 export function conflict({ field, name, to }: Comparison, state: Pick<StateReader, "kv">): DisterError {
   const reason =
     field === "token"

@@ -39,12 +39,12 @@ export interface LeaseKeeperParts extends LeaderCaller {
 }
 
 /**
- * Ends leases that are not renewed in time, or that have lost their member, their agent, or an instance. It also ends the delays
- * of locks. Only the leader does this.
+ * Runs on the leader, and ends leases that are not renewed in time, or that depend on a member, an agent, or an instance that is
+ * gone. It also ends lock delays: the time for which a lock stays unavailable after its holder was lost.
  *
- * Only the first renewal of a lease at each leader is written to the log; see `gateway/leader-timers.ts`. A lease therefore ends
- * at the earliest one TTL after its last renewal, and at the latest after about two, however often the leader changes. Time in
- * which the leader's process is paused does not count.
+ * Each leader writes only the first renewal of a lease to the log, and tracks later renewals in memory; see
+ * `gateway/leader-timers.ts`. A lease therefore ends at the earliest one TTL after its last renewal, and at the latest after
+ * about two TTLs, however often the leader changes. Time in which the leader's process is paused does not count.
  *
  * The keeper is *inactive* (`#term` is 0), *starting* (it leads, but `#expiresMs` is null until the deadlines are in the log), or
  * *active*. Only an active keeper accepts renewals. A lease whose expiry is `OVER` is never renewed again in that term.
@@ -57,7 +57,10 @@ export class LeaseKeeper {
   /** The time at which each lease expires. Null until this node, as a new leader, has written the leases' deadlines to the log. */
   #expiresMs: Map<LeaseId, number> | null = null;
   #renewals: BatchedWrites<LeaseId> | null = null;
-  /** Log time at which the delay of each lock is over. */
+  /**
+   * For each lock that is blocked for a while after losing its holder, when it becomes available again. The times are log times:
+   * milliseconds since the cluster was created.
+   */
   readonly #delays = new Map<string, number>();
   /** Leases that depend on instances or an agent. */
   readonly #dependent = new Map<LeaseId, Lease>();
@@ -110,14 +113,14 @@ export class LeaseKeeper {
   /**
    * Renews leases through the leader. This can be called on any member.
    * @returns the leases. Each is valid for its TTL from the time of the call, even if the leader changes.
-   * @throws DisterError `DISTER_ERR_LEASE_NOT_FOUND` if a lease has ended or is inherited, in which case none is renewed;
-   * `DISTER_ERR_NO_LEADER`.
+   * @throws DisterError `DISTER_ERR_LEASE_NOT_FOUND` if a lease has ended, or dates from before a restore or recovery of the
+   * cluster; no lease is renewed then. `DISTER_ERR_NO_LEADER`.
    */
   renew(ids: readonly LeaseId[]): Promise<readonly Lease[]> {
     return atAnyLeader(this.#parts, "lease.renew", ids);
   }
 
-  /** Handles `lease.renew`, after its read barrier. */
+  /** Renews leases on the leader, for the call `lease.renew`. A majority must already have confirmed that this node still leads. */
   async renewAsLeader(ids: readonly LeaseId[]): Promise<readonly Lease[]> {
     const { state } = this.#parts;
     const expiresMs = this.#started();
@@ -290,7 +293,10 @@ export class LeaseKeeper {
     return leases;
   }
 
-  /** Returns whether the delay of any lock is over, and schedules the next search for the delays that are still running. */
+  /**
+   * A lock can stay blocked for a while after losing its holder. Returns true if that delay is over for any lock, and schedules
+   * another check for the delays that are still running.
+   */
   #findDelayOver(): boolean {
     const [nowMs, logTimeMs] = [this.#clock.nowMs(), this.#parts.gateway.logClock.nowMs()];
     let isOver = false;

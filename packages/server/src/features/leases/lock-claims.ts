@@ -45,9 +45,9 @@ export class LockClaims {
   }
 
   /**
-   * Claims a lock and waits for it; claims are served in order.
-   * @param isKept - whether the claim remains when the wait is over.
-   * @throws DisterError `DISTER_ERR_LOCK_HELD` after the wait, `DISTER_ERR_LEASE_NOT_FOUND`.
+   * Puts the caller in the queue for a lock, and waits until it gets the lock. Callers get a lock in the order of their requests.
+   * @param isKept - if true, the caller keeps its place in the queue after the wait has timed out.
+   * @throws DisterError `DISTER_ERR_LOCK_HELD` if the wait times out, `DISTER_ERR_LEASE_NOT_FOUND`.
    */
   async acquire(request: LockRequest, call: Call, isKept: boolean): Promise<AcquiredLock> {
     const { name, ttl, value, delay: delayMs } = request;
@@ -83,7 +83,10 @@ export class LockClaims {
     return { lease, token, logid: this.#parts.state.appliedLogId() };
   }
 
-  /** True if the same claim already exists. A caller that only continues its wait then needs no log entry. */
+  /**
+   * True if the request's lease already holds or waits for the lock, with the same value and delay. A caller that only repeats
+   * its request to keep waiting then needs no new log entry.
+   */
   async #isClaimed({ name, lease, value, delay }: LockRequest, call: Call): Promise<boolean> {
     const { state, reads } = this.#parts;
     const hasClaim = (): boolean =>

@@ -8,8 +8,9 @@ export interface TargetGroup {
 }
 
 /**
- * Lists the instances of services as Prometheus targets, one group per instance. Local and absent instances, and those without an
- * address, are omitted. Labels are selected one by one and never include secrets.
+ * Lists the instances of services as Prometheus targets, one group per instance. An instance is omitted if it has no address,
+ * listens only on loopback, or is installed but not running. Only explicitly chosen fields become labels, so labels never include
+ * secrets.
  */
 export function* prometheusTargets(services: readonly Service[]): Generator<TargetGroup> {
   for (const service of services) {

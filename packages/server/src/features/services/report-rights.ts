@@ -8,8 +8,9 @@ import type { Rule, ServiceConfig } from "@dister/types";
 const REFUSED = "ignored: needs kv:read";
 
 /**
- * An instance reports in its metadata which keys it uses. This replaces each such report with a note if the registering token
- * cannot read the key. Refusing the whole registration instead would take a healthy instance out of use.
+ * Filters the metadata in which instances report which configuration keys they use. If the token that registers an instance
+ * cannot read a reported key, the report is replaced with a note that it was refused. The registration itself is accepted,
+ * because refusing it would take a healthy instance out of use.
  */
 export function withAllowedReports(services: ServiceConfig[], rules: readonly Rule[]): ServiceConfig[] {
   if (rules.includes("kv:read")) return services;

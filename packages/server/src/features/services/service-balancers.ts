@@ -12,7 +12,10 @@ const SELECTIONS_MAX = 64;
 export class ServiceBalancers {
   readonly #rng: Rng;
   readonly #clock: Pick<Clock, "nowMs" | "wallMs">;
-  /** For each service with slow start: when its instances recovered, and the version of the service that these times reflect. */
+  /**
+   * For each service that ramps up the traffic to recovered instances (slow start): when each instance recovered, and the
+   * `modifyIndex` of the service when these times were last updated.
+   */
   readonly #recoveries = new Map<string, { readonly times: RecoveryTimes; readonly modifyIndex: number }>();
   readonly #cache = new ServiceCache<ServiceBalancer<ServiceInstance>>((balancer) => balancer.count);
 

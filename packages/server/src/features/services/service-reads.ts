@@ -41,7 +41,10 @@ export function foundService(name: string, { value }: Answer<Service | undefined
   return value;
 }
 
-/** Sets `protected` in the reply if one of the services is protected, and thus keeps critical instances in use. */
+/**
+ * Sets `protected` in the reply if one of the services is under mass-failure protection: most of its instances have failed at
+ * once, so they stay in use although they are critical.
+ */
 export function markProtection(call: Call, services: readonly Service[]): void {
   if (services.some(({ protectedMs }) => protectedMs > 0)) call.metadata = { ...call.metadata, protected: true };
 }

@@ -45,7 +45,8 @@ export function leaveHandler(parts: LeaveParts): Handler<"machine.leave"> {
 }
 
 /**
- * On the leader, removes nodes with their machines, and revokes the tokens that they got when they joined.
+ * On the leader, removes nodes from the cluster, deletes the records of their machines, and revokes the tokens that the nodes got
+ * when they joined.
  * @throws DisterError as {@link MembershipManager.remove}.
  */
 export async function removeNodes(names: readonly string[], parts: RemovalParts): Promise<void> {

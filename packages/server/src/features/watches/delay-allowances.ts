@@ -8,9 +8,11 @@ const PERIOD_MS = 3_600_000;
 const GAP_MS_MAX = 1_000;
 
 /**
- * Limits how long the subscribers of a service can delay its drains, unless they report open requests to a specific instance. The
- * time is counted per token name, because any reader of a service can subscribe under any number of names. Each token can use as
- * much time per hour as a drain waits for one stalled subscriber. Delays that overlap in time count once.
+ * A drain takes an instance out of use, and waits until the programs that watch its service (the subscribers) have acknowledged
+ * that. This class limits how long subscribers can make drains wait, unless they report open requests to a specific instance.
+ *
+ * The time is counted per token name, because any reader of a service can subscribe under any number of names. Per hour, each
+ * token can cause as much delay as one drain waits for one stalled subscriber. Delays that overlap in time count once.
  */
 export class DelayAllowances {
   readonly #clock: Pick<Clock, "nowMs">;
@@ -21,7 +23,10 @@ export class DelayAllowances {
     this.#clock = clock;
   }
 
-  /** Records that a drain is waiting for a subscriber with this token. Returns false if the token has used up its allowance. */
+  /**
+   * Records that the drain of an instance is still waiting for an acknowledgment from a subscriber with this token. Returns false
+   * if the token has already caused as much delay as it is allowed in this hour.
+   */
   use(token: string): boolean {
     const nowMs = this.#clock.nowMs();
     if (nowMs >= this.#periodEndMs) {

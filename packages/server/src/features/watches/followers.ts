@@ -45,8 +45,8 @@ interface Acknowledgment {
 
 interface Follower extends Pick<FollowerView, "name" | "token" | "address"> {
   /**
-   * Identifies the subscriber, equally at every member. It includes the name of the token, so that no other token can act for the
-   * subscriber.
+   * Identifies the subscriber, and has the same value at every member. It includes the name of the subscriber's token, so that a
+   * caller with another token cannot act for the subscriber.
    */
   readonly key: string;
   readonly holding: Holding;
@@ -56,7 +56,10 @@ interface Follower extends Pick<FollowerView, "name" | "token" | "address"> {
   /** The subscriber's watch has been sent all changes up to this log id. */
   sentLogId: LogId;
   acknowledged?: Acknowledgment | undefined;
-  /** When the subscriber's acknowledgment expires, even if its watch stays open. */
+  /**
+   * When the subscriber's last report of the changes it has received expires, even if its watch stays open. After that, draining
+   * an instance no longer waits for this subscriber.
+   */
   expiresAtMs: number;
   /** Set while an acknowledgment request is waiting. Answers that request with the log id that the subscriber must reach. */
   wake?: ((logId: LogId) => void) | undefined;
@@ -107,8 +110,9 @@ export class Followers {
   }
 
   /**
-   * Records the position of a subscriber, and waits until a drain needs a later position. Other changes need no acknowledgment.
-   * @param acknowledged - undefined if drains no longer have to wait for the subscriber.
+   * Records the log id up to which a subscriber has received the changes of a service. The call then waits until the drain of an
+   * instance needs the subscriber to acknowledge a later log id. Other changes need no acknowledgment.
+   * @param acknowledged - the subscriber's progress, or undefined if drains no longer have to wait for the subscriber.
    * @returns the log id that the subscriber must reach to have every change of the service.
    * @throws DisterError as {@link open}.
    */
@@ -125,9 +129,9 @@ export class Followers {
   }
 
   /**
-   * Reports which subscribers of the services have acknowledged a log id, and asks the others for an acknowledgment.
-   * @param absent - keys of subscribers that are absent at some member, and may have moved to this member.
-   * @param waitedMs - how long the drain has been waiting.
+   * Reports which subscribers of the services have acknowledged the change at `logId`, and asks the others to acknowledge it.
+   * @param absent - the identifying keys of subscribers that have disconnected from some member, and may have moved to this one.
+   * @param waitedMs - how long the caller that made the change has been waiting for acknowledgments.
    */
   request(services: readonly string[], logId: LogId, absent: ReadonlySet<string>, waitedMs: number): Acknowledgments {
     const [pending, moved]: [PendingFollower[], string[]] = [[], []];
@@ -176,7 +180,10 @@ export class Followers {
     }
   }
 
-  /** Ends all waits. The subscribers remain listed, because they have not reached another member yet. */
+  /**
+   * Answers all waiting acknowledgment requests, because this member is stopping. Their subscribers stay in this member's list,
+   * because they have not reconnected to another member yet.
+   */
   stop(): void {
     this.#isStopped = true;
     for (const followers of this.#byTarget.values()) {
@@ -188,8 +195,8 @@ export class Followers {
   }
 
   /**
-   * True if a drain should stop waiting for a subscriber. Every subscriber gets the time that it may need to reach another
-   * member. Any further time is charged to the allowance of its token.
+   * True if the drain of an instance should stop waiting for a subscriber's acknowledgment. A drain always waits long enough for
+   * the subscriber to reconnect to another member. Any further wait counts against an hourly limit for the subscriber's token.
    */
   #isOverdue({ token }: Follower, waitedMs: number): boolean {
     return token !== null && waitedMs > LIMITS.followerAbsenceMsMax && !this.#allowances.use(token);
@@ -203,7 +210,10 @@ export class Followers {
     return wake !== undefined || this.#parts.clock.nowMs() < expiresAtMs ? acknowledged : undefined;
   }
 
-  /** Returns the lowest possible log id of the entry that last changed a target, or undefined if the target does not exist. */
+  /**
+   * Returns a lower bound for the log id of the last change of a watched key or service, or undefined if that key or service does
+   * not exist. Records store only their log index, which does not determine the exact log id.
+   */
   #changedAt(target: WatchTarget): LogId | undefined {
     const { state } = this.#parts;
     if (!("name" in target)) return state.serviceLogId();

@@ -100,7 +100,10 @@ export class MemberWatches {
     );
   }
 
-  /** As {@link Watches.changes}; the signal ends the wait with `DISTER_ERR_STOPPED`. */
+  /**
+   * Waits for changes after the log id `from`, and returns them; see {@link Watches.changes}. If `signal` aborts, the wait ends
+   * with `DISTER_ERR_STOPPED`.
+   */
   async changes(query: WatchQuery, from: LogId, waitMs: number, signal?: AbortSignal): Promise<WatchChanges> {
     const { state, self, scheduler } = this.#parts;
     const position = await this.#wait(query, from, waitMs, signal);
@@ -162,8 +165,8 @@ export class MemberWatches {
   }
 
   /**
-   * Returns the page of services that follows a name. Services are paged because together they can have many thousands of
-   * instances.
+   * Returns one page of the initial state for a watch of all services, starting with the first service whose name sorts after
+   * `after`. The state is paged because the services together can have many thousands of instances.
    */
   #services(query: WatchQuery, after: string): StatePart {
     const { state } = this.#parts;
@@ -215,7 +218,7 @@ export class MemberWatches {
     }
   }
 
-  /** Lets the watches that wake together continue in groups, one after the other. */
+  /** When one change wakes many watches at once, this makes them continue in batches, so that they do not block the event loop. */
   #pace(): Promise<void> | undefined {
     if (this.#wokenCount++ === 0) queueMicrotask(this.#endWaking);
     if (this.#wokenCount % GROUP_WATCHES === 0) this.#group = this.#parts.scheduler.next();
@@ -254,8 +257,8 @@ export class MemberWatches {
   }
 
   /**
-   * Returns the log id from which to list recent changes: the history must still contain them, and they must fit into about one
-   * reply.
+   * For a query that asks for recent changes, returns the log id at which its list starts. That is `from`, or a later log id if
+   * older changes are no longer stored, or would not fit into about one reply.
    */
   #recentStart(query: WatchQuery, from: LogId): LogId {
     const all = this.#parts.state.changesSince(from, Number.POSITIVE_INFINITY, (key) =>

@@ -48,13 +48,16 @@ export interface PropagationParts {
     };
   };
   readonly followers: Pick<Followers, "request" | "list">;
-  /** True if this member has run before. It has then lost the list of the subscribers that it had. */
+  /**
+   * True if this process is a restart of the member. The member has then forgotten the subscribers that were connected to it,
+   * because it keeps them only in memory.
+   */
   readonly isRestarted: boolean;
   readonly scheduler: Scheduler;
   readonly clock: Clock;
 }
 
-/** A change of the modes of instances, and the log id at which it was written. */
+/** A write that has set instances to `active`, `draining`, or `maintenance`, with its log id. */
 export interface ModeChanges {
   readonly logId: LogId;
   readonly changes: readonly { readonly service: string; readonly id: string; readonly mode: InstanceMode }[];
@@ -83,9 +86,10 @@ export class PropagationTracker {
   }
 
   /**
-   * Waits until all members and their subscribers have acknowledged a change, or `waitMs` is over. All members must be done in
-   * the same round, because a subscriber can move to a member that has already answered. An unreachable member counts as pending.
-   * Rejects with the reason of the signal.
+   * Waits until all members, and the programs that watch the changed services through them, have acknowledged a change, or until
+   * `waitMs` is over. The members are polled repeatedly. All must report completion in the same poll, because a subscriber can
+   * move to a member that has already answered. An unreachable member counts as not having acknowledged. If `options.signal`
+   * aborts, this rejects with its reason.
    */
   async waitUntilAcknowledged({ logId, changes }: ModeChanges, options: PropagationOptions): Promise<Propagation> {
     const { clock, member } = this.#parts;
@@ -123,8 +127,8 @@ export class PropagationTracker {
   }
 
   /**
-   * Returns which subscribers at this member have acknowledged a change. The member itself counts as one acknowledgment once it
-   * has applied the change, because all its later replies include it.
+   * Reports how many of the subscribers connected to this member have acknowledged a change, and which have not. The member
+   * itself counts as one acknowledgment once it has applied the change, because all its later replies include the change.
    */
   async acknowledgedHere({ logId, services, absent, waitMs, waitedMs = 0 }: RoundCall): Promise<Acknowledgments> {
     const { followers, member, scheduler, clock, self } = this.#parts;
@@ -166,8 +170,8 @@ export class PropagationTracker {
   }
 
   /**
-   * Asks one member for its acknowledgments. A member that does not answer counts as pending, because it can return at any
-   * moment.
+   * Asks one member which of its subscribers have acknowledged a change. A member that does not answer counts as not having
+   * acknowledged it, because that member may start serving callers again at any moment.
    */
   async #ask({ id, name }: Member, call: RoundCall): Promise<Acknowledgments> {
     const { peers, self } = this.#parts;

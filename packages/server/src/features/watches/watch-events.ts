@@ -20,7 +20,7 @@ import type {
 
 export type WatchedEvent = Exclude<ChangeEvent, { type: "lease" | "gap" }>;
 
-/** Returns whether a watch follows this change. */
+/** True if a change of the state concerns the data that a watch has asked for, such as its key or service. */
 export function isWatched({ target, records }: WatchQuery, event: ChangeEvent): event is WatchedEvent {
   switch (target.type) {
     case "key":
@@ -44,7 +44,10 @@ export function isWatchedKey(target: WatchTarget, key: string): boolean {
 
 const CHANGE_TYPES = { key: "kv", prefix: "kv", service: "service", services: "service", lock: "lock", locks: "lock" };
 
-/** True if a gap in the history may hide a change of the target. */
+/**
+ * True if the watched data may have been affected by a bulk deletion. The change history stores such a deletion only as ranges of
+ * names (a *gap*), because the single deletions are too many to keep.
+ */
 export function isInGap(target: WatchTarget, { of, ranges }: ChangeGap): boolean {
   if (target.type === "members" || CHANGE_TYPES[target.type] !== of) return false;
   if (target.type === "services") return true;

@@ -14,7 +14,11 @@ export class BackupCheck {
   #beginning: Buffer | undefined = Buffer.alloc(0);
   #head: BackupHead | undefined;
 
-  /** @throws DisterError `DISTER_ERR_SNAPSHOT` if this is not a backup, or one of an older format; `DISTER_ERR_NEWER`. */
+  /**
+   * Adds the next bytes of the backup file to the verification.
+   * @throws DisterError `DISTER_ERR_SNAPSHOT` if the file is not a backup, or has an older format; `DISTER_ERR_NEWER` if a newer
+   * release wrote it.
+   */
   add(chunk: Uint8Array): void {
     const bytes = Buffer.concat([this.#tail, chunk]);
     const end = Math.max(0, bytes.length - BACKUP.hashBytes);

@@ -3,7 +3,7 @@ import { onDisk } from "@dister/types/system";
 
 export const exists = existsSync;
 
-/** @throws DisterError `DISTER_ERR_DISK`. */
+/** Reads a file as UTF-8 text. @throws DisterError `DISTER_ERR_DISK` if the file cannot be read. */
 export function readText(path: string): string {
   return onDisk("read", path, () => readFileSync(path, "utf8"));
 }

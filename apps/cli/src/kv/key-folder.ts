@@ -30,7 +30,10 @@ export async function* readFolder(folder: string, prefix: string): AsyncGenerato
   yield* keysIn(folder, prefix);
 }
 
-/** @throws DisterError `DISTER_ERR_INVALID` for a name that {@link readFolder} would not find again. */
+/**
+ * Writes the value of a key to a new file, whose path within `folder` is `name`.
+ * @throws DisterError `DISTER_ERR_INVALID` for a name that {@link readFolder} would not find again.
+ */
 export async function writeKeyFile(folder: string, name: string, value: Value): Promise<void> {
   const parts = name.split("/");
   if (parts.some((part) => /^\.{0,2}$/.test(part) || part.includes(sep) || isOfGit(part))) {

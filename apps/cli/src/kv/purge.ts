@@ -24,7 +24,10 @@ export async function purgeKeys(client: Client, keys: readonly string[], write: 
   };
 }
 
-/** Purges the keys that a command has changed, unless the command has failed, and adds the result to its reply. */
+/**
+ * Erases the earlier versions of the keys that a command has changed, and adds the outcome to that command's `reply`. Does
+ * nothing if the command has failed.
+ */
 export async function purgeAfter(reply: Reply, client: Client, keys: readonly string[], io: Io): Promise<Reply> {
   if (reply.exitCode) return reply;
   const { data, text } = await repeatable(purgeKeys(client, keys)).catch((error: unknown) => {

@@ -8,7 +8,7 @@ import type { Reply } from "../terminal/output.ts";
 export interface LockRequest {
   readonly name: string;
   readonly command: readonly string[];
-  /** Milliseconds until others can get the lock after a crash. */
+  /** If this process crashes while it holds the lock, others can get the lock after this many milliseconds. */
   readonly ttl?: number;
   /** Milliseconds to wait for the lock; default: without a limit. */
   readonly wait?: number;

@@ -19,7 +19,7 @@ export interface ConsulContent {
   readonly services: readonly string[];
   readonly sessions: number;
   readonly preparedQueries: number;
-  /** Null if the token cannot list them. */
+  /** The number of ACL tokens in Consul; null if the token used for the migration is not allowed to list tokens. */
   readonly tokens: number | null;
 }
 

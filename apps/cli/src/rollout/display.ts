@@ -17,7 +17,7 @@ export class RolloutDisplay {
   readonly #output: TextOutput;
   /** The notes and steps that were already printed, so that each appears only once. */
   readonly #printed = new Set<string>();
-  /** The lines of the block that is currently on the terminal. */
+  /** The progress lines that are currently on the terminal, and that the next redraw replaces. */
   #block: readonly string[] = [];
 
   constructor(io: Pick<Io, "env" | "stderr">, output: TextOutput) {

@@ -38,7 +38,7 @@ export interface LayerNames {
 
 /** The options that all commands that change variables share. */
 export interface ChangeRequest extends EnvironmentName, RolloutFlags {
-  /** The names of the variables to seal. */
+  /** The names of the environment variables whose values are to be stored encrypted ("sealed"). */
   readonly secret?: readonly string[];
 }
 

@@ -33,16 +33,22 @@ export interface StageRow {
   readonly title: string;
   /** The state of the stage in one word, such as `soaking` or `passed`. */
   readonly state: string;
-  /** Progress within the state; changes several times a second. */
+  /**
+   * The text that a terminal shows after the stage's state, such as how many instances are ready. It can change several times a
+   * second.
+   */
   readonly detail: string;
-  /** The text after the state when the output is not a terminal. */
+  /** The text that is printed after the stage's state, in place of `detail`, when the output is not a terminal. */
   readonly logged?: string;
 }
 
 const IDS_SHOWN = 3;
 const BAR_CELLS = 12;
 
-/** Returns a row for each stage, and after a failure a row for the undo. */
+/**
+ * Returns a row of the progress display for each stage of a rollout. If a failed rollout is being undone, a last row shows how
+ * many instances have yet to return to the old version.
+ */
 export function stageRows(progress: RolloutProgress): StageRow[] {
   const { rollout, returning } = progress;
   const { status, stages } = rollout;

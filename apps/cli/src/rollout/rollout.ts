@@ -64,7 +64,8 @@ interface KeyChange extends RolloutFlags {
   /** The stored record that the new value is based on. The rollout fails if the key has been written since. */
   readonly stored: KvRecord | undefined;
   /**
-   * True if the command treats the key as an environment. If no instance is running, the value is then written without a rollout.
+   * True if the command treats the key's value as a list of environment variables. In that case, the value is written without a
+   * rollout if no instance is running.
    */
   readonly isEnvironment?: boolean;
 }

@@ -28,7 +28,10 @@ export interface AddressParts extends Pick<ProxyOptions, "log" | "isHealthy"> {
 
 export interface OpenAddress extends OwnMachine {
   current(): InstanceAddress;
-  /** The proxy in front of the processes; undefined for a worker, which has no port. */
+  /**
+   * The local proxy that passes requests to the program's processes; undefined for a program without a port, such as a background
+   * worker.
+   */
   readonly proxy: LocalProxy | undefined;
 }
 
@@ -41,7 +44,11 @@ const LISTEN_PROBLEMS: Readonly<Record<string, string>> = {
   EADDRNOTAVAIL: "this machine does not have that address",
 };
 
-/** @throws DisterError if the proxy cannot listen, or if the cluster refuses the token and no address is remembered. */
+/**
+ * Determines the address at which the instance of `dister run` is reachable, and opens its local proxy if the program has a port.
+ * @throws DisterError if the proxy cannot listen, or if the cluster refuses the token and no earlier run has saved this machine's
+ * address.
+ */
 export async function openAddress(request: RunRequest, parts: AddressParts): Promise<OpenAddress> {
   const { client, file, signal, log } = parts;
   let machine = request.host ?? (await machineAddress(request, parts));

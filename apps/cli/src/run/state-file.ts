@@ -12,7 +12,7 @@ import type { Io } from "../terminal/io.ts";
 export interface RunState {
   /** The address of this machine in the cluster. */
   readonly host?: string | undefined;
-  /** The port that was chosen for the proxy. */
+  /** The port that `dister run` chose for its local proxy, which passes requests to the program's processes. */
   readonly port?: number | undefined;
   readonly version?: SavedVersion | undefined;
   /**

@@ -23,7 +23,10 @@ export async function publishedKeys(client: Client, keypair: string) {
   return { publicKeys, keyIds: publicKeys.map(keyIdOf), modifyIndex };
 }
 
-/** Returns the public key for the values of an environment. @throws CommandError if there is none. */
+/**
+ * Returns the public key for encrypting the environment variables that are stored under `key` in the key-value store.
+ * @throws CommandError if no key pair belongs to `key`.
+ */
 export async function publicKeyFor(client: Client, key: string): Promise<string> {
   const keypair = keypairOf(key);
   if (keypair === undefined) throw refused(`${key} cannot contain sealed values. Use a key such as SERVICE/env`);
@@ -67,7 +70,7 @@ export function assertStaysSealed(key: string, oldValue: Value = "", newValue: V
   throw refused(`${names} in ${key} is sealed, and this would store it as plain text. ${remedy}`);
 }
 
-/** Returns the sealed form of each value, by name. */
+/** Encrypts the values of secret environment variables for storing under `key`, and returns them by variable name. */
 export async function sealAll(client: Client, key: string, secrets: ReadonlyMap<string, string>) {
   const sealed = new Map<string, string>();
   if (secrets.size === 0) return sealed;

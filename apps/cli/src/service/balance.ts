@@ -11,11 +11,11 @@ import { tableReply } from "../terminal/table-reply.ts";
 /** Options of `balance`. */
 export interface BalanceRequest extends Omit<BalanceOptions, "tags"> {
   readonly tag?: readonly string[];
-  /** Return a list of up to this many distinct instances. */
+  /** If set, the command returns a list of up to this many distinct instances, instead of a single instance. */
   readonly count?: number;
 }
 
-/** Chooses healthy instances of a service. */
+/** Implements the command `balance`: picks one healthy instance of a service by load balancing, or up to `count` instances. */
 export async function balance(client: Client, name: string, request: BalanceRequest): Promise<Reply> {
   const { count, ...options } = checked(request);
   const { value, metadata } = await withMetadata<unknown>((onMetadata) =>

@@ -20,7 +20,7 @@ const COLUMNS: readonly Column[] = [
 ];
 
 /**
- * The check results of a service, with a row per check and observer.
+ * Returns the health check results of a service as a table, with a row for each check and each node that runs that check.
  * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`.
  */
 export async function checksTable(client: Client, name: string): Promise<Reply> {

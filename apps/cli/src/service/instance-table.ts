@@ -31,7 +31,10 @@ export async function instanceTable(client: Client, name: string): Promise<Reply
   });
 }
 
-/** The state, with a mark on instances that are in use although they are not passing. */
+/**
+ * Formats the state of an instance. It adds `(in use)` if the instance gets requests although it is not passing, or
+ * `(last resort)` if it gets requests only when no other instance is available.
+ */
 export function stateText(
   instance: Pick<Instance | InstanceChecks, "state" | "status" | "retained"> & Pick<Instance, "lastResort">,
 ): string {

@@ -24,7 +24,7 @@ export function byName(services: readonly Service[]): Readonly<Record<string, un
   return Object.fromEntries(services.map((service) => [service.name, toApi(service)]));
 }
 
-/** @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND`. */
+/** Reads the service with this name. @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND` if there is none. */
 export async function serviceNamed(client: Client, name: string): Promise<WithMetadata<Service>> {
   const { value, metadata } = await withMetadata((onMetadata) => client.services.get(name, { onMetadata }));
   if (value === undefined) throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name });

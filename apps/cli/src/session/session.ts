@@ -16,7 +16,7 @@ export interface UpOptions {
   readonly data: string;
   readonly basePort: number;
   readonly host: string;
-  /** Also opens the Consul API and DNS. The first node gets their usual ports. */
+  /** If true, the nodes also serve the Consul API and DNS. The first node uses the usual ports of these protocols. */
   readonly consul?: boolean;
   /** Print the nodes as one JSON document; all other lines then go to standard error. */
   readonly json?: boolean;

@@ -6,7 +6,7 @@ export interface WithMetadata<T> {
   readonly metadata: ReplyMetadata;
 }
 
-/** Runs a read and collects its metadata. */
+/** Runs a read of the client, and returns its result together with the metadata of the reply, such as the age of the data. */
 export async function withMetadata<T>(
   read: (onMetadata: (metadata: ReplyMetadata) => void) => Promise<T>,
 ): Promise<WithMetadata<T>> {

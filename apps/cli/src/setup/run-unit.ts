@@ -31,7 +31,7 @@ export interface RunUnit {
    * under the environment variable that will contain the path of the copy.
    */
   readonly credentials: Readonly<Record<string, string>>;
-  /** The sum of `--drain-timeout` and `--stop-timeout`. */
+  /** How long the program may take to stop, in milliseconds: the sum of `--drain-timeout` and `--stop-timeout`. */
   readonly stopMs: number;
   /** The fixed ports on which the program and its local proxy listen. */
   readonly ports: readonly number[];
@@ -53,7 +53,7 @@ export function unitName(service: string, name: string | undefined): string {
   return `dister-${service}${name === undefined ? "" : `-${name}`}`.replace(/[^\w.-]/g, "_");
 }
 
-/** Returns the paths of the unit, of its token, and of its default state folder. */
+/** Returns the paths that belong to the systemd unit `name`: the unit file, its token file, and its default state folder. */
 export function unitPaths(name: string) {
   return {
     unit: `/etc/systemd/system/${name}.service`,

@@ -48,7 +48,10 @@ export class System {
     return uid === undefined ? undefined : { uid, gid: await id("-g") };
   }
 
-  /** @throws DisterError `DISTER_ERR_CONFIG` if the user does not exist, or cannot run the script of `dister` or `disterd`. */
+  /**
+   * Returns the user id and group id of a system user, after testing that this user can run `script`.
+   * @throws DisterError `DISTER_ERR_CONFIG` if the user does not exist, or cannot run the script of `dister` or `disterd`.
+   */
   async accountThatRuns(user: string, script: string): Promise<Account> {
     const account = await this.account(user);
     if (account === undefined) throw setupError(`the user ${user} does not exist`);

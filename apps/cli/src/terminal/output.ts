@@ -20,7 +20,7 @@ export interface Reply {
   readonly note?: string;
   /** Default: `EXIT.done`. */
   readonly exitCode?: ExitCode;
-  /** If set, `--json` reports this error, and still includes `data`. */
+  /** The error of a command that has failed but still has a result. The output of `--json` contains both this error and `data`. */
   readonly failure?: Pick<Failure, "code" | "message">;
 }
 

@@ -4,7 +4,7 @@ import { type Column, formatTable, printable } from "./table.ts";
 
 /** The result of a command that prints a table. Control characters in its texts are escaped on output. */
 export interface TableResult {
-  /** For programs, as {@link Reply.data}. */
+  /** The result in machine-readable form, which `--json` prints in place of the table; see {@link Reply.data}. */
   readonly data: unknown;
   /** One line above the table. */
   readonly heading?: string;

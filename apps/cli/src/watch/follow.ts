@@ -18,7 +18,10 @@ export interface FollowOptions extends ShowFlag {
   readonly json: boolean;
 }
 
-/** Prints the current state of a target, and then each change when it arrives, until a signal. */
+/**
+ * Prints the current state of what is watched, such as a key or a service, and then each change as it arrives. It runs until the
+ * process gets a signal, such as SIGINT.
+ */
 export async function followEvents(
   watched: Watched,
   { client, json, ...flag }: FollowOptions,

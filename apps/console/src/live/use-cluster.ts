@@ -12,7 +12,10 @@ export type Cluster = ReturnType<typeof useCluster>;
 /** The pages that refresh the node's status often, because they show figures that change all the time and cannot be watched. */
 const MEASURING_PAGES = ["members", "usage"];
 
-/** Keeps the data that all pages share up to date: services, rollouts, the node's status, and problems. */
+/**
+ * Returns the data that all pages of the console share (services, rollouts, the node's status, and problems), and keeps it up to
+ * date.
+ */
 export function useCluster() {
   const canObserve = !denied("observe");
   const services = useServices();

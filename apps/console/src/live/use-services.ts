@@ -25,7 +25,10 @@ export function useServices(): Reading<Service[]> {
   return { data, error: isWatched ? undefined : error };
 }
 
-/** Returns the watches that cover the readable services. */
+/**
+ * Returns what to watch in order to see all services that the user can read: a single watch of all services if the user's token
+ * allows that, and otherwise one watch for each service in `known`.
+ */
 export function serviceTargets(known: readonly Service[] = []): Watched[] {
   return denied("service:read", "") ? known.map(({ name }) => ({ service: name })) : [{ services: true }];
 }

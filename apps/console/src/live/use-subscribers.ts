@@ -12,11 +12,14 @@ export interface Subscribers {
   readonly services: readonly string[];
   /** A sentence that names these services, or says that they are unknown. It is undefined if no service reads the key. */
   readonly text: string | undefined;
-  /** A warning that is set while a rollout of the key is running. */
+  /** A warning for the user who is about to write or delete the key. It is set only while a rollout of that key is running. */
   readonly trialWarning?: string | undefined;
 }
 
-/** @param all - the readable services; undefined until they are loaded. */
+/**
+ * Returns the services that watch `key`, with the notices to show before the key is changed.
+ * @param all - the services that the user can read; undefined until they are loaded.
+ */
 export function useSubscribers(key: string, all: readonly Service[] | undefined): Subscribers {
   const services = servicesFollowing(key, all ?? []);
   const isUnknown = all === undefined || denied("service:read", "");

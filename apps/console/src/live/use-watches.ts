@@ -7,8 +7,8 @@ const PAUSE_MS = 500;
 const RETRY_MS = 5_000;
 
 /**
- * Keeps `follow` running for each target in the list, and calls it again whenever it ends. Passing a new `follow` restarts all
- * watches.
+ * Keeps one watch running for each of the `targets`, such as keys or services. The function `follow` runs the watch of one
+ * target, and is called again whenever it ends. Passing a different `follow` restarts all watches.
  */
 export function useWatches(
   targets: readonly Watched[],

@@ -21,7 +21,10 @@ export function isDown({ instances }: Service): boolean {
   return instances.length > 0 && !instances.some((one) => isInUse(one) && one.weight !== 0);
 }
 
-/** True while critical instances remain in use after a mass failure. */
+/**
+ * Returns true if critical instances of a service still get requests. That happens when most instances fail at once, because the
+ * network is then the likely cause.
+ */
 export function isProtected({ instances }: Service): boolean {
   return instances.some(({ retained }) => retained);
 }

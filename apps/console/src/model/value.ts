@@ -18,12 +18,15 @@ export function sizeOf({ value }: Pick<KvRecord, "value">): number {
   return (typeof value === "string" ? new TextEncoder().encode(value) : value).length;
 }
 
-/** A value for a text field: bytes in base64. */
+/** Returns the value of a key as text that the user can edit. A binary value is encoded in base64. */
 export function editableText(value: Value): string {
   return typeof value === "string" ? value : toBase64(value);
 }
 
-/** The opposite of {@link editableText}, for a value of the same kind as `before`. */
+/**
+ * Converts edited text back to the value of a key, reversing {@link editableText}. The text is decoded from base64 if `before`,
+ * the value before the edit, was binary.
+ */
 export function editedValue(text: string, before: Value): Value {
   if (typeof before !== "string") return fromBase64(text);
   // Restore CRLF line ends if the old value had them, because the editor converts all line ends to line feeds.

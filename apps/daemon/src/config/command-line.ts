@@ -18,7 +18,10 @@ export type OfflineCommand = keyof typeof COMMANDS;
 export interface CommandLine {
   /** The offline command to run, or undefined to run a node. */
   readonly command: OfflineCommand | undefined;
-  /** Flags of the command, `cfg`, `help`, and `version`, in lower case; flags without a value map to an empty string. */
+  /**
+   * The flags that set no configuration key, by their name in lower case: those of `command`, and `cfg`, `help`, and `version`. A
+   * flag without a value maps to an empty string.
+   */
   readonly options: ReadonlyMap<string, string>;
   /** The flags that set configuration keys, by their name in lower case. */
   readonly config: ReadonlyMap<string, string>;

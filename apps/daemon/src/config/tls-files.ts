@@ -31,7 +31,10 @@ export class TlsFiles {
   readonly #config: TlsConfig;
   readonly #parts: Parts;
   #current: TlsCredentials;
-  /** Fingerprints of the files at the last load, and at the last check. */
+  /**
+   * The inodes, sizes, and modification times of the certificate files when they were last loaded. `#checked` has the same data
+   * from the last check for changes.
+   */
   #loaded: string;
   #checked: string;
   #timer: Timer | undefined;

@@ -47,7 +47,10 @@ export class LineLimiter {
     this.#linesMax = linesMax;
   }
 
-  /** Counts a line. Returns the fields to add to it, or null if the line must be suppressed. */
+  /**
+   * Counts a log line against the rate limit of its kind. Returns null if the line must be suppressed, and otherwise the fields
+   * to add to it, such as the number of lines that were suppressed before it.
+   */
   admit(kind: string, nowMs: number): LogFields | null {
     const known = this.#windows.get(kind);
     if (known === undefined || nowMs >= known.endMs) {

@@ -18,7 +18,10 @@ interface FileWatchParts {
 export class FileWatch {
   readonly #parts: FileWatchParts;
   readonly #paths: readonly string[];
-  /** Device and inode of the open files. */
+  /**
+   * The device and inode of each watched file, as first seen at this `version`. A different file at the same path means that the
+   * open file was removed or replaced.
+   */
   #known: { readonly version: number; readonly files: readonly string[] } | undefined;
   #timer: Timer | undefined;
   #isClosed = false;

@@ -21,7 +21,10 @@ export interface MemoryBudget {
   readonly stateBytes: number;
 }
 
-/** @param machineBytes - the memory of the machine, or the limit of the container or the systemd unit if that is lower. */
+/**
+ * Computes the size of the heap, and how much memory the cluster's state may take on this node.
+ * @param machineBytes - the memory of the machine, or the limit of the container or the systemd unit if that is lower.
+ */
 export function memoryBudget(
   heapLimitBytes = getHeapStatistics().heap_size_limit,
   machineBytes = Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY),

@@ -28,7 +28,7 @@ interface AdapterParts {
   readonly api: ApiOptions;
   readonly closers: (() => unknown)[];
   readonly reloadCertificates: () => void;
-  /** Stops the node after its machine has left. */
+  /** Stops the node. It is called after `consul leave` has taken the node's machine out of the cluster. */
   readonly onLeft: () => void;
 }
 

@@ -33,7 +33,7 @@ export class BackupSchedule {
   readonly #options: Config["Backups"];
   readonly #stopped = new AbortController();
   readonly #running: Promise<void>;
-  /** The wall-clock time of the newest backup or, if there is none, of the start. */
+  /** The wall-clock time of the newest backup or, if there is no backup yet, the time at which this schedule started. */
   #newestMs: number;
 
   constructor(parts: BackupScheduleParts, options: Config["Backups"]) {

@@ -177,7 +177,10 @@ export class CertificateRenewal {
     return stored !== undefined && stored.generation >= (this.#authority?.generation ?? 0) ? stored : this.#authority;
   }
 
-  /** On the leader, stores the CA in the cluster's state if it differs. During a change of `Secret`, this re-encrypts its key. */
+  /**
+   * On the leader, stores the certificate authority (CA) in the cluster's state, unless it is already there. The CA's private key
+   * is encrypted with the first secret of the setting `Secret`, so it is stored again when that secret changes.
+   */
   async #store({ member }: RenewedNode, authority: Authority): Promise<void> {
     if (!member?.isLeader()) return;
     const wanted = withFirstSecret(authority, secretList(this.#config.Secret));

@@ -31,7 +31,7 @@ export class KnownServers {
       .catch(() => []);
   }
 
-  /** The Raft addresses of the servers, in the format of `Peers`. */
+  /** The hosts and Raft ports of the known servers, written as in the configuration key `Peers`. */
   get peers(): string[] {
     return this.#servers.map(({ host, raft }) => writtenAddress(host, raft));
   }

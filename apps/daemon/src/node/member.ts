@@ -33,7 +33,7 @@ interface Start {
   readonly close: () => Promise<void>;
 }
 
-/** Opens the data of a server or monitor, and starts it. */
+/** Starts a node that stores the cluster's data (role `server` or `monitor`), after opening its log and its database. */
 export async function startMember(
   parts: Parts,
   options: Omit<NodeOptions, "onFatal">,

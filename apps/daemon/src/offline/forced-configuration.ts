@@ -20,7 +20,7 @@ import { advertisedIp } from "../config/listen-rules.ts";
 
 /** Entries that make a node the only member of a new cluster, without an election. */
 export interface ForcedConfiguration {
-  /** The term of the new entries. It is higher than all terms in the log. */
+  /** The Raft term of the log entries that make this node the only member. It is higher than all terms in the existing log. */
   readonly term: number;
   /** The position of the last log entry before the new entries. */
   readonly after: LogPosition;

@@ -204,7 +204,7 @@ interface Tail {
   /** The last entry before the first one that cannot be applied, or the last entry of the log. */
   readonly lastIndex: number;
   readonly poison: string | undefined;
-  /** The latest membership up to `lastIndex`. */
+  /** The members of the cluster, according to the newest membership entry at or before the log index `lastIndex`. */
   readonly membership: Membership | undefined;
 }
 

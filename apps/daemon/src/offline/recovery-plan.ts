@@ -4,11 +4,11 @@ import { type HardState, type LogPosition, type Member, type Membership, type No
 export interface RecoverableData {
   readonly nodeId: NodeId;
   readonly hardState: HardState;
-  /** Position before the first entry of the log. */
+  /** The index and term of the entry that precedes the first entry still in the Raft log. */
   readonly base: LogPosition;
   /** Last entry of the log, or the one before the first entry that cannot be applied. */
   readonly last: LogPosition;
-  /** Why no member can apply the entry after `last`; undefined if there is no such entry. */
+  /** If the log entry after `last` cannot be applied to the state by any member, the reason for that; otherwise undefined. */
   readonly poison: string | undefined;
   readonly repairPoint: LogPosition;
   /** Position of the state. */
@@ -38,8 +38,8 @@ export interface RecoveryPlan {
   readonly self: Member;
   readonly removedMembers: readonly Member[];
   /**
-   * 0 unless the log is damaged. Otherwise, the entries after the state and up to this index are unreliable: acknowledged entries
-   * can be missing, and overwritten entries can still be present.
+   * The highest log index that damage of the log may have affected; 0 if the log is intact. The entries after the saved state and
+   * up to this index are unreliable: acknowledged entries can be missing, and overwritten entries can still be present.
    */
   readonly lostUpTo: number;
   /** The first dropped entry, which no member can apply, with the reason. */
@@ -47,7 +47,7 @@ export interface RecoveryPlan {
 }
 
 /**
- * Decides which data a survivor brings into a new cluster.
+ * Decides which data a node brings into a new cluster, after the old cluster has lost the majority of its voters.
  *
  *     log:    base .......... last           retained: the state and the log after it
  *     state:         applied

@@ -29,7 +29,7 @@ export interface RestoreOptions {
   readonly config: Config;
   /** Allow a group other than that of the backup. */
   readonly otherGroup: boolean;
-  /** Omit encrypted passwords of checks. */
+  /** If true, the encrypted passwords of health checks are left out, so that the secret that encrypted them is not needed. */
   readonly withoutPasswords?: boolean;
   /** A log id that the new cluster must start above. */
   readonly above?: LogId | undefined;
@@ -38,7 +38,10 @@ export interface RestoreOptions {
 }
 
 export interface Restored {
-  /** What happened to the passwords and headers of checks. */
+  /**
+   * Whether the passwords and HTTP headers of health checks were `restored` from the backup or `omitted`; `none` if there were
+   * none.
+   */
   readonly passwords: "none" | "restored" | "omitted";
   /** Metadata of the backup. */
   readonly head: BackupHead;

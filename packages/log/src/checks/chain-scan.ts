@@ -13,7 +13,10 @@ export interface ChainPoint {
 /** Where a scan of the record chain stopped, and why. */
 export interface ChainStop extends ChainPoint {
   readonly reason: "end" | "zero" | "damaged" | "unchained";
-  /** Header of the damaged or unchained record, if it is readable. */
+  /**
+   * The header of the record at which the scan stopped, if it is readable. That record is damaged, or does not continue the
+   * previous record.
+   */
   readonly header: RecordHeader | undefined;
 }
 

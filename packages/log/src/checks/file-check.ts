@@ -77,15 +77,19 @@ export interface FileContents {
   readonly lastIndex: number;
   readonly terms: TermRuns;
   readonly hardState: HardState;
-  /** Highest index that a record proves to have been durable or committed, and that was not replaced later. */
+  /**
+   * The highest log index that, according to the file's records, was durable or committed. It is lowered if a later record
+   * replaces that entry.
+   */
   readonly knownIndex: number;
   /** True if the last record is a truncation record. The log then ends in this file, and any later files are obsolete. */
   readonly endsInTruncation: boolean;
 }
 
 /**
- * Reads all records of a file up to `end`, or up to the end of its chain.
- * @throws DisterError `DISTER_ERR_LOG_CORRUPT` if intact, chained records contradict each other.
+ * Reads the records of a log file up to the offset `end`, or else as long as each record is intact and repeats the CRC of the
+ * previous record.
+ * @throws DisterError `DISTER_ERR_LOG_CORRUPT` if such valid records contradict each other.
  */
 export function readContents(window: RecordWindow, beginning: FileBeginning, end?: number): FileContents {
   const contents = new ContentsReader(window.path, beginning.header);
@@ -177,7 +181,10 @@ class ContentsReader {
   }
 }
 
-/** The index area of a file, without trailing zeros. */
+/**
+ * Reads the index at the start of a log file, which has one item per entry to locate its record. Unused items at the end are left
+ * out.
+ */
 export function readItems(window: RecordWindow, file: { readonly entriesPerFile: number }): Uint8Array {
   const area = window.slice(0, file.entriesPerFile * ITEM_BYTES);
   const step = ITEM_BYTES * 4096;

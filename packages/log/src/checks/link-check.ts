@@ -11,7 +11,7 @@ export interface DamagedPlace {
   readonly reason: string;
 }
 
-/** How a file is connected to the next one. */
+/** The result of checking whether the next log file continues a given log file. */
 export type Link =
   /** The next file continues this file. `rebuiltItems` is set if the index items had to be rebuilt from the records. */
   | { readonly kind: "next"; readonly rebuiltItems: Uint8Array | undefined }

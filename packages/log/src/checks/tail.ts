@@ -4,13 +4,16 @@ import { decodeHeader, RECORD_HEADER_BYTES, RECORD_MAGIC, type RecordHeader } fr
 import { isZero, nonZeroEnd, type RecordWindow } from "../format/record-window.ts";
 import type { ChainStop } from "./chain-scan.ts";
 
-/** What is known about the last log file after its chain of records has been read to the end. */
+/** What is known about the newest log file after it has been read up to its last valid record. */
 export interface TailFacts {
   readonly window: RecordWindow;
   readonly stop: ChainStop;
   /** The index area on disk. */
   readonly items: Uint8Array;
-  /** End of the first records, which were durable before the file got its name. */
+  /**
+   * The offset at which the file's initial records (header and hard state) end. They were durable before the file got its final
+   * name.
+   */
   readonly initialEnd: number;
   readonly baseIndex: number;
   /** Last entry of the chain. */
@@ -67,9 +70,9 @@ interface Claim {
 interface BytesAfterTail {
   readonly dirtyEnd: number;
   readonly claims: readonly Claim[];
-  /** The index items that refer to entries after the last valid entry of the file. */
+  /** The items in the log file's index that refer to entries after the file's last valid entry. */
   readonly lost: readonly Claim[];
-  /** The index item that points exactly at the end of the last valid record, if any. */
+  /** The item in the log file's index that expects a record right after the last valid record, if there is such an item. */
   readonly here: Item | undefined;
   readonly committed: Claim | undefined;
 }

@@ -9,15 +9,16 @@ import { readBeginning, readContents, readItems } from "./file-check.ts";
 const WINDOW_BYTES_MAX = 1024 * 1024;
 const ITEMS_AT_ONCE = 1024;
 
-/** Result of verifying a part of a complete file. */
+/** The result of verifying a part of a log file that gets no more writes. */
 export type PieceCheck =
   /** Every entry below `next` is intact. If index items on disk are wrong, the result includes the rebuilt items. */
   | { readonly next: number; readonly rebuiltItems?: Uint8Array; readonly itemsWrong?: number }
   | { readonly damage: string };
 
 /**
- * Verifies the checksums, the chain, and the index items of about `bytesMax` bytes of entries, starting at entry `from`. If an
- * item is wrong, it reads the whole file, because the records are authoritative and items can be rebuilt from them.
+ * Verifies about `bytesMax` bytes of a log file, starting at entry `from`. Each record must have a correct checksum and repeat
+ * the CRC of the previous record, and each entry's item in the file's index must point to its record. If an item is wrong, the
+ * whole file is read, because the records are authoritative and the items can be rebuilt from them.
  */
 export function checkPiece(handle: FileHandle, file: LogFile, from: number, bytesMax: number): PieceCheck {
   try {
@@ -78,7 +79,10 @@ class PieceReader {
     return { offset: item.start, crc: found.header.previousCrc };
   }
 
-  /** Returns true if the index item of an entry points to this record, or to a replacement after the current piece. */
+  /**
+   * Returns true if the file's index agrees with this record. The entry's index item must point either to this record, or to a
+   * later record that replaced the entry and lies beyond `stopOffset`, where this scan ends.
+   */
   #agrees({ index, start, r, payloadLength }: RecordHeader, stopOffset: number, isAtEnd: boolean): boolean {
     if (index > this.#file.lastIndex) return true;
     const item = this.#item(index);

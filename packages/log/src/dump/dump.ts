@@ -25,7 +25,7 @@ export interface DumpedRecord {
    * is `-` for records that are not entries.
    */
   readonly item: "yes" | "replaced" | "no" | "-";
-  /** The hard state in the payload; only set for hard state and truncation records. */
+  /** The Raft term, vote, and commit index that the record contains. Only hard state records and truncation records have them. */
   readonly hardState?: { readonly term: number; readonly vote: string | null; readonly commit: number };
 }
 
@@ -40,7 +40,10 @@ export interface DumpedFile {
   readonly problems: readonly string[];
 }
 
-/** The second copy of the hard state, slot by slot. */
+/**
+ * The contents of the log's file `state`, which keeps a second copy of Raft's term, vote, and commit index. The file has two
+ * slots, which are written alternately.
+ */
 export interface DumpedState {
   readonly path: string;
   /** The slots in file order; undefined if unreadable. */

@@ -12,7 +12,10 @@ export function firstRecordsBytes(header: FileHeader): number {
   return 2 * RECORD_HEADER_BYTES + encodeFileHeader(header).length + HARD_STATE_BYTES;
 }
 
-/** Plans a file that starts after a position. Creates nothing on disk. */
+/**
+ * Returns the in-memory description of a new log file, whose first entry will follow the log position `base`. Creates nothing on
+ * disk.
+ */
 export function planFile(
   context: LogContext,
   base: LogPosition,
@@ -37,7 +40,7 @@ export function planFile(
   return file;
 }
 
-/** Values for the first records of a file. */
+/** The values that are written into the first records of a new log file, before any entries. */
 export interface Beginning {
   readonly hardState: HardState;
   /** CRC of the last record of the previous file, 0 for none. */

@@ -29,7 +29,7 @@ export interface Space {
  */
 export class LogFile {
   readonly header: FileHeader;
-  /** Path of the file; a temporary name until it is complete. */
+  /** The path of the log file. While the file is being created, this is a temporary name. */
   path: string;
   /** Index of the last entry; `baseIndex - 1` for none. */
   lastIndex: number;
@@ -39,13 +39,16 @@ export class LogFile {
   writtenEnd: number;
   /** CRC of the last written record. */
   chain = 0;
-  /** The file has zeros from `end` to here. */
+  /** The byte offset up to which the file is preallocated with zeros, after the end of its records (`end`). */
   filledEnd = 0;
   /** The byte offset up to which the file's index area is preallocated with zeros. */
   itemsFilled = 0;
   /** The terms of the file's entries. For an older file, they are undefined until they are first needed. */
   terms: TermRuns | undefined;
-  /** Items rebuilt from the records because those on disk are damaged. */
+  /**
+   * An in-memory replacement for the file's index of entries, rebuilt from the records. It is set only if the index on disk is
+   * damaged.
+   */
   rebuiltItems: Uint8Array | undefined;
   /** Number of pending writes to this file. The file is kept open while this is above 0. */
   pins = 0;
@@ -102,7 +105,8 @@ export class LogFile {
   }
 
   /**
-   * Reserves disk space for records up to `end` and for the items up to `lastIndex`, so that a full disk tears no batch.
+   * Reserves disk space for the records up to the offset `end`, and for the index items of the entries up to `lastIndex`, so that
+   * a full disk cannot leave a batch of entries half written.
    * @throws DisterError `DISTER_ERR_DISK_FULL`; zeros that were written stay, which is harmless.
    */
   async reserve(fileSystem: FileSystem, { end, lastIndex }: { end: number; lastIndex: number }): Promise<void> {
@@ -120,7 +124,7 @@ export class LogFile {
     return this.#lacksItems(space) || this.filledEnd < space.end;
   }
 
-  /** Writes one piece of the zeros that the file lacks; durable with the next sync. */
+  /** Preallocates the next piece of `space` in the file by writing zeros. The zeros are durable after the next sync. */
   async fillPiece(fileSystem: FileSystem, space: Space): Promise<void> {
     invariant(this.filledEnd >= this.writtenEnd, "zeros are written after every record");
     const isItems = this.#lacksItems(space);

@@ -39,7 +39,7 @@ const RANGES: Readonly<Record<keyof LogTuning, readonly [number, number]>> = {
   openFilesMax: [1, 10_000],
 };
 
-/** @throws DisterError `DISTER_ERR_INVALID` for a value out of range. */
+/** Adds the defaults to the tuning options of a log. @throws DisterError `DISTER_ERR_INVALID` for a value out of range. */
 export function tuningOf(given: { readonly [K in keyof LogTuning]?: LogTuning[K] | undefined }): LogTuning {
   const tuning = { ...LOG_DEFAULTS };
   for (const name of Object.keys(LOG_DEFAULTS) as (keyof LogTuning)[]) {

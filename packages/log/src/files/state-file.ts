@@ -22,7 +22,7 @@ export class StateFile {
   #handle: FileHandle | undefined;
   #values: StateValues | undefined;
   #sequence = 0;
-  /** The next slot to write: the older or the unreadable one. */
+  /** Which of the file's two copies of the values (slots) the next write overwrites: the older copy, or an unreadable one. */
   #nextSlot: 0 | 1 = 0;
   #isComplete = false;
   #pendingWrite: Promise<void> | undefined;
@@ -46,7 +46,7 @@ export class StateFile {
     }
   }
 
-  /** Values of the newest readable slot; undefined if there is none. */
+  /** The newest readable values in the state file, which keeps two copies; undefined if neither copy is readable. */
   get values(): StateValues | undefined {
     return this.#values;
   }
@@ -66,13 +66,16 @@ export class StateFile {
     return this.#pendingWrite;
   }
 
-  /** Writes the older slot; durable with the next sync. */
+  /** Writes the values over the older of the file's two copies (slots). They are durable after the next sync. */
   write(values: StateValues): void {
     const [position, bytes] = this.#advance(values);
     this.#handle!.writeAt([bytes], position);
   }
 
-  /** Writes the older slot in the background; durable when the promise resolves. One call at a time. */
+  /**
+   * Writes the values over the older of the file's two copies (slots), without blocking, and resolves when they are durable.
+   * Calls must not overlap.
+   */
   async store(values: StateValues): Promise<void> {
     const written = this.#fileSystem.background.write(this.#handle!, [this.#advance(values)]).finally(() => {
       this.#pendingWrite = undefined;
@@ -82,7 +85,10 @@ export class StateFile {
     await this.#handle!.datasync();
   }
 
-  /** Encodes the values for the next slot, and advances to the other slot. The caller must write the returned part. */
+  /**
+   * Encodes the values for one of the file's two copies (slots), alternating between them from call to call. Returns the offset
+   * and the bytes, which the caller must write.
+   */
   #advance(values: StateValues): FilePart {
     invariant(this.#handle !== undefined, "the state has been stored before");
     const position = STATE_SLOT_OFFSETS[this.#nextSlot];

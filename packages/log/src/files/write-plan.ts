@@ -85,7 +85,10 @@ export interface PlanStart {
 
 export const HARD_STATE_RECORD_BYTES = RECORD_HEADER_BYTES + HARD_STATE_BYTES;
 
-/** Plans a validated write: its entries are consecutive and above the base. */
+/**
+ * Returns the steps on disk that carry out a write to the log. The write must already be validated: its entries are consecutive,
+ * and follow the part of the log that compaction has removed.
+ */
 export function planWrite(context: LogContext, start: PlanStart, write: LogWrite): WritePlan {
   return new Planner(context, start).plan(write);
 }

@@ -45,7 +45,7 @@ export interface FileHeader extends LogIdentity {
   readonly baseTerm: number;
   /** Incremented by each reset of the log: files of an older generation are leftovers. */
   readonly generation: number;
-  /** Base index of the previous file, 0 for none. */
+  /** The log index at which the previous log file starts; 0 if there is no previous file. */
   readonly previousBaseIndex: number;
   /** The offset at which the records of the previous file ended when this file was created. */
   readonly previousEnd: number;
@@ -84,7 +84,10 @@ export function encodeFileHeader(header: FileHeader): Uint8Array {
   return bytes;
 }
 
-/** The header, or the reason why the bytes are invalid. @throws DisterError `DISTER_ERR_NEWER`. */
+/**
+ * Decodes the header of a log file, or returns the reason why the bytes are invalid.
+ * @throws DisterError `DISTER_ERR_NEWER` if the format is newer than this release supports.
+ */
 export function decodeFileHeader(bytes: Uint8Array): FileHeader | string {
   const view = viewOf(bytes);
   const version = bytes.length < 2 ? 0 : view.getUint16(0);

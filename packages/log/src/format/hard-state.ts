@@ -24,7 +24,7 @@ export function encodeHardState({ term, vote, commit }: HardState): Uint8Array {
   return bytes;
 }
 
-/** Undefined if the bytes are not a hard state. */
+/** Decodes Raft's hard state (term, vote, and commit index). Returns undefined if the bytes are invalid. */
 export function decodeHardState(bytes: Uint8Array): HardState | undefined {
   if (bytes.length !== HARD_STATE_BYTES || bytes[24]! > 1) return undefined;
   const view = viewOf(bytes);

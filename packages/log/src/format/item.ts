@@ -32,7 +32,7 @@ export interface Item {
   readonly length: number;
 }
 
-/** Writes an item at `offset` of the view. */
+/** Writes an index item, which locates the record of one entry in a log file, at `offset` of `view`. */
 export function packItem(view: DataView, offset: number, { r, start, length }: Item): void {
   invariant(Number.isInteger(r) && r >= 0 && r <= ITEM_R_MAX, "r fits 14 bits", r);
   invariant(Number.isInteger(start) && start >= 0 && start <= ITEM_START_MAX, "start fits 43 bits", start);

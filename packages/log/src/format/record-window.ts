@@ -39,7 +39,10 @@ export class RecordWindow {
     return this.#file.size();
   }
 
-  /** Loads `length` bytes from the offset on, and returns their position in `bytes`. */
+  /**
+   * Makes sure that `length` bytes of the file, starting at `offset`, are in the buffer `bytes`. Returns where they start in that
+   * buffer.
+   */
   reach(offset: number, length: number): number {
     const at = offset - this.#from;
     if (at >= 0 && at + length <= this.bytes.length) return at;

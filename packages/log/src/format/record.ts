@@ -22,7 +22,7 @@ const CRC_AT = 56;
 const HEADER_CRC_AT = 60;
 const TWO_32 = 2 ** 32;
 
-/** Record types: the kinds of entries, and those that only the log uses. */
+/** The types of records in a log file: one for each kind of Raft entry, and three for the log's own bookkeeping. */
 export const RECORD_KIND = Object.freeze({
   ...ENTRY_KIND,
   hardState: 16,
@@ -42,7 +42,7 @@ export interface RecordHeader {
   /** For an entry, the random part of its log id, which its index item repeats. It is 0 in other records. */
   readonly r: number;
   readonly payloadLength: number;
-  /** CRC of the previous record in the file, which forms the chain. */
+  /** The CRC of the previous record in the file. It links the records into a chain, which shows whether they belong together. */
   readonly previousCrc: number;
   /** For an entry, its log index. For other records, the index of the last entry before them. */
   readonly index: number;
@@ -59,7 +59,7 @@ export interface RecordHeader {
 /** Input of {@link encodeRecord}, which computes the other fields. */
 export type RecordFields = Omit<RecordHeader, "crc" | "payloadLength">;
 
-/** Writes a record at `at` of the target and returns its CRC, which the next record repeats. */
+/** Encodes a log record into `target`, at the offset `at`. Returns its CRC, which the next record stores as `previousCrc`. */
 export function encodeRecord(
   target: { bytes: Uint8Array; view: DataView },
   at: number,

@@ -27,24 +27,30 @@ const STATE_MAGIC = 0x444c5301;
 const HARD_STATE_AT = 64;
 const CRC_AT = HARD_STATE_AT + HARD_STATE_BYTES;
 export const STATE_SLOT_BYTES = CRC_AT + 4;
-/** Each slot has its own page, so that one bad sector never damages both. */
+/**
+ * The offsets of the two copies of the values (slots) in the state file. Each has its own page, so that one bad sector never
+ * damages both.
+ */
 export const STATE_SLOT_OFFSETS = [0, 4096] as const;
 
 /** Values of the file `state`. */
 export interface StateValues {
   /**
-   * The second copy of the hard state. Its commit index covers only entries that were already durable, so it proves that they
-   * existed.
+   * A copy of Raft's term, vote, and commit index, which the log files also contain. The commit index here covers only entries
+   * that were already durable, so it proves that those entries existed.
    */
   readonly hardState: HardState;
   /** The highest position that a damaged log may have lost; `{0, 0}` while the log is intact. */
   readonly repairPoint: LogPosition;
   /**
-   * Base index of the first file in which a read has detected damage, 0 for none: the next start reads it and all later files
-   * completely.
+   * Identifies the oldest log file in which a read has detected damage, by the log index at which that file starts; 0 for none.
+   * The next start reads that file and all later files completely.
    */
   readonly damagedFile: number;
-  /** An unfinished truncation: the file with this base index ends at this offset and is the last one. Zeros for none. */
+  /**
+   * A truncation of the log that was begun but not finished: the file that starts at the log index `baseIndex` must become the
+   * last file, and end at the offset `end`. Both are 0 if no truncation is pending.
+   */
   readonly cut: { readonly baseIndex: number; readonly end: number };
 }
 
@@ -56,7 +62,7 @@ export interface StateSlot extends StateValues {
   readonly nodeId: NodeId;
 }
 
-/** Returns the state values of an undamaged log with this hard state. */
+/** Returns the values of the log's file `state` for an undamaged log with this term, vote, and commit index. */
 export function plainValues(hardState: HardState): StateValues {
   return { hardState, repairPoint: LOG_START, damagedFile: 0, cut: NO_CUT };
 }
@@ -77,7 +83,10 @@ export function encodeStateSlot(slot: StateSlot): Uint8Array {
   return bytes;
 }
 
-/** The slot; undefined if it is damaged. @throws DisterError `DISTER_ERR_NEWER`. */
+/**
+ * Decodes one of the two copies of the values (slots) in the state file. Returns undefined if the copy is damaged.
+ * @throws DisterError `DISTER_ERR_NEWER` if the format is newer than this release supports.
+ */
 export function decodeStateSlot(bytes: Uint8Array): StateSlot | undefined {
   if (bytes.length < STATE_SLOT_BYTES) return undefined;
   const view = viewOf(bytes);

@@ -31,7 +31,8 @@ export class TermRuns {
 }
 
 /**
- * Finds the runs of a range of entries by binary search: entries between two equal terms have the same term.
+ * Finds the indexes at which the Raft term changes among the log entries `first` to `last`. A binary search is enough, because if
+ * two entries have the same term, so do all entries between them.
  * @param termOf - reads the term of one entry.
  */
 export function runsBetween(first: number, last: number, termOf: (index: number) => number): TermRuns {

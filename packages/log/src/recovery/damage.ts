@@ -13,7 +13,7 @@ import { nonZeroEnd, RecordWindow } from "../format/record-window.ts";
 /** Damaged entries, and where the log will be truncated before them. */
 export interface LogDamage {
   readonly place: DamagedPlace;
-  /** The file that will be the last, and where it will end. */
+  /** The log file that will be the last one after the damage is cut off. It will end at the offset `truncatedEnd`. */
   readonly lastFile: IntactFile;
   readonly truncatedEnd: number;
   readonly lastIndex: number;

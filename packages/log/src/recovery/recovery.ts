@@ -22,12 +22,12 @@ import { clear, finishTruncation, truncateDamage } from "./truncate-damage.ts";
 
 /** A log after its recovery. */
 export interface RecoveredLog {
-  /** Oldest first, at least one. The last is open for writing. */
+  /** The files of the log, oldest first. There is at least one, and the last one is open for writing. */
   readonly files: LogFile[];
   readonly hardState: HardState;
   /** True if only the state file has this hard state: it must be appended to the log before it is used. */
   readonly isHardStateMissing: boolean;
-  /** The state file, which has the same hard state. */
+  /** The log's file `state`, which contains a second copy of `hardState` (Raft's term, vote, and commit index). */
   readonly state: StateFile;
   readonly recovery: LogRecovery;
 }

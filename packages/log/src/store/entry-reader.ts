@@ -20,9 +20,9 @@ export interface EntryRange {
 }
 
 /**
- * Reads entries by looking up their index items, and verifies every record. If an item does not point to its record, the items
- * are rebuilt in memory from the file's records.
- * @param isComplete - true if the file gets no more writes, so that rebuilt items can be kept.
+ * Reads entries from a log file, and verifies the record of each. The records are located through the file's index, which has one
+ * item per entry. If an item does not point to its record, the index is rebuilt in memory from the file's records.
+ * @param isComplete - true if the file gets no more writes, so that the rebuilt index can be kept.
  * @throws DisterError `DISTER_ERR_LOG_CORRUPT`.
  */
 export function readEntries(handle: FileHandle, file: LogFile, range: EntryRange, isComplete: boolean): LogEntry[] {

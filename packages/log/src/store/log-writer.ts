@@ -51,7 +51,7 @@ export class LogWriter {
   #current: readonly Step[] = [];
   #running: Promise<void> | undefined;
   #failure: Error | undefined;
-  /** The last index of the log that is durable. */
+  /** The index of the last log entry that is durable on disk. */
   #syncedIndex: number;
   /** The file to which records are appended. */
   #active: LogFile;
@@ -64,7 +64,10 @@ export class LogWriter {
   /** The buffer into which batches are encoded, reused from batch to batch. */
   #slab = new Uint8Array(0);
 
-  /** @param at - the active file, the state file, and the last index, which is durable. */
+  /**
+   * @param at - where writing continues: the log file to append to, the log's file `state`, and the index of the last entry,
+   * which must be durable.
+   */
   constructor(context: LogContext, at: { active: LogFile; state: StateFile; syncedIndex: number }, owner: WriterOwner) {
     this.#context = context;
     this.#state = at.state;
@@ -104,7 +107,10 @@ export class LogWriter {
     });
   }
 
-  /** Starts at the end of this turn, so that simultaneous calls share a sync. */
+  /**
+   * Starts writing to disk, unless the writer is already running. Writing begins in a microtask, so that all appends made before
+   * then share one sync.
+   */
   start(): void {
     this.#running ??= this.#work();
   }
@@ -255,8 +261,8 @@ export class LogWriter {
   }
 
   /**
-   * Writes and syncs the second copy of a hard state. Its commit covers only entries that are durable already: the copy may survive a
-   * crash that the entries of this batch do not.
+   * Writes a copy of Raft's term, vote, and commit index to the log's file `state`, and syncs it. The commit index is capped at
+   * `syncedIndex`, the last durable entry, because the copy may survive a crash that loses the entries being written.
    */
   #writeCopy(hardState: HardState, syncedIndex: number): Promise<void> {
     const commit = Math.min(hardState.commit, syncedIndex);
@@ -363,7 +369,7 @@ export class LogWriter {
     return this.#isFilling ? space : undefined;
   }
 
-  /** Writes one piece of the preallocation, if any is due. */
+  /** Preallocates more space in the current log file by writing one piece of zeros, if the file needs more space. */
   async #fillAhead(): Promise<void> {
     const space = this.#lackingSpace();
     if (space === undefined) return;

@@ -19,8 +19,8 @@ export interface CompactionOptions {
   /** Maximum entries retained for a follower during and after a snapshot transfer; default 1,000,000. */
   readonly holdEntries: number;
   /**
-   * Maximum payload bytes of the entries that `holdEntries` retains; default 512 MiB. A follower that falls further behind needs
-   * a new snapshot.
+   * Maximum payload bytes of the log entries that are kept for a follower during and after a snapshot transfer; default 512 MiB.
+   * A follower that falls further behind needs a new snapshot.
    */
   readonly holdBytes: number;
 }

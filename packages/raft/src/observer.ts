@@ -43,7 +43,7 @@ export const NO_OBSERVER: RaftObserver = Object.freeze({
   snapshot: nothing,
 });
 
-/** Logs a completed transfer. Failures are logged where they occur. */
+/** Logs that a snapshot was sent or received. Failed transfers are skipped, because they are logged where they fail. */
 export function logTransfer(logger: Logger, transfer: SnapshotTransfer): void {
   const { direction, peer, index, bytes, durationMs, outcome } = transfer;
   if (outcome === "failed") return;

@@ -66,7 +66,7 @@ export class RaftNode<R = unknown> {
   #writes: Promise<void> = Promise.resolve();
   /** Resolves when the newest batch of entries is applied. */
   #applying: Promise<void> = Promise.resolve();
-  /** True if the next run of the loop is already scheduled. */
+  /** True if a run of `#runEffects`, which executes the output of the Raft core, is already scheduled. */
   #scheduled = false;
   #stopped = false;
   #status: CoreStatus;
@@ -298,7 +298,10 @@ export class RaftNode<R = unknown> {
 
   // ---- the loop ------------------------------------------------------------------------------------------------------
 
-  /** @throws DisterError `DISTER_ERR_MESSAGE`, see `TransportReceiver.message`. */
+  /**
+   * Passes a message from a peer to the Raft core.
+   * @throws DisterError `DISTER_ERR_MESSAGE` for an invalid message; see `TransportReceiver.message`.
+   */
   #receive(from: NodeId, message: RaftMessage): void {
     if (this.#stopped || !this.#isAccepted(from)) return;
     if (message.type === "append") assertCommands(message.entries, this.#options.checkCommand);
@@ -313,7 +316,10 @@ export class RaftNode<R = unknown> {
     return acceptsUnknown === undefined || this.#core.isKnown(from) || acceptsUnknown(from, this.#core.membership);
   }
 
-  /** Passes an input to the core. A failed assertion stops the node, a rejected message does not. */
+  /**
+   * Runs a call to the Raft core, and schedules the execution of its output. `DISTER_ERR_MESSAGE` for an invalid message is
+   * rethrown. Any other error, such as a failed assertion, stops the node.
+   */
   #input(run: () => void): void {
     if (this.#stopped) return;
     try {
@@ -325,7 +331,10 @@ export class RaftNode<R = unknown> {
     this.#schedule();
   }
 
-  /** Handles all inputs of one turn of the event loop together: one write, and one batch of messages per peer. */
+  /**
+   * Schedules the execution of the Raft core's output. It is deferred, so that all inputs of one turn of the event loop share one
+   * log write, and one batch of messages per peer.
+   */
   #schedule(): void {
     if (this.#scheduled || this.#stopped) return;
     this.#scheduled = true;

@@ -32,7 +32,7 @@ export class ReadBatches {
   /** The requests in progress, by id. */
   readonly #underWay = new Map<number, Batch>();
   #lastId: number;
-  /** The reads that wait for the next request. */
+  /** The linearizable reads that will share this node's next request for a read index. */
   #next: Batch["pending"] = [];
   /** The timer that starts the next request if the previous request takes longer than `OVERLAP_MS`. */
   #overlap: Timer | undefined;

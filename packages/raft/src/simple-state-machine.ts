@@ -163,7 +163,7 @@ class SimpleStateMachine<R> implements StateMachine<R> {
     return this.#saves.run(async () => undefined);
   }
 
-  /** Replaces the state by a snapshot that is already in the file. */
+  /** Replaces the application's state with a snapshot. The snapshot must already be saved on disk. */
   switchTo({ position, membership, restoredFrom, state }: Snapshot): Promise<void> {
     return this.#change(async () => {
       await this.#functions.restore(state);

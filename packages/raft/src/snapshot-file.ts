@@ -10,7 +10,10 @@ import { assertNotNewer, DisterError, type FileSystem, type LogPosition, type Me
 const FORMAT_VERSION = 1;
 const CHECKSUM_BYTES = 32;
 
-/** A state, and what Raft must know about it after a restart. */
+/**
+ * The serialized state of an application, with the log position and membership that Raft needs to continue from it after a
+ * restart.
+ */
 export interface Snapshot {
   /** The last entry that the state includes. */
   readonly position: LogPosition;

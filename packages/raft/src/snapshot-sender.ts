@@ -40,7 +40,10 @@ export class SnapshotSender {
   /** A transfer was interrupted, so the prepared snapshot may be needed again. */
   #isResumable = false;
   #heldFrom = Number.POSITIVE_INFINITY;
-  /** The timer that ends the grace period. */
+  /**
+   * The timer that ends the grace period after the last snapshot transfer, during which the log entries after the snapshot are
+   * kept.
+   */
   #grace: Timer | null = null;
 
   constructor(parts: SenderParts) {

@@ -60,7 +60,10 @@ export class StateAge {
     };
   }
 
-  /** Confirms the state if that is due, and again at intervals. Call it whenever there is a new leader. */
+  /**
+   * Confirms that this node's applied state is current by making a linearizable read, unless a recent read has done so, and
+   * repeats that at intervals. Call it whenever there is a new leader.
+   */
   refresh(): void {
     if (this.#isStopped) return;
     const { clock, options } = this.#parts;

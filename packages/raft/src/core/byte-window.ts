@@ -13,7 +13,7 @@ export class ByteWindow {
     this.#total += bytes;
   }
 
-  /** Releases the proposals up to the committed `index`. */
+  /** Subtracts the proposals up to the log index `index`, which are now committed, from the total of uncommitted bytes. */
   release(index: number): void {
     while (this.#head < this.#items.length && this.#items[this.#head]!.index <= index) {
       this.#total -= this.#items[this.#head++]!.bytes;

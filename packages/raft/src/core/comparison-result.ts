@@ -7,7 +7,10 @@ export interface PeerScore {
   readonly responseUs: number | null;
   /** Position of the peer's last log entry. It is index 0 if the peer refuses to campaign, and null if the peer did not reply. */
   readonly last: LogPosition | null;
-  /** Number of peers that replied in the peer's own last round, and the sum of their response times in microseconds. */
+  /**
+   * How many voters replied when this peer itself last polled the other voters. `score` is the sum of their response times, in
+   * microseconds.
+   */
   readonly scoreCount: number | null;
   readonly score: number | null;
 }
@@ -15,7 +18,7 @@ export interface PeerScore {
 /** Result of a comparison round. */
 export interface ComparisonResult {
   readonly round: number;
-  /** When the round ended, in milliseconds on the core's clock. */
+  /** When this poll of the other voters ended, in milliseconds on the clock that is passed to the Raft core. */
   readonly endedMs: number;
   /** True if the round selects a candidate after a suspected leader failure; false if it only measures response times. */
   readonly decides: boolean;

@@ -10,7 +10,10 @@ import type { ChangeReason, CoreState } from "./state.ts";
  * the round (scenario E15).
  */
 
-/** Starts the search for a candidate when the leader has failed. */
+/**
+ * Handles a suspected failure of the leader. Normally, this node first polls the other voters to find the best candidate. It
+ * campaigns at once if it is the only voter, or if an earlier attempt has produced no leader.
+ */
 export function campaignOnSilence(s: CoreState): void {
   const silence = s.term === 0 ? "no leader" : "silence of the leader";
   const reason: ChangeReason = s.leaderConnectionLost ? "connection to the leader closed" : silence;
@@ -76,7 +79,10 @@ export function onCompareReply(s: CoreState, from: NodeId, reply: CompareReply):
   if (awaited.every((voter) => comparison.answers.has(voter))) endRound(s);
 }
 
-/** Ends a comparison round, when all voters have replied or the round has timed out. */
+/**
+ * Ends a poll of the other voters, when all have replied or the poll has timed out. If the poll was to select a candidate and no
+ * voter still hears from the leader, the best candidate is asked to campaign.
+ */
 export function endRound(s: CoreState): void {
   const { round, answers, responseUs, decides } = s.comparison!;
   s.comparison = null;

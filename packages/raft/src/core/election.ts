@@ -146,7 +146,7 @@ function logFoundingVersion(s: CoreState): void {
   recordMembership(s, entry);
 }
 
-/** Starts replication to a member, with a probe at the end of the log. */
+/** Starts replication to a member. The leader first tests whether the member's log matches its own up to the last entry. */
 export function addProgress(s: CoreState, id: NodeId): void {
   s.progress.set(id, new Progress(s.log.lastIndex + 1, s.nowMs));
 }

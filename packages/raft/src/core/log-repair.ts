@@ -19,12 +19,12 @@ export interface LogRepair {
    */
   readonly lost: LogPosition;
   /**
-   * The index at which the damaged log had regained all lost entries from the leader of `completeTerm`; 0 while entries are still
-   * missing.
+   * The log index at which this node's damaged log again contained every entry that it may have lost; 0 while entries are still
+   * missing. `completeTerm` is the term of the leader that sent those entries.
    */
   completeIndex: number;
   completeTerm: number;
-  /** Index up to which the log matches the leader of `matchedTerm`. */
+  /** The index up to which this node's log is known to match the log of the leader of the term `matchedTerm`. */
   matched: number;
   matchedTerm: number;
   isRequested: boolean;
@@ -36,9 +36,10 @@ export function logRepairOf(lost: LogPosition): LogRepair | null {
 }
 
 /**
- * Records that the log matches the leader's up to `index`. The log is complete if `index` reaches the repair point, or
- * if the entry at `index` has a later term: the leader of that term was elected with all entries that were committed
- * before (Raft §5.4.3). The log must also reach `commit`, the leader's commit index.
+ * Records, during the repair of a damaged log, that this node's log matches the leader's up to `index`. Nothing is missing any
+ * more if `index` reaches the highest index that may have been lost, or if the entry at `index` has a later term than the damage:
+ * the leader of that term was elected with all entries that were committed before (Raft §5.4.3). In both cases, the log must also
+ * reach `commit`, the leader's commit index.
  */
 export function noteMatched(s: CoreState, index: number, commit: number): void {
   const { repair } = s;
@@ -53,7 +54,10 @@ export function noteMatched(s: CoreState, index: number, commit: number): void {
   requestMarkRepaired(s);
 }
 
-/** Requests `LogStore.markRepaired` once, when the missing entries are durable. */
+/**
+ * Asks the core's caller to call `LogStore.markRepaired`, as soon as the entries that a damaged log had lost are received again
+ * and durable. It asks only once.
+ */
 export function requestMarkRepaired(s: CoreState): void {
   const { repair } = s;
   if (repair === null || repair.isRequested || repair.completeIndex === 0) return;

@@ -40,9 +40,12 @@ export class Progress {
   awaitedMs = Number.POSITIVE_INFINITY;
   /** When the peer last made progress, or when the leader sent a message while no other was unacknowledged. */
   progressMs: number;
-  /** The peer is removed, but has not received the commit of its removal yet. */
+  /** True if the peer was removed from the membership, but has not yet been told that its removal is committed. */
   leaving = false;
-  /** The log of the peer is damaged: the peer does not count until it sends normal replies again. */
+  /**
+   * True if the peer has reported that its log is damaged. It does not count toward a majority until it sends normal replies
+   * again.
+   */
   damaged = false;
   /** Measures for how long a peer with a damaged log has kept up with the leader's log. */
   readonly catchUp = new CatchUpCounter();
@@ -61,7 +64,10 @@ export class Progress {
     this.progressMs = nowMs;
   }
 
-  /** Highest index that counts towards the commit index. */
+  /**
+   * The highest log index that the leader counts as stored on this peer when it computes the commit index; 0 if the peer's log is
+   * damaged or has lost entries.
+   */
   get counted(): number {
     return this.damaged || this.lostData ? 0 : this.match;
   }
@@ -74,7 +80,7 @@ export class Progress {
     return this.lossRejections >= LOSS_REJECTIONS;
   }
 
-  /** Resets the acknowledged entries of a peer with a damaged log. */
+  /** Marks the peer's log as damaged, and forgets which entries the peer had acknowledged. */
   becomeDamaged(): void {
     if (!this.damaged) this.catchUp.reset();
     this.damaged = true;
@@ -169,7 +175,11 @@ export class CatchUpCounter {
     if (index >= this.#lastIndex) this.#isReached = true;
   }
 
-  /** @param lastIndex - last index of the leader's log. */
+  /**
+   * Counts whether the peer has reached the index that the leader's log had at the previous call. If not, the count restarts at
+   * 0.
+   * @param lastIndex - last index of the leader's log, which the peer must reach by the next call.
+   */
   check(lastIndex: number): void {
     this.checks = this.#isReached ? this.checks + 1 : 0;
     this.#lastIndex = lastIndex;

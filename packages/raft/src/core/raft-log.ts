@@ -6,7 +6,7 @@ export type LogReader = Pick<LogStore, "firstIndex" | "lastIndex" | "base" | "te
 /** A write to the log store that is not durable yet. */
 interface PendingWrite {
   readonly seq: number;
-  /** Last index of the write; lowered when a later write replaces the suffix (scenario R9). */
+  /** The index of the last entry in this write. It is lowered when a later write overwrites some of these entries (scenario R9). */
   last: number;
 }
 
@@ -49,7 +49,7 @@ export class RaftLog {
     return this.#durableIndex;
   }
 
-  /** Index of the first pending entry; infinity if there is none. */
+  /** The index of the first entry that has not been passed to the log store yet; infinity if there is none. */
   get pendingFrom(): number {
     return this.#pending[0]?.index ?? Number.POSITIVE_INFINITY;
   }
@@ -144,7 +144,7 @@ export class RaftLog {
     this.#durableIndex = Math.max(this.#durableIndex, write.last);
   }
 
-  /** Resets to an empty log after a snapshot. */
+  /** Treats the log as empty and continuing after `position`, the last entry of a snapshot that was just installed. */
   resetTo(position: LogPosition): void {
     // No write of entries may be in progress, because its entries would count as durable after the reset. A write of only the
     // hard state is fine.

@@ -2,7 +2,10 @@ import type { Envelope, HardState, LogEntry, NodeId, RaftMessage } from "@dister
 
 /** One write for the log store. */
 export interface Write {
-  /** Pass this number to {@link RaftCore.stored} when the write is durable. Writes become durable in order. */
+  /**
+   * The sequence number of this write to the log. Pass it to {@link RaftCore.stored} when the write is durable. Writes become
+   * durable in order.
+   */
   readonly seq: number;
   readonly entries: readonly LogEntry[];
   readonly hardState?: HardState;
@@ -33,7 +36,7 @@ export interface Ready {
    * then {@link RaftCore.repaired}.
    */
   readonly markRepaired: boolean;
-  /** True if role, term, leader, or membership changed since the last Ready. */
+  /** True if the role, term, leader, or membership has changed since the Raft core's previous output (`Ready`). */
   readonly stateChanged: boolean;
 }
 

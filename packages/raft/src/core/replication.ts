@@ -98,7 +98,8 @@ function advanceCommit(s: CoreState, commit: number): void {
 // ---- leader --------------------------------------------------------------------------------------------------------
 
 /**
- * Sends missing entries to every peer within its window. Runs once per Ready, which batches the entries of one tick.
+ * Sends every peer the entries that it lacks, as far as the limit on unacknowledged messages allows. It runs once for each output
+ * of the core (`Ready`), so entries that were proposed together are sent together.
  */
 export function replicate(s: CoreState): void {
   for (const [id, progress] of s.progress) if (id !== s.id) sendAppends(s, id, progress);
@@ -254,7 +255,7 @@ export function onPeerLost(s: CoreState, peer: NodeId): void {
   if (progress?.state === "replicate" && progress.match < s.log.lastIndex) progress.becomeProbe(s.nowMs);
 }
 
-/** Stops replication to removed members that have received the commit of their removal or are unreachable. */
+/** Stops replication to each removed member that has been sent the news that its removal is committed, or that is unreachable. */
 export function dropRemoved(s: CoreState): void {
   for (const [id, progress] of s.progress) {
     if (!progress.leaving || s.commit < s.configurations.index) continue;
@@ -264,7 +265,10 @@ export function dropRemoved(s: CoreState): void {
   }
 }
 
-/** Requests an immediate election from the transfer target when it has all entries (dissertation §3.10). */
+/**
+ * During a leadership transfer, tells the chosen successor to start an election at once, provided that it has all entries
+ * (Ongaro's dissertation on Raft, §3.10).
+ */
 export function sendTimeoutNow(s: CoreState): void {
   const to = s.transfer!.to;
   if (s.progress.get(to)?.match !== s.log.lastIndex) return;

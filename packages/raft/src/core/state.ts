@@ -98,7 +98,10 @@ export class CoreState {
    */
   stalls = { count: 0, backOffUntilMs: Number.NEGATIVE_INFINITY };
 
-  /** The comparison round in progress; null if there is none. */
+  /**
+   * The running poll in which this node asks the other voters for their log positions and measures their response times; null if
+   * there is none.
+   */
   comparison: {
     round: number;
     startedMs: number;
@@ -117,7 +120,7 @@ export class CoreState {
   /** The sum of the voters' response times in this node's last poll (a comparison round), in microseconds. */
   score = 0;
 
-  /** A snapshot is being received: this node neither campaigns nor appends. */
+  /** True while this node is receiving a snapshot. Meanwhile, it neither campaigns nor appends entries. */
   installing = false;
   /** Repair of a damaged log, during which this node neither campaigns nor votes; null if the log is intact. */
   repair: LogRepair | null = null;
@@ -147,7 +150,7 @@ export class CoreState {
   readsDone: ReadState[] = [];
   snapshotsWanted: NodeId[] = [];
   stateChanged = true;
-  /** True if the next Ready should send the peers the entries that they lack. */
+  /** True if the core's next output (`Ready`) should include messages with the entries that the peers lack. */
   replicate = false;
   markRepairedPending = false;
   hardStateChanged = false;
@@ -158,7 +161,7 @@ export class CoreState {
   commitWriteWanted = false;
   #writtenCommit: number;
   #lastWriteMs: number;
-  /** Messages that wait for the changes made so far, and are not assigned to a write yet. */
+  /** Outgoing messages that must wait until all changes so far are durable, but for which no log write has been started yet. */
   #afterNextWrite: Envelope[] = [];
   /** Messages that wait for a write in progress, oldest write first. */
   #heldBack: HeldMessages[] = [];
@@ -166,7 +169,7 @@ export class CoreState {
   #writeSeq = 0;
   /** Sequence number of the newest durable write. */
   #storedSeq = 0;
-  /** Sequence number of the newest write that changed the term or the vote. */
+  /** The sequence number of the newest write to the log store that changed this node's Raft term or vote. */
   #hardStateSeq = 0;
   /** Start times of the writes in progress, oldest first. */
   readonly #writeStartsMs: number[] = [];
@@ -208,7 +211,7 @@ export class CoreState {
     return Math.floor(this.rng.next() * LOG_ID_RANDOM_SIZE);
   }
 
-  /** Sends a message with the next Ready. */
+  /** Queues a message for the core's next output (`Ready`), without waiting for any write to disk. */
   send(to: NodeId, message: RaftMessage): void {
     this.outbox.push({ to, message });
   }
@@ -218,13 +221,19 @@ export class CoreState {
     this.#afterNextWrite.push({ to, message });
   }
 
-  /** Sends a message when term and vote are durable, without waiting for entries. */
+  /**
+   * Sends a message as soon as this node's term and vote are durable. If they already are, it does not wait for log entries that
+   * are still being written.
+   */
   sendAfterVote(to: NodeId, message: RaftMessage): void {
     if (this.hardStateChanged || this.#hardStateSeq > this.#storedSeq) this.sendAfterWrite(to, message);
     else this.send(to, message);
   }
 
-  /** Returns the next write, and holds dependent messages until it is durable. */
+  /**
+   * Returns the entries and the hard state (term, vote, commit index) to write to the log store next; undefined if there is
+   * nothing to write. Messages that depend on this write are held back until it is durable.
+   */
   takeWrite(): { seq: number; entries: readonly LogEntry[]; hardState?: HardState } | undefined {
     if (!this.hardStateChanged && !this.log.hasPending && !this.commitWriteWanted) {
       this.#holdUntilWritten();
@@ -255,7 +264,10 @@ export class CoreState {
     return isNeeded ? this.#lastWriteMs + this.options.heartbeatMs : Number.POSITIVE_INFINITY;
   }
 
-  /** Holds messages until the newest write is durable. */
+  /**
+   * Makes the messages in `#afterNextWrite` wait for the newest write to the log store, or releases them if that write is already
+   * durable.
+   */
   #holdUntilWritten(): void {
     const envelopes = this.#afterNextWrite;
     if (envelopes.length === 0) return;

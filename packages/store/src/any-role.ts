@@ -1,3 +1,6 @@
-/** The part of the main entry that a client node needs. It does not load the state machine. */
+/**
+ * The exports of this package that even a client node, which stores no data, needs. Importing them does not load the state
+ * machine.
+ */
 export { takeFileLock } from "./sqlite/file-lock.ts";
 export { STATE_VERSION } from "./state-version.ts";

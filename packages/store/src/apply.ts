@@ -58,7 +58,10 @@ export function applyEntries(state: State, entries: readonly LogEntry[], digests
   return { outcomes, events };
 }
 
-/** @throws DisterError `DISTER_ERR_ENTRY`, `DISTER_ERR_NEWER`. */
+/**
+ * Decodes the command or the membership in a log entry.
+ * @throws DisterError `DISTER_ERR_ENTRY` for an invalid payload, `DISTER_ERR_NEWER` if the entry needs a newer release.
+ */
 export function decodeEntry(entry: LogEntry): DecodedEntry {
   if (entry.kind === ENTRY_KIND.command) return { entry, command: readEntry(entry, decodeCommand) };
   if (entry.kind !== ENTRY_KIND.membership) return { entry };

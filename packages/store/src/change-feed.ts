@@ -28,7 +28,9 @@ export class ChangeFeed {
     return () => this.#resetListeners.delete(own);
   }
 
-  /** Notifies the reset listeners: the state was replaced and now has this log id. */
+  /**
+   * Discards the undelivered events, and tells the listeners for resets that the whole state was replaced and is now at `logId`.
+   */
   reset(logId: LogId): void {
     this.#pending.length = 0;
     for (const listener of [...this.#resetListeners]) {

@@ -46,7 +46,10 @@ export function definitionOf({ type }: Command): Omit<CommandDefinition<Command,
   return COMMANDS[type] as Omit<CommandDefinition<Command, State>, "codec">;
 }
 
-/** Returns the minimum active state version for proposing a command. */
+/**
+ * Returns the lowest state version (the version of the replicated commands and rules) that the cluster must be using before this
+ * command can be proposed.
+ */
 export function commandStateVersion(command: Command): number {
   const { since } = definitionOf(command);
   return typeof since === "function" ? since(command) : since;

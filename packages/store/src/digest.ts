@@ -32,8 +32,8 @@ export class StateDigests {
   /** The digests that are computed automatically, after a number of entries. */
   readonly #regular: Series = { kept: [], isRunning: false };
   /**
-   * The digests that the command `digest` has requested, which always cover all tables. They are kept separately, so that
-   * frequent regular digests do not displace them.
+   * The checksums of the state (digests) that were computed because a `digest` command asked for them. They always cover all
+   * tables. They are kept apart from the automatic digests, which are frequent and would displace them.
    */
   readonly #requested: Series = { kept: [], isRunning: false };
 

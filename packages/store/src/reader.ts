@@ -94,7 +94,7 @@ export class StoreReader implements StateReader {
     return { logId: state.appliedLogId, ...applyTxn(txn, { state, events: [], wallMs: 0, caller: undefined }) };
   }
 
-  /** Returned services share their instances with the state and must not be modified. */
+  /** Returns all services. They share their instance objects with the state, so the caller must not modify them. */
   services(): Service[] {
     return this.state.services.values().map(({ whole }) => whole);
   }

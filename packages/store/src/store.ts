@@ -105,7 +105,7 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
   #stopped: Error | undefined;
   /** True if a bug has left an entry half applied. The state must then never be saved. */
   #isDamaged = false;
-  /** True from the detection of damage in the file until it is replaced. */
+  /** True if damage was found in the database file, and the file has not been replaced yet. */
   #isFileDamaged = false;
   #fileNumber: number | undefined = 0;
 
@@ -277,7 +277,7 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
     else this.#logger.warn("no disk space to erase purged values from the database", { path });
   }
 
-  /** Writes the state to a new file, which replaces the database. */
+  /** Writes the whole in-memory state to a new database file, which then replaces the current file. */
   async #rewrite(): Promise<void> {
     const { path } = this.#options;
     const draft = rewrittenPath(path);

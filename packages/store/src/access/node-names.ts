@@ -11,12 +11,18 @@ export interface NamesState extends AccessState {
   readonly services: { find(matches: (instance: ServiceInstance) => boolean): readonly unknown[] };
 }
 
-/** Returns the node name to which an invitation is restricted, or undefined if the joining machine can choose its own name. */
+/**
+ * Returns the only node name under which a machine can join with this invitation token, or undefined if the machine can choose
+ * its own name.
+ */
 export function invitedName({ invitation }: Token): string | undefined {
   return invitation?.reusable ? undefined : invitation?.name;
 }
 
-/** Returns the reason why the node that joins with this invitation cannot use `name`, or undefined if the name is available. */
+/**
+ * Returns the reason why a node that joins the cluster with the token `invitation` cannot be called `name`, or undefined if the
+ * name is available.
+ */
 export function nameConflict(name: string, invitation: Token, context: ApplyContext<NamesState>): string | undefined {
   const { state, wallMs } = context;
   const tokens = [...getAccess(state).tokens.values()];

@@ -35,7 +35,7 @@ export class BackupReader {
     for (let part = this.#next(); part !== undefined; part = this.#next()) yield part;
   }
 
-  /** @throws DisterError `DISTER_ERR_SNAPSHOT` if the end is missing. */
+  /** Checks that the whole backup file has been read. @throws DisterError `DISTER_ERR_SNAPSHOT` if its end marker is missing. */
   finish(): void {
     if (this.#stage === "over") return;
     const bytes = this.#offset + this.#rest.length;

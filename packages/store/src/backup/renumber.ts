@@ -24,7 +24,7 @@ const START_INDEX_MAX = 8e11;
 export interface OldNumbers {
   /** Last log index of the old data from which the new cluster starts. */
   readonly index: number;
-  /** When the old data was current, for example the time of the backup. */
+  /** When the data from which the new cluster starts was current, for example the time at which the backup was made. */
   readonly dataMs: number;
   readonly nowMs: number;
   /** A log id that the operator has seen in the old cluster. The new cluster starts above it. */

@@ -26,7 +26,7 @@ export function secretsRewriter(rewrite: RewriteDefinition): SnapshotRewriter<In
   return new SnapshotRewriter(INSTANCE_TABLE, (row) => ({ ...row, definition: rewrite(row.definition, row.service) }));
 }
 
-/** Removes the secrets from a definition. */
+/** Removes the secrets of health checks, such as passwords, from the JSON definition of a service instance. */
 export const omitSecrets: RewriteDefinition = (definition) => replaceFields(parseDefinition(definition), withoutSecret);
 
 /**

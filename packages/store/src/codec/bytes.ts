@@ -3,7 +3,7 @@ import { isUtf8 } from "node:buffer";
 /** Thrown when bytes cannot be decoded. Callers convert it to the error of their own format. */
 export class BytesError extends Error {}
 
-/** A value that a format does not allow, whether it is written or read. */
+/** Thrown for a value that a binary format does not allow, both when encoding and when decoding. */
 export class InvalidValue extends BytesError {
   readonly got: string;
   readonly allowed: string;

@@ -23,7 +23,7 @@ export function encode<T>(codec: Codec<T>, value: T): Buffer {
   return out.finish();
 }
 
-/** @throws BytesError, also for bytes after the value. */
+/** Decodes exactly one value. @throws BytesError if the bytes are invalid, or if any are left after the value. */
 export function decode<T>(codec: Codec<T>, bytes: Uint8Array): T {
   const input = new ByteReader(bytes);
   const value = codec.read(input);

@@ -5,7 +5,10 @@ export class Attachments<Holder = LeaseId> {
   readonly #names = new Map<Holder, Set<string>>();
   readonly #vacated: Set<Holder> | undefined;
 
-  /** @param vacated - a set to which a holder is added when its last name is removed. */
+  /**
+   * @param vacated - a set that collects each lease or agent whose last dependent key, lock, or instance is removed from this
+   * index.
+   */
   constructor(vacated?: Set<Holder>) {
     this.#vacated = vacated;
   }
@@ -27,7 +30,7 @@ export class Attachments<Holder = LeaseId> {
     return this.#names.get(holder)?.size ?? 0;
   }
 
-  /** Returns the names that depend on a holder, in no defined order. */
+  /** Returns the names of the keys, locks, or instances that depend on `holder` (a lease or an agent), in no defined order. */
   of(holder: Holder): string[] {
     return [...(this.#names.get(holder) ?? [])];
   }

@@ -38,7 +38,10 @@ export interface CommandDefinition<C, S> {
   readonly since: number | ((command: C) => number);
   readonly codec: Codec<C>;
   readonly grows: Growth | ((command: C) => Growth);
-  /** Whether the outcome can have `records`, which are retained with its request id; default: never. */
+  /**
+   * Returns true if the command's outcome can contain key `records`, which then take up memory while the outcome is kept for
+   * retries of the request. By default, it cannot.
+   */
   returnsRecords?(command: C): boolean;
   /**
    * Applies the command to the state. The result must depend only on the arguments: not on clocks, random numbers, the node, or

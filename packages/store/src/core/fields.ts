@@ -21,7 +21,7 @@ export interface LeaseIds {
   readonly leases: { has(id: LeaseId): boolean; get(id: LeaseId): Lease | undefined };
 }
 
-/** @throws BytesError if a saved row refers to a missing lease. */
+/** Checks that the lease to which a restored row refers exists. @throws BytesError if the lease is missing. */
 export function assertLeaseRestored({ leases }: LeaseIds, id: LeaseId): void {
   if (!leases.has(id)) throw new BytesError(`unknown lease ${id}`);
 }

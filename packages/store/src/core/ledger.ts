@@ -21,7 +21,10 @@ export interface LedgerState {
   readonly ledger: Ledger;
 }
 
-/** Anything that adds up changes in resource usage: the ledger, or a {@link Demand}. */
+/**
+ * Anything that adds up changes in resource usage: the `Ledger`, for actual usage, or a {@link Demand}, for the planned usage of
+ * one command.
+ */
 export type Tally = Pick<Ledger, "add">;
 
 const NOTHING: Amounts = byResource(() => 0);
@@ -35,7 +38,7 @@ const TOTALS: Amounts = byResource((resource) => RESOURCES[resource].total);
 export class Ledger {
   readonly #used = new Map<Owner, Record<Resource, number>>();
   readonly #total = { ...NOTHING };
-  /** The configured shares that replace the default share, by owner. */
+  /** The resource limits that are configured for individual owners (token names), and that replace the default limits. */
   #overrides: ReadonlyMap<string, Partial<Amounts>> = new Map();
 
   get total(): Amounts {
@@ -66,7 +69,7 @@ export class Ledger {
     this.#overrides = sharesByOwner(access);
   }
 
-  /** @param amount - negative for what is removed. */
+  /** Adds `amount` to an owner's usage of a resource, and to the total. The amount is negative when something is removed. */
   add(owner: Owner, resource: Resource, amount: number): void {
     if (amount === 0) return;
     let used = this.#used.get(owner);
@@ -96,8 +99,8 @@ export class Ledger {
   }
 
   /**
-   * Returns the owner whose oldest records of a resource must be evicted after a write. That is the writer if it exceeds its
-   * share, and otherwise the largest owner if all owners together exceed the total.
+   * Returns the owner (a token name) whose oldest records of a resource must be evicted after a write. That is the writer if it
+   * exceeds its own limit. Otherwise, it is the owner that uses the most, if all owners together exceed the overall limit.
    * @returns null if nothing needs to be evicted.
    */
   excessive(writer: Owner, resource: Resource): Owner | null {
@@ -128,7 +131,8 @@ export class Demand {
   }
 
   /**
-   * Throws if the demand exceeds a share. Taking over records that had no owner needs no room.
+   * Throws if the resources that the command needs would exceed an owner's limit. Taking over existing records that had no owner
+   * is always allowed.
    * @throws Rejection as {@link Ledger.assertRoom}.
    */
   assertRoom({ state, caller }: { readonly state: LedgerState; readonly caller: Owner }): void {

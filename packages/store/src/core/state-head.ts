@@ -8,7 +8,10 @@ export interface StateHead {
   applied: LogPosition;
   appliedLogId: LogId;
   serviceLogId: LogId;
-  /** Log time: the highest timestamp of all commands, milliseconds since founding. */
+  /**
+   * The log time, which is the state machine's clock: the highest timestamp of all applied commands, in milliseconds since the
+   * cluster was founded.
+   */
   logTimeMs: number;
   /** Position of the last restored snapshot; it differs between members. */
   restoredFrom: LogPosition;

@@ -24,7 +24,7 @@ export type ReadRows = (sqlTable: string) => Generator<readonly [key: RowKey, ce
 interface TableBasics<S, Row> {
   /** The table's name in the database and in error messages. */
   readonly name: string;
-  /** Identifies its rows in snapshots: 2 to 254, never reused. */
+  /** The number that marks this table's rows in snapshots, from 2 to 254. A number is never reused for another table. */
   readonly tag: number;
   readonly codec: Codec<Row>;
   /**
@@ -104,14 +104,14 @@ export function defineTable<S, Row>(definition: TableDefinition<S, Row>): Table<
   return table;
 }
 
-/** @throws BytesError for an invalid or duplicate row. */
+/** Adds a row from the database or a snapshot to the state. @throws BytesError for an invalid or duplicate row. */
 export function restoreRow<S, Row>(table: Table<S, Row>, state: S, row: Row): void {
   const count = table.count(state);
   table.restore(state, row);
   if (table.count(state) === count) throw new BytesError(`duplicate row of ${table.name}`);
 }
 
-/** @throws BytesError for a cell with text. */
+/** Returns the bytes in a database cell. @throws BytesError if the cell contains text instead. */
 export function bytesIn(cell: Cell): Buffer {
   if (cell instanceof Buffer) return cell;
   throw new BytesError("text in place of bytes");

@@ -58,7 +58,7 @@ export class ChangeHistory {
   readonly #deletions = { count: 0, bytes: 0 };
   readonly #others = { count: 0, bytes: 0 };
 
-  /** Log id after which the history is complete. */
+  /** The log id at which the history of changes begins. It covers every change after this id. */
   get oldest(): LogId {
     return this.#oldest;
   }
@@ -150,8 +150,9 @@ export class ChangeHistory {
   }
 
   /**
-   * Shrinks the deletion events to fit their budget, starting with the log entries that deleted the most. Their events lose the
-   * deleted values, or are replaced by gaps if that saves too little.
+   * Reduces the memory of the history's deletion events to below their limit, starting with the log entries that deleted the
+   * most. The deleted values are stripped from an entry's events. If that saves too little, the events are replaced by `gap`
+   * events, which record only the affected ranges of names.
    */
   #shrinkDeletions(): void {
     const all = this.#events
@@ -203,7 +204,8 @@ export class ChangeHistory {
 
   /**
    * Drops the events of the oldest log entries until the history is within its limits.
-   * @param deletions - the deletion events that count toward the same limits as the other events.
+   * @param deletions - the number and size of the deletion events to count toward those limits; zeros if deletions have a limit
+   * of their own.
    */
   #compact(deletions: Room): void {
     const events = this.#events;

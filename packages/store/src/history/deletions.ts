@@ -26,8 +26,8 @@ export function withoutDeletedValue(event: ChangeEvent): ChangeEvent {
 }
 
 /**
- * Returns the `gap` events that replace the deletion events of one log entry. Deleted leases need no gap, because leases cannot
- * be watched.
+ * Summarizes the deletion events of one log entry as `gap` events, which save memory by recording only the affected ranges of
+ * names. Deleted leases are left out, because leases cannot be watched.
  */
 export function gapsFor(deletions: readonly ChangeEvent[]): ChangeGap[] {
   const named = deletions.filter((event) => "key" in event || "name" in event);

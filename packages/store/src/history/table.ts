@@ -5,7 +5,7 @@ import type { StateHead } from "../core/state-head.ts";
 import type { RowChange, Table } from "../core/table.ts";
 import type { ChangeHistory } from "./change-history.ts";
 
-/** The part of the state from which watches continue. */
+/** The part of the state that contains the recent change events, from which an interrupted watch can resume. */
 export interface HistoryState {
   readonly history: ChangeHistory;
 }

@@ -74,7 +74,7 @@ export class KeyBlock {
     return this.#offsets[this.count]!;
   }
 
-  /** A view of all records, valid until the next change. */
+  /** The encoded key records of this block, as a view without a copy. The view is valid until the block next changes. */
   get bytes(): Buffer {
     return this.#bytes.subarray(0, this.byteLength);
   }
@@ -187,7 +187,7 @@ export class KeyBlock {
     this.#largeValues?.splice(position, 1);
   }
 
-  /** The position that divides the bytes of a full block most evenly. */
+  /** The position of the record at which to split this block, so that both halves have about the same number of bytes. */
   get middle(): number {
     // Return at least 1, because the first record alone can fill more than half of the block.
     return Math.max(

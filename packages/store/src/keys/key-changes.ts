@@ -59,8 +59,8 @@ export function putKey(
 export type PlannedKey = Pick<KvRecord, "key" | "value" | "lease" | "owner" | "message">;
 
 /**
- * Adds to `demand` the change in bytes when `next` replaces `previous`. Either is undefined if the key does not exist at that
- * point.
+ * Adds to `demand` how the memory usage of a key's owner would change if the record `next` replaced `previous`. `previous` is
+ * undefined for a new key, and `next` for a deletion.
  */
 export function demandKey(demand: Demand, previous: PlannedKey | undefined, next: PlannedKey | undefined): void {
   if (previous !== undefined) demand.add(previous.owner, "bytes", -keyBytes(previous));
@@ -68,7 +68,8 @@ export function demandKey(demand: Demand, previous: PlannedKey | undefined, next
 }
 
 /**
- * @param isExpiry - the lease of the keys has expired.
+ * Deletes keys, and emits an event for each key that existed.
+ * @param isExpiry - true if the keys are deleted because their lease has expired.
  * @returns the number of keys that existed.
  */
 export function deleteKeys(context: Context, keys: readonly string[], isExpiry = false): number {

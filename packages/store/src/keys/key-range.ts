@@ -1,7 +1,8 @@
 import { compareText } from "@dister/model";
 
 /**
- * A range of keys for one seek: from `from` (or after it, if exclusive) to before `to`; undefined `to`: to the end.
+ * A range of sorted keys. It starts at `from`, or after `from` if `exclusive` is true. It ends before `to`, or has no upper bound
+ * if `to` is undefined.
  */
 export interface KeyRange {
   readonly from: string;

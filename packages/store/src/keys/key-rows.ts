@@ -25,7 +25,7 @@ export function* blockChanges(
   for (const [key, value] of largeValues) yield [LARGE_VALUE_TABLE, key, value];
 }
 
-/** Iterates over the blocks in order. @throws BytesError */
+/** Reads the blocks of key records from the database, sorted by key. @throws BytesError if the rows are invalid. */
 export function* savedBlocks(read: ReadRows): Generator<SavedBlock> {
   const values = read(LARGE_VALUE_TABLE);
   const readLargeValue = (key: string): string => {

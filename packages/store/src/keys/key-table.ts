@@ -49,7 +49,7 @@ export class KeyTable extends KeyView {
     this.#added = found < 0 ? key : "";
   }
 
-  /** Divides a full block after a write at this position. */
+  /** Splits the full block `this.blocks[at]` in two. `position` is the place in that block of the record that was just written. */
   #divide(at: number, position: number): void {
     const block = this.blocks[at]!;
     // If keys are being added in order, split at the new key instead of in the middle, so that the lower block stays full.
@@ -98,7 +98,7 @@ export class KeyTable extends KeyView {
     return this.#listings.add(this.frozen(range), generation);
   }
 
-  /** Fills a new table with the rows of a database. */
+  /** Fills this key table, which must be empty, with the blocks of key records that were read from the database. */
   restore(rows: Iterable<SavedBlock>): void {
     for (const { block, readLargeValue } of rows) {
       const at = block.from === "" ? 0 : this.blocks.length;

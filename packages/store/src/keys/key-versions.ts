@@ -2,7 +2,7 @@ import { type KeyVersion, type KvRecord, LIMITS } from "@dister/types";
 import { contentBytes, type Ledger, type Owner, textBytes } from "../core/ledger.ts";
 import { RowMap, type Rows } from "../core/row-map.ts";
 
-/** A record that an entry has replaced or deleted. */
+/** An earlier version of a key: its record, and the index and time of the log entry that replaced or deleted it. */
 export interface SavedVersion extends Pick<KeyVersion, "untilIndex" | "untilMs"> {
   readonly record: KvRecord;
 }
@@ -55,7 +55,10 @@ export class KeyVersions {
     return (this.#byKey.get(key) ?? []).map(({ record, untilIndex, untilMs }) => ({ untilIndex, untilMs, ...record }));
   }
 
-  /** Adds a record that was just replaced. */
+  /**
+   * Keeps a key's record, which was just replaced or deleted, as an earlier version. Evicts older versions that exceed the
+   * limits.
+   */
   add(record: KvRecord, untilIndex: number, untilMs: number, stateVersion = Number.POSITIVE_INFINITY): void {
     const version = newVersion({ record, untilIndex, untilMs });
     const versions = this.#byKey.get(record.key)?.concat(version) ?? [version];
@@ -105,7 +108,10 @@ export class KeyVersions {
     this.#byKey.set(versions[0]!.record.key, versions.map(newVersion));
   }
 
-  /** Builds the owners' lists after all saved versions were added with `restore`. */
+  /**
+   * Completes loading: links the versions of each owner (a token name) into a list, oldest first. Call it after all saved
+   * versions were added with `restore`.
+   */
   restored(isDeleted: (key: string) => boolean): void {
     const all = this.#byKey.frozen().flat();
     for (const version of all.sort((a, b) => a.untilIndex - b.untilIndex)) {

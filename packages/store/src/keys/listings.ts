@@ -15,9 +15,9 @@ export class Listings {
   #newestGeneration = 0;
 
   /**
-   * Registers a listing, and returns a handle for reading it. The handle does not reference the keys directly, so they can be
-   * released.
-   * @param generation - the generation of the newest blocks in the listing.
+   * Registers a listing (a frozen view of the keys), and returns a handle for reading it. The handle does not reference the keys
+   * directly, so their memory can be released even if the reader keeps the handle.
+   * @param generation - the value of `KeyTable`'s generation counter for the newest blocks of keys in the listing.
    */
   add(keys: Listing, generation: number): Listing {
     this.#newestGeneration = Math.max(this.#newestGeneration, generation);
@@ -27,8 +27,10 @@ export class Listings {
   }
 
   /**
-   * Counts bytes that the state has replaced, but that a listing may still hold.
-   * @param generation - the generation of the replaced block. A block that is newer than all listings does not count.
+   * Counts bytes of keys that were replaced in the state, but that a listing (a frozen view of the keys) may still keep in
+   * memory. When they reach the limit, the older listings are dropped.
+   * @param generation - the value of `KeyTable`'s generation counter for the replaced block. A block that is newer than all
+   * listings does not count.
    */
   replaced(bytes: number, generation = 0): void {
     if (generation > this.#newestGeneration) return;

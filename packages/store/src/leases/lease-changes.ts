@@ -104,7 +104,7 @@ function releaseKeysAndLocks(context: Context, lease: Lease, isExpiry: boolean):
   }
 }
 
-/** Number of keys, claims, and instances of a lease. */
+/** Returns how many things depend on a lease: keys, service instances, and locks that the lease holds or waits for. */
 export function dependentCount({ leasedKeys, locks, services }: LeasesState, id: LeaseId): number {
   return leasedKeys.count(id) + locks.countOfLease(id) + services.countOfLease(id);
 }

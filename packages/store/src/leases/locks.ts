@@ -95,7 +95,8 @@ export class Locks {
   }
 
   /**
-   * Adds a claim behind all others, or changes the value and the delay of an existing one.
+   * Adds a lease's request for a lock (a claim) to the end of that lock's queue. If the lease is already in the queue, only the
+   * `value` and `delayMs` of its claim are updated.
    * @returns the changed lock.
    */
   claim({ name, lease, value, delayMs }: LockOperation, now: Timestamp): Lock {
@@ -130,7 +131,10 @@ export class Locks {
     return this.#put(untilMs > lock.delayedUntilMs ? delayed(lock, untilMs, owner) : lock)!;
   }
 
-  /** Ends the delay of a lock. @returns as {@link release}. */
+  /**
+   * Ends the period in which a lock is not granted (its lock delay), and grants the lock to the first waiting lease, if any.
+   * @returns the changed lock, or null if it no longer exists, as in {@link release}.
+   */
   endDelay(name: string, now: Timestamp): Lock | null {
     return this.#put(granted({ ...this.get(name)!, delayedUntilMs: 0 }, now));
   }

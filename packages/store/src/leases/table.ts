@@ -28,7 +28,10 @@ export const LEASE_OPTIONS: Fields<Omit<LeaseOptions, "agent" | "needsAgent">> =
   ),
 };
 
-/** These options came with state version 2, so they follow all other fields. */
+/**
+ * The codecs of the lease options that concern agents. These options were added in state version 2, so they are encoded after all
+ * other fields.
+ */
 export const AGENT_OPTIONS: Fields<Pick<LeaseOptions, "agent" | "needsAgent">> = {
   agent: optional(NAME),
   needsAgent: optional(constant(true)),

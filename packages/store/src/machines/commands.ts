@@ -66,7 +66,7 @@ export const MACHINE_COMMANDS: CommandDefinitions<MachineCommand["type"], Leases
   },
 };
 
-/** @returns the number of removed machines. */
+/** Removes a machine from the state, and ends its lease. @returns 1, or 0 if `machine` is undefined. */
 export function deleteMachine(context: Context, machine: Machine | undefined): number {
   if (machine === undefined) return 0;
   removeMachine(context, machine);

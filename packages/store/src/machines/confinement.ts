@@ -19,7 +19,10 @@ import type { ServicesState } from "../services/services.ts";
 
 type State = ServicesState & AccessState & StateHead;
 
-/** @throws Rejection `DISTER_ERR_FORBIDDEN` if the token of a node sent the command, and it would change what belongs to others. */
+/**
+ * Checks that a command sent with a node's token changes only what belongs to that node, such as its machine and its instances.
+ * @throws Rejection `DISTER_ERR_FORBIDDEN` if it would change what belongs to others.
+ */
 export function assertConfined(state: State, { command, authorization }: StampedCommand): void {
   const node = authorization && nodeOfToken(getAccess(state).tokens.get(authorization.token));
   if (node === undefined || stateVersionOf(state.membership) < 2) return;

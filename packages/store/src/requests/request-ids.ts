@@ -24,9 +24,15 @@ interface MutableSession extends Session {
   timeMs: number;
   openFrom: number;
   readonly outcomes: Map<number, CommandOutcome>;
-  /** The bytes that the session's outcomes count toward its owner's share. */
+  /**
+   * The memory of this client session's stored request outcomes, in bytes. It counts toward the limit of the token that sent the
+   * requests.
+   */
   outcomeBytes: number;
-  /** The generation in which this object was created or copied; see `RequestIds.#generation`. */
+  /**
+   * The value of `RequestIds.#generation` when this object was created or copied. If that counter has increased since, a reader
+   * may hold this object, so it must be copied before a change.
+   */
   readonly generation: number;
 }
 
@@ -61,7 +67,7 @@ export class RequestIds implements Rows<Session> {
   #generation = 0;
   /** The sessions of each owner by the second of their last command. */
   readonly #byOwner = new Map<Owner, Map<number, Set<MutableSession>>>();
-  /** The current log time, in whole seconds. */
+  /** The state machine's current time (log time), in whole seconds since the cluster was founded. */
   #second = 0;
   /** The most recent refusals, by request id. They are local to this node, because the state does not record refused requests. */
   readonly #refusals = new Map<string, CommandOutcome>();
@@ -105,7 +111,8 @@ export class RequestIds implements Rows<Session> {
   }
 
   /**
-   * Rejects a request that is finished, or too far ahead of its session.
+   * Checks the sequence number of a client's request. It rejects the request if the client has already confirmed its outcome, or
+   * if the number is too far above that of the client's oldest unfinished request.
    * @throws Rejection `DISTER_ERR_BUSY`, `DISTER_ERR_INVALID`.
    */
   assertAcceptable({ session: id, number, openFrom }: RequestIdParts): void {
@@ -121,9 +128,9 @@ export class RequestIds implements Rows<Session> {
   }
 
   /**
-   * Evicts the oldest sessions of an owner that is far above its share, except for recent sessions, whose requests may still be
-   * retried. If the recent sessions alone are too large, it rejects the new request. For that decision, a share below the default
-   * counts as the default.
+   * Makes room for the outcome of a new request. While the stored outcomes of `owner` (a token name) are far above its memory
+   * limit, its oldest client sessions are evicted. Recent sessions stay, because their requests may still be retried. If they
+   * alone are too large, the new request is rejected. For that decision, a limit below the default counts as the default.
    * @throws Rejection `DISTER_ERR_SHARE`, `DISTER_ERR_BUSY`.
    */
   makeRoom(owner: Owner, canUseReserve: boolean): void {
@@ -151,7 +158,9 @@ export class RequestIds implements Rows<Session> {
     throw busy("the size of the unconfirmed results of a session", LIMITS.sessionRecordsBytesMax);
   }
 
-  /** Remembers the outcome of a new request, and forgets those that its client has confirmed. */
+  /**
+   * Stores the outcome of a new request for retries, and drops the earlier outcomes that the same client has confirmed receiving.
+   */
   add(request: RequestIdParts, outcome: CommandOutcome, { timeMs, owner }: Pick<Session, "timeMs" | "owner">): void {
     const { session: id, number, openFrom } = request;
     // Evict before adding, so that the new outcome is not evicted before its caller has read it.
@@ -165,7 +174,10 @@ export class RequestIds implements Rows<Session> {
     this.#remember(session, number, outcome);
   }
 
-  /** Replaces each outcome that contains a value of this key with an error. Its request is still not applied a second time. */
+  /**
+   * Replaces each stored request outcome that contains a value of `key` with an error. A retry of such a request gets that error,
+   * and is still not applied a second time.
+   */
   eraseResults(key: string): void {
     for (const [outcome, { session: id, number }] of this.#byKey.get(key) ?? []) {
       const session = this.#toChange(this.#sessions.get(id)!);
@@ -210,7 +222,7 @@ export class RequestIds implements Rows<Session> {
     return this.#byOwner.has(owner) ? this.#remove(owner, this.#oldestSecond(owner)) : 0;
   }
 
-  /** Forgets the outcomes below a number. */
+  /** Drops a client session's stored outcomes for the requests numbered below `openFrom`, which the client will no longer retry. */
   #confirm(session: MutableSession, openFrom: number): void {
     const { outcomes } = session;
     const confirmed = openFrom - session.openFrom;

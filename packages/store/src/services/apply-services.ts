@@ -24,9 +24,10 @@ export function deleteServices(context: Context, names: readonly string[]): numb
 }
 
 /**
- * Deletes instances.
- * @param leaseEnd - given if the cause is that their leases have ended. Two kinds of instances then stay listed as `absent`:
- * those registered as installed, and those that may still work and are kept as a last resort for callers.
+ * Deletes service instances.
+ * @param leaseEnd - given if the cause is that their leases have ended. Two kinds of instances then stay listed, in the state
+ * `absent`: those that were registered with `installed`, and those that may still work, which callers get if no other instance is
+ * available.
  */
 export function deleteInstances(
   context: Context,
@@ -94,7 +95,11 @@ export function setStatuses(context: Context, changes: readonly StatusChange[]):
   return changed;
 }
 
-/** @param apply - returns the same object for an unchanged instance. Missing instances are ignored. */
+/**
+ * Updates the service instance that each of the `changes` names, and returns how many were changed. Missing instances are
+ * ignored.
+ * @param apply - returns the updated instance, or the same object if nothing changes.
+ */
 export function changeInstances<Change extends InstanceName>(
   context: Context,
   changes: readonly Change[],

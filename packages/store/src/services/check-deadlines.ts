@@ -6,7 +6,11 @@ import { withoutDeadline } from "./instance-changes.ts";
 import type { Context } from "./service-edit.ts";
 import type { Services } from "./services.ts";
 
-/** Sets a deadline for each `ttl` check that is not critical and has no deadline yet. @returns the number of these checks. */
+/**
+ * Sets a deadline for each health check of type `ttl` (which expects regular reports), unless the check is critical or already
+ * has a deadline.
+ * @returns the number of deadlines that were set.
+ */
 export function startCheckTimers({ state: { services, logTimeMs } }: Context): number {
   let started = 0;
   for (const { record, instances } of services.values()) {

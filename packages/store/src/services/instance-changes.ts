@@ -94,7 +94,7 @@ export function asAbsent(old: ServiceInstance, { index, wallMs }: Cause): Servic
   };
 }
 
-/** Returns an instance after a result of one of its checks; the same object if nothing changes. */
+/** Returns a service instance updated with a new result of one of its health checks, or the same object if nothing changes. */
 export function withResult(old: ServiceInstance, change: StatusChange, cause: Cause): ServiceInstance {
   if (isAbsent(old)) return old;
   const check = old.checkStates.find(({ id }) => id === change.check);
@@ -111,8 +111,8 @@ export function withResult(old: ServiceInstance, change: StatusChange, cause: Ca
 }
 
 /**
- * Returns an instance as it is after its agent has gone away or returned. The results of the checks that the agent runs are reset
- * to unknown.
+ * Returns a service instance updated for the fact that its agent (the node on its machine that runs its health checks) has gone
+ * away or returned. The results of the checks that the agent runs are reset to unknown.
  */
 export function withAway(
   old: ServiceInstance,

@@ -14,7 +14,10 @@ export function putMachine({ state, events }: Context, name: string, given: Omit
   events.push({ type: "machine", logId: state.appliedLogId, machine, previous });
 }
 
-/** Marks the machines of ending leases as away. */
+/**
+ * Marks a machine as away if its agent (the node on that machine) holds one of these leases, which are ending. The instances of
+ * those agents are updated too.
+ */
 export function endAgentLeases(context: Context, leases: readonly LeaseId[]): void {
   const { machines, logTimeMs } = context.state;
   const away = leases.flatMap((id) => machines.ofLease(id) ?? []);
@@ -38,12 +41,15 @@ export function updatePresence(context: Context, agents: readonly string[]): voi
   });
 }
 
-/** Gives every instance the mode of its machine. @returns the number of changed instances. */
+/**
+ * Drains the instances on drained machines, and lifts that drain from the instances whose machine is active again.
+ * @returns the number of changed instances.
+ */
 export function updateDrains(context: Context): number {
   return changeInstances(context, withWrongDrain(context), (old, settings) => onItsMachine(context, settings, old));
 }
 
-/** Removes a machine and the instances of its agent. The caller ends its lease. */
+/** Removes a machine, and the instances of its agent (the node on that machine). The caller must end the machine's lease. */
 export function removeMachine(context: Context, { name, agent, mode }: Machine): void {
   if (agent !== undefined) deleteInstances(context, context.state.services.ofAgent(agent));
   putMachine(context, name, null);
@@ -59,8 +65,8 @@ export function removeForgottenMachines(context: Context): void {
 }
 
 /**
- * Migrates the state when state version 2 begins. Deletes the service in which release 0.1.0 stored machines. Their agents count
- * as away until they join again.
+ * Migrates the state when the cluster upgrades to state version 2. It deletes the service `consul.nodes`, in which release 0.1.0
+ * stored machines. The agents of those machines count as away until they join again.
  */
 export function startMachines(context: Context): void {
   deleteServices(context, ["consul.nodes"]);

@@ -7,19 +7,24 @@ import { RowMap, type Rows } from "../core/row-map.ts";
 const MACHINE_BYTES = 700;
 const META_BYTES = 64;
 
-/** Returns the bytes that a machine counts toward its owner's share. */
+/**
+ * Returns the estimated memory of a machine's record, in bytes, which counts toward the limit of the token that owns the record.
+ */
 export function machineBytes({ meta }: Pick<Machine, "meta">): number {
   return Object.entries(meta).reduce((sum, [name, value]) => sum + META_BYTES + textBytes(name + value), MACHINE_BYTES);
 }
 
 /** Stores all machines, indexed by name (ignoring case), by agent, and by lease. */
 export class Machines {
-  /** The sum of {@link machineBytes} over all machines. */
+  /** The estimated memory of all machine records, in bytes: the sum of {@link machineBytes}. */
   bytes = 0;
   readonly #byName = new RowMap<string, Machine>();
   readonly #byAgent = new Map<string, Machine>();
   readonly #byLease = new Map<LeaseId, Machine>();
-  /** For each key from `machineKeys`, how many drained machines have that key. */
+  /**
+   * The number of drained machines for each name, alias, or agent by which an instance can be matched to a machine; see
+   * `machineKeys`.
+   */
   readonly #drained = new Map<string, number>();
   readonly #ledger: Tally;
   #sorted: readonly Machine[] | undefined;

@@ -3,7 +3,10 @@ import type { ServiceInstance, ServiceRecord } from "@dister/types";
 import type { Cause } from "./instance-changes.ts";
 import type { StoredService } from "./stored-service.ts";
 
-/** The result of evaluating the protection of a service: its new protection times, and the instances that must be updated. */
+/**
+ * The new state of a service's mass-failure protection, which keeps critical instances in use when most fail at once. It consists
+ * of the protection's timestamps, and the instances that must be updated.
+ */
 export interface ProtectionState extends Pick<ServiceRecord, "protectedMs" | "protectedSinceMs"> {
   readonly changed: readonly ServiceInstance[];
 }

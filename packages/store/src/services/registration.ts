@@ -21,7 +21,7 @@ export function setServices(context: Context, services: readonly ServiceConfig[]
   return last.size;
 }
 
-/** Registers or replaces instances. @returns their number. */
+/** Registers service instances, replacing any with the same id. @returns the number of instances in the command. */
 export function setInstances(context: Context, { services, ifLease }: Omit<InstanceSetCommand, "type">): number {
   if (ifLease !== undefined) for (const service of services) assertReplaceable(context, service, ifLease);
   register(context, services, { replacesAll: false });
@@ -61,7 +61,10 @@ class Registration {
   readonly #context: Context;
   /** The service before this command; undefined if it is new. */
   readonly #old: StoredService | undefined;
-  /** The existing service, if the command adds to it; undefined if the command replaces the whole service or creates it. */
+  /**
+   * The existing service whose other instances are kept by this registration; undefined if the command creates the service or
+   * replaces it completely.
+   */
   readonly #base: StoredService | undefined;
   /** The instances that the command registers, by id. */
   readonly #instances = new Map<string, { readonly instance: ServiceInstance; readonly bytes: number }>();
@@ -69,7 +72,7 @@ class Registration {
   #nextPosition: number;
   /** The number of instances that the service will have. */
   #count: number;
-  /** The total size of the definitions that the service will have. */
+  /** The total size in bytes of the JSON definitions of the service's instances, as it will be after this registration. */
   #bytes: number;
 
   constructor(context: Context, name: string, { replacesAll }: { replacesAll: boolean }) {
@@ -120,7 +123,7 @@ class Registration {
     }
   }
 
-  /** Adds to `demand` the resources that {@link store} is going to use and free. */
+  /** Adds to `demand` how this registration will change the resource usage of each owner, once {@link store} carries it out. */
   count(demand: Demand): void {
     const { services } = this.#context.state;
     const old = this.#old;
@@ -169,8 +172,9 @@ class Registration {
   }
 
   /**
-   * Checks the number and the size of the instances. The limit of a command is not enough, because restored secrets and instances
-   * from earlier commands add to the size.
+   * Throws if the service would have too many instances, or if their definitions would be too large. The size limit of a single
+   * command does not ensure that, because instances from earlier commands add to the size, as do stored secrets that replace
+   * redacted ones.
    */
   #assertLimits(): void {
     const field = `service ${this.#settings.name}`;

@@ -18,7 +18,10 @@ export class ServiceEdit {
   readonly #changes = new Map<string, InstanceChange>();
   readonly #isExpiry: boolean;
 
-  /** @param isExpiry - the leases of the instances that are removed or become absent have expired. */
+  /**
+   * @param isExpiry - true if this edit removes instances, or marks them as not running (`absent`), because their leases have
+   * expired.
+   */
   constructor(context: Context, name: string, isExpiry = false) {
     this.#isExpiry = isExpiry;
     this.#context = context;
@@ -39,7 +42,10 @@ export class ServiceEdit {
     this.#context.state.services.deleteInstance({ service: this.#name, id });
   }
 
-  /** Completes the edit: updates the service's record and protection, and emits the event. */
+  /**
+   * Completes the changes to a service. It decides again whether critical instances stay in use after a mass failure, updates the
+   * service's record, and emits one event for all changes.
+   */
   finish(fields: Partial<ServiceRecord> = {}): void {
     const { services, applied } = this.#context.state;
     const service = services.get(this.#name)!;

@@ -29,8 +29,8 @@ export function countService(tally: Tally, { owner }: Writers, sign: 1 | -1): vo
 }
 
 /**
- * Adds an instance to its owner's usage (`sign` 1), or subtracts it (`sign` -1). The amount does not depend on the results of
- * checks.
+ * Adds the resources of a service instance to the usage of the token that owns it (`sign` 1), or subtracts them (`sign` -1). The
+ * amounts do not depend on the results of health checks.
  */
 export function countInstance(tally: Tally, { instance, bytes }: Omit<StoredInstance, "service">, sign: 1 | -1): void {
   const stateBytes = INSTANCE_BYTES + instance.checkStates.length * CHECK_BYTES;
@@ -64,7 +64,7 @@ export interface StoredInstance {
 
 /**
  * Stores all services and their instances, with indexes of the instances by lease and by agent. Every instance belongs to a
- * stored service, and every change is reported to the ledger.
+ * stored service. Every change is reported to the `Ledger`, which tracks the resource usage of each token.
  */
 export class Services {
   readonly #records = new SortedMap<ServiceRecord>();
@@ -106,7 +106,10 @@ export class Services {
     return this.#records.values().map(({ name }) => this.get(name)!);
   }
 
-  /** Returns the names of the services that are currently protected, sorted. */
+  /**
+   * Returns the sorted names of the services under mass-failure protection, which keeps critical instances in use when most fail
+   * at once.
+   */
   protectedNames(): string[] {
     return [...this.#protected].sort(compareText);
   }

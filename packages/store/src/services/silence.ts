@@ -35,7 +35,10 @@ export function onItsMachine(context: Context, settings: ServiceSettings, old: S
   return afterSilence(context, settings, instance, withAway(instance, isAway, settings, causeOf(context)));
 }
 
-/** Returns an instance after a result of one of its checks; the same object if nothing changes. */
+/**
+ * Returns a service instance updated with a new result of one of its health checks, or the same object if nothing changes. It
+ * also decides whether the instance is a last resort, which callers get only if no other instance is available.
+ */
 export function afterResult(
   context: Context,
   settings: ServiceSettings,

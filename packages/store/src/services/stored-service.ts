@@ -5,22 +5,25 @@ import type { ServiceInstance } from "@dister/types";
  * A service with its instances. It keeps running totals, so that a change of one instance does not require a scan of the others.
  */
 export class StoredService extends ServiceState {
-  /** Size of the definitions of all instances. */
+  /** The total size of the JSON definitions of this service's instances, in bytes. */
   bytes = 0;
   /**
-   * The failed instances. Active instances come last, sorted by the time of their failure, so that recent failures are quick to
-   * count.
+   * The instances that became critical while in use, and have not recovered. Those in the mode `active` come last, sorted by the
+   * time of their failure, so that recent failures are quick to count.
    */
   readonly #failed = new SortedList<ServiceInstance>((a, b) => countedMs(a) - countedMs(b) || compareText(a.id, b.id));
   #passingCount = 0;
   #presentCount = 0;
 
-  /** The instances that have a `failedAtMs`. Mass-failure protection can keep only these instances in use. */
+  /**
+   * The instances that became critical while in use, and have not recovered (`failedAtMs` is set). Only these can be kept in use
+   * after a mass failure.
+   */
   get failed(): ServiceInstance[] {
     return this.#failed.values();
   }
 
-  /** Number of instances that are not absent. */
+  /** The number of instances, without those in the state `absent` (listed, but not running). */
   get presentCount(): number {
     return this.#presentCount;
   }
@@ -30,7 +33,10 @@ export class StoredService extends ServiceState {
     return this.#passingCount;
   }
 
-  /** Number of active instances that failed at this log time or later. */
+  /**
+   * Returns how many instances in the mode `active` became critical at or after `fromMs`, in milliseconds of log time, and have
+   * not recovered.
+   */
   failedCount(fromMs: number): number {
     return this.#failed.countAfter((instance) => countedMs(instance) < Math.max(1, fromMs));
   }

@@ -59,7 +59,10 @@ export class ChunkFile implements ChunkList {
     return this.#count;
   }
 
-  /** Sets the number of chunks without verification; each is verified when it is read. */
+  /**
+   * Declares that the file contains `count` chunks of a snapshot, without checking that now. Each chunk is verified when it is
+   * read.
+   */
   expect(count: number): void {
     this.#count = count;
   }
@@ -143,7 +146,10 @@ export class ChunkFile implements ChunkList {
     return crc32(body) === block.readUInt32BE(8) ? decode(SNAPSHOT_META, body) : undefined;
   }
 
-  /** Reads a block, which can end early at the end of the file, and returns the number of bytes. */
+  /**
+   * Fills `block` with the file's bytes from `position` on. Returns the number of bytes read, which is smaller if the file ends
+   * first.
+   */
   #readBlock(block: Buffer, position: number): Promise<number> {
     return guarded("read", this.#path, async () => {
       let filled = 0;

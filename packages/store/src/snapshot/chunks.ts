@@ -54,7 +54,7 @@ export class ChunkCutter {
     return ready;
   }
 
-  /** Returns the remaining chunks; the cutter is then finished. */
+  /** Completes the last chunk of the snapshot, and returns all chunks that were not taken yet. No bytes may be added afterward. */
   end(): Uint8Array[] {
     if (this.#length > CHUNK_HEAD_BYTES) this.#finishChunk();
     return this.take();

@@ -41,7 +41,8 @@ export class SnapshotFiller<S extends StateHead> {
   }
 
   /**
-   * @param assertActive - throws if the transfer has ended; called after every wait.
+   * Builds a new state and a new database from the chunks of a received snapshot.
+   * @param assertActive - throws if the snapshot transfer has ended; called after every wait.
    * @throws DisterError `DISTER_ERR_SNAPSHOT`, and errors of the database and the disk.
    */
   async fill(chunks: ChunkList, assertActive: () => void): Promise<RestoredState<S>> {

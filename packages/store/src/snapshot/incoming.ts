@@ -22,7 +22,10 @@ export class IncomingChunks {
     this.#logger = logger;
   }
 
-  /** Loads the chunks that an earlier process has received, unless the state is already newer. */
+  /**
+   * After a restart, loads the chunks of a partly received snapshot, so that its transfer can resume. They are deleted instead if
+   * this node has already applied the log up to that snapshot.
+   */
   async adopt(appliedIndex: number): Promise<void> {
     if (this.#path === MEMORY_PATH) return;
     const path = incomingChunksPath(this.#path);
@@ -52,7 +55,10 @@ export class IncomingChunks {
     return chunks;
   }
 
-  /** Removes the chunks if the state has reached their position without them. */
+  /**
+   * Deletes the received chunks of a snapshot if the snapshot is no longer needed, because this node has applied the log up to
+   * its position.
+   */
   async removeUpTo(appliedIndex: number): Promise<void> {
     const stored = this.#stored;
     if (stored === undefined || stored.meta.position.index > appliedIndex) return;

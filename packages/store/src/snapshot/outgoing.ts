@@ -94,7 +94,7 @@ export class OutgoingSnapshotFile implements OutgoingSnapshot {
     return this.#chunks.settled();
   }
 
-  /** True if the snapshot is no longer available. */
+  /** True if this prepared snapshot has been deleted, and can no longer be sent. */
   get removed(): boolean {
     return this.#removed;
   }

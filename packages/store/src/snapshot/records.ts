@@ -35,7 +35,7 @@ export interface SnapshotHeader {
 export interface SnapshotRecord {
   readonly tag: number;
   readonly body: Buffer;
-  /** The record with its tag and length. */
+  /** The whole record as it is encoded in the snapshot: its tag and its length, as well as `body`. */
   readonly bytes: Buffer;
 }
 

@@ -11,7 +11,7 @@ interface SinkOptions<S> extends FillerOptions<S> {
   readonly path: string;
   /** Where received chunks are stored. Chunks that are already in the list count as received. */
   readonly chunks: ChunkList;
-  /** Replaces the current database with the new one. */
+  /** Makes the store switch to the state and the database that were built from the received snapshot. */
   readonly use: (restored: RestoredState<S>) => Promise<void>;
 }
 
@@ -22,7 +22,7 @@ interface SinkOptions<S> extends FillerOptions<S> {
 export class StoreSnapshotSink<S extends StateHead> implements SnapshotSink {
   readonly #options: SinkOptions<S>;
   readonly #incoming: string;
-  /** The error that later calls throw; undefined while the sink is active. */
+  /** The error that further calls throw once receiving this snapshot has ended; undefined until then. */
   #ended: Error | undefined;
 
   constructor(options: SinkOptions<S>) {

@@ -24,7 +24,10 @@ export class StoreSnapshotSource<S extends StateHead> implements SnapshotSource 
   readonly membership: Membership;
   readonly chunks: AsyncIterable<Uint8Array>;
   readonly #options: SourceOptions<S>;
-  /** The sections that are not read yet. They keep old rows in memory, even if the state has replaced those rows since. */
+  /**
+   * The parts of the snapshot that are not read yet, each with the records of one tag, such as the rows of a table. They keep
+   * those rows in memory, even if the state has replaced them since.
+   */
   #sections: Section[];
   #closed = false;
   #digest: string | undefined;

@@ -63,7 +63,10 @@ export async function removeDatabase(path: string): Promise<void> {
   await removeSideFiles(path);
 }
 
-/** Removes the side files of a database. This discards the newest transactions, which exist only in the write-ahead log. */
+/**
+ * Removes SQLite's `-wal`, `-shm`, and `-journal` files of a database. This discards the newest transactions, which exist only in
+ * the write-ahead log.
+ */
 export async function removeSideFiles(path: string): Promise<void> {
   for (const suffix of SIDE_FILES) await removeFile(`${path}${suffix}`);
 }

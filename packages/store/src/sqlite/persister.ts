@@ -18,7 +18,10 @@ export interface Persister {
   close(): Promise<void>;
 }
 
-/** Starts a new database and replaces any leftover. The caller must close and sync a file before it uses it. */
+/**
+ * Creates an empty database, replacing any file left at `path`, and returns a writer for it. Unless the database is in memory,
+ * the caller must close the writer and sync the file before the store uses that file.
+ */
 export async function createDatabase(path: string, schemaSql: string): Promise<Persister> {
   if (path === MEMORY_PATH) return new MemoryPersister(openForFilling(path).exec(schemaSql), {});
   await createEmptyFile(path);

@@ -17,7 +17,7 @@ export class TxnPlan {
   readonly #keys = new Map<string, PlannedKey | undefined>();
   /** How many keys each lease would have, for the leases that gain or lose keys. */
   readonly #keyCounts = new Map<LeaseId, number>();
-  /** The leases with a claim in this transaction. */
+  /** The leases for which this transaction requests a lock. */
   readonly #claimants = new Set<LeaseId>();
   /** How many more keys `deletePrefix` operations can delete in this transaction. */
   #deletable: number = LIMITS.keysPerWriteMax;

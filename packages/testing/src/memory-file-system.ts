@@ -211,7 +211,10 @@ export class MemoryFileSystem implements FileSystem {
     return new DisterError("DISTER_ERR_DISK", { operation, path, reason });
   }
 
-  /** Counts an operation and throws if a fault is due. `partly` performs the part before the failure. */
+  /**
+   * Counts a file operation, and throws if a test has scheduled a failure for it. Before throwing, it calls `partly` to carry out
+   * the part of the operation that still succeeds.
+   */
   #operate(operation: FileOperation, path: string, partly?: (fault: InjectedFault) => void): void {
     this.#alive();
     this.#operationsLeft--;

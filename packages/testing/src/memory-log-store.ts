@@ -145,8 +145,8 @@ export class MemoryLogStore implements LogStore {
   }
 
   /**
-   * Truncates the log after `lastIndex`, like a start that finds damage there: sets the repair point, and `recovery`
-   * reports the damage until the next crash. Everything must be durable.
+   * Simulates a restart that finds the log damaged after `lastIndex`. It truncates the log there, and records the highest lost
+   * position as the repair point. `recovery` reports the damage until the next crash. Call it only when all writes are durable.
    */
   damageBehind(lastIndex: number): void {
     this.#repairPoint = { index: Math.max(this.#repairPoint.index, this.lastIndex()), term: this.#hardState.term };

@@ -3,7 +3,10 @@ import { type MemoryLane, MemoryPeer, type MemoryWires } from "./memory-peer.ts"
 
 /** Behavior of one direction between two nodes. */
 export interface LinkBehavior {
-  /** Minimum and maximum delay of a message in milliseconds; random per message, ordered per port. */
+  /**
+   * The minimum delay of a message, in milliseconds. Each message gets a random delay between this and `delayMsMax`, but messages
+   * to the same port stay in order.
+   */
   readonly delayMsMin: number;
   readonly delayMsMax: number;
   /** Share of lost messages, 0 to 1. Chunks of a snapshot are never lost: they use one stream. */
@@ -67,7 +70,7 @@ export class MemoryNetwork implements MemoryWires {
     this.#cutLanes.delete(`${from}>${to}`);
   }
 
-  /** Ends all cuts and resets all links to the default behavior. */
+  /** Ends all simulated network partitions, and resets the delays and losses of all links to the default. */
   healAll(): void {
     this.#cuts.clear();
     this.#cutLanes.clear();

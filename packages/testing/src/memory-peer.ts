@@ -20,7 +20,7 @@ import {
   type TransportReceiver,
 } from "@dister/types";
 
-/** An ordered connection from one node to another. */
+/** A simulated one-way connection between two nodes, which carries one kind of traffic and delivers it in order. */
 export interface MemoryLane {
   readonly from: NodeId;
   readonly to: NodeId;
@@ -142,7 +142,10 @@ export class MemoryPeer implements Transport, PeerRpc {
     }
   }
 
-  /** Checks the connection to a member periodically: a stopped receiver does not reply. */
+  /**
+   * Checks periodically whether `target` is still reachable, because a stopped node would never reply. The returned promise
+   * `broken` rejects when it is not, and `end` stops the checks.
+   */
   #watchConnection(target: MemoryPeer): { readonly broken: Promise<never>; end(): void } {
     let timer: Timer | undefined;
     const broken = new Promise<never>((_resolve, reject) => {
@@ -235,7 +238,7 @@ export class MemoryPeer implements Transport, PeerRpc {
     this.#connect(peer, this.#wires.reconnectMs);
   }
 
-  /** Handles the end of a member; breaks a connection to it. */
+  /** Reacts to another simulated node having stopped: if this node is connected to it, the connection breaks. */
   lost(member: MemoryPeer): void {
     if (this.#links.get(member.id)?.target === member) this.broken(member.id);
   }
@@ -359,7 +362,10 @@ export class MemoryPeer implements Transport, PeerRpc {
     await this.#pass(this, target);
   }
 
-  /** Delivers one chunk of a stream; a stream breaks if it is cut or if an end is stopped. */
+  /**
+   * Simulates the delivery of one chunk of a snapshot. Rejects if the network between the two nodes is cut, or if the other node
+   * has stopped.
+   */
   #pass(from: MemoryPeer, to: MemoryPeer): Promise<void> {
     const gone = (): boolean => this.#isGone(from === this ? to : from);
     return new Promise((resolve, reject) => {

@@ -6,7 +6,7 @@ import { expect, expectCode, expectEqual, type Suite, withFresh } from "./suite.
  * empty.
  */
 export interface LogStoreSuite extends Suite<LogStore> {
-  /** Reopens a closed store; without it, the tests that need it are skipped. */
+  /** Reopens a closed log store, as after a restart. If this function is not provided, the tests of restarts are skipped. */
   restart?(closed: LogStore): Promise<LogStore>;
 }
 

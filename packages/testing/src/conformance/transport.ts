@@ -20,7 +20,7 @@ export interface TransportNode {
   readonly id: NodeId;
   readonly address: PeerAddress;
   readonly transport: Transport;
-  /** Stops the node; its peers observe the end of a process. */
+  /** Stops the node. To its peers, this looks as if the node's process had ended. */
   stop(): Promise<void>;
 }
 
@@ -105,12 +105,18 @@ class RecordingReceiver implements TransportReceiver {
   readonly chunks: Uint8Array[] = [];
   snapshotError: unknown;
   offers: { from: NodeId; offer: SnapshotOffer }[] = [];
-  /** Number of the first requested chunk; null rejects the snapshot without reading it. */
+  /**
+   * The number of the first chunk that this test receiver requests of an offered snapshot. Null makes it reject the snapshot
+   * unread.
+   */
   first: number | null = 0;
-  /** The reply to a received snapshot waits for this promise. */
+  /**
+   * After it has read a snapshot, this test receiver waits for this promise before it replies. A test replaces it to delay the
+   * reply.
+   */
   answer: Promise<void> = Promise.resolve();
   read = false;
-  /** Reading a snapshot waits for this promise. */
+  /** This test receiver waits for this promise before it reads a snapshot. A test replaces it to delay the reading. */
   gate: Promise<void> = Promise.resolve();
 
   message(from: NodeId, message: RaftMessage): void {

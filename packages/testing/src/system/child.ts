@@ -16,7 +16,7 @@ export interface ChildOptions {
   readonly env?: Readonly<Record<string, string>>;
   /** Signals to the group of this process, such as Ctrl-C, do not reach the child. */
   readonly detached?: boolean;
-  /** Standard input stays open; by default it is empty. */
+  /** If true, the child's standard input stays open for writing. By default, the child's input is empty. */
   readonly hasInput?: boolean;
 }
 

@@ -92,7 +92,9 @@ export class FrameDecoder {
     return frame;
   }
 
-  /** Starts a split frame: copies the rest of the chunk. */
+  /**
+   * Handles a frame that continues beyond the current chunk of input, by copying the rest of the chunk into the buffer `#carry`.
+   */
   #begin(size: number): undefined {
     this.#take(size);
     return undefined;
@@ -114,7 +116,10 @@ export class FrameDecoder {
     return frame;
   }
 
-  /** Copies bytes of the chunk to the carry buffer until it holds `size` bytes or the chunk is used up. */
+  /**
+   * Copies bytes from the current chunk of input to `#carry`, the buffer for an incomplete frame, until that buffer holds `size`
+   * bytes or the chunk is used up.
+   */
   #take(size: number): void {
     const count = Math.min(size - this.#carried, this.#chunk.length - this.#offset);
     if (count <= 0) return;

@@ -48,7 +48,7 @@ export const FRAME_KIND = Object.freeze({
 export type FrameKind = (typeof FRAME_KIND)[keyof typeof FRAME_KIND];
 const KIND_MAX = FRAME_KIND.progress;
 
-/** Bits of FLAGS; all other bits are 0. */
+/** The bits of the FLAGS field in a frame's header. All other bits of that field are 0. */
 export const FRAME_FLAG = Object.freeze({
   /** The body is compressed (raw deflate, RFC 1951); only for kind `msg`. */
   deflated: 1,

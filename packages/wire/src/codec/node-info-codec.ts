@@ -7,7 +7,7 @@ const ID_BYTES = 8;
 const TEXT_BYTES_MAX = 512;
 const FIXED_BYTES = 4 * 2 + ID_BYTES + 3 + 2 * 8 + 3 * 2 + 1 + 1 + ID_BYTES;
 
-/** A node info with its encoded texts and its size. */
+/** A `NodeInfo` that is prepared for writing into a message: `texts` has its encoded strings, and `bytes` is its encoded size. */
 export interface PackedNodeInfo {
   readonly info: NodeInfo;
   readonly texts: readonly Uint8Array[];

@@ -82,7 +82,9 @@ export interface Transcript {
   readonly channel: Uint8Array;
 }
 
-/** Size of the authentication code of a hello (HMAC-SHA256). */
+/**
+ * The size of the HMAC-SHA256 code that authenticates a hello, the message in which a node introduces itself during a handshake.
+ */
 export const SEAL_BYTES = 32;
 
 /** A shared key. Inspecting or printing it does not reveal it. */
@@ -93,7 +95,10 @@ export class Secret {
     this.#key = typeof key === "string" ? Buffer.from(key, "utf8") : key.slice();
   }
 
-  /** HMAC-SHA256 with this key over the role's label and the transcript. */
+  /**
+   * Returns the proof that one side of a handshake knows this secret: an HMAC-SHA256 over that side's `role` (dialer or listener)
+   * and the handshake data in `transcript`.
+   */
   prove(role: ProofRole, transcript: Transcript): Uint8Array {
     return this.#code(`dister proof 1 ${role}\n`, transcript);
   }
@@ -103,12 +108,18 @@ export class Secret {
     return proof.length === PROOF_BYTES && timingSafeEqual(proof, this.prove(role, transcript));
   }
 
-  /** Appends an authentication code to a hello, so that an attacker who only relays the proofs cannot forge the hello. */
+  /**
+   * Appends an authentication code to a hello, the message in which a node introduces itself. An attacker who only relays the
+   * handshake between two nodes, without knowing the secret, then cannot forge that message.
+   */
   seal(hello: Uint8Array, role: ProofRole, transcript: Transcript): Uint8Array {
     return Buffer.concat([hello, this.#code(`dister hello 1 ${role}\n`, transcript, hello)]);
   }
 
-  /** Returns the hello without its code, undefined if the code is wrong. The comparison takes constant time. */
+  /**
+   * Verifies, in constant time, the authentication code at the end of a peer's hello message. Returns the message without the
+   * code, or undefined if the code is wrong.
+   */
   unseal(sealed: Uint8Array, role: ProofRole, transcript: Transcript): Uint8Array | undefined {
     if (sealed.length < SEAL_BYTES) return undefined;
     const hello = sealed.subarray(0, -SEAL_BYTES);

@@ -80,7 +80,10 @@ export class Connection {
     return this.#queueBytes + this.#socket.writableLength;
   }
 
-  /** Memory of undecoded bytes, running calls, and the send queue. */
+  /**
+   * The memory that this connection holds, in bytes: received data that is not decoded yet, calls that are still being handled,
+   * and frames that wait to be sent.
+   */
   get heldBytes(): number {
     return this.#decoder.heldBytes + this.#callBytes + this.queuedBytes;
   }

@@ -243,7 +243,7 @@ interface Parties {
   readonly side: HandshakeSide;
   readonly peer: string;
   readonly transcript: Transcript;
-  /** The secret that both sides have proven, if any. */
+  /** The shared secret that both sides of the handshake have proven to know; undefined if the connection uses no secret. */
   readonly secret: Secret | undefined;
 }
 

@@ -88,7 +88,10 @@ async function readPastKeepAlives(connection: Connection, clock: Clock): Promise
   }
 }
 
-/** Receives one snapshot and sends the reply. Any error closes the connection and also reaches the receiver. */
+/**
+ * Reads one snapshot from a connection, passes it to `receiver`, and sends back the reply that `receiver` returns. Any error
+ * closes the connection, and is also passed to `receiver`.
+ */
 export async function receiveSnapshotFrom(
   connection: Connection,
   clock: Clock,

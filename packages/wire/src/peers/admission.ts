@@ -21,7 +21,7 @@ export type AdmissionResult<T> =
 interface Source<T> {
   readonly key: string;
   count: number;
-  /** The connections from this source whose handshake is not complete, in order of arrival. */
+  /** The connections from this IPv4 address or IPv6 network whose handshake is not complete, in order of arrival. */
   readonly pending: Set<T>;
 }
 

@@ -33,7 +33,10 @@ export class ClientConnections {
     return this.#bytes.size;
   }
 
-  /** Passes the frames of a connection to a handler. */
+  /**
+   * Passes the frames from a client node's connection to `handler`, within the limits on memory and processing time that all
+   * client nodes share.
+   */
   listen(connection: Connection, handler: (frame: Frame) => void): void {
     this.#bytes.set(connection, 0);
     connection.onClose(() => {

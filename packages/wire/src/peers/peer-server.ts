@@ -135,8 +135,8 @@ export class PeerServer {
   }
 
   /**
-   * Returns true if there is room for a new connection, evicting a pending one if necessary. Otherwise, closes the new
-   * connection.
+   * Returns true if the port has room for a new connection. To make room, it may close a connection whose handshake is not
+   * complete. If there is no room, it closes the new connection and returns false.
    */
   #admit(arrival: IncomingConnection, admission: Admission<IncomingConnection>): boolean {
     const result = admission.admit(arrival, arrival.address);

@@ -20,7 +20,7 @@ export interface PeerEvents {
   observed(handshake: HandshakeResult): void;
   up(): void;
   down(): void;
-  /** The peer is receiving a large frame. */
+  /** Called when the peer reports that it is still receiving a large frame from this node. */
   progress(): void;
   /** Returns true once a listener for the peer's `up` and `down` events is registered. */
   bound(): boolean;
@@ -90,7 +90,7 @@ export class Peer {
     return host === address.host && ports.raft === address.ports.raft && ports.repl === address.ports.repl;
   }
 
-  /** Emits the `up` event if the peer is up, the event is still outstanding, and a receiver is registered. */
+  /** Emits the `up` event if the peer is up and that has not been reported yet. Does nothing until a listener is registered. */
   announce(): void {
     if (!this.#up || this.#announced || !this.#events.bound()) return;
     this.#announced = true;

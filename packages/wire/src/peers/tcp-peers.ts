@@ -112,7 +112,7 @@ export class TcpPeers implements Transport, PeerRpc {
   }
 
   /**
-   * Opens both ports.
+   * Starts listening for other nodes on two ports: `raft` for small and urgent messages, and `repl` for log entries and calls.
    * @throws DisterError `DISTER_ERR_CONFIG` if a port cannot be bound; no port stays open then.
    */
   static async listen(config: { components: TcpPeersComponents; options: TcpPeersOptions }): Promise<TcpPeers> {
@@ -264,7 +264,10 @@ export class TcpPeers implements Transport, PeerRpc {
     await Promise.all([this.#servers?.raft.close(), this.#servers?.repl.close()]);
   }
 
-  /** Logs a repeated refusal as a warning only once in a while, because discovery retries all the time. */
+  /**
+   * Logs that a handshake with a peer was refused. The same refusal is logged as a warning only once in a while, because the
+   * search for peers keeps retrying.
+   */
   #noteRefusal({ details: { peer, reason } }: DisterError): void {
     const { logger, clock } = this.#side;
     const isNew = !isOrdinary(String(reason)) && this.#refusals.isNew(String(peer), String(reason), clock.nowMs());
@@ -320,8 +323,9 @@ export class TcpPeers implements Transport, PeerRpc {
   }
 
   /**
-   * Tells the sender, and calls `onProgress`, while a large frame is still arriving. On a slow link, one frame can outlast the
-   * timeouts of Raft and of the pings, and only the receiver can see that data is flowing.
+   * While a large frame is still arriving on a connection, periodically sends a `progress` frame back to its sender and calls
+   * `onProgress`. On a slow link, one frame can outlast the timeouts of Raft and of the pings, and only the receiver can see that
+   * data is flowing.
    */
   #reportProgress(connection: Connection, onProgress?: () => void): void {
     const { clock } = this.#side;

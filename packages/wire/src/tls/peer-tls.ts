@@ -5,7 +5,9 @@ import type { TlsCredentials } from "./tls-credentials.ts";
 
 /** TLS configuration of peer connections. */
 export interface PeerTls {
-  /** Called for every connection, so new certificates need no restart. */
+  /**
+   * Returns this node's current certificate, key, and CA. It is called for every connection, so new certificates need no restart.
+   */
   readonly credentials: () => TlsCredentials;
   /** If true, the peer's certificate must name the dialed host, and not only the group. */
   readonly strictHosts: boolean;

@@ -25,7 +25,7 @@ export class TlsAcceptor {
    * be the key.
    */
   readonly #pending = new Map<string, Pending>();
-  /** The same handshakes, by their TLS socket, once that socket is known. */
+  /** The TLS handshakes in progress, by their TLS socket. A handshake from `#pending` is added once that socket is known. */
   readonly #pendingOf = new WeakMap<TLSSocket, Pending>();
   #credentials: TlsCredentials;
 

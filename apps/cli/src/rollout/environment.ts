@@ -30,7 +30,7 @@ export interface EnvironmentName {
   readonly key?: string | undefined;
 }
 
-/** The environment that a command reads: by default all keys that the instances of the service read. */
+/** Names the keys from which a command reads environment variables. Without `key`, these are all keys that the service uses. */
 export interface LayerNames {
   readonly service: string;
   readonly key?: readonly string[];

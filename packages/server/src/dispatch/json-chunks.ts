@@ -133,7 +133,8 @@ function* stringFragments(text: string): Generator<string, void> {
 }
 
 /**
- * Estimates the length of a value in JSON. Without `max`, the length of a shared part is divided among the replies that share it.
+ * Estimates the length of a value in JSON. A `Shared` value is encoded once for several replies. A call without `max` asks for
+ * the memory that one reply uses, so such a value then counts only with this reply's fraction of its length.
  * @param max - stops counting beyond this length.
  * @param lazyChars - the length that is assumed for each lazily generated part.
  */

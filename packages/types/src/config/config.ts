@@ -332,7 +332,7 @@ export const ConfigSchema = z.strictObject({
         .max(1024 * 1024 * 1024 * 1024)
         .default(0)
         .describe(
-          "Approximate memory for keys, services, leases, and locks; beyond it, keys can only be deleted. 0: about half of `--max-old-space-size` of Node.js.",
+          "Approximate memory for keys, services, leases, and locks; beyond it, keys can only be deleted. 0: about half of `--max-old-space-size` of Node.js, but at most a quarter of the machine's memory beyond 224 MiB, and at least 4 MiB.",
         ),
     })
     .prefault({}),

@@ -239,7 +239,7 @@ export const BalanceQuerySchema = z
   })
   .superRefine(({ policy, key, prefer }, context) => {
     if (policy !== "first" && prefer !== undefined) {
-      const message = `no value with policy=${policy}: only policy=first has preferences; tag filters for every policy`;
+      const message = `no value with policy=${policy}: only policy=first has preferences. To filter by tags with any policy, use the parameter tag`;
       context.addIssue({ code: "custom", path: ["prefer"], message });
     }
     if (policy === "hash" && key === undefined) {

@@ -27,6 +27,8 @@ export async function startRegistry(folder: string): Promise<LocalRegistry> {
     uplinks: { npm: { url: (await run("npm", ["config", "get", "registry"], folder)).trim() } },
     packages: { dister: ours, "@dister/*": ours, "**": { access: "$all", proxy: "npm" } },
     log: { type: "stdout", level: "error" },
+    // The package dister is larger than the default limit.
+    max_body_size: "50mb",
     web: { enable: false },
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));

@@ -167,7 +167,7 @@ describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
     }
     expect((await shop.client.audit()).filter(({ token }) => token === id)).toEqual([]);
     await shop.client.tokens.revoke([id]);
-    await see("revoked token");
+    await see("was revoked");
   });
 
   test("creates and revokes a token at a client node", async () => {

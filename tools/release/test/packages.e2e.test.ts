@@ -86,16 +86,15 @@ describe.each(packages)("$name from a registry", (staged) => {
     expect(deadLinks(readme, REPOSITORY)).toEqual([]);
   });
 
-  it.runIf(staged.entries.length > 0)(
-    "runs its README's example in an empty project, also on Node.js 20 if it allows that",
-    async () => {
-      const project = await projectOf(staged);
-      writeFileSync(join(project, "example.js"), readmeExample(folder));
-      for (const env of new Set([oldestNode(staged), registry.env])) {
-        expect((await run("node", ["example.js"], project, env)).trim()).not.toBe("");
-      }
-    },
-  );
+  // The package dister contains only programs, so its README has no example to import.
+  if (staged.entries.length === 0) return;
+  it("runs its README's example in an empty project, also on Node.js 20 if it allows that", async () => {
+    const project = await projectOf(staged);
+    writeFileSync(join(project, "example.js"), readmeExample(folder));
+    for (const env of new Set([oldestNode(staged), registry.env])) {
+      expect((await run("node", ["example.js"], project, env)).trim()).not.toBe("");
+    }
+  });
 });
 
 it.each(WITHOUT_ZOD)("%s installs no zod", async (name) => {

@@ -22,8 +22,8 @@ const IN_BUNDLES = join(import.meta.dirname, "in-bundles");
 const RARELY_USED = {
   "@dister/certificates/signing": "apps/daemon",
   "age-encryption": "packages/secrets",
-  mysql2: "packages/health",
-  pg: "packages/health",
+  mysql2: "apps/daemon",
+  pg: "apps/daemon",
 };
 
 /** The two folders that `disterd` reads when it starts, as URLs that may be relative to its bundle. */
@@ -34,8 +34,9 @@ interface Assets {
 
 /** Bundles `dister` into the `dist` folder of its package. Returns the paths of the source files that it contains. */
 export function bundleCli(): Promise<string[]> {
-  const entryPoints = ["apps/cli/src/main.ts"];
-  return writeProgram(join(DIST, "dister.cjs"), ["@dister/certificates/signing", "age-encryption"], { entryPoints });
+  // The command line never checks a database, and `npm start` does not install these drivers for `@dister/health`.
+  const options = { entryPoints: ["apps/cli/src/main.ts"], external: ["mysql2", "pg"] };
+  return writeProgram(join(DIST, "dister.cjs"), ["@dister/certificates/signing", "age-encryption"], options);
 }
 
 /**

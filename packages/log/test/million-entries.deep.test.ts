@@ -13,7 +13,8 @@ afterAll(() => rmSync(folder, { recursive: true }));
 function openOnDisk(): Promise<DiskLog> {
   return openLog({
     components: { fileSystem: new NodeFileSystem(), logger: NO_LOGGER },
-    options: { directory: join(folder, "log"), identity: IDENTITY },
+    // With the default size, a file is full before it has used all its index items.
+    options: { directory: join(folder, "log"), identity: IDENTITY, fileBytesMax: 256 * 1024 * 1024 },
   });
 }
 
@@ -24,7 +25,7 @@ const tiny = (index: number, term = 1): LogEntry => ({ ...entryOf(index, term, 0
 const tinies = (from: number, to: number, term?: number): LogEntry[] =>
   Array.from({ length: to - from + 1 }, (_, at) => tiny(from + at, term));
 
-test("P1: entries around the default file size survive appends, restarts, and truncations into the first file", async () => {
+test("P1: entries around the millionth of a file survive appends, restarts, and truncations into the first file", async () => {
   let log = await openOnDisk();
   const appends: Promise<void>[] = [];
   for (let from = 1; from <= 999_998; from += LIMITS.appendEntriesMax) {

@@ -123,7 +123,7 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
     await expectFirstStageFails(restart(), "exited with code 1");
     expect(pids()).toEqual(before);
     await stage.reaches("second v0", MACHINES);
-    expect(stage.log.match(/gives up trial/g)).toHaveLength(1);
+    expect(stage.log.match(/giving up on trial/g)).toHaveLength(1);
     expect(stage.failures).toEqual([]);
   });
 
@@ -151,7 +151,7 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
       const [instance] = await stage.serving(1);
       await expectExit(stage.rollout("GREETING=good", SHORT_SOAK), 0);
       await stage.client.kv.set(stage.key, "GREETING=bad\nFAULT=exit");
-      await before.prints(/gives up v3/);
+      await before.prints(/giving up on v3/);
       const trial = stage.rollout("GREETING=trial", LONG_SOAK);
       await trial.prints(/soaking/);
       await Promise.all([0, 1, 2].map((node) => cluster.nodes.kill(node)));
@@ -163,7 +163,7 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
       expect(await (await eventually(order)).text()).toBe(`first good ${instance!.id}`);
 
       await cluster.nodes.restart(0, 1, 2);
-      await after.prints(/gives up v3/);
+      await after.prints(/giving up on v3/);
       await eventually(async () => expect(await stage.serving(1)).toEqual([instance]));
       await stage.startCallers();
       await stage.reaches("first good", 1);

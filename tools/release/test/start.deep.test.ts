@@ -15,7 +15,7 @@ test("npm start runs a node with its console in a fresh clone of the last commit
   await run("git", ["clone", "--quiet", ROOT, clone], ROOT);
   const base = await freeBase();
   const command = [process.execPath, "tools/start.mjs", "--nodes=1", `--base-port=${base}`];
-  const start = new Child(command, { cwd: clone, env: environment() });
+  const start = new Child(command, { cwd: clone, env: environment() as Record<string, string> });
   onTestFinished(async () => void (await start.signal("SIGTERM")));
   const statusOf = async (path: string) => (await fetch(`http://127.0.0.1:${base + 2}${path}`).catch(() => {}))?.status;
   await until(async () => start.hasEnded || (await statusOf("/health/ready")) === 200);

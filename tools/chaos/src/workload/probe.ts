@@ -1,6 +1,7 @@
 import type { Answer } from "../api.ts";
 import {
   type AcknowledgedWrite,
+  AGE_MS_MAX,
   countFreshness,
   type FreshnessCounts,
   type FreshnessHistory,
@@ -60,17 +61,32 @@ export class ProbeWorkload implements Workload {
     const { prefix, chance, startCount } = this.#parts;
     const start = startCount(node);
     const maxStale = chance.one(MAX_STALE);
+    const freshUntilMs = repeated === undefined ? undefined : await this.#confirmState(node, repeated);
     const ready = await this.#readiness(node);
     // "Not found" is an answer as well.
     const key = repeated ?? `${prefix}${chance.is(0.8) ? "key" : "missing"}`;
     const query = `k=${encodeURIComponent(key)}${maxStale === undefined ? "" : `&maxStale=${maxStale}`}`;
     const answer = await this.#client.call(node, { method: "GET", path: `/kv?consistency=local&${query}` });
     const result = await this.#result(node, answer, maxStale);
-    const readyMs = ready.outcome === "ok" && start === startCount(node) ? ready.startMs : undefined;
+    const isBehind = answer.code === "DISTER_ERR_BEHIND";
+    // On an overloaded machine, a node can change between ready and stale with every request. It may then refuse to say that a
+    // key is missing, so a refusal only counts while the state cannot have become stale.
+    const mayBeStale = isBehind && freshUntilMs !== undefined && answer.endMs > freshUntilMs;
+    const readyMs = ready.outcome === "ok" && start === startCount(node) && !mayBeStale ? ready.startMs : undefined;
     // A single failure proves nothing: between the requests, the process may have been paused, or not ready for a moment.
-    const isInconclusive = answer.status === 0 || answer.code === "DISTER_ERR_BEHIND";
+    const isInconclusive = answer.status === 0 || isBehind;
     if (isInconclusive && readyMs !== undefined && repeated === undefined) return this.#read(node, key);
     this.#reads.push({ node, sentMs: answer.startMs, maxStale, readyMs, result });
+  }
+
+  /**
+   * Makes a linearizable read, from whose start a node measures the age of its state.
+   * @returns the time until which that state is certainly not stale; minus infinity if the read failed.
+   */
+  async #confirmState(node: number, key: string): Promise<number> {
+    const path = `/kv?consistency=linearizable&k=${encodeURIComponent(key)}`;
+    const answer = await this.#client.call(node, { method: "GET", path });
+    return answer.outcome === "ok" || isAbsent(answer) ? answer.startMs + AGE_MS_MAX : Number.NEGATIVE_INFINITY;
   }
 
   async #result(node: number, answer: Answer, maxStale: number | undefined): Promise<LocalRead["result"]> {

@@ -230,6 +230,17 @@ describe("a client node whose servers fail", () => {
     expect(read.body.data).toMatchObject({ version: 1 });
   });
 
+  it.each([
+    ["only reads", { op: "get", key: "a" }, "DISTER_ERR_NO_SERVER"],
+    ["writes", { op: "put", key: "a", value: "1" }, "DISTER_ERR_UNKNOWN_OUTCOME"],
+  ])("a transaction that %s and gets no reply fails with the error that fits it", async (_what, operation, code) => {
+    const { servers, client } = await withClient({ holdMs: 1_000 });
+    for (const server of servers) cluster.network.cut(server.id, client.id);
+    const reply = await request(client, "POST", "/txn", { else: [operation] });
+    expect(reply.body.code).toBe(code);
+    for (const server of servers) cluster.network.heal(server.id, client.id);
+  });
+
   it("follows another server from the same log id when its server fails", async () => {
     const { servers, client } = await withClient();
     await request(client, "POST", "/kv", { a: "1" });

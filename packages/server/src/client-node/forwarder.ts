@@ -8,8 +8,12 @@ import {
   type OperationName,
   type OperationQuery,
   type OperationReply,
+  onlyReads,
   ROUTES,
+  type TxnCommand,
 } from "@dister/types";
+import { operationNamed } from "@dister/types/api";
+import { decodeBody } from "../dispatch/dispatcher.ts";
 import type { ApiRequest, Reply } from "../dispatch/request.ts";
 import { classifyError, retryUntilKnown } from "../gateway/retry.ts";
 import { CLIENT_ATTEMPT_MS } from "../peers/client-messages.ts";
@@ -138,13 +142,18 @@ export class Forwarder {
     };
     if (only !== undefined) return attempt(Number.POSITIVE_INFINITY);
     const isRead = effect === "read" || effect === "renewal";
-    return retryUntilKnown({
+    const reply = retryUntilKnown({
       clock,
       holdMs: holdMs + waitMs,
       requestId,
       isRead,
       isRepeatable: !isOnce,
       attempt,
+    });
+    if (request.operation !== "txn.run") return reply;
+    // A transaction that only reads cannot have changed anything. Its body is parsed only after a failure, which is rare.
+    return reply.catch((error: unknown) => {
+      throw isDisterError(error, "DISTER_ERR_UNKNOWN_OUTCOME") && isReadOnlyTxn(body) ? servers.unavailable() : error;
     });
   }
 
@@ -166,6 +175,12 @@ export class Forwarder {
  */
 function readKey({ query }: Outgoing): string {
   return (query as { follower?: string }).follower ?? JSON.stringify(query);
+}
+
+/** True for the body of a transaction that changes nothing. @throws DisterError as a server would, if the body is invalid. */
+function isReadOnlyTxn(body: Uint8Array): boolean {
+  const { limits, parse } = operationNamed("txn.run").body!;
+  return onlyReads(parse(decodeBody(body, limits), {}) as TxnCommand);
 }
 
 /** Returns the data of a reply, or throws its error. */

@@ -285,7 +285,6 @@ describe("C2: the outcome of a failed write", () => {
   test.each([
     ["disconnect", "DISTER_ERR_PEER_UNREACHABLE"],
     [{ code: "DISTER_ERR_TIMEOUT" }, "DISTER_ERR_TIMEOUT"],
-    [{ code: "DISTER_ERR_UNKNOWN_OUTCOME" }, "DISTER_ERR_TIMEOUT"],
   ] as const)("a transaction that only reads has no unknown outcome after %j", async (answer, code) => {
     const { client } = fastClient((await fakeNode(answer)).url, { retries: 2 });
     const [get, remove] = [

@@ -231,7 +231,7 @@ describe("a client node whose servers fail", () => {
   });
 
   it.each([
-    ["only reads", { op: "get", key: "a" }, "DISTER_ERR_NO_SERVER"],
+    ["only reads", { op: "get", key: "a" }, "DISTER_ERR_TIMEOUT"],
     ["writes", { op: "put", key: "a", value: "1" }, "DISTER_ERR_UNKNOWN_OUTCOME"],
   ])("a transaction that %s and gets no reply fails with the error that fits it", async (_what, operation, code) => {
     const { servers, client } = await withClient({ holdMs: 1_000 });

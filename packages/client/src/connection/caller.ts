@@ -296,8 +296,7 @@ export class Caller {
         elapsedMs = platform.clock.nowMs() - startMs;
         // Check the time again, because the process may have been paused during the delay.
         if (!isLast && elapsedMs < lastStartMs) continue;
-        if (schedule.onlyReads) throw failedRead(call, outcome, elapsedMs);
-        throw maybeApplied ? unknownOutcome(call, outcome) : outcome;
+        throw maybeApplied && !schedule.onlyReads ? unknownOutcome(call, outcome) : outcome;
       }
     } finally {
       release?.();
@@ -403,13 +402,6 @@ export class Caller {
 /** Whether another node may succeed where this error occurred. */
 export function isNodeFailure({ retryable, code }: DisterError): boolean {
   return retryable && !TEMPORARY.has(code) && !LASTING.has(code);
-}
-
-/** Returns the error of a command that only reads. A client node takes it for a write, and reports a timeout as an unknown outcome. */
-function failedRead({ name }: EncodedCall, cause: DisterError, elapsedMs: number): DisterError {
-  if (cause.code !== "DISTER_ERR_UNKNOWN_OUTCOME") return cause;
-  const details = { what: ROUTES[name].routes[0], timeoutMs: Math.floor(elapsedMs) };
-  return new DisterError("DISTER_ERR_TIMEOUT", details, { cause });
 }
 
 /** Returns the error of a call after an attempt that may have been applied. */

@@ -153,7 +153,8 @@ export class Forwarder {
     if (request.operation !== "txn.run") return reply;
     // A transaction that only reads cannot have changed anything. Its body is parsed only after a failure, which is rare.
     return reply.catch((error: unknown) => {
-      throw isDisterError(error, "DISTER_ERR_UNKNOWN_OUTCOME") && isReadOnlyTxn(body) ? servers.unavailable() : error;
+      if (!isDisterError(error, "DISTER_ERR_UNKNOWN_OUTCOME") || !isReadOnlyTxn(body)) throw error;
+      throw new DisterError("DISTER_ERR_TIMEOUT", { what: request.route, timeoutMs: holdMs });
     });
   }
 

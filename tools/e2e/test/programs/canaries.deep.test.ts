@@ -138,8 +138,9 @@ describe.skipIf(!isInstalled("nginx")).concurrent("at 50 requests a second", () 
     const shop = await startShop(setup, context);
     const outage = async (): Promise<void> => {
       await shop.site.reports((processes) => processes.some(({ role }) => role === "canary"));
-      // Until after the warm-up, so that the failures count.
-      await sleep(6_000);
+      await until(async () => (await shop.site.report())?.trial?.comparison?.canary.requests);
+      // The verdict ignores failures in the first three seconds of the comparison.
+      await sleep(3_000);
       shop.site.write("database-is-down");
       await sleep(10_000);
       shop.site.remove("database-is-down");

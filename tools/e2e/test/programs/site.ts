@@ -138,12 +138,16 @@ export class Site {
     await this.execute([...DISTER, "rollout", key, "--file", "next.env", "--service", service, ...SOAK]);
   }
 
-  /** The processes that `dister ps` shows. */
-  async processes(): Promise<readonly ProcessReport[]> {
+  /** What the first instance reports about itself. */
+  async report(): Promise<InstanceReport | undefined> {
     const { client } = this.#cluster;
     const [instance] = (await client.services.get(this.#service))!.instances;
-    const report = (await client.kv.getJson(reportKey(this.#service, instance!.id))) as InstanceReport | undefined;
-    return report?.processes ?? [];
+    return (await client.kv.getJson(reportKey(this.#service, instance!.id))) as InstanceReport | undefined;
+  }
+
+  /** The processes that `dister ps` shows. */
+  async processes(): Promise<readonly ProcessReport[]> {
+    return (await this.report())?.processes ?? [];
   }
 
   /** Waits until only serving processes are left, and returns them. */

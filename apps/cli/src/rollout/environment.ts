@@ -30,7 +30,10 @@ export interface EnvironmentName {
   readonly key?: string | undefined;
 }
 
-/** Names the keys from which a command reads environment variables. Without `key`, these are all keys that the service uses. */
+/**
+ * Selects the environment variables that a command reads. They are stored in keys of the cluster, such as `shop/env`. `key` lists
+ * those keys; without it, the command reads every key from which the instances of `service` get their variables.
+ */
 export interface LayerNames {
   readonly service: string;
   readonly key?: readonly string[];

@@ -151,7 +151,8 @@ export class Forwarder {
       attempt,
     });
     if (request.operation !== "txn.run") return reply;
-    // A transaction that only reads cannot have changed anything. Its body is parsed only after a failure, which is rare.
+    // An unknown outcome means that a write may have happened, so a transaction that only reads reports a timeout instead. That
+    // is decided after the failure, so that a client node does not have to parse every transaction that it forwards.
     return reply.catch((error: unknown) => {
       if (!isDisterError(error, "DISTER_ERR_UNKNOWN_OUTCOME") || !isReadOnlyTxn(body)) throw error;
       throw new DisterError("DISTER_ERR_TIMEOUT", { what: request.route, timeoutMs: holdMs });
@@ -178,7 +179,10 @@ function readKey({ query }: Outgoing): string {
   return (query as { follower?: string }).follower ?? JSON.stringify(query);
 }
 
-/** True for the body of a transaction that changes nothing. @throws DisterError as a server would, if the body is invalid. */
+/**
+ * Parses the body of a `POST /txn` request, and returns true if the transaction only reads keys.
+ * @throws DisterError if the body is not a valid transaction. A server would reject it with the same error.
+ */
 function isReadOnlyTxn(body: Uint8Array): boolean {
   const { limits, parse } = operationNamed("txn.run").body!;
   return onlyReads(parse(decodeBody(body, limits), {}) as TxnCommand);

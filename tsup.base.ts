@@ -6,7 +6,11 @@ import { defineConfig, type Options } from "tsup";
  */
 export function library(...entry: string[]): Options {
   return {
-    ...{ entry, format: ["esm"], clean: true, target: "node20", sourcemap: true },
+    entry,
+    format: ["esm"],
+    clean: true,
+    target: "node20",
+    sourcemap: true,
     esbuildOptions: (options) => {
       options.sourcesContent = false;
     },

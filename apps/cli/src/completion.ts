@@ -75,7 +75,8 @@ export function completeLine(program: Command, line: string): Completion {
   const help = Object.assign(program.createHelp(), { showGlobalOptions: true });
   const optionsOf = (one: Command): Option[] => [...help.visibleOptions(one), ...help.visibleGlobalOptions(one)];
   let group: string | undefined;
-  let [command, position] = [program, 0];
+  let command = program;
+  let position = 0;
   /** The option whose value is the next word. */
   let option: Option | undefined;
   for (const word of before) {

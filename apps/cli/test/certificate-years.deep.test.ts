@@ -30,8 +30,11 @@ test.skipIf(LIBRARY === undefined)(
   async () => {
     setDay(0);
     Object.assign(site.env, {
-      ...{ LD_PRELOAD: LIBRARY, FAKETIME_TIMESTAMP_FILE: offsetFile },
-      ...{ FAKETIME_CACHE_DURATION: "1", FAKETIME_DONT_FAKE_MONOTONIC: "1", FAKETIME_DISABLE_SHM: "1" },
+      LD_PRELOAD: LIBRARY,
+      FAKETIME_TIMESTAMP_FILE: offsetFile,
+      FAKETIME_CACHE_DURATION: "1",
+      FAKETIME_DONT_FAKE_MONOTONIC: "1",
+      FAKETIME_DISABLE_SHM: "1",
     });
     const all = await site.found();
     const [one, two, three, agent] = all;

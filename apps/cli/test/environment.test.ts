@@ -12,7 +12,9 @@ const { kv, rollouts } = client;
 afterAll(stop);
 
 /** Each test has a service of its own, which stands for `S` in a command. */
-let [service, key, testCount] = ["", "", 0];
+let service = "";
+let key = "";
+let testCount = 0;
 beforeEach(() => {
   service = `shop${++testCount}`;
   key = `${service}/env`;

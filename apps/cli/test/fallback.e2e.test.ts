@@ -19,7 +19,8 @@ function published(machine: TestMachine): { urls: string[]; ca?: string } {
 async function newCluster() {
   const site = new Site();
   onTestFinished(() => site.close());
-  const [server, agent] = [site.add("one"), site.add("agent")];
+  const server = site.add("one");
+  const agent = site.add("agent");
   const { out } = await server.setUp("init");
   expect(await agent.setUp("join", out.match(/dister_join_\S+/g)!.at(-1)!)).toMatchObject({ code: 0 });
   await site.admin(server, "kv", "put", "color", "blue");

@@ -13,7 +13,10 @@ import { Site, type TestMachine } from "./machines.ts";
 
 const site = new Site();
 afterAll(() => site.close());
-const [one, two, web1, web2] = [site.add("one"), site.add("two"), site.add("web1"), site.add("web2")];
+const one = site.add("one");
+const two = site.add("two");
+const web1 = site.add("web1");
+const web2 = site.add("web2");
 const consulUrls = new Map<TestMachine, string>();
 
 const admin = (...argv: string[]) => site.admin(one, ...argv);
@@ -40,7 +43,8 @@ async function expectToLeave(machine: TestMachine): Promise<void> {
 
 /** Opens the Consul API, and adds service files with a script, a check of loopback, and a check of the machine. */
 async function addServiceFiles(machine: TestMachine): Promise<void> {
-  const [folder, port] = [join(machine.dir, "services"), await freeBase("127.0.0.1")];
+  const folder = join(machine.dir, "services");
+  const port = await freeBase("127.0.0.1");
   const script = { args: ["/bin/sh", "-c", "true"], interval: "1s" };
   const checks = [script, { tcp: `127.0.0.1:${port}`, interval: "1s" }, { ttl: "1h", status: "passing" }];
   mkdirSync(folder);
@@ -59,7 +63,8 @@ async function addServiceFiles(machine: TestMachine): Promise<void> {
 async function send(at: TestMachine, token: string, route: string, body?: unknown) {
   const [method, path] = route.split(" ") as [string, string];
   const reply = await fetch(`${path.startsWith("/v1") ? consulUrls.get(at) : at.url}${path}`, {
-    ...{ method, headers: { authorization: `Bearer ${token}`, "content-type": "application/json" } },
+    method,
+    headers: { authorization: `Bearer ${token}`, "content-type": "application/json" },
     body: body === undefined ? null : JSON.stringify(body),
   });
   return { status: reply.status, text: await reply.text() };
@@ -86,7 +91,8 @@ test("service files work for exactly the services of the invitation, without a c
 
 test("a name in use is refused by invite and by join, and so is another name than the invited one", async () => {
   await asRoot("PUT /v1/catalog/register", { Node: "DB1", Address: "db.invalid", Service: { Service: "db" } });
-  const [stranger, open] = [site.add("stranger"), await site.invite(one, "--role", "monitor")];
+  const stranger = site.add("stranger");
+  const open = await site.invite(one, "--role", "monitor");
   for (const name of ["one", "web1", "db1"]) {
     expect((await admin("invite", name)).err).toContain(`has the name ${name}`);
     expect((await stranger.setUp("join", open, "--name", name)).err).toContain(`has the name ${name}`);

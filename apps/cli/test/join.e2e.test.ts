@@ -172,7 +172,9 @@ test("a join that dies after it has used its token is completed by the same line
 });
 
 test("the secret and the CA are replaced as the guide describes, also for nodes that are off", async () => {
-  const [oldCa, oldSecret, newSecret] = [caOf(one), one.read("secret"), "a new and long secret"];
+  const oldCa = caOf(one);
+  const oldSecret = one.read("secret");
+  const newSecret = "a new and long secret";
   const restartWith = async (...secrets: readonly string[]): Promise<void> => {
     for (const server of [one, two, three]) {
       await server.stop("SIGTERM");

@@ -5,8 +5,15 @@ const nothing = (): Promise<void> => Promise.resolve();
 
 /** A session whose commands do nothing. */
 export const noSession: Session = {
-  ...{ io: new Capture(), argv: [], json: false },
-  ...{ read: nothing, write: nothing, run: nothing, follow: nothing, up: nothing, daemon: nothing },
+  io: new Capture(),
+  argv: [],
+  json: false,
+  read: nothing,
+  write: nothing,
+  run: nothing,
+  follow: nothing,
+  up: nothing,
+  daemon: nothing,
   daemonScript: () => "",
   beforeWrite: async () => undefined,
   show: () => {},

@@ -55,7 +55,8 @@ describe.skipIf(!CAN_SWITCH_USER)("another user of a machine with dister run", (
     ["that this user has created first", undefined],
   ])("cannot plant a saved version in a state folder %s", async (_name, mode) => {
     const service = `saved-${mode}`;
-    const [saved, folder] = [join(site.folder, "state", `${service}.json`), join(site.folder, service)];
+    const saved = join(site.folder, "state", `${service}.json`);
+    const folder = join(site.folder, service);
     await site.admin(one, "env", "set", service, "NAME=honest");
     const honest = startRun(service, []);
     await until(() => existsSync(saved) && readFileSync(saved, "utf8").includes("honest"));

@@ -89,7 +89,8 @@ describe.skipIf(!CAN_SWITCH_USER)("a node from dister init or dister join serves
 
   /** Starts the stopped node with the Consul API and DNS, while the other user tries all entrances. */
   async function startUnderAttack({ url, dir }: TestMachine) {
-    const [host, api] = [new URL(url).hostname, Number(new URL(url).port)];
+    const host = new URL(url).hostname;
+    const api = Number(new URL(url).port);
     const expectRefused = await knockAt(host, api);
     const adapters = [`--ConsulHost=${host}`, `--ConsulPort=${api + 8}`, `--DnsHost=${host}`, `--DnsPort=${api + 9}`];
     const node = start([DAEMON, "--cfg", join(dir, "dister.json"), ...adapters]);
@@ -127,7 +128,8 @@ describe.skipIf(!CAN_SWITCH_USER)("a node from dister init or dister join serves
 
   test("after the restore of a backup without tokens, before and after dister token reset", async () => {
     const { site, one } = await newCluster();
-    const [open, backup] = [await startTestNode(), join(site.folder, "open.backup")];
+    const open = await startTestNode();
+    const backup = join(site.folder, "open.backup");
     await site.dister(["service", "add", "shop", "127.0.0.1:80", "--check", "none", "--api", open.url]);
     await site.dister(["snapshot", "save", backup, "--api", open.url]);
     await Promise.all([open.stop(), one.stop()]);

@@ -292,8 +292,18 @@ test("the log says so when the cluster cannot reach the proxy, although the proc
   const instance = new SupervisedInstance(
     { client: node.client, clock: systemClock, rng: { next: Math.random }, launcher, log: (line) => lines.push(line) },
     {
-      ...{ ...times, drainTimeoutMs: 0, ttlMs: 600_000, minWaitMs: 0, count: 1, isExclusive: false },
-      ...{ service: "walled", envKeys: [], startId: "1", id: "vm1", host: "127.0.0.1", port: closedPort },
+      ...times,
+      drainTimeoutMs: 0,
+      ttlMs: 600_000,
+      minWaitMs: 0,
+      count: 1,
+      isExclusive: false,
+      service: "walled",
+      envKeys: [],
+      startId: "1",
+      id: "vm1",
+      host: "127.0.0.1",
+      port: closedPort,
       reachability: { id: "proxy", type: "tcp" },
     },
   );

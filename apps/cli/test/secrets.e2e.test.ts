@@ -12,7 +12,8 @@ const { node, folder, program, dister, startRun, settled, instancesOf, processes
   await supervisedServices();
 const { kv } = node.client;
 const QUICK = [...SOAK, "--stages", "100%"];
-const [FIRST, SECOND] = ["first-password", "second-password"];
+const FIRST = "first-password";
+const SECOND = "second-password";
 
 function machine(name: string) {
   const keys = join(folder, `keys-${name}`);
@@ -54,7 +55,9 @@ function startLoad(ports: readonly number[]): () => Promise<string[]> {
 }
 
 test("a password and its key are rotated without a failed request, and a machine with the wrong key fails the rollout", async () => {
-  const [vm1, vm2, pipeline] = [await withPassword("shop"), machine("vm2"), machine("pipeline")];
+  const vm1 = await withPassword("shop");
+  const vm2 = machine("vm2");
+  const pipeline = machine("pipeline");
   const copyKeys = async () =>
     vm2.succeed(["keypair", "import"], (await vm1.succeed(["keypair", "export", "shop"])).out);
   await copyKeys();

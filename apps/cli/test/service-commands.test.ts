@@ -26,8 +26,17 @@ const lines = (): string[] => io.out.split("\n");
 
 const SINCE = "2026-11-22T10:00:00.123Z";
 const instance = (id: string, state: string, more: object = {}) => ({
-  ...{ id, host: "10.0.0.5", port: 80, priority: 100, interval: 2000, timeout: 2000, rise: 1, fall: 2 },
-  ...{ status: state === "passing" ? 1 : 0, state, since: SINCE },
+  id,
+  host: "10.0.0.5",
+  port: 80,
+  priority: 100,
+  interval: 2000,
+  timeout: 2000,
+  rise: 1,
+  fall: 2,
+  status: state === "passing" ? 1 : 0,
+  state,
+  since: SINCE,
   ...more,
 });
 const WEB = {
@@ -146,7 +155,11 @@ describe("stale data", () => {
 
 describe("service checks", () => {
   const observer = (node: string, more: object = {}) => ({
-    ...{ node, state: "passing", output: "connected", latencyMs: 1.234, checks: 12 },
+    node,
+    state: "passing",
+    output: "connected",
+    latencyMs: 1.234,
+    checks: 12,
     ...more,
   });
   const CHECKS = {
@@ -155,7 +168,11 @@ describe("service checks", () => {
     protected: false,
     instances: [
       {
-        ...{ id: "a", state: "passing", status: 1, since: SINCE, retained: false },
+        id: "a",
+        state: "passing",
+        status: 1,
+        since: SINCE,
+        retained: false,
         observers: [
           observer("00000000000000AA"),
           observer("00000000000000BB", { state: "critical", output: "connect\u0007 ECONNREFUSED", latencyMs: null }),

@@ -9,8 +9,18 @@ import { run } from "../src/index.ts";
 import { Capture } from "./capture.ts";
 
 const HEAD = {
-  ...{ group: "g", cluster: "00000000000000CC", node: "00000000000000A1", version: "1.2.3", timeMs: 5 },
-  ...{ logid: 90_001, keys: 3, services: 1, index: 9, term: 2, membership: { members: [] }, secrets: "none" },
+  group: "g",
+  cluster: "00000000000000CC",
+  node: "00000000000000A1",
+  version: "1.2.3",
+  timeMs: 5,
+  logid: 90_001,
+  keys: 3,
+  services: 1,
+  index: 9,
+  term: 2,
+  membership: { members: [] },
+  secrets: "none",
 };
 
 /** A backup with a valid head and checksum; the CLI does not read the rest. */

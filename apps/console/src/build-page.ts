@@ -23,8 +23,14 @@ const { metafile } = await build({
   loader: { ".svg": "copy", ".html": "copy" },
   outdir,
   // Chunk names contain no hash, so that a tab that was opened before an upgrade can still load the editor.
-  ...{ splitting: true, chunkNames: "[name]", metafile: true },
-  ...{ bundle: true, format: "esm", target: "es2022", minify: true, conditions: ["@dister/source"] },
+  splitting: true,
+  chunkNames: "[name]",
+  metafile: true,
+  bundle: true,
+  format: "esm",
+  target: "es2022",
+  minify: true,
+  conditions: ["@dister/source"],
   nodePaths: [process.env["NODE_PATH"] ?? ""],
 });
 await Promise.all(Object.keys(metafile.outputs).map(compress));

@@ -14,7 +14,8 @@ function cpuMs(pid: number): number {
 const median = (values: readonly number[]): number => Math.round(values.toSorted((a, b) => a - b)[ROUNDS >> 1]!);
 
 for (const count of [1, 3]) {
-  const [wall, cpu]: [number[], number[]] = [[], []];
+  const wall: number[] = [];
+  const cpu: number[] = [];
   for (let round = 0; round < ROUNDS; round++) {
     const startMs = performance.now();
     await using cluster = await startTestCluster(count);

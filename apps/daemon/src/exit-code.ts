@@ -5,8 +5,17 @@ export const EXIT = { stopped: 0, failed: 1, data: 65, outputLost: 74, config: 7
 
 /** System errors that remain until an operator fixes them; all others can be temporary. */
 const PERMANENT: ReadonlySet<string> = new Set([
-  ...["ENOENT", "ENOTDIR", "EISDIR", "EEXIST", "ELOOP", "ENAMETOOLONG"],
-  ...["EACCES", "EPERM", "EINVAL", "ENOTFOUND", "EAFNOSUPPORT"],
+  "ENOENT",
+  "ENOTDIR",
+  "EISDIR",
+  "EEXIST",
+  "ELOOP",
+  "ENAMETOOLONG",
+  "EACCES",
+  "EPERM",
+  "EINVAL",
+  "ENOTFOUND",
+  "EAFNOSUPPORT",
 ]);
 
 /**

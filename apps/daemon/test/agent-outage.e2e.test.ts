@@ -12,7 +12,8 @@ import { reservePorts, until } from "@dister/testing/system";
 import { expect, onTestFinished, test } from "vitest";
 import { api, DaemonCluster } from "./daemons.ts";
 
-const [SERVER, AGENT] = [0, 1];
+const SERVER = 0;
+const AGENT = 1;
 
 /** A server and the client node `web1`, both with the Consul API, in a cluster with tokens. */
 async function start() {

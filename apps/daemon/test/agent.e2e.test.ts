@@ -26,7 +26,9 @@ async function start(servers: number) {
       return { status: response.status, text, json, index: response.headers.get("x-consul-index") };
     };
   const addAgent = async (at: number, Agent: object = {}) => {
-    const [Name, Ip, port] = [`web${at + 1}`, `127.0.2.${at + 1}`, ports[at]!];
+    const Name = `web${at + 1}`;
+    const Ip = `127.0.2.${at + 1}`;
+    const port = ports[at]!;
     const slot = await cluster.add({ Role: "client", Name, Ip, Consul: { port }, Agent });
     return { slot, call: consulAt(port) };
   };
@@ -46,7 +48,8 @@ async function startProgram(): Promise<{ port: number; passwords: Set<unknown> }
 
 test("each machine has its own instances and sessions, which outlast a restart of its agent and end with its lease", async () => {
   const { cluster, addAgent } = await start(1);
-  const [one, two] = [await addAgent(0, { leaseMs: 120_000 }), await addAgent(1)];
+  const one = await addAgent(0, { leaseMs: 120_000 });
+  const two = await addAgent(1);
   const { port, passwords } = await startProgram();
   const Check = { HTTP: `http://localhost:${port}/`, Interval: "1s", Header: { "X-Password": ["open"] } };
   for (const { call } of [one, two]) await call("PUT agent/service/register", { Name: "web", Port: 80, Check });
@@ -60,7 +63,8 @@ test("each machine has its own instances and sessions, which outlast a restart o
   expect(Object.keys((await two.call("GET agent/services")).json)).toEqual(["web"]);
 
   const session = async (fields: object) => (await one.call("PUT session/create", fields)).json.ID;
-  const [linked, unlinked] = [await session({ LockDelay: "0s" }), await session({ Checks: [] })];
+  const linked = await session({ LockDelay: "0s" });
+  const unlinked = await session({ Checks: [] });
   expect((await one.call(`PUT kv/leader?acquire=${linked}`)).json).toBe(true);
   const { index } = await two.call("GET health/service/web");
   await cluster.kill(one.slot);
@@ -103,7 +107,8 @@ test("requests and waiting queries at an agent outlast each server, and its toke
   };
   const root = await tokenOf("/token/bootstrap");
   const token = await tokenOf("/token", { name: "web1", rules: ["agent web1"] }, root);
-  const [{ call }, other] = [await addAgent(0, { token }), await addAgent(1, { token })];
+  const { call } = await addAgent(0, { token });
+  const other = await addAgent(1, { token });
   const service = { Name: "web", Port: 80 };
   expect((await call("PUT agent/service/register", service)).status).toBe(403);
   expect((await call(`PUT agent/service/register?token=${root}`, service)).status).toBe(200);

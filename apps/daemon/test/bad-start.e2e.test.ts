@@ -232,7 +232,8 @@ describe("a running node", () => {
   });
 
   it("prints its version and its help", async () => {
-    const [version, help] = [startDaemon(["--version"], folder), startDaemon(["--help"], folder)];
+    const version = startDaemon(["--version"], folder);
+    const help = startDaemon(["--help"], folder);
     expect((await version.ended).stdout).toMatch(/^disterd \d+\.\d+\.\d+/);
     expect((await help.ended).stdout).toContain("MinNode");
   });

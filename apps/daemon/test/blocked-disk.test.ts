@@ -83,7 +83,8 @@ it("the log does not block when it appends, starts files, truncates, compacts, a
 });
 
 it("the store does not block when it checkpoints, sends and receives snapshots, and repairs its file", async () => {
-  const [sender, receiver] = [await store("sender.db"), await store("receiver.db")];
+  const sender = await store("sender.db");
+  const receiver = await store("receiver.db");
   const calls = await blockingCalls(async () => {
     await sender.apply(entries(1, 20, 1));
     const outgoing = await sender.outgoing(0);

@@ -78,7 +78,8 @@ describe("a running configuration and a new one have the same value", () => {
   ])("after %j with the initial value %s: %s", async (steps, initial, expected, reports) => {
     const key = `same/${steps.join()}/${initial}`;
     await STEPS.one(key);
-    const [running, later] = [start(), start()];
+    const running = start();
+    const later = start();
     const config = await running.client.config(key, schema, { initial });
     for (const step of steps) await STEPS[step](key);
     await until(() => running.errors.length === reports && config.value === expected);

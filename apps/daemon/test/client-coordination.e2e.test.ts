@@ -22,7 +22,8 @@ function clientAt(node: number, options: ClientOptions = {}): Client {
 const waitingFor = async (name: string) => (await cluster.client.locks({ prefix: name }))[0]?.waiting;
 
 test("a lock takes one log entry to acquire and one to release, also if it must wait", async () => {
-  const [first, second] = [clientAt(0), clientAt(1)];
+  const first = clientAt(0);
+  const second = clientAt(1);
   const index = async () => logIdIndex((await first.kv.set("mark", "")).logid);
   const counts: number[] = [];
   // The cluster writes entries of its own now and then.
@@ -94,7 +95,8 @@ test("the marks of frequent jobs share their leases", async () => {
 });
 
 test("a job that throws is run by a replica that has waited, and not by one that does not wait", async () => {
-  const [started, failure] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const started = Promise.withResolvers<void>();
+  const failure = Promise.withResolvers<void>();
   const failing = clientAt(0).once("report", () => {
     started.resolve();
     return failure.promise;

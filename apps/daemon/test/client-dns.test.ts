@@ -66,7 +66,8 @@ it("DNS of a client node without a token refuses until the role anonymous may re
 
 it("DNS of a client node follows the services with its token, and answers without a server, marked as stale", async () => {
   const revoked = await reader();
-  const [{ answers }, other] = [await startClient(await reader()), await startClient(revoked)];
+  const { answers } = await startClient(await reader());
+  const other = await startClient(revoked);
   await other.answers("web", "127.0.0.9 for 5 s");
   await call("DELETE", "/token", [revoked.id]);
   await other.answers("web", "EREFUSED");

@@ -22,7 +22,9 @@ const CASES = [
 ];
 
 test.skipIf(!HAS_CONSUL)("dister differs from Consul only as listed", async () => {
-  const [web, consul, dister] = [await startWeb(), await startConsul(), await startDister()];
+  const web = await startWeb();
+  const consul = await startConsul();
+  const dister = await startDister();
   const [expected, actual] = await Promise.all([record(consul, web), record(dister, web)]);
   const found = differencesOf(expected, actual);
   const patterns = DIFFERENCES.flatMap(({ lines }) => lines);

@@ -39,10 +39,13 @@ async function start(count: number) {
 test("locks, lock delays, and waiting queries outlast the leader; without a majority, only stale reads and DNS work", async () => {
   const { cluster, consul, resolve } = await start(3);
   const leader = await cluster.leader();
-  const [survivor, third] = [(leader + 1) % 3, (leader + 2) % 3];
+  const survivor = (leader + 1) % 3;
+  const third = (leader + 2) % 3;
   const call = consul(survivor);
   const session = async () => (await consul(leader)("PUT session/create", { LockDelay: "60s" })).json.ID;
-  const [holder, ended, rival] = [await session(), await session(), await session()];
+  const holder = await session();
+  const ended = await session();
+  const rival = await session();
   await call(`PUT kv/held?acquire=${holder}`);
   await call(`PUT kv/delayed?acquire=${ended}`);
   await call(`PUT session/destroy/${ended}`);
@@ -209,7 +212,8 @@ test("the Consul API and DNS need the same rights as the API of dister", async (
     id: string;
     secret: string;
   };
-  const [admin, team] = [consul(0, header), consul(0, { "x-consul-token": token.secret })];
+  const admin = consul(0, header);
+  const team = consul(0, { "x-consul-token": token.secret });
 
   expect(await resolve(0, "a.service.consul")).toBe("EREFUSED");
   expect((await consul(0)("GET agent/self")).status).toBe(403);

@@ -95,7 +95,8 @@ async function fill(url: string, values: number): Promise<void> {
 
 /** Writes and reads keys and services sequentially. */
 async function honestClient(url: string, forMs: number): Promise<{ latenciesMs: number[]; failures: string[] }> {
-  const [latenciesMs, failures]: [number[], string[]] = [[], []];
+  const latenciesMs: number[] = [];
+  const failures: string[] = [];
   const service = { name: "web", type: "tcp", node: [{ id: "a", host: "127.0.0.1", port: 1, start: "passing" }] };
   const end = performance.now() + forMs;
   for (let round = 0; performance.now() < end; round++) {

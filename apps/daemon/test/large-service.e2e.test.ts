@@ -18,7 +18,8 @@ const READ_MAX = 100;
 const POLICIES = ["priority", "round-robin", "first", "first&prefer=even", "hash&key=k"];
 
 const folder = mkdtempSync(join(tmpdir(), "dister-large-"));
-let [dns, consul] = [0, 0];
+let dns = 0;
+let consul = 0;
 let member: RunningNode;
 let client: RunningNode;
 let state: StateReader;

@@ -26,16 +26,14 @@ import { DyingFileSystem, Killed } from "./dying-file-system.ts";
 
 const CLUSTER = "00000000000000CC";
 const NODE: InstanceConfig = {
-  ...{
-    id: "i",
-    host: "127.0.0.1",
-    port: "1",
-    priority: "100",
-    interval: "86400000",
-    timeout: "2000",
-    rise: "1",
-    fall: "2",
-  },
+  id: "i",
+  host: "127.0.0.1",
+  port: "1",
+  priority: "100",
+  interval: "86400000",
+  timeout: "2000",
+  rise: "1",
+  fall: "2",
   status: 1,
 };
 
@@ -70,7 +68,10 @@ function dying(at: number, how: "killed" | "full" = "killed"): { parts: OfflineP
 async function backup(): Promise<string> {
   const store = await openStore({ components: { logger: NO_LOGGER }, options: { path: ":memory:" } });
   const entry = (index: number, command: Parameters<typeof encodeCommand>[0]["command"]) => ({
-    ...{ index, term: 3, r: 7, kind: ENTRY_KIND.command },
+    index,
+    term: 3,
+    r: 7,
+    kind: ENTRY_KIND.command,
     payload: encodeCommand({ requestId: `r${index}`, timeMs: 1_790_000_000_000, wallMs: 0, command }),
   });
   await store.apply([
@@ -84,8 +85,15 @@ async function backup(): Promise<string> {
   expect(store.service("s")?.node[0]?.status).toBe(1);
   const source = await store.snapshot();
   const facts = {
-    ...{ group: "g", cluster: CLUSTER, node: "00000000000000A1", version: "0", timeMs: 1_790_000_000_000 },
-    ...{ logid: store.appliedLogId(), keys: 1, services: 1, secrets: "none" as const },
+    group: "g",
+    cluster: CLUSTER,
+    node: "00000000000000A1",
+    version: "0",
+    timeMs: 1_790_000_000_000,
+    logid: store.appliedLogId(),
+    keys: 1,
+    services: 1,
+    secrets: "none" as const,
   };
   const path = join(folder, "backup");
   const parts: Uint8Array[] = [];
@@ -265,18 +273,27 @@ async function survivor(poison = false): Promise<{ id: string; cluster: string; 
   });
   const last = log.lastIndex();
   const others = ["00000000000000B1", "00000000000000B2"].map((id) => ({
-    ...{ id, name: id, role: ROLE.server, voter: true },
+    id,
+    name: id,
+    role: ROLE.server,
+    voter: true,
     address: { host: "127.0.0.1", ports: { raft: 1, repl: 2, api: 3 } },
   }));
   const self = identity.accepted!.membership.members[0]!;
   const tail = (index: number, command: Command) => ({
-    ...{ index, term: 9, r: 7, kind: ENTRY_KIND.command },
+    index,
+    term: 9,
+    r: 7,
+    kind: ENTRY_KIND.command,
     payload: encodeCommand({ requestId: `t${index}`, timeMs: 1_790_000_000_000, wallMs: 0, command }),
   });
   await log.append({
     entries: [
       {
-        ...{ index: last + 1, term: 9, r: 1, kind: ENTRY_KIND.membership },
+        index: last + 1,
+        term: 9,
+        r: 1,
+        kind: ENTRY_KIND.membership,
         payload: encodeMembership(membershipOf([self, ...others])),
       },
       tail(last + 2, { type: "kvSet", pairs: [["tail", "1"]] }),

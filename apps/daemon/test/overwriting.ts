@@ -48,8 +48,20 @@ export async function* overwrite(options: OverwriteOptions): AsyncGenerator<Disk
   });
   const store = await openStore({ components: { logger: NO_LOGGER }, options: { path: database } });
   const info: NodeInfo = {
-    ...{ name: "a", group: "g", id: ID, ip: "127.0.0.1", status: 1, role: 0, raft: 0, logid: 0, serviceid: 0 },
-    ...{ version: "0", stateVersion: 1, boot: "", ports: PORTS, cluster: "00000000000000CC" },
+    name: "a",
+    group: "g",
+    id: ID,
+    ip: "127.0.0.1",
+    status: 1,
+    role: 0,
+    raft: 0,
+    logid: 0,
+    serviceid: 0,
+    version: "0",
+    stateVersion: 1,
+    boot: "",
+    ports: PORTS,
+    cluster: "00000000000000CC",
   };
   const transport = new MemoryNetwork({ clock, rng }).join(() => info);
   const address = { host: "127.0.0.1", ports: PORTS };

@@ -11,7 +11,8 @@ const PROGRAM = process.env["CONSUL_PROGRAM"] || "consul";
 export const HAS_CONSUL = String(spawnSync(PROGRAM, ["version"]).stdout).startsWith(`Consul v${CONSUL_VERSION}\n`);
 
 const HOST = "127.0.0.1";
-const [SERVER, AGENT] = ["node1", "node2"];
+const SERVER = "node1";
+const AGENT = "node2";
 const SETTINGS = [
   "disable_update_check = true",
   "connect { enabled = false }",

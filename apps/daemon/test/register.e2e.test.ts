@@ -140,7 +140,8 @@ describe("the start of a registration", () => {
     await using three = await startTestCluster(3);
     await Promise.all([0, 1, 2].map((node) => three.kill(node)));
     const { client, errors } = application({ urls: three.urls });
-    const [serving, drained] = [await client.register("late", { port: 1 }), await client.register("late", ADDRESS)];
+    const serving = await client.register("late", { port: 1 });
+    const drained = await client.register("late", ADDRESS);
     expect([serving.isRegistered, errors[0]]).toMatchObject([false, { code: "DISTER_ERR_PEER_UNREACHABLE" }]);
     await drained.drain();
     await three.restart(0, 1, 2);
@@ -168,7 +169,8 @@ test("a client announces each change of its connection once", async () => {
 describe("a registration", () => {
   test("without a lease yet is not ready because another instance has no lease", async () => {
     await operator.services.register({ name: "unready", instances: [{ ...ADDRESS, port: 2, checks: [] }] });
-    const [isWatching, isReachable] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    const isWatching = Promise.withResolvers<void>();
+    const isReachable = Promise.withResolvers<void>();
     const delayingLeases: typeof fetch = async (input, init) => {
       if (/\/watch.*from=/.test(input as string)) isWatching.resolve();
       if ((input as string).includes("/lease")) await isReachable.promise;
@@ -225,7 +227,8 @@ describe("a registration", () => {
 
   test("that arrives after the drain of its process does not take the id", async () => {
     await application().client.register("delayed", ADDRESS, { id: "a" });
-    const [drained, arrived] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    const drained = Promise.withResolvers<void>();
+    const arrived = Promise.withResolvers<void>();
     const delayingFirst: typeof fetch = async (input, init) => {
       if (!(input as string).endsWith("/service/instance")) return fetch(input, init);
       await drained.promise;

@@ -35,8 +35,14 @@ async function backupOf(commands: readonly Command[]): Promise<string> {
   const store = await openMemory();
   await store.apply(commands.map((command, at) => entry(at + 1, command)));
   const facts = {
-    ...{ group: "g", cluster: "00000000000000CC", node: "00000000000000A1", version: "0", timeMs: TIME_MS },
-    ...{ logid: store.appliedLogId(), keys: store.kvCount(), services: store.services().length },
+    group: "g",
+    cluster: "00000000000000CC",
+    node: "00000000000000A1",
+    version: "0",
+    timeMs: TIME_MS,
+    logid: store.appliedLogId(),
+    keys: store.kvCount(),
+    services: store.services().length,
     ...(config.Secret === "" ? { secrets: "none" as const } : { secrets: "encrypted" as const, salt: "5a".repeat(16) }),
   };
   const parts: Uint8Array[] = [];
@@ -144,7 +150,9 @@ it("a restore of unchecked instances adds no status commands", async () => {
 it("a password is restored with any key in Secret, or omitted on request", async () => {
   config.Secret = ["newer", "s3cret", "older"];
   const database = ServiceConfigSchema.parse({
-    ...{ name: "db", type: "mysql", node: [{ host: "127.0.0.1", port: 1, user: "u", pass: "hunter2" }] },
+    name: "db",
+    type: "mysql",
+    node: [{ host: "127.0.0.1", port: 1, user: "u", pass: "hunter2" }],
   });
   const commands: readonly Command[] = [{ type: "serviceSet", services: [database] }];
   const { services, passwords } = await restoredFrom(commands);

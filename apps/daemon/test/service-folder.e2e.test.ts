@@ -53,7 +53,8 @@ test.each(["client", "monitor"] as const)(
     await untilStates("a@web1 passing", "b@web1 passing");
     await untilLogged(/"file":"old.hcl".*"file":"bank.json","reason":"permission denied/s);
 
-    const [proof, [{ agent } = {}]] = [join(folder, "proof"), await instances()];
+    const proof = join(folder, "proof");
+    const [{ agent } = {}] = await instances();
     const check = { type: "custom", script: JSON.stringify(["/bin/sh", "-c", `touch ${proof}`]), result: "exit-code" };
     const node = [{ id: "api", agent, start: "passing", checks: [check] }];
     expect((await call("POST", "/service/instance", [{ name: "web", node }])).status).toBe(200);
@@ -76,7 +77,8 @@ test.each(["client", "monitor"] as const)(
 test("an agent registers its service files again after a restore", async () => {
   const cluster = await DaemonCluster.start(1);
   onTestFinished(() => cluster.close());
-  const [folder, backup] = [join(cluster.folder, "services"), join(cluster.folder, "empty.backup")];
+  const folder = join(cluster.folder, "services");
+  const backup = join(cluster.folder, "empty.backup");
   writeFileSync(backup, Buffer.from(await (await fetch(`${cluster.url(0)}/cluster/snapshot`)).arrayBuffer()));
   mkdirSync(folder);
   writeFileSync(join(folder, "web.json"), JSON.stringify({ service: { name: "web" } }));

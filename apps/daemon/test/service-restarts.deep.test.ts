@@ -19,8 +19,13 @@ let children: Child[];
 beforeAll(async () => {
   await build({
     entryPoints: ["instance.ts", "caller.ts"].map((file) => join(import.meta.dirname, "restarts", file)),
-    ...{ outdir: folder.path, outExtension: { ".js": ".mjs" }, conditions: ["@dister/source"] },
-    ...{ bundle: true, platform: "node", format: "esm", logLevel: "warning" },
+    outdir: folder.path,
+    outExtension: { ".js": ".mjs" },
+    conditions: ["@dister/source"],
+    bundle: true,
+    platform: "node",
+    format: "esm",
+    logLevel: "warning",
     banner: { js: 'import { createRequire as from } from "node:module"; const require = from(import.meta.url);' },
   });
 });
@@ -61,7 +66,8 @@ async function startService(drainMs: number) {
   const startInstance = () => start("instance", String(drainMs), "registered");
   const instances = await Promise.all(Array.from({ length: SIDE_BY_SIDE }, startInstance));
   const callers = await Promise.all(["websocket", "http"].map((transport) => start("caller", transport, "calling")));
-  let [started, ended] = [0, 0];
+  let started = 0;
+  let ended = 0;
   return {
     restartCount: () => ended,
     failures: () => callers.flatMap(({ output }) => output.match(/^failed.*/gm) ?? []),
@@ -90,10 +96,12 @@ it("50 restarts of a service fail no request of callers that stall, without retr
 
 it("50 restarts fail no request while the leader is killed every ten seconds", async () => {
   const service = await startService(DRAIN_MS);
-  let [kills, isOver] = [0, false];
+  let kills = 0;
+  let isOver = false;
   const killLeaders = async (): Promise<void> => {
     while (!isOver) {
-      const [due, before] = [sleep(KILL_MS), service.restartCount()];
+      const due = sleep(KILL_MS);
+      const before = service.restartCount();
       const leader = await currentLeader();
       await cluster.kill(leader, "SIGKILL");
       kills++;

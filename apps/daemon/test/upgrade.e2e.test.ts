@@ -275,7 +275,8 @@ test("rollouts work before an upgrade from 0.1.0 is finished, and a purge works 
   const cluster = await found(1, await buildRelease("0.1.0", folder));
   const client = connect({ urls: cluster.url(0), onError: () => undefined });
   onTestFinished(() => client.close());
-  const [service, key] = ["shop", "shop/flags"];
+  const service = "shop";
+  const key = "shop/flags";
   // This instance reports that it follows the key, and the test lets it accept each trial.
   const report = (trial?: number) => {
     const meta = reportsMeta([{ key, startId: "start", trial }]);

@@ -68,7 +68,8 @@ test("consecutive picks are independent", () => {
   const pairs: Record<string, number> = {};
   for (const [a, x] of Object.entries(shares)) for (const [b, y] of Object.entries(shares)) pairs[a + b] = x * y;
   const counts = counted(PICKS / 2, () => {
-    const [first, second] = [chooser.pick()!, chooser.pick()!];
+    const first = chooser.pick()!;
+    const second = chooser.pick()!;
     return { ...first, name: first.name + second.name };
   });
   // Eight degrees of freedom, one seed of a thousand.

@@ -21,7 +21,8 @@ export function decrypt(
 ): { cert: string; key: string } {
   const key = secrets.map((secret) => tryDecrypt(encrypted, secret)).find((one) => one !== undefined);
   if (key !== undefined) return { cert, key };
-  const [got, allowed] = ["no key that decrypts the key of the CA", "the Secret of the cluster"];
+  const got = "no key that decrypts the key of the CA";
+  const allowed = "the Secret of the cluster";
   throw new DisterError(
     "DISTER_ERR_CONFIG",
     { key: "Secret", got, allowed },

@@ -25,7 +25,8 @@ export function fingerprintOf(cert: string): string {
  * adds jitter, which spreads the renewals of the nodes over some days.
  */
 export function isRenewalDue({ validFrom, validTo, serialNumber }: X509Certificate, wallMs: number): boolean {
-  const [fromMs, toMs] = [Date.parse(validFrom), Date.parse(validTo)];
+  const fromMs = Date.parse(validFrom);
+  const toMs = Date.parse(validTo);
   const jitter = (JITTER_SHARE * Number.parseInt(serialNumber.slice(-2), 16)) / 0xff;
   return wallMs < fromMs || wallMs >= fromMs + (toMs - fromMs) * (RENEWAL_SHARE - jitter);
 }

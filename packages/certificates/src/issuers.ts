@@ -84,8 +84,14 @@ function call(issuers: Issuers, token: string, { route, body }: { route: string;
   const { request } = createRequire(import.meta.url)("node:https") as typeof import("node:https");
   return firstAnswer(issuers.servers, async (server) => {
     const sent = request({
-      ...{ ...endpointOf(server), method, path, agent: false, signal: withTimeLimit(issuers.signal) },
-      ...{ ca: issuers.ca, allowPartialTrustChain: true, checkServerIdentity: memberProblem },
+      ...endpointOf(server),
+      method,
+      path,
+      agent: false,
+      signal: withTimeLimit(issuers.signal),
+      ca: issuers.ca,
+      allowPartialTrustChain: true,
+      checkServerIdentity: memberProblem,
       // Send `localhost` as the host, because the server's address may be a name that is not in its `Api.hosts`.
       headers: { host: "localhost", authorization: `Bearer ${token}`, "content-type": "application/json" },
     });

@@ -71,7 +71,8 @@ describe("a request", () => {
   });
 
   test("of a new node needs only the fingerprint, also after a rotation", async () => {
-    const [old, current] = [await serverOf(first), await serverOf(second)];
+    const old = await serverOf(first);
+    const current = await serverOf(second);
     const cert = await fetchAuthority({ servers: [old.address, current.address] }, fingerprintOf(second.cert));
     expect(await ask({ cert }, current)).toBe("ok");
     await expect(ask({ cert }, old)).rejects.toThrow("no server");

@@ -75,11 +75,9 @@ test("an agent returns the last error after its retries", async () => {
 });
 
 test("an agent moves a request whose connection gets no answer", async () => {
-  const [plain, silent, asked] = [
-    newAgent(),
-    Object.assign(new Socket(), { connecting: true }),
-    Promise.withResolvers<void>(),
-  ];
+  const plain = newAgent();
+  const silent = Object.assign(new Socket(), { connecting: true });
+  const asked = Promise.withResolvers<void>();
   plain.createConnection = () => {
     Reflect.deleteProperty(plain, "createConnection");
     asked.resolve();
@@ -122,7 +120,8 @@ test("the option timeout of a request also covers its wait for the instances", a
 
 test("a request that is aborted in the queue of an agent ends at once, and does not hold up later requests", async () => {
   const { service, instances, post } = await scene(["never"], newAgent({ maxSockets: 1 }));
-  const [running, queued] = [new AbortController(), new AbortController()];
+  const running = new AbortController();
+  const queued = new AbortController();
   const results = [post({ signal: running.signal }), post({ signal: queued.signal }), post()];
   await instances[0]!.got(1);
   await service.wake();

@@ -260,7 +260,8 @@ async function stalledDuringRequest() {
     {},
     { clock: { wallMs: () => 0, nowMs: () => clock.nowMs() + stalledMs, setTimer: clock.setTimer.bind(clock) } },
   );
-  const [first, hosts] = [Promise.withResolvers<Response>(), [] as string[]];
+  const first = Promise.withResolvers<Response>();
+  const hosts = [] as string[];
   const send: typeof globalThis.fetch = async (url) =>
     hosts.push(new URL(new Request(url).url).hostname) === 1 ? first.promise : new Response("ok");
   const fetch = client.createFetch({ policy: "first", fetch: send });

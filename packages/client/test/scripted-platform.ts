@@ -26,7 +26,8 @@ export const URLS = ["http://a.invalid", "http://b.invalid", "http://c.invalid"]
  */
 export function scriptedClient(respond: (call: Received) => void = () => {}, options: ClientOptions = {}) {
   const clock = new ManualClock();
-  const [silent, refusing] = [new Set<string>(), new Set<string>()];
+  const silent = new Set<string>();
+  const refusing = new Set<string>();
   const sockets: ScriptedSocket[] = [];
   const received: Received[] = [];
   const warnings: string[] = [];
@@ -71,7 +72,12 @@ export function scriptedClient(respond: (call: Received) => void = () => {}, opt
   const platform = { clock, openSocket, keepAlive, afterTurn: queueMicrotask, env: {}, rng: { next: () => 0.5 } };
   const client = connect({ urls: URLS, ...options }, { ...platform, warn: (text) => void warnings.push(text) });
   return {
-    ...{ client, clock, silent, refusing, sockets, warnings },
+    client,
+    clock,
+    silent,
+    refusing,
+    sockets,
+    warnings,
     /** The calls of an operation, or the messages with a method. */
     calls: (name: string) => received.filter(({ op, method }) => (op ?? method) === name),
     isKeptAlive: () => keepAliveCount > 0,

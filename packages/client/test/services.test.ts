@@ -29,7 +29,9 @@ describe("instances of services", () => {
 
   test("a service from a reply can be registered unchanged", async () => {
     const shown = {
-      ...{ name: "db", type: "pgsql", protection: { since: "2026-11-22T10:00:00.000Z", retained: ["a"] } },
+      name: "db",
+      type: "pgsql",
+      protection: { since: "2026-11-22T10:00:00.000Z", retained: ["a"] },
       node: [{ id: "a", host: "h", port: 1, user: "u", pass: "******", status: 1, state: "critical" }],
     };
     const { node, client } = await scene({ data: shown }, { data: write });

@@ -258,6 +258,7 @@ test("the registrations of one token do not wait for all earlier ones of another
   ]);
   const indexesOf = async (name: string): Promise<number[]> =>
     (await agent.json(`GET catalog/service/${name}`)).map(({ CreateIndex }: { CreateIndex: number }) => CreateIndex);
-  const [[bank], shop] = [await indexesOf("bank"), await indexesOf("shop")];
+  const [bank] = await indexesOf("bank");
+  const shop = await indexesOf("shop");
   expect([shop.length, shop.filter((index) => index < bank!).length]).toEqual([20, 1]);
 });

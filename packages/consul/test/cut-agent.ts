@@ -78,7 +78,9 @@ export class CutAgent {
   /** Lets time pass until the reply. @param line - such as `GET agent/self`. */
   async call(line: string, given: unknown = {}, secret?: string) {
     const [method, path] = line.split(" ") as [string, string];
-    const [body, { signal }, startMs] = [Buffer.from(JSON.stringify(given)), new AbortController(), this.clock.nowMs()];
+    const body = Buffer.from(JSON.stringify(given));
+    const { signal } = new AbortController();
+    const startMs = this.clock.nowMs();
     const replies: AdapterReply[] = [];
     void this.#relay
       .send({ method, url: `/v1/${path}`, secret, body, signal, waitMs: 0, changes: [] })

@@ -87,7 +87,8 @@ test.each([
   await agent.json("PUT catalog/register", { Node: "kept", Address: "127.0.0.8" });
   await agent.json("PUT catalog/register", { Node: "out", Address: "127.0.0.9", Service });
   await agent.json("PUT catalog/register", {
-    ...{ Node: "out", Address: "127.0.0.9" },
+    Node: "out",
+    Address: "127.0.0.9",
     Check: { CheckID: "c", ServiceID: "kept", Status: "passing" },
   });
   const read = (text: string) => agent.call(`GET ${path}?filter=${encodeURIComponent(text)}`);

@@ -52,7 +52,8 @@ test("a plain write keeps a lock, even one that was acquired after its plan", as
 
 test("of two sessions that find a lock free, only one acquires it", async () => {
   const agent = await Agent.open();
-  const [a, b] = [await agent.session(), await agent.session()];
+  const a = await agent.session();
+  const b = await agent.session();
   await agent.json("PUT kv/a");
   agent.beforeWrite = () => agent.json(`PUT kv/a?acquire=${a}`);
   expect(await agent.json(`PUT kv/a?acquire=${b}`)).toBe(false);
@@ -78,7 +79,8 @@ test.each([
   ["delete", 404],
 ])("the end of a session with the behavior %s delays its lock", async (Behavior, status) => {
   const agent = await Agent.open();
-  const [a, b] = [await agent.session({ Behavior, LockDelay: 2 }), await agent.session()];
+  const a = await agent.session({ Behavior, LockDelay: 2 });
+  const b = await agent.session();
   await agent.json(`PUT kv/a?acquire=${a}`, "x");
   await agent.json(`PUT session/destroy/${a}`);
   expect(await agent.call("GET kv/a")).toMatchObject({ status, text: expect.not.stringContaining("Session") });

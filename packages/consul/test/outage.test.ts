@@ -19,7 +19,9 @@ const RULES = {
 type Name = keyof typeof RULES;
 const idOf = (name: string): string => String(Object.keys(RULES).indexOf(name)).repeat(16);
 const secretOf = (name: Name): string => `dister_${idOf(name)}_${name.padEnd(43, "x")}`;
-const [ROOT, SHOP, BANK] = [secretOf("root"), secretOf("shop"), secretOf("bank")];
+const ROOT = secretOf("root");
+const SHOP = secretOf("shop");
+const BANK = secretOf("bank");
 
 async function securedServer(): Promise<Agent> {
   const server = await Agent.open();
@@ -44,7 +46,8 @@ async function start() {
 /** One of all the requests that an agent answers alone, valid or not. */
 function randomRequest(pick: <T>(list: readonly T[]) => T): [line: string, body?: object] {
   const id = pick(["a", "b c"]);
-  const [path, check] = [encodeURIComponent(id), encodeURIComponent(pick([`service:${id}`, "disk"]))];
+  const path = encodeURIComponent(id);
+  const check = encodeURIComponent(pick([`service:${id}`, "disk"]));
   const Check = pick([undefined, { TTL: "24h" }, { TTL: "24h" }, { TCP: "localhost:1", Interval: "1s" }, { TCP: "x" }]);
   const service = { ID: id, Name: pick(["shop", "shop", "bank", ""]), Port: pick([1, 1, 2, 70_000]), Check };
   return pick<[string, object?]>([
@@ -73,7 +76,8 @@ test.each(Array.from({ length: 20 }, (_, seed) => seed))(
   async (seed) => {
     const rng = new SeededRng(seed);
     const pick = <T>(list: readonly T[]): T => list[Math.floor(rng.next() * list.length)]!;
-    const [{ server, agent }, model] = [await start(), await securedServer()];
+    const { server, agent } = await start();
+    const model = await securedServer();
     const history: string[] = [];
     for (let step = 0; step < 120; step++) {
       if (rng.next() < 0.2) agent.link = pick<Link>(["up", "up", ...CUTS]);
@@ -82,7 +86,8 @@ test.each(Array.from({ length: 20 }, (_, seed) => seed))(
         await agent.pass(1_100);
         await agent.restart();
       }
-      const [[line, body = {}], name] = [randomRequest(pick), pick<Name>(["root", "root", "shop", "bank"])];
+      const [line, body = {}] = randomRequest(pick);
+      const name = pick<Name>(["root", "root", "shop", "bank"]);
       const expected = await model.call(`${line}${line.includes("?") ? "&" : "?"}token=${secretOf(name)}`, body);
       history.push(`${name}: ${line} ${JSON.stringify(body)} ${expected.status}`);
       const reply = await agent.call(line, body, secretOf(name));

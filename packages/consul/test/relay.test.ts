@@ -11,7 +11,10 @@ async function relayed(line: string, options?: ConsulOptions) {
     return { status: 200, headers: {}, body: [] };
   };
   await new ConsulRelay({ identify: ({ secret }) => ({ account: undefined, secret }), send }, options).handle({
-    ...{ method, url: `/v1/${path}`, headers: {}, signal: new AbortController().signal },
+    method,
+    url: `/v1/${path}`,
+    headers: {},
+    signal: new AbortController().signal,
     caller: { secret: undefined, address: "127.0.0.1", channel: "loopback" },
     admit: (_account, effect) => void Object.assign(seen, { effect }),
     hold: () => Object.assign(seen, { isHeld: true }),
@@ -55,8 +58,9 @@ test.each([
 
 test("the token of a query is not part of its URL", async () => {
   expect(await relayed("GET kv/a?token=secret&index=7&wait=1s")).toMatchObject({
-    ...{ url: "/v1/kv/a?index=7&wait=1s" },
-    ...{ secret: "secret", isHeld: true },
+    url: "/v1/kv/a?index=7&wait=1s",
+    secret: "secret",
+    isHeld: true,
   });
 });
 

@@ -94,7 +94,8 @@ test.each(["kv/shop?", "kv/?keys", "health/service/shop?", "catalog/services?", 
     const agent = await twoTeams();
     const query = (token: string) => agent.call(`GET ${path}&token=${token}&index=${index}&wait=1s`);
     const { index } = await agent.call(`GET ${path}&token=shop`);
-    const [revoked, other] = [query("shop"), query("twin")];
+    const revoked = query("shop");
+    const other = query("twin");
     await new Promise(setImmediate);
     await agent.write({ type: "tokenDelete", ids: [idOf("shop")] });
     expect((await revoked).status).toBe(403);

@@ -45,7 +45,8 @@ export interface Resolution {
  */
 export function decodeQuery(bytes: Buffer): Query | undefined {
   if (bytes.length < HEADER_BYTES || bytes.readUInt16BE(2) & RESPONSE_BIT) return undefined;
-  const [id, flags] = [bytes.readUInt16BE(0), bytes.readUInt16BE(2)];
+  const id = bytes.readUInt16BE(0);
+  const flags = bytes.readUInt16BE(2);
   if (flags & OPCODE_BITS) return { id, flags, rcode: RCODE.notImp };
   const { questions: [question] = [], additionals = [] } = sectionsOf(bytes) ?? {};
   if (question === undefined || (question.name !== "." && !isDnsName(question.name)))

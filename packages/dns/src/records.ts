@@ -29,7 +29,8 @@ export function* addressItems(
 ): Generator<Item> {
   const isAlias = byType.A.length + byType.AAAA.length === 0 && ["A", "AAAA", "CNAME", "ANY"].includes(type);
   const has = (one: "A" | "AAAA") => (type === one || type === "ANY" ? byType[one] : []);
-  const [first, second] = [isAlias ? byType.CNAME : has("A"), has("AAAA")];
+  const first = isAlias ? byType.CNAME : has("A");
+  const second = has("AAAA");
   // A shuffle that records only the moved positions, because few of the hosts fit into an answer.
   const moved = new Map<number, number>();
   for (let left = first.length + second.length; left > 0; left--) {

@@ -116,7 +116,8 @@ export class Zone {
   }
 
   #below(labels: readonly string[], asked: Asked): Resolution {
-    const [path, subject] = [labels.join("."), labels.slice(0, -1).join(".")];
+    const path = labels.join(".");
+    const subject = labels.slice(0, -1).join(".");
     if (BRANCH.test(path)) return found([]);
     if (path === "ns") {
       const own = this.#backend.members().find(({ id }) => id === this.#backend.self);

@@ -208,7 +208,8 @@ test("a truncated reply has the same SRV records each time, each with its addres
 });
 
 test("a reply over UDP is small, whatever the question allows, unless the options raise its size", async () => {
-  const [line, edns] = ["SRV many.service.consul", { udpPayloadSize: 65_535 }];
+  const line = "SRV many.service.consul";
+  const edns = { udpPayloadSize: 65_535 };
   const reply = await ask(open(), line, edns);
   expect([reply.flag_tc, reply.bytes <= LIMITS.dnsUdpBytesMax, reply.data.length >= 10]).toEqual([true, true, true]);
   expect((await ask(open({ udpBytesMax: 8_192 }), line, edns)).data).toHaveLength(40);
@@ -240,14 +241,16 @@ test.each([
 
 /** A server whose time stands still, with the limits that it has reported. */
 function limited() {
-  const [clock, limits] = [new ManualClock(), [] as string[]];
+  const clock = new ManualClock();
+  const limits = [] as string[];
   return { clock, limits, server: open({ clock, onLimit: (limit) => limits.push(limit) }) };
 }
 const LARGE = packet.encode(queryOf("SRV many.service.consul", { udpPayloadSize: 4_096 }));
 
 test("beyond its rate, an address gets empty truncated replies for the rest of the second, and others do not", async () => {
   const { clock, limits, server } = limited();
-  const [port, socket] = [await server.listen(), createSocket("udp4")];
+  const port = await server.listen();
+  const socket = createSocket("udp4");
   onTestFinished(() => void socket.close());
   const exchange = async (): Promise<Buffer> => {
     socket.send(LARGE, port, "127.0.0.1");
@@ -272,7 +275,8 @@ test("the addresses beyond the table share one rate", async () => {
 });
 
 test("queries beyond those that can wait are dropped", async () => {
-  const [limits, state] = [[] as string[], Promise.withResolvers<void>()];
+  const limits = [] as string[];
+  const state = Promise.withResolvers<void>();
   let arrived = Promise.withResolvers<void>();
   const onLimit = (limit: string): void => {
     limits.push(limit);
@@ -393,7 +397,8 @@ test("after any changes of single instances, the answers are those of a new serv
     };
     const following = open({}, undefined, CURRENT, { ...state, onChange });
     for (const [id, given] of changes) {
-      const [before, previous = null] = [web, web.node.find((one) => one.id === id)];
+      const before = web;
+      const previous = web.node.find((one) => one.id === id) ?? null;
       const instance = given && { ...web.node[0]!, ...given, id, position: previous?.position ?? web.nextPosition };
       const node = web.node
         .filter((one) => one !== previous)

@@ -38,7 +38,8 @@ function serve(): void {
 async function measure(): Promise<void> {
   const child = fork(fileURLToPath(import.meta.url), { execArgv: process.execArgv });
   const [port] = (await once(child, "message")) as [number];
-  let [failed, slowest] = [0, 0];
+  let failed = 0;
+  let slowest = 0;
   const scheduler = new CheckScheduler({
     clock: systemClock,
     rng: systemRng,

@@ -68,7 +68,11 @@ describe("a grpc target", () => {
   const probe = (port: number) => grpcProbe({ host, port, timeoutMs });
   const frame = (type: number, flags: number, stream: number, body: number[]): Buffer =>
     Buffer.from([0, 0, body.length, type, flags, 0, 0, 0, stream, ...body]);
-  const [HEADERS, RST_STREAM, SETTINGS, PUSH_PROMISE, GOAWAY] = [1, 3, 4, 5, 7];
+  const HEADERS = 1;
+  const RST_STREAM = 3;
+  const SETTINGS = 4;
+  const PUSH_PROMISE = 5;
+  const GOAWAY = 7;
   const END_HEADERS = 4;
   const settings = frame(SETTINGS, 0, 0, []);
   // Announces stream 2 for `GET http:/a`, then resets it with an error.

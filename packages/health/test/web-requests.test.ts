@@ -43,7 +43,8 @@ test.each([
   [307, "POST s3cret ä"],
   [308, "POST s3cret ä"],
 ])("after status %i, the same server gets %s, and another one no secret", async (status, request) => {
-  const [own, other] = [await target(), await target()];
+  const own = await target();
+  const other = await target();
   const url = `${own.url}${status}?/${status}?${other.url}${status}?${own.url}`;
   expect(await probe(url, { ...REQUEST, contains: "page" })).toMatchObject({ ok: true, output: "status 200" });
   expect([own.requests, other.requests]).toEqual([["POST s3cret ä", request, "GET"], ["GET"]]);

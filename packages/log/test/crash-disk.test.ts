@@ -133,7 +133,8 @@ describe("CrashDisk", () => {
   });
 
   test("images with equal contents have equal keys, regardless of their history", async () => {
-    const [one, other] = [await createDisk(), await createDisk()];
+    const one = await createDisk();
+    const other = await createDisk();
     other.file.writeAt([filled(10, 7)], 0);
     expect(other.disk.freeze().survived().key).not.toBe(one.disk.freeze().survived().key);
     other.file.writeAt([filled(10, 1)], 0);

@@ -112,7 +112,8 @@ export class CrashPoint {
 
   image(choice: readonly number[]): DiskImage {
     const nodes: { path: string; file: FrozenFile | null }[] = [];
-    let [a, b] = [0, 0];
+    let a = 0;
+    let b = 0;
     for (const [path, file] of this.#names(choice)) {
       const [nameA, nameB] = nameHash(path);
       if (file === null) {
@@ -153,7 +154,8 @@ export class CrashPoint {
       return;
     }
     const sectors: { at: number; contents: Sector[] }[] = [];
-    let [a, b] = [0, 0];
+    let a = 0;
+    let b = 0;
     const pending = new Map(file.pending.map(({ at, versions }) => [at, versions]));
     const count = Math.max(file.sectors.length, ...file.pending.map(({ at }) => at + 1));
     for (let at = 0; at < count; at++) {

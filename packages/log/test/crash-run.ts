@@ -73,7 +73,8 @@ export class CrashRun {
       const results = turn.map((call) => this.#perform(log, call));
       if (!(await Promise.all(results)).includes(false)) continue;
       // After a disk fault, nothing may be acknowledged any more. After a rejection, the log continues.
-      const [index, term] = [log.lastIndex() + 1, log.termAt(log.lastIndex())! + 1];
+      const index = log.lastIndex() + 1;
+      const term = log.termAt(log.lastIndex())! + 1;
       await this.#perform(log, { type: "append", entries: [entryOf(index, term, 600)] });
       break;
     }

@@ -31,7 +31,9 @@ export function sectorWith(sector: Sector | undefined, bytes: Uint8Array, from: 
 
 function hashed(bytes: Uint8Array): Sector {
   const words = new Uint32Array(bytes.buffer);
-  let [a, b, any] = [1, 2, 0];
+  let a = 1;
+  let b = 2;
+  let any = 0;
   for (let at = 0; at < words.length; at++) {
     const word = words[at]!;
     any |= word;

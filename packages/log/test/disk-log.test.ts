@@ -230,7 +230,8 @@ describe("damage detected by reads (duty 6)", () => {
 
   test("a read rejects an intact record of another offset", async () => {
     const lab = await twoFiles();
-    const [from, to] = [lab.startOf(2), lab.startOf(5)];
+    const from = lab.startOf(2);
+    const to = lab.startOf(5);
     await lab.with((log) => {
       lab.damage(to, lab.bytes().subarray(from, from + 104));
       expect(() => log.read(6, 6, 0)).toThrow("the log is damaged");
@@ -289,7 +290,8 @@ describe("comparison with MemoryLogStore", () => {
         const lab = new LogLab();
         const memory = new MemoryLogStore();
         let log = await lab.open({ cacheBytes: 20_000 });
-        let [term, compacted] = [1, 0];
+        let term = 1;
+        let compacted = 0;
         const pending: Promise<void>[] = [];
         for (const each of steps) {
           if (each.type === "restart") {

@@ -46,7 +46,8 @@ export class FuzzEntries {
   /** Imitates a client that sends bytes which look like a record, possibly at the right offset. */
   #fillWithRecord(bytes: Uint8Array, index: number, term: number): void {
     const dice = this.#dice;
-    const [before, inner] = [dice.of([0, 0, 10, 64]), dice.of([0, 8, 32])];
+    const before = dice.of([0, 0, 10, 64]);
+    const inner = dice.of([0, 8, 32]);
     if (bytes.length < before + RECORD_HEADER_BYTES + inner) return;
     const target = { bytes, view: viewOf(bytes) };
     const start = this.guessedOffset + RECORD_HEADER_BYTES + before;

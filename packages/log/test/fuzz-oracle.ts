@@ -72,7 +72,8 @@ async function startOnce(disk: MemoryFileSystem, history: History, live?: Damage
     return { outcome: "rejected", lastIndex: 0, mark: 0, report: error.message, hasFailedRead: false };
   }
   try {
-    const [lastIndex, mark] = [log.lastIndex(), log.repairPoint().index];
+    const lastIndex = log.lastIndex();
+    const mark = log.repairPoint().index;
     checkHardState(log, history);
     if (live !== undefined && disk.exists(`${FOLDER}/${live.name}`)) {
       const space = disk.contents(`${FOLDER}/${live.name}`).length - live.offset;
@@ -157,7 +158,8 @@ function isState(log: DiskLog, found: LogEntry[] | undefined, state: ModelState,
 /** Checks that entries from a leader repair a marked log durably. */
 async function checkRepair(disk: MemoryFileSystem, history: History, mark: number): Promise<void> {
   const log = await openOn(disk, history.tuning);
-  const [first, base] = [log.firstIndex(), log.base()];
+  const first = log.firstIndex();
+  const base = log.base();
   const known = new Map(history.acknowledged.entries.map((entry) => [entry.index, entry]));
   const term = Math.max(history.acknowledged.hardState.term, log.hardState().term) + 1;
   const target: LogEntry[] = [];

@@ -47,7 +47,8 @@ async function finalOutcomeOf(lab: LogLab, where: string): Promise<number | stri
       expect(isDisterError(error, "DISTER_ERR_LOG_CORRUPT"), `${where}: ${String(error)}`).toBe(true);
     }
     const isTruncated = log.recovery.damage !== undefined;
-    const [last, index] = [log.lastIndex(), log.repairPoint().index];
+    const last = log.lastIndex();
+    const index = log.repairPoint().index;
     await log.close();
     if (isTruncated) {
       expect(MARKS, where).toContain(index);

@@ -141,7 +141,8 @@ describe("verify", () => {
   test("an intact record in the place of another one is damage", async () => {
     const lab = await threeFiles();
     await lab.with((log) => {
-      const [from, to] = [lab.startOf(3, 11), lab.startOf(4, 11)];
+      const from = lab.startOf(3, 11);
+      const to = lab.startOf(4, 11);
       lab.damage(to, lab.bytes(11).subarray(from, from + 104), 11);
       expect(log.verify(15, 1)).toMatchObject({ damaged: true, from: 11, to: 20 });
     });

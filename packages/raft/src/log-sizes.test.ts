@@ -31,7 +31,8 @@ test("entries before the first known one count as nothing, and large entries cou
 test("compaction drops only the sizes of compacted entries", () => {
   const sizes = new LogSizes();
   sizes.add(entries(1, 400, MIB));
-  const [before, start] = [sizes.bytesAfter(300), sizes.startOfLast(20 * MIB, 400)];
+  const before = sizes.bytesAfter(300);
+  const start = sizes.startOfLast(20 * MIB, 400);
   sizes.compacted(290);
   expect([sizes.bytesAfter(300), sizes.startOfLast(20 * MIB, 400)]).toEqual([before, start]);
 });

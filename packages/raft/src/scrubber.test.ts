@@ -36,7 +36,9 @@ class OldFiles extends MemoryLogStore {
 }
 
 async function scrubbing(durable: number) {
-  const [clock, log, failures] = [new ManualClock(), new OldFiles(), [] as unknown[]];
+  const clock = new ManualClock();
+  const log = new OldFiles();
+  const failures = [] as unknown[];
   const stateMachine = await openKeyMap();
   stateMachine.checkpoint = () => Promise.resolve({ index: durable, term: 1 });
   const options = { scrubBytes: 100, scrubPauseMs: 10 };

@@ -8,7 +8,10 @@ import { append, heartbeat } from "./messages.ts";
 
 const rejected = { code: "DISTER_ERR_MESSAGE" };
 const entry = (kind: LogEntry["kind"], payload: string): LogEntry => ({
-  ...{ index: 1, term: 1, r: 0, kind },
+  index: 1,
+  term: 1,
+  r: 0,
+  kind,
   payload: new TextEncoder().encode(payload),
 });
 

@@ -404,7 +404,8 @@ describe("eligibility of candidates", () => {
   });
 
   it("E11: a single voter with a hanging disk waits for it through many timeouts, and then leads", () => {
-    const [log, id] = [new MemoryLogStore(), nodeId(1)];
+    const log = new MemoryLogStore();
+    const id = nodeId(1);
     const applied = { index: 0, term: 0 };
     const membership = members(1);
     const hardState = log.hardState();

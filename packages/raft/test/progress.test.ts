@@ -184,7 +184,8 @@ it("on a slow network, a read that arrives during another one takes no longer th
   await settle();
   t.clock.advance(20);
   const startMs = t.clock.nowMs();
-  const [read, write] = [watch(leader.node.readBarrier()), watch(leader.node.propose(set("k", "v")))];
+  const read = watch(leader.node.readBarrier());
+  const write = watch(leader.node.propose(set("k", "v")));
   await t.until(() => write.settled);
   const writeMs = t.clock.nowMs() - startMs;
   await t.until(() => read.settled);

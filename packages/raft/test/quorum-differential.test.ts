@@ -84,7 +84,8 @@ describe("majorities", () => {
 
   function compareVotes(voters: NodeSet, given: readonly number[]): void {
     const votes = new Map<NodeId, boolean>();
-    let [granted, refused] = [0, 0];
+    let granted = 0;
+    let refused = 0;
     given.forEach((vote, i) => {
       if (vote > 0) votes.set(nodeId(i), vote === 1);
       if (vote === 1) granted += 2 ** i;
@@ -126,7 +127,8 @@ describe("consecutive memberships", () => {
       for (const after of universe) {
         if (membershipObjection(before.membership, after.membership) !== undefined) continue;
         allowed++;
-        const [old, now] = [majoritiesOf.get(before.voters)!, majoritiesOf.get(after.voters)!];
+        const old = majoritiesOf.get(before.voters)!;
+        const now = majoritiesOf.get(after.voters)!;
         if (!overlap(old, now)) throw new Error(`${before.voters} and ${after.voters} have disjoint majorities`);
         expect(after.voters).not.toBe(0);
       }

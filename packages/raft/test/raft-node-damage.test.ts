@@ -82,7 +82,8 @@ describe("a node with a damaged log", () => {
   it("resets its log to the applied state if the log ends with overwritten entries", async () => {
     const t = await trial(3);
     for (let write = 0; write < 3; write++) await t.propose(t.leader, `a${write}`);
-    const [old, shared] = [t.leader.node.status().term, t.leader.log.lastIndex()];
+    const old = t.leader.node.status().term;
+    const shared = t.leader.log.lastIndex();
     t.leader.node.transferLeadership();
     await t.until(() => t.nodes.some(({ role, node }) => role === "leader" && node.status().term > old));
     const leader = await t.lead();

@@ -22,7 +22,8 @@ class History {
     const versions = this.#versions.get(node.id) ?? [];
     this.#versions.set(node.id, versions);
     const now = entriesOf(node);
-    const [before, last] = [versions.at(-1)?.at(-1), now.at(-1)];
+    const before = versions.at(-1)?.at(-1);
+    const last = now.at(-1);
     if (before?.index !== last?.index || before?.term !== last?.term || versions.length === 0) versions.push(now);
   }
 
@@ -30,7 +31,8 @@ class History {
   left(node: SimNode, random: SeededRng): LogEntry[] {
     const versions = this.#versions.get(node.id) ?? [entriesOf(node)];
     const at = this.#version(node, versions, random);
-    const [before, after] = [versions[at]!, versions[at + 1] ?? []];
+    const before = versions[at]!;
+    const after = versions[at + 1] ?? [];
     const differs = after.findIndex((entry) => termIn(before, entry.index) !== entry.term);
     const count = differs < 0 ? 0 : Math.floor(random.next() * (after.length - differs));
     const left = count === 0 ? before : after.slice(0, differs + count);
@@ -131,7 +133,8 @@ class Run {
     this.cluster.crash(node.id);
     log.crash();
     const left = this.#history.left(node, this.random);
-    const [before, base] = [log.lastIndex(), log.base().index];
+    const before = log.lastIndex();
+    const base = log.base().index;
     if (left.some(({ index, term }) => log.termAt(index) !== term)) this.overwritten++;
     log.damageBehind(base);
     expect(log.repairPoint().index).toBeGreaterThanOrEqual(before);

@@ -10,7 +10,8 @@ import { Connection } from "./socket-connection.ts";
 /** The model: each need has a rule of its right whose prefix starts its name. `|` separates alternatives, `*` is any prefix. */
 function isAllowed(rules: readonly string[], needs: readonly string[]): boolean {
   const covers = (rule: string, need: string): boolean => {
-    const [[right, prefix = ""], [needed, name = ""]] = [rule.split(" "), need.split(" ")];
+    const [right, prefix = ""] = rule.split(" ");
+    const [needed, name = ""] = need.split(" ");
     return right === needed && (name === "*" || name.startsWith(prefix));
   };
   return needs.every((need) => need.split("|").some((one) => rules.some((rule) => covers(rule, one))));
@@ -23,7 +24,8 @@ type Row = readonly [call: string, needs: readonly string[], body?: unknown];
 
 /** Requests for the names `x` and `y` and the lease of another owner, each with its documented needs. */
 function keyRows(x: string, y: string, lease: number): Row[] {
-  const [read, write] = [`kv:read ${x}`, `kv:write ${x}`];
+  const read = `kv:read ${x}`;
+  const write = `kv:write ${x}`;
   return [
     ...["k", "meta=1&k", "history=2&k", "prefix", "separator=/&prefix", "contains=a&prefix", "index=1&wait=1&k"].map(
       (name): Row => [`GET /kv?${name}=${x}`, [read]],
@@ -73,7 +75,8 @@ function keyRows(x: string, y: string, lease: number): Row[] {
 }
 
 function serviceRows(x: string, y: string, lease: number): Row[] {
-  const [read, write] = [`service:read ${x}`, `service:write ${x}`];
+  const read = `service:read ${x}`;
+  const write = `service:write ${x}`;
   const service = (type: string, more: object = {}, name = x) => ({
     name,
     type,

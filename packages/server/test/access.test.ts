@@ -116,7 +116,8 @@ it("a lease shows only the keys that the token may read", async () => {
 });
 
 it("a lease belongs to all tokens with the name of its creator", async () => {
-  const [first, second] = [await tokenWith(["kv:write a/"]), await tokenWith(["kv:write a/"])];
+  const first = await tokenWith(["kv:write a/"]);
+  const second = await tokenWith(["kv:write a/"]);
   const other = await tokenWith(["kv:write"], { name: "other" });
   const { lease } = (await request<{ lease: number }>(client, "POST", "/kv?ttl=600000", { "a/1": "" }, bearer(first)))
     .body.data;

@@ -70,9 +70,12 @@ describe("the cache of a client node in a cluster with tokens", () => {
 });
 
 describe("a client node with the watches of three tokens", () => {
-  let [red, blue, all]: TestToken[] = [];
+  let red: TestToken;
+  let blue: TestToken;
+  let all: TestToken;
   beforeAll(async () => {
-    [red, blue] = [await team("red"), await team("blue")];
+    red = await team("red");
+    blue = await team("blue");
     all = await tokenWith(["service:read"], { name: "all" });
     await warm(readsOf("red"), red, 2);
     await warm(readsOf("blue"), blue, 4);
@@ -99,7 +102,7 @@ describe("a client node with the watches of three tokens", () => {
   });
 
   it("serves each token only what it had read when the servers are gone", async () => {
-    await warm(readsOf("red"), red!, 5);
+    await warm(readsOf("red"), red, 5);
     await Promise.all(nodes.map((node) => node.kill()));
     await until(() => client.node.notReady !== undefined);
     expect(await statusesOf(readsOf("red"), red)).toEqual([200]);

@@ -47,7 +47,8 @@ class Race {
 
   /** Waits for a number of reads from the cache, and of writes. */
   async more(count: number): Promise<void> {
-    const [cached, value] = [this.cached + count, this.#value + count];
+    const cached = this.cached + count;
+    const value = this.#value + count;
     await until(() => this.cached >= cached && this.#value >= value, "enough reads and writes");
   }
 

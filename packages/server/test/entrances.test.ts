@@ -192,7 +192,8 @@ async function observe(entrance: Entrance, sent: Sent) {
     const lines = (await entrance.at.node.metrics.text()).split("\n").filter((line) => line.startsWith(start));
     return new Map(lines.map((line) => [line.slice(start.length, start.length + 3), Number(line.split(" ")[1])]));
   };
-  const [before, auditFrom] = [await counted(), cluster.audit.length];
+  const before = await counted();
+  const auditFrom = cluster.audit.length;
   const call = await entrance.start(entrance.at.url, sent);
   const received = await call.received;
   call.leave();

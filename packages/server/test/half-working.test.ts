@@ -29,7 +29,8 @@ const restart = ({ number }: TestNode) => cluster.start(number, { minNode: 3, pe
 async function followerBehind(): Promise<TestNode> {
   cluster = new MemoryCluster();
   await cluster.found(3);
-  const [leader, follower] = [cluster.leader!, aFollower()];
+  const leader = cluster.leader!;
+  const follower = aFollower();
   await request(follower, "POST", "/kv", { k: "old" });
   await request(follower, "POST", "/service", web("old"));
   blockRepl(follower);
@@ -132,7 +133,8 @@ describe("a follower that gets heartbeats but no entries", () => {
   it("serves no local reads in a cluster with tokens, which may have been revoked", async () => {
     const secured = await securedCluster();
     cluster = secured.cluster;
-    const [token, follower] = [await secured.tokenWith(["kv:read"]), aFollower()];
+    const token = await secured.tokenWith(["kv:read"]);
+    const follower = aFollower();
     await request(follower, "POST", "/kv", { k: "secret" }, bearer(secured.root));
     blockRepl(follower);
     await secured.asRoot("DELETE", "/token", [token.id]);
@@ -145,7 +147,8 @@ describe("a follower that gets heartbeats but no entries", () => {
 it("a leader whose repl port is blocked steps down, although all writes go to followers", async () => {
   cluster = new MemoryCluster();
   await cluster.found(3);
-  const [leader, follower] = [cluster.leader!, aFollower()];
+  const leader = cluster.leader!;
+  const follower = aFollower();
   blockRepl(leader);
   await until(async () => (await request(follower, "POST", "/kv", { k: "v" })).status === 200, "a write");
   expect(cluster.leader).not.toBe(leader);
@@ -168,7 +171,8 @@ describe("a node that restarts without a leader", () => {
   it("refuses a token whose revocation is in its log, applied or not", async () => {
     const secured = await securedCluster();
     cluster = secured.cluster;
-    const [token, follower] = [await secured.tokenWith(["kv:read"]), aFollower()];
+    const token = await secured.tokenWith(["kv:read"]);
+    const follower = aFollower();
     await request(follower, "POST", "/kv", { k: "secret" }, bearer(secured.root));
     // The follower stores the revocation, but never receives its commit.
     const { lastIndex } = follower.node.status!;

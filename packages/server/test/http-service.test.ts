@@ -391,7 +391,8 @@ describe("health checks and /balance", () => {
   });
 
   it("keep the status of unchanged instances in a new definition", async () => {
-    const [first, second] = [await Backend.open(), await Backend.open()];
+    const first = await Backend.open();
+    const second = await Backend.open();
     await register([{ name: "kept", type: "tcp", node: [entry(first.port)] }]);
     await everywhere("kept", "1");
     const replaced = await register([
@@ -428,7 +429,9 @@ describe("health checks and /balance", () => {
   });
 
   it("distribute requests by weight over healthy instances, never over weight 0", async () => {
-    const [heavy, light, none] = [await Backend.open(), await Backend.open(), await Backend.open()];
+    const heavy = await Backend.open();
+    const light = await Backend.open();
+    const none = await Backend.open();
     await register([
       {
         name: "weighted",
@@ -450,7 +453,8 @@ describe("health checks and /balance", () => {
   });
 
   it("distribute requests exactly by weight with policy=round-robin", async () => {
-    const [two, single] = [await Backend.open(), await Backend.open()];
+    const two = await Backend.open();
+    const single = await Backend.open();
     await register([
       { name: "turns", type: "tcp", node: [entry(two.port, { priority: 2 }), entry(single.port, { priority: 1 })] },
     ]);

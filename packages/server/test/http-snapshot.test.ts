@@ -47,9 +47,14 @@ describe("GET /cluster/snapshot", () => {
       expect(logId).toBeGreaterThanOrEqual(written.body.data.logid);
       const bytes = Buffer.from(await response.arrayBuffer());
       expect(bytes.subarray(0, 8).toString()).toBe("DISTERBK");
-      const { node: info } = { node: node.node.components.self.info() };
+      const info = node.node.components.self.info();
       expect(head(bytes)).toMatchObject({
-        ...{ group: "test", cluster: info.cluster, node: node.id, logid: logId, keys: 2, services: 0 },
+        group: "test",
+        cluster: info.cluster,
+        node: node.id,
+        logid: logId,
+        keys: 2,
+        services: 0,
       });
     }
   });

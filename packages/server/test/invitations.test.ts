@@ -80,7 +80,8 @@ it("a client node gets a certificate without an address, and nothing of servers"
 });
 
 it("after an hour no node gets the secrets, and only members get certificates of servers", async () => {
-  const [member, stranger] = [await join("node2", "server"), await join("stranger", "server")];
+  const member = await join("node2", "server");
+  const stranger = await join("stranger", "server");
   expect((await certificate(stranger)).body.data).toMatchObject({ secrets, authority });
   const unused = await invite("server");
   aheadMs += HOUR_MS;
@@ -103,7 +104,8 @@ it("a new invitation removes the expired ones, and a new CA all", async () => {
 });
 
 it("a server that has missed a removal gives the client node no certificate, but still one to a member", async () => {
-  const [web, member] = [await join("web2", "client"), await join("node3", "server")];
+  const web = await join("web2", "client");
+  const member = await join("node3", "server");
   const alone = nodes.find((node) => node !== cluster.leader)!;
   await until(() => tokenOf(member.secret, alone.state.access()) !== undefined);
   for (const { id } of nodes) {

@@ -84,7 +84,9 @@ export class LeaderBench {
       return { role: "leader", term: this.#term, leader: "self", membership, progress: [], ...indexes } as const;
     };
     const raft = {
-      ...{ leader: "self", membership, status },
+      leader: "self",
+      membership,
+      status,
       whenApplied: () => this.committed,
       readBarrier: () => Promise.reject(new DisterError("DISTER_ERR_INTERNAL")),
       proposeAll: <T>(payloads: readonly T[], prepare: (payload: T) => Uint8Array) => {

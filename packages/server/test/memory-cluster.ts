@@ -173,7 +173,10 @@ export class MemoryCluster {
       peers: peers.map((one) => ({ host: this.#ipOf(one), raftPort: 10_000 + one })),
       secrets: this.#secrets,
       api: {
-        ...{ host: "127.0.0.1", port: 0, hosts: ["api.test"], origins: ["http://console.test"] },
+        host: "127.0.0.1",
+        port: 0,
+        hosts: ["api.test"],
+        origins: ["http://console.test"],
         idleMs: options.idleMs,
         heapBytes: this.#heapBytes,
         audit: (record) => this.audit.push(record),

@@ -2,6 +2,19 @@ import { DEFAULT_PORTS, type NodeInfo } from "@dister/types";
 
 /** A server without a cluster. */
 export const nodeInfo = (fields: Partial<NodeInfo>): NodeInfo => ({
-  ...{ name: "b", group: "g", id: "00000000000000BB", ip: "", status: 1, role: 0, raft: 0, logid: 0, serviceid: 0 },
-  ...{ version: "0", ports: DEFAULT_PORTS, cluster: "", stateVersion: 1, boot: "B", ...fields },
+  name: "b",
+  group: "g",
+  id: "00000000000000BB",
+  ip: "",
+  status: 1,
+  role: 0,
+  raft: 0,
+  logid: 0,
+  serviceid: 0,
+  version: "0",
+  ports: DEFAULT_PORTS,
+  cluster: "",
+  stateVersion: 1,
+  boot: "B",
+  ...fields,
 });

@@ -30,7 +30,8 @@ describe.each(["/service", "/service/instance"])("with registrations at %s", (pa
   }
 
   it("the drain of a process remains under its lease, and ends with a registration under another", async () => {
-    const [{ register, setMode, state }, old] = [newService(), await newLease()];
+    const { register, setMode, state } = newService();
+    const old = await newLease();
     await register({ lease: old });
     expect(await setMode("draining", old)).toBe(1);
     await register({ lease: old, priority: 5 });
@@ -40,7 +41,8 @@ describe.each(["/service", "/service/instance"])("with registrations at %s", (pa
   });
 
   it("a drain by a process that does not own the instance changes nothing", async () => {
-    const [{ register, setMode, state }, old] = [newService(), await newLease()];
+    const { register, setMode, state } = newService();
+    const old = await newLease();
     expect(await setMode("draining", old)).toBe(0);
     await register({ lease: await newLease() });
     expect(await setMode("draining", old)).toBe(0);
@@ -48,7 +50,8 @@ describe.each(["/service", "/service/instance"])("with registrations at %s", (pa
   });
 
   it("a registration starts a drain in the same write, which an operator cannot end", async () => {
-    const [{ name, register, setMode, state }, lease] = [newService(), await newLease()];
+    const { name, register, setMode, state } = newService();
+    const lease = await newLease();
     await register({ lease, draining: true });
     expect((await read(name)).node).toMatchObject([{ lease, draining: true, state: "draining", status: 0 }]);
     expect(await setMode("active")).toBe(0);
@@ -58,7 +61,9 @@ describe.each(["/service", "/service/instance"])("with registrations at %s", (pa
   });
 
   it.each(["draining", "maintenance"])("an operator's mode %s outlasts the drains of processes", async (mode) => {
-    const [{ register, setMode, state }, old, next] = [newService(), await newLease(), await newLease()];
+    const { register, setMode, state } = newService();
+    const old = await newLease();
+    const next = await newLease();
     await register({ lease: old, draining: true });
     await setMode(mode);
     expect(await state()).toBe(mode);
@@ -97,7 +102,9 @@ describe.each(["/service", "/service/instance"])("with registrations at %s", (pa
 });
 
 it("a registration with ifLease replaces only an instance with that lease or its own", async () => {
-  const [first, second, third] = [await newLease(), await newLease(), await newLease()];
+  const first = await newLease();
+  const second = await newLease();
+  const third = await newLease();
   const register = (lease: number, ifLease: number) =>
     post(`/service/instance?ifLease=${ifLease}`, [{ name: "if", node: [{ id: "a", checks: [], lease }] }]);
   const instanceCount = async (id: number) =>
@@ -108,7 +115,8 @@ it("a registration with ifLease replaces only an instance with that lease or its
 });
 
 it("a registration with ifLease replaces an instance whose process drains, unless it drains too", async () => {
-  const [old, lease] = [await newLease(), await newLease()];
+  const old = await newLease();
+  const lease = await newLease();
   const register = (fields: object) =>
     post(`/service/instance?ifLease=${lease}`, [{ name: "ending", node: [{ id: "a", checks: [], ...fields }] }]);
   await register({ lease: old, draining: true });

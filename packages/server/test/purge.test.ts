@@ -40,11 +40,9 @@ test("a token that is created after a purge finds a replaced or deleted value at
 });
 
 test("after a purge, only a watch that needs an erased value starts again", async () => {
-  const [other, old, current] = [
-    await set("bank/limit", "1"),
-    await set("mail/env", MARKER),
-    await set("mail/env", "new"),
-  ];
+  const other = await set("bank/limit", "1");
+  const old = await set("mail/env", MARKER);
+  const current = await set("mail/env", "new");
   await asRoot("POST", "/purge", ["mail/env"]);
   const received = async (query: string) => {
     const { data } = (await asRoot<WatchChanges>("GET", `/watch?wait=0&${query}`)).body;

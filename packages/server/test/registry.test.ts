@@ -45,10 +45,8 @@ const statuses = async (name: string): Promise<string> => (await shown(name)).no
 /** Registers `web` with an instance `a` that is passing and `b` that is critical. */
 async function oneOfTwoPassing(): Promise<void> {
   const { port } = await Backend.open();
-  const [a, b] = [
-    { ...unreachable, id: "a", port, interval: 100 },
-    { ...unreachable, id: "b", interval: 100 },
-  ];
+  const a = { ...unreachable, id: "a", port, interval: 100 };
+  const b = { ...unreachable, id: "b", interval: 100 };
   await register(follower, tcp("web", a, b));
   await until(async () => (await statuses("web")) === "passing,critical");
 }

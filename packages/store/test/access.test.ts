@@ -5,7 +5,8 @@ import { commandEntry, drain, open } from "./harness.ts";
 import { temporaryFolder } from "./temporary-folder.ts";
 
 const add = (id: string, more: Partial<Token> = {}, isFirst = false): Command => ({
-  ...{ type: "tokenAdd", isFirst },
+  type: "tokenAdd",
+  isFirst,
   token: { id, hash: "h", name: `user-${id}`, rules: ["admin"], roles: [], expiresMs: 0, ...more },
 });
 const SET: Command = { type: "kvSet", pairs: [["k", "v"]] };
@@ -120,7 +121,8 @@ test("an invitation can be used once, for a name and an id that no token has", a
   const invitation = { rules: [], node: { role: 1, joinedMs: 0 } } as const;
   for (const command of [add("a"), add("i", invitation), add("j", invitation)]) await run(store, command);
   const use = (id: string, newId: string, name: string): Command => ({
-    ...{ type: "invitationUse", id },
+    type: "invitationUse",
+    id,
     token: { id: newId, hash: "h", name, rules: [], roles: [], expiresMs: 0, node: { role: 1, joinedMs: 5 } },
   });
   expect(await run(store, use("i", "n", "node:one"))).toBe(1);

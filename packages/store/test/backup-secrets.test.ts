@@ -8,8 +8,17 @@ const SALT = "00112233445566778899aabbccddeeff";
 const ENCRYPTED = { secrets: "encrypted", salt: SALT } as const;
 
 const instance = (id: string, secrets: object): InstanceConfig => ({
-  ...{ id, host: "127.0.0.1", port: "1", user: "u", ...secrets, priority: "100" },
-  ...{ interval: "2000", timeout: "2000", rise: "1", fall: "2", status: 0 },
+  id,
+  host: "127.0.0.1",
+  port: "1",
+  user: "u",
+  ...secrets,
+  priority: "100",
+  interval: "2000",
+  timeout: "2000",
+  rise: "1",
+  fall: "2",
+  status: 0,
 });
 const SERVICES: readonly ServiceConfig[] = [
   { name: "cache", type: "redis", node: [instance("a", { pass: "first" }), instance("b", {})] },
@@ -37,8 +46,15 @@ async function storeOf(services: readonly ServiceConfig[]): Promise<Store> {
 
 async function backupOf(store: Store, secrets: Pick<BackupFacts, "secrets" | "salt">, secret = ""): Promise<Buffer> {
   const facts = {
-    ...{ group: "g", cluster: "00000000000000CC", node: "00000000000000A1", version: "1.2.3", timeMs: TIME_MS },
-    ...{ logid: store.appliedLogId(), keys: store.kvCount(), services: store.services().length, ...secrets },
+    group: "g",
+    cluster: "00000000000000CC",
+    node: "00000000000000A1",
+    version: "1.2.3",
+    timeMs: TIME_MS,
+    logid: store.appliedLogId(),
+    keys: store.kvCount(),
+    services: store.services().length,
+    ...secrets,
   };
   const parts: Uint8Array[] = [];
   for await (const part of backupStream(await store.snapshot(), facts, secret)) parts.push(part);

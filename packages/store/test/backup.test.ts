@@ -6,13 +6,23 @@ import { commandEntry, membershipEntry, open, setEntry, TIME_MS, textOf } from "
 
 const MEMBERS: Membership = membershipOf([
   {
-    ...{ id: "00000000000000A1", name: "one", role: 0, voter: true },
+    id: "00000000000000A1",
+    name: "one",
+    role: 0,
+    voter: true,
     address: { host: "10.0.0.1", ports: { raft: 1, repl: 2, api: 3 } },
   },
 ]);
 
 const NODE: InstanceConfig = {
-  ...{ id: "i", host: "h", port: "1", priority: "100", interval: "2000", timeout: "2000", rise: "1", fall: "2" },
+  id: "i",
+  host: "h",
+  port: "1",
+  priority: "100",
+  interval: "2000",
+  timeout: "2000",
+  rise: "1",
+  fall: "2",
   status: 0,
 };
 
@@ -32,8 +42,15 @@ async function filled(keys = 20, valueBytes = 100): Promise<Store> {
 
 function factsOf(of: Store) {
   return {
-    ...{ group: "g", cluster: "00000000000000CC", node: "00000000000000A1", version: "1.2.3", timeMs: TIME_MS },
-    ...{ logid: of.appliedLogId(), keys: of.kvCount(), services: of.services().length, secrets: "none" as const },
+    group: "g",
+    cluster: "00000000000000CC",
+    node: "00000000000000A1",
+    version: "1.2.3",
+    timeMs: TIME_MS,
+    logid: of.appliedLogId(),
+    keys: of.kvCount(),
+    services: of.services().length,
+    secrets: "none" as const,
   };
 }
 
@@ -222,14 +239,15 @@ test("the head and the end of a backup match the bytes in docs/formats/backup.md
     close: () => {},
   };
   const facts = {
-    ...{
-      group: "g",
-      cluster: "00000000000000CC",
-      node: "00000000000000A1",
-      version: "0.1.0",
-      timeMs: 1_790_000_000_000,
-    },
-    ...{ logid: 10_005, keys: 1, services: 0, secrets: "none" as const },
+    group: "g",
+    cluster: "00000000000000CC",
+    node: "00000000000000A1",
+    version: "0.1.0",
+    timeMs: 1_790_000_000_000,
+    logid: 10_005,
+    keys: 1,
+    services: 0,
+    secrets: "none" as const,
   };
   const parts: Uint8Array[] = [];
   for await (const part of backupStream(source, facts)) parts.push(part);

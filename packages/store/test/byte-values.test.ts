@@ -13,7 +13,8 @@ const put = (given: Pick<PutOperation, "value" | "encoding">): Command => ({
 
 test("the largest value of bytes is stored, also as an earlier version, and survives a restart and a snapshot", async () => {
   const path = temporaryFolder().file("state.db");
-  const [store, copy] = [await open(path), await open()];
+  const store = await open(path);
+  const copy = await open();
   const values = [LIMITS.valueBytesMax, LIMITS.valueBytesMax - 1].map(base64Of);
   await store.apply(values.map((value, at) => commandEntry(at + 1, put({ value, encoding: "base64" }))));
   await transfer(store, copy);

@@ -49,7 +49,8 @@ function changesOfAllTables(first: number, text: string): LogEntry[] {
   return commands.map((command, at) => commandEntry(first + at, command));
 }
 
-const [OLD, NEW] = [changesOfAllTables(1, "old"), changesOfAllTables(8, "new")];
+const OLD = changesOfAllTables(1, "old");
+const NEW = changesOfAllTables(8, "new");
 const LAST = setEntry(15, ["small", "last"]);
 
 let folder: ReturnType<typeof temporaryFolder>;
@@ -61,7 +62,8 @@ let files: { readonly old: Buffer; readonly new: Buffer } | undefined;
 
 beforeEach(async () => {
   folder = temporaryFolder();
-  [path, oldPath] = [folder.file("state.db"), folder.file("old")];
+  path = folder.file("state.db");
+  oldPath = folder.file("old");
   files ??= { old: await fileAfter(OLD), new: await fileAfter(NEW) };
   writeFileSync(oldPath, files.old);
   writeFileSync(path, files.new);
@@ -212,7 +214,8 @@ describe("the digest that members compare", () => {
   });
 
   test("is computed at a command `digest`, also in the middle of a batch, and many regular ones do not displace it", async () => {
-    const [one, other] = [await open(), await open()];
+    const one = await open();
+    const other = await open();
     const request = commandEntry(8, { type: "digest" });
     const empty = (_: unknown, at: number) => ({
       index: 10 + at,

@@ -40,7 +40,9 @@ test("C5: the store equals the naive state for any batches and restores", async 
       fc.array(step, { minLength: 1, maxLength: 40, size: "max" }),
       fc.nat(39),
       async (steps, restoredAt) => {
-        const [store, single, naive] = [await open(), await open(), new NaiveState()];
+        const store = await open();
+        const single = await open();
+        const naive = new NaiveState();
         const events: ChangeEvent[] = [];
         const lateEvents: unknown[] = [];
         store.onChange((event) => events.push(event));

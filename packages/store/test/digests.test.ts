@@ -5,7 +5,10 @@ import { commandEntry, open, setEntry, transfer } from "./harness.ts";
 const entries = Array.from({ length: 1_100 }, (_, at) => setEntry(at + 1, [`k${at % 90}`, String(at)]));
 
 test("digests are equal for any batches, also after a restore, and depend on the state", async () => {
-  const [one, other, restored, different] = [await open(), await open(), await open(), await open()];
+  const one = await open();
+  const other = await open();
+  const restored = await open();
+  const different = await open();
   for (const entry of entries.slice(0, 700)) await one.apply([entry]);
   await transfer(one, restored);
   for (const store of [one, restored]) await store.apply(entries.slice(700));

@@ -114,14 +114,16 @@ const FIELDS: { readonly [Type in Command["type"]]: fc.Arbitrary<Variant<Command
     ),
   }),
   machineJoin: fc.record({
-    ...{ name: text, address: text, aliases: few(text), agent: text, place: fc.record({ folder: text, boot: text }) },
-    ...{
-      isMember: fc.boolean(),
-      isCopy: fc.boolean(),
-      knownAddress: text,
-      leaseMs: number,
-      keepsAddress: fc.boolean(),
-    },
+    name: text,
+    address: text,
+    aliases: few(text),
+    agent: text,
+    place: fc.record({ folder: text, boot: text }),
+    isMember: fc.boolean(),
+    isCopy: fc.boolean(),
+    knownAddress: text,
+    leaseMs: number,
+    keepsAddress: fc.boolean(),
   }),
   machineSet: fc.record({ name: text, address: text, meta: few(fc.tuple(text, text)).map(Object.fromEntries) }),
   machineMode: fc.record(
@@ -144,7 +146,12 @@ const FIELDS: { readonly [Type in Command["type"]]: fc.Arbitrary<Variant<Command
   invitationUse: fc.record({
     id: text,
     token: fc.record({
-      ...{ id: text, hash: text, name: text, rules, roles: few(text), expiresMs: number },
+      id: text,
+      hash: text,
+      name: text,
+      rules,
+      roles: few(text),
+      expiresMs: number,
       node: fc.record({ role: fc.constantFrom(0, 1, 2), joinedMs: number }),
       invitation: fc.record({ name: text, services: few(text), reusable: fc.boolean() }),
     }),
@@ -186,7 +193,8 @@ test.each(TYPES)("a command %s is rejected with its field, or is equal after enc
 test("all commands that encode can be applied, and the state after them can be saved and restored", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(fc.oneof(...TYPES.map(commandOf)), { minLength: 100 }), async (commands) => {
-      const [store, copy] = [await open(), await open()];
+      const store = await open();
+      const copy = await open();
       const valid: Command[] = [{ type: "leaseAdd", lease: { ttlMs: 0 } }, ...commands.filter(encoded)];
       await store.apply(valid.map((command, at) => commandEntry(at + 1, command)));
       await transfer(store, copy);

@@ -41,12 +41,10 @@ const instance = fc
   .record(
     {
       id,
-      ...{
-        interval: fc.constant("2000"),
-        timeout: fc.constant("2000"),
-        rise: fc.constant("1"),
-        fall: fc.constant("2"),
-      },
+      interval: fc.constant("2000"),
+      timeout: fc.constant("2000"),
+      rise: fc.constant("1"),
+      fall: fc.constant("2"),
       status: fc.constantFrom(0 as const, 1 as const),
       host: fc.oneof({ weight: 5, arbitrary: fc.constant("h") }, fc.constant("g")),
       priority: fc.constantFrom("1", "2"),
@@ -88,7 +86,10 @@ const varied = fc
 const forget = fc.constantFrom({}, { forget: "60000" });
 const usual = fc.record({ ids: fc.subarray(IDS, { minLength: 3 }), protect, forget }).map(
   ({ ids, protect: settings, forget: forgets }): ServiceConfig => ({
-    ...{ name: "web", type: "tcp", protect: settings, ...forgets },
+    name: "web",
+    type: "tcp",
+    protect: settings,
+    ...forgets,
     node: ids.map((id) => ({ id, host: "h", ...CHECKS, priority: "1", status: 0 })),
   }),
 );
@@ -133,7 +134,11 @@ const operation: fc.Arbitrary<TxnOperation> = fc.oneof(
   fc.record({ type: fc.constant("get" as const), key }),
   fc.record({
     type: fc.constant("lock" as const),
-    ...{ name: lockName, lease, value, delayMs: fc.constantFrom(0, 5_000), waits: fc.boolean() },
+    name: lockName,
+    lease,
+    value,
+    delayMs: fc.constantFrom(0, 5_000),
+    waits: fc.boolean(),
   }),
   fc.record(
     { type: fc.constant("unlock" as const), name: lockName, lease, isForced: fc.constant(true as const) },
@@ -145,7 +150,9 @@ const comparison: fc.Arbitrary<Comparison> = fc.oneof(
   fc.record({ field: fc.constant("value" as const), name: key, is, to: value }),
   fc.record({
     field: fc.constantFrom("version" as const, "createIndex" as const, "modifyIndex" as const, "lease" as const),
-    ...{ name: key, is, to: fc.nat(5) },
+    name: key,
+    is,
+    to: fc.nat(5),
   }),
   fc.record({ field: fc.constantFrom("lockIndex" as const, "delay" as const), name: lockName, is, to: fc.nat(2) }),
   fc.record({ field: fc.constant("count" as const), name: fc.constantFrom("a/", ""), is, to: fc.nat(3) }),

@@ -75,7 +75,8 @@ describe("checks", () => {
   });
 
   test("checks with the same id change alike on a restored node", async () => {
-    const [store, copy] = [await open(), await open()];
+    const store = await open();
+    const copy = await open();
     for (let count = 0; count < 2; count++) await run(store, withChecks("a", "a"));
     await transfer(store, copy);
     for (const one of [store, copy]) await report(one, "a", "passing");
@@ -177,7 +178,8 @@ test("every registration that the schema accepts is stored, and is equal after a
     return data === undefined ? [] : [data];
   });
   expect(accepted.length).toBeGreaterThan(200);
-  const [store, copy] = [await open(), await open()];
+  const store = await open();
+  const copy = await open();
   for (const one of accepted) {
     const command: Command = { type: "serviceSet", services: [one] };
     expect(decodeCommand(encodeCommand({ requestId: "r", timeMs: 0, wallMs: 0, command })).command).toEqual(command);

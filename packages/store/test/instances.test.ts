@@ -46,10 +46,8 @@ describe("identity", () => {
       }),
     ]);
     // The targets of 3 and 5 are different, so earlier results no longer count.
-    const [same, changed] = [
-      [1, true, 1],
-      [1, true, 3],
-    ];
+    const same = [1, true, 1];
+    const changed = [1, true, 3];
     expect(found(store), "instances").toEqual({ 1: same, 2: same, 3: changed, renamed: [0, false, 3], 5: changed });
     expect(idsOf(store), "order").toEqual(["2", "1", "3", "renamed", "5"]);
     const status = (definedIndex: number) =>

@@ -51,10 +51,12 @@ test("a checkpoint directly after a large entry has all of it", async () => {
 });
 
 test("a snapshot that arrives together with a large entry replaces it as a whole", async () => {
-  const [store, ahead] = [await filled(), await open()];
+  const store = await filled();
+  const ahead = await open();
   await ahead.apply([1, 2, 3].map((index) => setEntry(index, ["k", ""])));
   const source = await ahead.snapshot();
-  const [sink, chunks] = [await store.restore(source.position, source.membership), await drain(source)];
+  const sink = await store.restore(source.position, source.membership);
+  const chunks = await drain(source);
   const seen = new Set<string>();
   store.onChange(() => seen.add("change"));
   store.onReset(() => seen.add("reset"));

@@ -7,19 +7,21 @@ import { transfer } from "./harness.ts";
 
 const NAME = { service: "web", id: "1" };
 const HOUR_MS = 3_600_000;
-const [HERE, THERE] = ["127.0.1.1", "127.0.1.2"];
+const HERE = "127.0.1.1";
+const THERE = "127.0.1.2";
 const PROBE = { id: "probe", type: "tcp" } as const;
 const TTL = { id: "ttl", type: "ttl", ttl: "5000" } as const;
 const JOIN: MachineJoinCommand = {
-  ...{
-    type: "machineJoin",
-    name: "web1",
-    agent: "A",
-    address: HERE,
-    aliases: [HERE],
-    place: { folder: "1", boot: "1" },
-  },
-  ...{ isMember: false, isCopy: false, leaseMs: 15_000, keepsAddress: false },
+  type: "machineJoin",
+  name: "web1",
+  agent: "A",
+  address: HERE,
+  aliases: [HERE],
+  place: { folder: "1", boot: "1" },
+  isMember: false,
+  isCopy: false,
+  leaseMs: 15_000,
+  keepsAddress: false,
 };
 
 function stepsOf(store: Store, make: EntryMaker) {
@@ -132,7 +134,8 @@ check("an instance that was seen to fail, has drained itself, or has left is no 
   await report("ttl", "critical", { reachable: true });
   expect(use()).toBe("unused");
 
-  const [drained, ended] = [await newLease(), await newLease()];
+  const drained = await newLease();
+  const ended = await newLease();
   await register({ lease: drained, draining: true });
   await expire(Number(drained));
   expect(use()).toBe("gone");

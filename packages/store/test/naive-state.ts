@@ -146,7 +146,8 @@ export class NaiveState {
     const event = { type: "service", logId: this.#appliedLogId, wallMs: this.#wallMs } as const;
     if (this.#changed.size > 0) this.#serviceLogId = this.#appliedLogId;
     for (const name of this.#changed) {
-      const [service, previous] = [this.#services.get(name) ?? null, this.#published.get(name) ?? null];
+      const service = this.#services.get(name) ?? null;
+      const previous = this.#published.get(name) ?? null;
       this.#published.set(name, service);
       const ids = new Set([...(service?.node ?? []), ...(previous?.node ?? [])].map(({ id }) => id));
       const instances = [...ids].map((id) => ({ id, instance: find(service, id), previous: find(previous, id) }));

@@ -306,7 +306,8 @@ test("a key with half of a surrogate pair is missing, even if U+FFFD exists", as
 
 test("C3: an expired and reused request id has the newer outcome, also on a reopened node", async () => {
   const path = folder.file("state.db");
-  const [store, steady] = [await open(path), await open()];
+  const store = await open(path);
+  const steady = await open();
   const nothing = { type: "kvDelete", keys: [] } as const;
   const at = (index: number, requestId: string, minutes: number) =>
     commandEntry(index, nothing, { requestId, timeMs: TIME_MS + minutes * 60_000 });

@@ -35,7 +35,8 @@ const namesOf = (store: Store, key: string): string[] =>
 
 test("the owner of a key is its first writer with a token, and each version has its author", async () => {
   const path = temporaryFolder().file("state.db");
-  const [store, copy] = [await withTokens(path), await open()];
+  const store = await withTokens(path);
+  const copy = await open();
   for (const name of [undefined, "ann", "bob", undefined]) await run(store, set("k"), name);
   await run(store, { type: "kvDelete", keys: ["k"] }, "ann");
   await run(store, { type: "txn", compare: [], then: [{ type: "put", key: "k", value: "" }], else: [] }, "bob");
@@ -48,7 +49,8 @@ test("the owner of a key is its first writer with a token, and each version has 
 
 test("a message stays with its version, and counts towards the share of the owner", async () => {
   const path = temporaryFolder().file("state.db");
-  const [store, copy] = [await withTokens(path), await open()];
+  const store = await withTokens(path);
+  const copy = await open();
   const put = (key: string, more: { message?: string; lease?: number }) =>
     run(store, { type: "txn", compare: [], then: [{ type: "put", key, value: "1", ...more }], else: [] }, "ann");
   const lease = await run(store, { type: "leaseAdd", lease: { ttlMs: 0, keepsKeys: true } }, "ann");
@@ -87,7 +89,8 @@ test("a key that outlives its lease keeps its owner, and a restart finds the key
 });
 
 test("the outcomes of requests belong to the name of their token", async () => {
-  const [store, copy] = [await withTokens(), await open()];
+  const store = await withTokens();
+  const copy = await open();
   await run(store, set("k"), "bob");
   await transfer(store, copy);
   const [chunk] = await drain(await copy.snapshot());

@@ -50,7 +50,8 @@ const found = fc.record({
 
 test("protection: without removals, mode changes, and new definitions, a service that was available remains available", async () => {
   const store = await open();
-  let [index, timeMs] = [0, TIME_MS];
+  let index = 0;
+  let timeMs = TIME_MS;
   const apply = async (command: Command) => {
     index++;
     const [outcome] = await store.apply([commandEntry(index, command, { timeMs })]);
@@ -101,7 +102,8 @@ test("protection: without removals, mode changes, and new definitions, a service
 });
 
 test("C5: protections that end together emit events in the same order, also on a restored node", async () => {
-  const [first, late] = [await open(), await open()];
+  const first = await open();
+  const late = await open();
   let index = 0;
   const entry = (command: Command, laterMs = 0) => commandEntry(++index, command, { timeMs: TIME_MS + laterMs });
   const status = (ids: readonly string[], to: 0 | 1): Command => ({

@@ -16,7 +16,8 @@ function failDeletions(error: Error): void {
 }
 
 test("a rejection with any code is an outcome, which has its details also after a snapshot", async () => {
-  const [store, copy] = [await open(), await open()];
+  const store = await open();
+  const copy = await open();
   const { code, message, details } = new Rejection("DISTER_ERR_KEY_NOT_FOUND", { key: "a" });
   failDeletions(new Rejection(code, details));
   const outcomes = await store.apply([commandEntry(1, DELETE), setEntry(2, ["a", "1"])]);
@@ -26,7 +27,8 @@ test("a rejection with any code is an outcome, which has its details also after 
 });
 
 test("long texts of a rejection are cut, also within a surrogate pair, and can be saved", async () => {
-  const [store, copy] = [await open(), await open()];
+  const store = await open();
+  const copy = await open();
   const long = `x${"\u{1F600}".repeat(LIMITS.keyBytesMax)}`;
   failDeletions(new Rejection("DISTER_ERR_KEY_NOT_FOUND", { key: long }, { message: long }));
   await store.apply([commandEntry(1, DELETE)]);

@@ -11,7 +11,8 @@ const START_LOG_ID = logIdOf(START, 0);
 /** A state of every kind, with a holder of a lock and a waiting claim, after it was renumbered and opened again. */
 async function renumbered() {
   const path = temporaryFolder().file("state.db");
-  const [old, make] = [await open(path), new EntryMaker()];
+  const old = await open(path);
+  const make = new EntryMaker();
   const lock = { type: "lock", name: "l", lease: NEW_LEASE, value: "", delayMs: 0, waits: true } as const;
   const claim = () => make.command({ type: "txn", compare: [], then: [lock], else: [], ttlMs: 5_000 });
   await old.apply([...filling(make), claim(), claim()]);
@@ -40,7 +41,8 @@ test("every record of a renumbered state has the index of the start, and its con
 });
 
 test("a registration with ifLease replaces an instance whose lease is inherited, and only then", async () => {
-  const [make, store] = [new EntryMaker(), await open()];
+  const make = new EntryMaker();
+  const store = await open();
   const register = (lease: number | undefined, ifLease?: number) =>
     ({
       type: "instanceSet",
@@ -64,7 +66,8 @@ test("the history of a renumbered state starts at the new index", async () => {
 });
 
 test("a member that joins a renumbered state gets the same one", async () => {
-  const [{ store }, joined] = [await renumbered(), await open()];
+  const { store } = await renumbered();
+  const joined = await open();
   await transfer(store, joined);
   expect(await stateHash(joined)).toEqual(await stateHash(store));
   expect([...joined.leases()]).toEqual([...store.leases()]);

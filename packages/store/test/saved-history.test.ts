@@ -21,7 +21,8 @@ const allChanges = (store: Store, from = 0) => store.changesSince(from, Number.P
 test("a store has the same history of any commands after a checkpoint, a crash, and the rest of the log", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 10, maxLength: 60 }), fc.nat(), async (steps, cut) => {
-      const [store, entries] = [await open(), batchesOf(steps).flat()];
+      const store = await open();
+      const entries = batchesOf(steps).flat();
       const saved = cut % (entries.length + 1);
       await store.apply(entries.slice(0, saved));
       await store.checkpoint();
@@ -36,7 +37,8 @@ test("a store has the same history of any commands after a checkpoint, a crash, 
 
 test("the database has the newest 10,000 changes after each of several restarts", async () => {
   const path = temporaryFolder().file("state.db");
-  const [running, make] = [await open(), new EntryMaker()];
+  const running = await open();
+  const make = new EntryMaker();
   const pairs = Array.from({ length: LIMITS.changesRetainedMax / 4 }, (_, at) => [`k${at}`, ""] as const);
   for (const entryCount of [1, 2, 3, 5]) {
     const entries = Array.from({ length: entryCount }, () => make.set(...pairs));
@@ -46,7 +48,8 @@ test("the database has the newest 10,000 changes after each of several restarts"
     await store.apply(entries.slice(1));
     await store.close();
   }
-  const [restarted, lost] = [await open(path), allChanges(running)];
+  const restarted = await open(path);
+  const lost = allChanges(running);
   expect(allChanges(restarted)).toEqual(lost);
   const oldest = lost.compacted ? lost.oldestLogId : 0;
   expect(allChanges(restarted, oldest)).toMatchObject({ events: { length: LIMITS.changesRetainedMax } });
@@ -54,11 +57,13 @@ test("the database has the newest 10,000 changes after each of several restarts"
 });
 
 test("a checkpoint removes the rest of a longer history", async () => {
-  const [store, make] = [await open(), new EntryMaker()];
+  const store = await open();
+  const make = new EntryMaker();
   const large = "x".repeat(100_000);
   await store.apply(Array.from({ length: 60 }, () => make.set(["large", large])));
   await store.checkpoint();
-  const [restarted, from] = [await afterCrash(store), store.appliedLogId()];
+  const restarted = await afterCrash(store);
+  const from = store.appliedLogId();
   await restarted.apply([
     make.set(...Array.from({ length: LIMITS.changesRetainedMax }, (_, at) => [`k${at}`, ""] as const)),
   ]);
@@ -78,7 +83,9 @@ test("a damaged history is written again from memory", async () => {
 });
 
 test("the history starts at a restored snapshot, also after a crash", async () => {
-  const [leader, follower, make] = [await open(), await open(), new EntryMaker()];
+  const leader = await open();
+  const follower = await open();
+  const make = new EntryMaker();
   const entries = filling(make);
   await Promise.all([leader.apply(entries), follower.apply(entries.slice(0, 2))]);
   await follower.checkpoint();

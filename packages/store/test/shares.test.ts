@@ -109,7 +109,8 @@ describe("an owner at its share", () => {
     ["lock", "claims", 3, (name) => txn([lock(name, NEW_LEASE)], 1_000)],
   ])("is refused more %s (%s) without an effect, and another owner is not", async (_what, resource, limit, command) => {
     const store = await withShare({ [resource]: limit });
-    let [error, before] = [undefined as CommandOutcome["error"], 0];
+    let error = undefined as CommandOutcome["error"];
+    let before = 0;
     for (let at = 0; at < 30 && error === undefined; at++) {
       before = store.usage("shop").used[resource];
       ({ error } = await run(store, "shop", command(`s${at}`)));
@@ -429,10 +430,13 @@ describe("after any commands", () => {
     const steps = fc.array(step, { minLength: 80, maxLength: 120 });
     const property = fc.asyncProperty(steps, steps, async (first, second) => {
       const path = folder.file(`${count++}.db`);
-      const [live, closed, copy] = [await withShare(share), await withShare(share, path), await open()];
+      const live = await withShare(share);
+      const closed = await withShare(share, path);
+      const copy = await open();
       const runAll = async (stores: Store[], all: typeof first) => {
         for (const { caller, command, isPlain } of all) {
-          const [given, id] = [withLeases(live, command), isPlain ? `r${live.applied().index}` : undefined];
+          const given = withLeases(live, command);
+          const id = isPlain ? `r${live.applied().index}` : undefined;
           for (const store of stores) await run(store, caller, given, { id });
         }
       };

@@ -175,7 +175,9 @@ describe("restoring", () => {
 });
 
 test("the hash of a state depends on all of its content and on its position", async () => {
-  const [a, b, c] = [await open(), await open(), await open()];
+  const a = await open();
+  const b = await open();
+  const c = await open();
   await a.apply([setEntry(1, ["a", "1"])]);
   await b.apply([setEntry(1, ["a", "2"])]);
   await c.apply([setEntry(1, ["a", "1"]), commandEntry(2, { type: "kvDelete", keys: [] }, { requestId: "r1" })]);

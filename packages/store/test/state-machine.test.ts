@@ -36,7 +36,9 @@ describe("applying", () => {
   });
 
   check("an entry at or below applied, and a gap, break an invariant and change nothing", async (store, make) => {
-    const [first, second, third] = [make.set(["a", "1"]), make.set(["a", "2"]), make.set(["a", "3"])];
+    const first = make.set(["a", "1"]);
+    const second = make.set(["a", "2"]);
+    const third = make.set(["a", "3"]);
     await store.apply([first]);
     await expect(store.apply([first]), "an applied entry").rejects.toThrow();
     await expect(store.apply([third]), "a gap").rejects.toThrow();
@@ -111,7 +113,8 @@ describe("snapshots", () => {
     const entries = filling(make);
     await store.apply(entries);
     for (const entry of entries) await other.apply([entry]);
-    const [a, b] = [await read(store), await read(other)];
+    const a = await read(store);
+    const b = await read(other);
     expect(a.length, "chunks").toBeGreaterThan(1);
     sameBytes(a, b, "chunks");
     for (const chunk of a) expect(chunk.length).toBeLessThanOrEqual(LIMITS.snapshotChunkBytes);

@@ -91,7 +91,8 @@ export class MemoryFileSystem implements FileSystem {
 
   rename(from: string, to: string): void {
     this.#operate("rename", from);
-    const [source, target] = [this.#place(from), this.#place(to)];
+    const source = this.#place(from);
+    const target = this.#place(to);
     invariant(source.folder === target.folder, "a rename stays in its directory");
     const inode = source.folder.names.get(source.name);
     if (!(inode instanceof MemoryInode)) throw this.#failure("rename", from, "no such file");

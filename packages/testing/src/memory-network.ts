@@ -124,7 +124,9 @@ export class MemoryNetwork implements MemoryWires {
     const link = `${lane.from}>${lane.to}`;
     const behavior = this.#behaviors.get(link) ?? this.#usual;
     // Always draw all three random numbers, so that a cut does not change the random sequence of later messages.
-    const [drop, double, spread] = [this.#rng.next(), this.#rng.next(), this.#rng.next()];
+    const drop = this.#rng.next();
+    const double = this.#rng.next();
+    const spread = this.#rng.next();
     const isCut = this.#cuts.has(link) || this.#cutLanes.get(link)?.includes(lane.name);
     if (isCut || (lane.lossy && drop < behavior.dropRate)) return;
     const times = lane.lossy && lane.doubles === true && double < behavior.doubleRate ? 2 : 1;

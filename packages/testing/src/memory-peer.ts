@@ -189,7 +189,8 @@ export class MemoryPeer implements Transport, PeerRpc {
       });
       const closing = this.#closingOf(to);
       this.#calls.set(number, { to, timer, settle });
-      const [info, copy] = [this.#self(), body.slice()];
+      const info = this.#self();
+      const copy = body.slice();
       this.#wires.carry({ from: this.id, to, name: "call", lossy: true }, () => {
         void target.#answer(info, method, copy, closing.signal).then((result) => {
           this.#wires.carry({ from: to, to: this.id, name: "call", lossy: true }, () => settle(result));
@@ -275,7 +276,8 @@ export class MemoryPeer implements Transport, PeerRpc {
   }
 
   #refusal(target: MemoryPeer, member: boolean): string | undefined {
-    const [mine, theirs] = [this.#self(), target.#self()];
+    const mine = this.#self();
+    const theirs = target.#self();
     if (mine.group !== theirs.group) return "it closed the connection";
     const oneCluster = mine.cluster === "" || theirs.cluster === "" || mine.cluster === theirs.cluster;
     return member && !oneCluster ? "it belongs to another cluster" : undefined;

@@ -45,7 +45,9 @@ interface Victim {
 }
 
 async function victim(id: string, options: Parameters<typeof open>[1] = {}): Promise<Victim> {
-  const [accepted, lines, nodes] = [new Accepted(), new Lines(), [] as string[]];
+  const accepted = new Accepted();
+  const lines = new Lines();
+  const nodes = [] as string[];
   const peers = await open(id, { onInfo: (info) => nodes.push(info.id), ...options }, { logger: lines });
   cleanups.push(() => peers.close());
   peers.bind(accepted);
@@ -125,7 +127,8 @@ const hello = (group: string, body = Buffer.from(B)): Uint8Array =>
 
 describe("X5: an attacker that relays the handshake between two nodes", () => {
   test("cannot use a connection that is meant for another node", async () => {
-    const [b, c] = [await victim(B, { secret: SECRET }), await victim(C, { secret: SECRET })];
+    const b = await victim(B, { secret: SECRET });
+    const c = await victim(C, { secret: SECRET });
     b.peers.setPeer(A, addressOf(await between(c.peers.ports().raft), await between(c.peers.ports().repl)));
     b.peers.send(A, [HIGH_TERM]);
     await until(() => /expects another node/.test(c.lines.lines.join()), "refused");
@@ -135,7 +138,8 @@ describe("X5: an attacker that relays the handshake between two nodes", () => {
   });
 
   test("cannot continue with its own hello, which it cannot seal", async () => {
-    const [b, c] = [await victim(B, { secret: SECRET }), await victim(C, { secret: SECRET })];
+    const b = await victim(B, { secret: SECRET });
+    const c = await victim(C, { secret: SECRET });
     const forged: Change = (frame, direction) =>
       frame.kind === FRAME_KIND.hello && direction === "there"
         ? Buffer.concat([hello("g", Buffer.from(C)), encodeRaftFrame(HIGH_TERM)])
@@ -147,7 +151,8 @@ describe("X5: an attacker that relays the handshake between two nodes", () => {
 
   test("cannot change a sealed hello in either direction", async () => {
     for (const changed of ["there", "back"] as const) {
-      const [b, c] = [await victim(B, { secret: SECRET }), await victim(C, { secret: SECRET })];
+      const b = await victim(B, { secret: SECRET });
+      const c = await victim(C, { secret: SECRET });
       const flip: Change = (frame, direction) => {
         if (frame.kind !== FRAME_KIND.hello || direction !== changed) return same(frame, direction);
         return encodeFrame(
@@ -171,7 +176,8 @@ describe("X5: an attacker that relays the handshake between two nodes", () => {
       [1, 4, 3],
       [2, 2, 1],
     ] as const) {
-      const [b, c] = [await victim(B, { secret: SECRET }), await victim(C, { secret: SECRET })];
+      const b = await victim(B, { secret: SECRET });
+      const c = await victim(C, { secret: SECRET });
       const turn: Change = (frame, direction) => {
         if (frame.kind !== FRAME_KIND.preface) return same(frame, direction);
         const body = frame.body.slice();
@@ -254,7 +260,8 @@ describe("X5: an attacker without the secret, the group, or the protocol version
 
 describe("X2: idle connections", () => {
   test("hundreds of idle connections neither block new nodes nor affect open connections", async () => {
-    const [a, b] = [await victim(A), await victim(B)];
+    const a = await victim(A);
+    const b = await victim(B);
     a.peers.setPeer(B, addressOf(b.peers.ports().raft, b.peers.ports().repl));
     await until(() => a.peers.isUp(B), "connected");
     const silent: Bare[] = [];

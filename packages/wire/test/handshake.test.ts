@@ -96,7 +96,8 @@ describe("the handshake", () => {
   });
 
   test("X5: a listener refuses another group without sending a hello", async () => {
-    const [a, b] = [await started(A), await started(B, { group: "other" })];
+    const a = await started(A);
+    const b = await started(B, { group: "other" });
     expect(await refusal(a.hello(at(b.ports().raft)))).toContain("closed the connection");
     const one = raw(b.ports().raft);
     one.socket.write(preface());
@@ -109,7 +110,8 @@ describe("the handshake", () => {
   test("a node gets the observed address of a peer, and whether the peer names one itself", async () => {
     const addresses: unknown[] = [];
     const b = await started(B, { onInfo: (info, address) => addresses.push({ ip: info.ip, ...address }) });
-    const [named, unnamed] = [await started(A, { self: () => infoOf(A, { ip: "192.0.2.7" }) }), await started(A)];
+    const named = await started(A, { self: () => infoOf(A, { ip: "192.0.2.7" }) });
+    const unnamed = await started(A);
     await named.hello(at(b.ports().raft));
     await unnamed.hello(at(b.ports().raft));
     await until(() => addresses.length === 2, "both addresses arrive");
@@ -150,7 +152,8 @@ describe("the handshake", () => {
 
   test("a port accepts only connections with its own purposes", async () => {
     const b = await started(B);
-    const [hello, raft] = [raw(b.ports().repl), raw(b.ports().repl)];
+    const hello = raw(b.ports().repl);
+    const raft = raw(b.ports().repl);
     hello.socket.write(preface({ purpose: 1 }));
     raft.socket.write(preface({ purpose: 2 }));
     await until(() => hello.closed && raft.closed, "both are closed");
@@ -170,7 +173,8 @@ describe("the secret", () => {
   const SECRET = "hunter2 hunter2 hunter2";
 
   test("nodes with the same secret can connect", async () => {
-    const [a, b] = [await started(A, { secret: SECRET }), await started(B, { secret: Buffer.from(SECRET) })];
+    const a = await started(A, { secret: SECRET });
+    const b = await started(B, { secret: Buffer.from(SECRET) });
     expect((await a.hello(at(b.ports().raft))).id).toBe(B);
   });
 
@@ -202,7 +206,8 @@ describe("the secret", () => {
       peerProgress: () => {},
       snapshot: () => Promise.reject(new Error("none")),
     });
-    const [bare, skipping] = [raw(b.ports().raft), raw(b.ports().raft)];
+    const bare = raw(b.ports().raft);
+    const skipping = raw(b.ports().raft);
     bare.socket.write(preface({ purpose: 2 }));
     skipping.socket.write(preface({ purpose: 2, secret: true }));
     await until(() => skipping.frames.length === 1, "the preface comes back");
@@ -316,7 +321,9 @@ describe("invalid handshakes", () => {
   test("X2: a listener closes slow handshakes at the timeout and not before", async () => {
     const clock = new ManualClock();
     const b = await started(B, {}, { clock });
-    const [silent, dripping, late] = [raw(b.ports().raft), raw(b.ports().raft), raw(b.ports().raft)];
+    const silent = raw(b.ports().raft);
+    const dripping = raw(b.ports().raft);
+    const late = raw(b.ports().raft);
     dripping.socket.write(preface().subarray(0, 30));
     late.socket.write(preface());
     await until(() => clock.pending === 3 && late.frames.length === 1, "all are accepted");

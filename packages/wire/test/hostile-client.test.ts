@@ -25,7 +25,11 @@ async function connectAs(info: Partial<NodeInfo>, to: TcpPeers, purpose: Purpose
   const { connection, done } = dial(
     { host: "127.0.0.1", port, purpose, expected: B },
     {
-      ...{ clock: systemClock, rng: systemRng, logger: NO_LOGGER, group: "g", tls: undefined },
+      clock: systemClock,
+      rng: systemRng,
+      logger: NO_LOGGER,
+      group: "g",
+      tls: undefined,
       secrets: { server: [], client: [new Secret("c")] },
       self: () => infoOf(C, { role: ROLE.client, ...info }),
     },
@@ -48,10 +52,14 @@ test("a client node with the id of a member causes no event, and leaves the memb
   const target = await server(B, { onInfo: ({ role }) => role === ROLE.client && events.push("info") });
   const record = (event: string) => () => void events.push(event);
   target.bind({
-    ...{ message: record("message"), peerUp: () => {}, peerDown: record("down"), peerProgress: record("progress") },
+    message: record("message"),
+    peerUp: () => {},
+    peerDown: record("down"),
+    peerProgress: record("progress"),
     snapshot: () => Promise.reject(new Error("unexpected")),
   });
-  const [started, answer] = [Promise.withResolvers<void>(), Promise.withResolvers<Uint8Array>()];
+  const started = Promise.withResolvers<void>();
+  const answer = Promise.withResolvers<Uint8Array>();
   target.serve("slow", () => {
     started.resolve();
     return answer.promise;

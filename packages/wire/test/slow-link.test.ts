@@ -25,7 +25,8 @@ async function slowRelay(port: number, isSlow: (bytes: number) => boolean): Prom
 }
 
 async function recording(id: string): Promise<{ peers: TcpPeers; events: string[] }> {
-  const [peers, events] = [await open(id), [] as string[]];
+  const peers = await open(id);
+  const events = [] as string[];
   onTestFinished(() => peers.close());
   peers.bind({
     message: (_from, { type }) => events.push(type),
@@ -38,7 +39,8 @@ async function recording(id: string): Promise<{ peers: TcpPeers; events: string[
 }
 
 test("both ends report the progress of a large message on a slow link before it has arrived", async () => {
-  const [a, b] = [await recording(A), await recording(B)];
+  const a = await recording(A);
+  const b = await recording(B);
   const { raft, repl } = b.peers.ports();
   const ports = { raft, repl: await slowRelay(repl, () => a.events.length < 2), api: 0 };
   a.peers.setPeer(B, { host: "127.0.0.1", ports });
@@ -51,7 +53,8 @@ test("both ends report the progress of a large message on a slow link before it 
 });
 
 test("an idle member sends packets above the usual size on the repl port", async () => {
-  const [a, b] = [await recording(A), await recording(B)];
+  const a = await recording(A);
+  const b = await recording(B);
   const { raft, repl } = b.peers.ports();
   let largest = 0;
   const measure = (bytes: number): boolean => {

@@ -160,7 +160,8 @@ describe("X6: refused certificates and TLS versions", () => {
   });
 
   test.each(bad)("a dialer refuses %s and reports the reason", async (_name, pem, reason) => {
-    const [ofA, ofB] = [new Lines(), new Lines()];
+    const ofA = new Lines();
+    const ofB = new Lines();
     const b = await started(B, { tls: unchecked(pem) }, { logger: ofB });
     const a = await started(A, { tls: tlsOf(nodePem(ca)) }, { logger: ofA });
     expect(await refusal(a.hello(at(b.ports().raft)))).toMatch(reason);
@@ -289,10 +290,8 @@ describe("certificate renewal", () => {
     const of = (pem: TlsPem): TlsCredentials => TlsCredentials.of(pem, { group: "g", wallMs: Date.now() });
     let ofB = of({ ...nodePem(ca), ca: both });
     const b = await started(B, { tls: { credentials: () => ofB, strictHosts: false } });
-    const [onlyOld, onlyNext] = [
-      await started(A, { tls: tlsOf(nodePem(ca)) }),
-      await started(A, { tls: tlsOf(nodePem(next)) }),
-    ];
+    const onlyOld = await started(A, { tls: tlsOf(nodePem(ca)) });
+    const onlyNext = await started(A, { tls: tlsOf(nodePem(next)) });
     onlyOld.setPeer(B, { host: "127.0.0.1", ports: { ...b.ports(), api: 0 } });
     await until(() => onlyOld.isUp(B), "connected with the old one");
     expect(await refusal(onlyNext.hello(at(b.ports().raft)))).toContain("not signed by the CA");

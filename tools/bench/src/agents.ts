@@ -19,7 +19,9 @@ const { values } = parseArgs({
     seconds: { type: "string", default: "60" },
   },
 });
-const [agents, checks, seconds] = [Number(values.agents), Number(values.checks), Number(values.seconds)];
+const agents = Number(values.agents);
+const checks = Number(values.checks);
+const seconds = Number(values.seconds);
 /** The usual one of Consul's examples. */
 const INTERVAL_MS = 10_000;
 const STARTS_AT_ONCE = 10;
@@ -77,7 +79,8 @@ async function measureServers(): Promise<void> {
   const { port: checked } = target.address() as AddressInfo;
   while (names.length > 0) await Promise.all(names.splice(0, STARTS_AT_ONCE).map((name) => startAgent(name, checked)));
   await until(async () => (await passingCount()) === agents * checks, "passing checks");
-  const [runsBefore, startMs] = [runs, performance.now()];
+  const runsBefore = runs;
+  const startMs = performance.now();
   const percents = await percentsOf(system.ports.map((_, node) => () => system.cpuUs(node)));
   const rate = ((runs - runsBefore) * 1_000) / (performance.now() - startMs);
   console.log(`${agents} agents: ${await passingCount()} passing checks, ${rate.toFixed(0)} runs per second`);
@@ -92,8 +95,13 @@ async function measureServers(): Promise<void> {
 /** Starts a client node that has one instance of each service. */
 async function startAgent(name: string, port: number): Promise<void> {
   const node = await createNode({
-    ...{ Role: "client", Name: name, SavePath: join(folder, name), Peers: [...system.peers] },
-    ...{ Ip: "127.0.0.1", Listen: "127.0.0.1", Ports: { raft: 0, repl: 0, api: 0 } },
+    Role: "client",
+    Name: name,
+    SavePath: join(folder, name),
+    Peers: [...system.peers],
+    Ip: "127.0.0.1",
+    Listen: "127.0.0.1",
+    Ports: { raft: 0, repl: 0, api: 0 },
   });
   nodes.push(node);
   const check = { type: "tcp", port, intervalMs: INTERVAL_MS } as const;

@@ -46,7 +46,8 @@ function calls(call: (client: Library, caller: number, count: number) => Promise
 
 /** An operation is a put, until all watchers have it. */
 async function watchedPuts(clients: readonly Library[], watchers: readonly Library[]): Promise<Required<CellWork>> {
-  let [putCount, lackingCount] = [0, 0];
+  let putCount = 0;
+  let lackingCount = 0;
   let delivered = (): void => undefined;
   const onPut = (): void => {
     if (--lackingCount === 0) delivered();

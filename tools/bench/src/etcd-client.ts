@@ -84,7 +84,8 @@ export class EtcdClient implements BenchClient {
     while (this.#received.length - at >= HEAD_BYTES) {
       const length = this.#received.readUIntBE(at, 3);
       if (this.#received.length - at < HEAD_BYTES + length) break;
-      const [type, flags] = [this.#received[at + 3]!, this.#received[at + 4]!];
+      const type = this.#received[at + 3]!;
+      const flags = this.#received[at + 4]!;
       const stream = this.#received.readUInt32BE(at + 5);
       this.#frame({ type, flags, stream, body: this.#received.subarray(at + HEAD_BYTES, at + HEAD_BYTES + length) });
       at += HEAD_BYTES + length;

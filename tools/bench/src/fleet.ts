@@ -14,7 +14,9 @@ const { values } = parseArgs({
     samples: { type: "string", default: "200" },
   },
 });
-const [connections, services, samples] = [Number(values.connections), Number(values.services), Number(values.samples)];
+const connections = Number(values.connections);
+const services = Number(values.services);
+const samples = Number(values.samples);
 const ttlMs = Number(values["ttl-seconds"]) * 1_000;
 /** Instances of a program, and services that it follows. */
 const PER_PROGRAM = 5;
@@ -67,7 +69,8 @@ async function leadership(node: number): Promise<{ term: number; leader: number 
 /** Prints the times that a measurement returns, and its CPU time: other processes of the machine change that much less. */
 async function printTimes(what: string, measure: () => Promise<number[]>, nodes = [0, 1, 2]): Promise<void> {
   const serversMs = (): number => nodes.reduce((sum, node) => sum + system.cpuUs(node), 0) / 1_000;
-  const [beforeMs, ownBefore] = [serversMs(), process.cpuUsage()];
+  const beforeMs = serversMs();
+  const ownBefore = process.cpuUsage();
   const sorted = (await measure()).sort((a, b) => a - b);
   const own = process.cpuUsage(ownBefore);
   const at = (share: number): string => sorted[Math.ceil(share * sorted.length) - 1]!.toFixed(0);

@@ -69,7 +69,8 @@ function cpuMsOf([program, ...args]: readonly string[]): number {
 }
 
 async function measureCommand(): Promise<void> {
-  const [dister, consul] = [await startDister("dister"), await startConsul()];
+  const dister = await startDister("dister");
+  const consul = await startConsul();
   const commands = [
     [process.execPath, "-e", "0"],
     [process.execPath, values.dister, "--api", urlOf(dister), "kv", "get", "ready"],
@@ -95,7 +96,8 @@ async function measureRun(): Promise<void> {
 }
 
 async function measureAgent(): Promise<void> {
-  const [dister, consul] = [await startDister("dister"), await startConsul()];
+  const dister = await startDister("dister");
+  const consul = await startConsul();
   const [raft, repl, api, http, dns, theirHttp, theirDns, serf] = await reservePorts(8);
   const agents = new Map<number, Child>();
   const flags = [

@@ -83,7 +83,9 @@ async function measureGrowth(change: string, choice: string, choose: (name: stri
     await call("POST", "/service", [serviceOf("web", range(size))]);
     let nth = 0;
     const msEach = async (): Promise<number> => {
-      const [first, cpuUs, endMs] = [nth, system.cpuUs(), performance.now() + Number(values.seconds) * 1_000];
+      const first = nth;
+      const cpuUs = system.cpuUs();
+      const endMs = performance.now() + Number(values.seconds) * 1_000;
       for (; performance.now() < endMs; nth++) {
         await CHANGES[change]!("web", nth % size, nth);
         await choose("web");

@@ -53,7 +53,9 @@ export function scatteredKey(caller: number, count: number, keys: number): strin
 
 export async function measure(system: System, work: Work, seconds: number): Promise<Measured> {
   const latencies: number[] = [];
-  const [cpuUs, clientCpu, startMs] = [system.cpuUs(), process.cpuUsage(), performance.now()];
+  const cpuUs = system.cpuUs();
+  const clientCpu = process.cpuUsage();
+  const startMs = performance.now();
   const endMs = startMs + seconds * 1_000;
   const repeat = async (caller: number): Promise<void> => {
     for (let count = 0; performance.now() < endMs; count++) {
@@ -69,8 +71,13 @@ export async function measure(system: System, work: Work, seconds: number): Prom
   latencies.sort((a, b) => a - b);
   const count = latencies.length;
   return {
-    ...{ count, perSecond: count / tookSeconds, p50: percentile(latencies, 0.5), p99: percentile(latencies, 0.99) },
-    ...{ p999: percentile(latencies, 0.999), cpuUs: usedUs / count, clientCpuUs: (user + kernel) / count },
+    count,
+    perSecond: count / tookSeconds,
+    p50: percentile(latencies, 0.5),
+    p99: percentile(latencies, 0.99),
+    p999: percentile(latencies, 0.999),
+    cpuUs: usedUs / count,
+    clientCpuUs: (user + kernel) / count,
     rssMib: system.rssMib(),
   };
 }

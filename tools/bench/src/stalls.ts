@@ -18,16 +18,23 @@ const { values } = parseArgs({
   },
 });
 const PATHS = [
-  ...["/kv?limit=1000", "/service", "/service?limit=1000", "/service?format=prometheus-sd"],
-  ...[
-    "/watch?service=*&wait=0",
-    "/metrics",
-    "/cluster/status",
-    "/v1/kv/app/k0?recurse",
-    "/v1/kv/app/k0?keys&separator=9",
-  ],
-  ...["/v1/catalog/services", "/v1/health/state/critical", "/v1/catalog/node/node0", "/v1/health/state/any"],
-  ...["/v1/health/service/s0", "/v1/agent/services", "/v1/agent/checks", "/cluster/snapshot"],
+  "/kv?limit=1000",
+  "/service",
+  "/service?limit=1000",
+  "/service?format=prometheus-sd",
+  "/watch?service=*&wait=0",
+  "/metrics",
+  "/cluster/status",
+  "/v1/kv/app/k0?recurse",
+  "/v1/kv/app/k0?keys&separator=9",
+  "/v1/catalog/services",
+  "/v1/health/state/critical",
+  "/v1/catalog/node/node0",
+  "/v1/health/state/any",
+  "/v1/health/service/s0",
+  "/v1/agent/services",
+  "/v1/agent/checks",
+  "/cluster/snapshot",
 ];
 /** For Consul, all instances belong to the first node. */
 const AT_NODE = { "consul.node": "node0" };

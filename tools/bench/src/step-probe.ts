@@ -11,7 +11,8 @@ function probe(): void {
     const waitedNs = (): string =>
       buffer.toString("latin1", 0, readSync(statistics, buffer, { position: 0 })).split(" ")[1]!;
     for (;;) {
-      const [before, ms] = [waitedNs(), performance.now()];
+      const before = waitedNs();
+      const ms = performance.now();
       if (before === waitedNs()) return ms - Number(before) / 1e6;
     }
   };

@@ -20,7 +20,8 @@ async function measure(what: string, round: () => Promise<number>): Promise<void
   const times: number[] = [];
   for (let count = 0; count < ROUNDS; count++) times.push(await round());
   times.sort((a, b) => a - b);
-  const [median, worst] = [times[ROUNDS >> 1]!, times.at(-1)!];
+  const median = times[ROUNDS >> 1]!;
+  const worst = times.at(-1)!;
   console.log(`${what}: ${median.toFixed(0)} ms, at most ${worst.toFixed(0)} ms`);
 }
 

@@ -33,7 +33,8 @@ export class Daemon {
     before: readonly string[] = [],
   ) {
     const inherited = Object.entries(process.env).filter(([name]) => !name.startsWith("DISTER_"));
-    const [stdout, stderr] = [openSync(files.stdout, "a"), openSync(files.stderr, "w")];
+    const stdout = openSync(files.stdout, "a");
+    const stderr = openSync(files.stderr, "w");
     const flags = ["--conditions=@dister/source", "--disable-warning=ExperimentalWarning"];
     const imports = [`--import=${WRONG_CLOCK}`, `--import=${HANGING_SYNCS}`];
     const [command, ...rest] = [...before, process.execPath, ...flags, ...imports, MAIN, ...args];

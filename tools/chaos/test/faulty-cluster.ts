@@ -78,7 +78,8 @@ export class FaultyCluster implements Pick<Api, "call" | "nodeCount"> {
     const url = new URL(input);
     const requestId = new Headers(headers).get("x-request-id");
     const { status, code, data, outcome } = await this.call(Number(url.hostname.at(-1)), {
-      ...{ method: method as Call["method"], path: url.pathname + url.search },
+      method: method as Call["method"],
+      path: url.pathname + url.search,
       ...(typeof body === "string" ? { body: JSON.parse(body) as unknown } : {}),
       ...(requestId === null ? {} : { requestId }),
     });
@@ -115,7 +116,8 @@ export class FaultyCluster implements Pick<Api, "call" | "nodeCount"> {
 
   #isAllowed(path: string, keys: readonly string[], isFaulty: boolean): boolean {
     const query = new URLSearchParams(path.split("?")[1]);
-    const [version, modifyIndex] = [query.get("ifVersion"), query.get("ifModifyIndex")];
+    const version = query.get("ifVersion");
+    const modifyIndex = query.get("ifModifyIndex");
     const conditions = {
       ...(query.has("ifAbsent") ? { version: 0 } : {}),
       ...(version === null ? {} : { version: Number(version) }),

@@ -8,7 +8,8 @@ import { PeerProxy } from "../src/network/proxy.ts";
 // The id of node 0, which connects; node 1 is an echo server.
 const ID = Buffer.from("5F1C0A77E3B2D964", "hex");
 const PORT = 24_166;
-const [ADVERTISED, REAL] = [`127.77.${process.pid % 250}.1`, `127.77.${process.pid % 250}.101`];
+const ADVERTISED = `127.77.${process.pid % 250}.1`;
+const REAL = `127.77.${process.pid % 250}.101`;
 
 let links: Links;
 let proxy: PeerProxy;

@@ -11,7 +11,11 @@ await build({
     "apps/daemon/dist/testing": "apps/daemon/src/testing/index.ts",
   },
   outdir: ".",
-  ...{ bundle: true, platform: "node", format: "esm", target: "node20", conditions: ["@dister/source"] },
+  bundle: true,
+  platform: "node",
+  format: "esm",
+  target: "node20",
+  conditions: ["@dister/source"],
   // `npm start` does not install this development dependency of the daemon.
   alias: { "@dister/testing/system": "./packages/testing/src/system/index.ts" },
   external: ["ws", "@dister/client"],

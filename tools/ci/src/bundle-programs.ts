@@ -65,7 +65,9 @@ async function buildPackage(): Promise<void> {
 async function writeDaemon(folder: string, assets: Assets, options: BuildOptions = {}): Promise<string[]> {
   const define = { SQLITE_FOLDER: JSON.stringify(assets.sqlite), PAGE_FOLDER: JSON.stringify(assets.page) };
   const from = (entry: string): BuildOptions => ({
-    ...{ ...options, define, entryPoints: [entry] },
+    ...options,
+    define,
+    entryPoints: [entry],
     plugins: [withoutFileSearch, ...(options.plugins ?? [])],
   });
   const worker = partFile("store-worker");
@@ -137,22 +139,32 @@ async function writeProgram(
 async function write(path: string, { define, ...options }: BuildOptions): Promise<string[]> {
   const { outputFiles, metafile } = await build({
     absWorkingDir: ROOT,
-    ...{ bundle: true, platform: "node", format: "cjs", target: "node20.19" },
-    ...{ conditions: ["@dister/source"], mainFields: ["module", "main"] },
+    bundle: true,
+    platform: "node",
+    format: "cjs",
+    target: "node20.19",
+    conditions: ["@dister/source"],
+    mainFields: ["module", "main"],
     // V8 keeps the text of a script in memory, with one byte for each character if all are ASCII. Names remain for stack traces.
-    ...{ minifyWhitespace: true, minifySyntax: true, charset: "ascii", legalComments: "none", lineLimit: 200 },
+    minifyWhitespace: true,
+    minifySyntax: true,
+    charset: "ascii",
+    legalComments: "none",
+    lineLimit: 200,
     banner: { js: '"use strict";const bundleUrl=require("node:url").pathToFileURL(__filename).href;' },
     define: {
       "import.meta.url": "bundleUrl",
       // `ws` would otherwise search the machine for its optional native modules.
-      ...{ "process.env.WS_NO_BUFFER_UTIL": "true", "process.env.WS_NO_UTF_8_VALIDATE": "true" },
+      "process.env.WS_NO_BUFFER_UTIL": "true",
+      "process.env.WS_NO_UTF_8_VALIDATE": "true",
       ...define,
     },
     // `pg` loads this module only on request.
     external: ["pg-native"],
     logLevel: "warning",
     ...options,
-    ...{ write: false, metafile: true },
+    write: false,
+    metafile: true,
   });
   // The file is replaced in one step, because other tests may be starting the program at this moment.
   const temporary = `${path}.${randomUUID()}`;

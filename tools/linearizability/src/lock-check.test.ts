@@ -2,14 +2,25 @@ import { describe, expect, test } from "vitest";
 import { checkLocks, type GuardedWrite, type LockHold } from "./lock-check.ts";
 
 const hold = (token: number, [acquiredAt, heldUntil]: readonly [number, number], more: Partial<LockHold> = {}) => ({
-  ...{ lock: "l", token, requestedAt: acquiredAt - 1, acquiredAt, heldUntil, releasedAt: heldUntil + 1 },
+  lock: "l",
+  token,
+  requestedAt: acquiredAt - 1,
+  acquiredAt,
+  heldUntil,
+  releasedAt: heldUntil + 1,
   ...more,
 });
 const write = (token: number, invokedAt: number, more: Partial<GuardedWrite> = {}): GuardedWrite => ({
-  ...{ lock: "l", token, invokedAt, completedAt: invokedAt + 1, outcome: "ok", logId: invokedAt },
+  lock: "l",
+  token,
+  invokedAt,
+  completedAt: invokedAt + 1,
+  outcome: "ok",
+  logId: invokedAt,
   ...more,
 });
-const [first, second] = [hold(5, [10, 20]), hold(7, [30, 40])];
+const first = hold(5, [10, 20]);
+const second = hold(7, [30, 40]);
 const kindsOf = (holds: LockHold[], writes: GuardedWrite[] = []) => checkLocks(holds, writes).map(({ kind }) => kind);
 
 describe("a lock passes", () => {

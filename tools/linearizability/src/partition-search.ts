@@ -54,7 +54,8 @@ export class PartitionSearch<S, I, O> {
     const { events, slotCount, openEntries } = this.#timeline;
     if (events.length === 0) return { verdict: "linearizable" };
     const state = this.#model.init();
-    const [done, used] = [noBits(slotCount), noBits(openEntries.length)];
+    const done = noBits(slotCount);
+    const used = noBits(openEntries.length);
     let initial: Configuration<S, I, O>[] = [{ state, done, used, last: undefined, trail: undefined }];
     for (;;) {
       const search = this.#openNext(initial);

@@ -16,7 +16,11 @@ const event = (one: KeyChange): WatchedEvent => ({ type: "change", ...one });
 const progress = (logId: number): WatchedEvent => ({ type: "progress", logId });
 const compacted = (logId: number): WatchedEvent => ({ type: "compacted", logId });
 const stream = (events: WatchedEvent[], more: Partial<WatchStream> = {}): WatchStream => ({
-  ...{ name: "w", from: 0, startedAfter: 0, events, until: 50 },
+  name: "w",
+  from: 0,
+  startedAfter: 0,
+  events,
+  until: 50,
   ...more,
 });
 const kindsOf = (...streams: WatchStream[]) => checkWatches(CHANGES, streams).map(({ kind }) => kind);

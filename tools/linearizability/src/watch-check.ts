@@ -169,7 +169,8 @@ function differenceOf(
   expected: ReadonlyMap<string, string>,
 ): string | undefined {
   for (const key of new Set([...received.keys(), ...expected.keys()])) {
-    const [got, wanted] = [received.get(key), expected.get(key)];
+    const got = received.get(key);
+    const wanted = expected.get(key);
     if (got !== wanted) return `${key} has ${got ?? "no value"} instead of ${wanted ?? "none"}`;
   }
   return undefined;

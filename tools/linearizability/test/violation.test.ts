@@ -54,7 +54,8 @@ describe("a violation", () => {
   });
 
   test("a violation by a compare-and-set includes the writes of its value", () => {
-    const [first, second] = [compareAndSet(["a", "b"], [10, 11]), compareAndSet(["a", "c"], [20, 21])];
+    const first = compareAndSet(["a", "b"], [10, 11]);
+    const second = compareAndSet(["a", "c"], [20, 21]);
     const noise = [put("y", [-5, -4]), get("y", [-3, -2]), get("c", [30, 31])];
     const needed = [put("a", [0, 1]), first, second];
     expect(violationOf(registerModel, [...noise, ...needed]).operations).toEqual(needed);

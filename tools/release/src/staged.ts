@@ -62,7 +62,9 @@ export async function stage(into: string, repository: string): Promise<Staged[]>
       homepage: `${repository}/tree/main/${source}#readme`,
       bugs: `${repository}/issues`,
       exports: published(manifest.exports),
-      ...{ scripts: undefined, devDependencies: undefined, imports: undefined },
+      scripts: undefined,
+      devDependencies: undefined,
+      imports: undefined,
       ...(BUNDLED.includes(name) ? { dependencies: undefined } : {}),
     };
     writeFileSync(join(folder, "package.json"), JSON.stringify({ ...manifest, ...common }, undefined, 2));

@@ -39,7 +39,9 @@ it("the guide for applications has only blocks that are run here", () => {
 it("the shop of the guide follows its flag, and outlasts an instance and the cluster", async () => {
   await using cluster = await startTestCluster(1);
   const env = { DISTER_URL: cluster.urls[0]!, PORT: String((await reservePorts(1))[0]) };
-  const [first, second, shop] = [start("orders.mjs", env), start("orders.mjs", env), start("shop.mjs", env)];
+  const first = start("orders.mjs", env);
+  const second = start("orders.mjs", env);
+  const shop = start("shop.mjs", env);
   const page = async () => (await fetch(`http://127.0.0.1:${env.PORT}`)).text();
   for (const { pid } of [first, second]) {
     await expect.poll(page).toBe(`Hello, you have 3 orders from process ${pid}\n`);

@@ -98,7 +98,10 @@ describe.skipIf(!canBootMachines())("a new user with three machines", () => {
       "# On the first machine": [first],
       "# On the other machines": machines.slice(1),
     };
-    let [targets, joins, token, count] = [machines, [] as string[], "", 0];
+    let targets = machines;
+    let joins = [] as string[];
+    let token = "";
+    let count = 0;
     for (const line of setUp) {
       if (line.startsWith("#")) targets = places[line]!;
       for (const machine of line.startsWith("#") ? [] : targets) {

@@ -164,7 +164,8 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
     "on vm%i, the same command restarts nothing, and a changed one restarts the unit",
     async (number) => {
       const machine = number === 1 ? vm1 : vm2;
-      const [pid, before] = [await mainPid(machine), await tokens()];
+      const pid = await mainPid(machine);
+      const before = await tokens();
       await machine.sh(`cd /srv/shop/current; ${install()}`);
       expect(await mainPid(machine)).toBe(pid);
       await machine.sh(`cd /srv/shop/current; ${install("--stop-timeout 10s")}`);
@@ -378,7 +379,8 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
 
 /** Returns a folder with Node.js and the packed packages, which becomes the `/usr/local` of each machine. */
 async function installPackages(work: string): Promise<string> {
-  const [tarballs, local] = [join(work, "tarballs"), join(work, "local")];
+  const tarballs = join(work, "tarballs");
+  const local = join(work, "local");
   mkdirSync(tarballs);
   const files = await pack(await stage(work, "https://example.invalid/dister"), tarballs);
   const needed = files.filter((file) => /dister-(client-)?\d[^/]*$/.test(file));

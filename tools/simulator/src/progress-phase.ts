@@ -36,7 +36,8 @@ export async function runProgressPhase(cluster: Cluster): Promise<number | undef
 
   const { electionTimeoutMs } = settings.raft;
   const endMs = simulation.nowMs + PHASE_TIMEOUTS * electionTimeoutMs;
-  let [committedMs, outageMs] = [simulation.nowMs, 0];
+  let committedMs = simulation.nowMs;
+  let outageMs = 0;
   while (committedMs < endMs) {
     // Not at the same time, which could exceed the small limit for uncommitted bytes.
     for (const writer of writers.values()) {

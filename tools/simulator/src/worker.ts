@@ -41,18 +41,19 @@ async function main(): Promise<void> {
     if (workload !== undefined) return runClients(seed, { workload });
     return values.restores ? runRestores(seed) : runSeed(seed, { services });
   };
-  const [from, count, step, violationsMax] = [
-    Number(values.from),
-    Number(values.count),
-    Number(values.step),
-    Number(values.violationsMax),
-  ];
+  const from = Number(values.from);
+  const count = Number(values.count);
+  const step = Number(values.step);
+  const violationsMax = Number(values.violationsMax);
   let violationCount = 0;
   for (let finished = 0; finished < count && violationCount < violationsMax; finished += BATCH_SEEDS) {
     const coverage = new Coverage();
     const violations: WorkerReport["violations"][number][] = [];
     const outages: number[] = [];
-    let [simulatedMs, events, operations, seeds] = [0, 0, 0, 0];
+    let simulatedMs = 0;
+    let events = 0;
+    let operations = 0;
+    let seeds = 0;
     for (
       let offset = finished;
       offset < Math.min(count, finished + BATCH_SEEDS) && violationCount < violationsMax;

@@ -2,7 +2,9 @@ import { expect, it } from "vitest";
 import { runFounding } from "../src/founding/founding-run.ts";
 
 it("120 foundings with power losses and partitions violate no invariant", async () => {
-  let [clusters, members, powerLosses] = [0, 0, 0];
+  let clusters = 0;
+  let members = 0;
+  let powerLosses = 0;
   for (let seed = 1; seed <= 120; seed++) {
     const result = await runFounding(seed);
     expect([seed, result.violation]).toEqual([seed, null]);

@@ -52,7 +52,8 @@ function entry(index: number, term: number, text = "x"): LogEntry {
 
 const founding = membershipOf([memberAt(0), memberAt(1), memberAt(2)]);
 const stateWith = (hash: number) => ({ state: { inner: { digests: () => [{ version: 1, index: 256, hash }] } } });
-const [a, b] = [fakeProcess("a", stateWith(1)), fakeProcess("b", stateWith(1))];
+const a = fakeProcess("a", stateWith(1));
+const b = fakeProcess("b", stateWith(1));
 let facts: Facts;
 beforeEach(() => {
   facts = new Facts(founding);
@@ -135,7 +136,8 @@ describe("invariants", () => {
 
   test("08-committed-on-a-majority detects a committed entry that is durable only on a minority", () => {
     const durable = (terms: number[]) => ({
-      ...{ damage: "none", refusedToStart: false },
+      damage: "none",
+      refusedToStart: false,
       model: new LogModel({ base: { index: 0, term: 0 }, terms, hardState: { term: 2, vote: null, commit: 0 } }),
     });
     const [one, two, three] = founding.members.map(({ id }) => id) as [string, string, string];

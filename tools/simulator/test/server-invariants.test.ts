@@ -68,11 +68,13 @@ describe("17-write-outcomes", () => {
 });
 
 test("18-lease-expiry detects a lease that ends before its TTL has passed on any clock", () => {
-  const [slow, fast] = [{ nowMs: 0 }, { nowMs: 5_000 }];
+  const slow = { nowMs: 0 };
+  const fast = { nowMs: 5_000 };
   const invariant = new LeaseExpiry(new Map([slow, fast].map((clock, at) => [String(at), { clock } as Machine])));
   const end = (id: number): void => invariant.changed(node, { type: "lease", id, lease: null, logId: 9 });
   for (const id of [1, 2]) invariant.renewed(id, 100, invariant.readClocks());
-  [slow.nowMs, fast.nowMs] = [50, 5_099];
+  slow.nowMs = 50;
+  fast.nowMs = 5_099;
   expect(() => end(1)).toThrow(/1.0 ms early/);
   fast.nowMs = 5_100;
   end(2);

@@ -69,7 +69,9 @@ export async function importKeys(client: Client, options: ImportOptions, session
   if (!json) for (const change of changes) io.stdout.write(changeText(change, options, io));
 
   const keys = (type: Change["type"]) => changes.filter((change) => change.type === type).map(({ key }) => key);
-  const [added, changed, removed] = [keys("added"), keys("changed"), keys("removed")];
+  const added = keys("added");
+  const changed = keys("changed");
+  const removed = keys("removed");
   const differences =
     json && options.showValues
       ? changes.map(({ key, before, after }) => differenceText(key, before?.value, after?.value))
@@ -130,7 +132,9 @@ export async function planImport(
   { prefix = "", prune }: Pick<ImportOptions, "prefix" | "prune">,
 ): Promise<Plan> {
   const missing = new Map(source);
-  const [changed, removed, unchanged]: [Change[], Change[], Condition[]] = [[], [], []];
+  const changed: Change[] = [];
+  const removed: Change[] = [];
+  const unchanged: Condition[] = [];
   // List only the common prefix of the imported keys, because the token may have no right to read other keys.
   const records = source.size === 0 ? [] : client.kv.list(prune ? prefix : [...source.keys()].reduce(commonPrefix));
   for await (const before of records) {

@@ -21,7 +21,8 @@ export async function* readFolder(folder: string, prefix: string): AsyncGenerato
   async function* keysIn(path: string, start: string): AsyncGenerator<ImportedKey> {
     for (const entry of await readdir(path, { withFileTypes: true }).catch(fileError(path))) {
       if (isOfGit(entry.name)) continue;
-      const [child, key] = [join(path, entry.name), start + entry.name];
+      const child = join(path, entry.name);
+      const key = start + entry.name;
       if (entry.isDirectory()) yield* keysIn(child, `${key}/`);
       else
         yield { key: parseOrThrow(KeySchema, key, "key"), value: await fileValue(root, child).catch(fileError(child)) };

@@ -71,7 +71,9 @@ async function* linesOf(input: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer
     for (let end = chunk.indexOf(NEWLINE); end !== -1; end = chunk.indexOf(NEWLINE, start)) {
       add(chunk.subarray(start, end));
       yield Buffer.concat(parts);
-      [parts, bytes, start] = [[], 0, end + 1];
+      parts = [];
+      bytes = 0;
+      start = end + 1;
     }
     add(chunk.subarray(start));
   }

@@ -28,7 +28,8 @@ const MESSAGE = "copied from Consul";
  */
 export async function planKeys(client: Client, keys: readonly ConsulKey[]): Promise<KeyPlan> {
   const source = new Map<string, ImportedKey>();
-  const [refused, locked]: [Refusal[], string[]] = [[], []];
+  const refused: Refusal[] = [];
+  const locked: string[] = [];
   for (const { Key: key, Value, Flags: flags, Session } of keys) {
     const bytes = Buffer.from(Value ?? "", "base64");
     const reason = refusalReason(key, bytes);

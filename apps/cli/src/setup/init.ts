@@ -57,8 +57,15 @@ export async function init(options: InitOptions, io: Io, script: string): Promis
   for (const role of ["server", "server", "client"] as const) invitations.push(await admin.nodes.invite({ role }));
   const [second, third, client] = invitations.map(({ token }) => `  ${joinLine(token)}`);
   const text = [
-    ...[`${machine.name} is running. Each of these lines works once, for an hour; dister invite prints more.`, ""],
-    ...["On the second server:", second, "On the third server:", third, "On a client node:", client, ""],
+    `${machine.name} is running. Each of these lines works once, for an hour; dister invite prints more.`,
+    "",
+    "On the second server:",
+    second,
+    "On the third server:",
+    third,
+    "On a client node:",
+    client,
+    "",
     `Keep a copy of the files in ${configFolder} in a safe place. To manage the cluster from here:`,
     machine.clientVariables.length === 0
       ? `  dister status    # as root, who can read the token in ${rootToken}`

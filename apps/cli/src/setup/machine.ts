@@ -172,12 +172,20 @@ export class Machine {
     const Api = { host: listen, ...(listen === address && !isLoopback(listen) && { loopback: true }) };
     const others = servers.filter(({ host, raft }) => host !== address || raft !== this.#ports.raft);
     const config = {
-      ...{ Group: group, Name: this.name, Role: role, Ip: address },
+      Group: group,
+      Name: this.name,
+      Role: role,
+      Ip: address,
       ...(role !== "client" && { Listen: listen, Api, MinNode: minNode, SecretFile: paths.secret }),
-      ...{ ClientSecretFile: paths.clientSecret, Peers: others.map(({ host, raft }) => writtenAddress(host, raft)) },
-      ...{ Ports: this.#ports, SavePath: paths.data, Agent: { tokenFile: paths.nodeToken } },
+      ClientSecretFile: paths.clientSecret,
+      Peers: others.map(({ host, raft }) => writtenAddress(host, raft)),
+      Ports: this.#ports,
+      SavePath: paths.data,
+      Agent: { tokenFile: paths.nodeToken },
       Tls: {
-        ...{ cert: paths.cert, key: paths.key, ca: paths.ca },
+        cert: paths.cert,
+        key: paths.key,
+        ca: paths.ca,
         issuers: servers.map(({ host, api }) => writtenAddress(host, api)),
         fallbackFile: join(paths.cache, "fallback"),
       },
@@ -273,7 +281,9 @@ function pathsOf(dir: string | undefined) {
   // The certificates are in the data folder, because the node must be able to replace them.
   const certificates = join(data, "certificates");
   return {
-    ...{ configFolder, data, certificates },
+    configFolder,
+    data,
+    certificates,
     // The folder for files that the node writes and that all users of the machine can read.
     cache: dir === undefined ? "/var/cache/dister" : data,
     config: join(configFolder, "dister.json"),

@@ -19,7 +19,8 @@ function isUnexpected(text: string): boolean {
 
 /** Position of the first unexpected token: a binary search for the shortest prefix that fails because of it. */
 function firstUnexpected(text: string): number {
-  let [low, high] = [0, text.length];
+  let low = 0;
+  let high = text.length;
   while (high - low > 1) {
     const middle = Math.floor((low + high) / 2);
     if (isUnexpected(text.slice(0, middle))) high = middle;

@@ -123,7 +123,10 @@ function runDaemon(node: LocalNode, { script, env, output, signal }: DaemonConte
   // Detached, so that Ctrl-C reaches only `up`. The IPC channel closes when `up` ends, even if it is killed, and the daemon
   // then stops. Its own working directory keeps it from reading another dister.json.
   const child = spawn(process.execPath, [script, ...node.args], {
-    ...{ cwd: node.folder, env: { ...env }, detached: true, signal },
+    cwd: node.folder,
+    env: { ...env },
+    detached: true,
+    signal,
     stdio: ["ignore", "pipe", "pipe", "ipc"],
   });
   node.pid = child.pid ?? 0;

@@ -35,7 +35,8 @@ export function useRead<T>(read: () => Promise<T> | undefined, inputs: readonly 
 
 function readerOf<T>(read: () => Promise<T> | undefined) {
   const reading = signal<Reading<T>>({});
-  let [isReading, isOutdated] = [false, false];
+  let isReading = false;
+  let isOutdated = false;
   const run = async (): Promise<void> => {
     for (isReading = true; isOutdated; ) {
       isOutdated = false;

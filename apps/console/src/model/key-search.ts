@@ -22,7 +22,8 @@ export interface KeySearch {
 export async function searchKeys(kv: Pick<KvClient, "page">, search: KeySearch, signal: AbortSignal) {
   const { prefixes, contains } = search;
   const items: KvRecord[] = [];
-  let [pages, chars] = [0, 0];
+  let pages = 0;
+  let chars = 0;
   for (const prefix of prefixes) {
     for (let after: string | null = search.after; after !== null; ) {
       const limit = Math.max(1, MATCHES_MAX - items.length);

@@ -109,7 +109,8 @@ test("the timeline has the newest event first, joins equal ones, and omits chang
     [instance("2"), null],
   ];
   const events = changes.flatMap(([previous, instance], logid) => {
-    const [id, time] = [(instance ?? previous)!.id, new Date(0).toISOString()];
+    const id = (instance ?? previous)!.id;
+    const time = new Date(0).toISOString();
     return instanceEvents({ type: "instance", name: "web", id, instance, previous, time, logid });
   });
   expect(clusterTimeline(events, [], []).map(({ text }) => text)).toEqual([

@@ -79,7 +79,10 @@ describe("the configuration", () => {
     const empty = Object.fromEntries(Object.keys(CONFIG_DEFAULTS).map((key) => [key, ""]));
     expect(load(JSON.stringify(empty))).toEqual(CONFIG_DEFAULTS);
     expect(load('{ "Role": "2", "MinNode": "3", "Insecure": "true", "Peers": "localhost,127.0.0.2" }')).toMatchObject({
-      ...{ Role: 2, MinNode: 3, Insecure: true, Peers: ["localhost", "127.0.0.2"] },
+      Role: 2,
+      MinNode: 3,
+      Insecure: true,
+      Peers: ["localhost", "127.0.0.2"],
     });
     expect(load("{}", ["--MinNode="], { DISTER_ROLE: "" })).toEqual(CONFIG_DEFAULTS);
   });
@@ -88,10 +91,12 @@ describe("the configuration", () => {
     const file = '{ "Checks": { "observers": 3 } }';
     expect(load(file).Checks).toEqual({ custom: "off", targets: [], ca: "", observers: 3, dampingMs: 5_000 });
     expect(load(file, [], { DISTER_CHECKS_OBSERVERS: "5", DISTER_CHECKS_DAMPINGMS: "0" }).Checks).toMatchObject({
-      ...{ observers: 5, dampingMs: 0 },
+      observers: 5,
+      dampingMs: 0,
     });
     expect(load(file, ["--ChecksObservers=1", "--ChecksDampingMs", "250"]).Checks).toMatchObject({
-      ...{ observers: 1, dampingMs: 250 },
+      observers: 1,
+      dampingMs: 250,
     });
   });
 
@@ -102,8 +107,14 @@ describe("the configuration", () => {
 
   it("ignores and lists environment variables that set no key", () => {
     const env = {
-      ...{ DISTER_BIN: "/usr/bin/disterd", DISTER_GRUOP: "x", DISTER_GROUP_NAME: "x", DISTER_PORTS: "1,2,3" },
-      ...{ DISTER_API_PORT: "tcp://10.0.0.1:4168", DISTER_URL: "http://127.0.0.1:4168", DISTER_: "", OTHER: "x" },
+      DISTER_BIN: "/usr/bin/disterd",
+      DISTER_GRUOP: "x",
+      DISTER_GROUP_NAME: "x",
+      DISTER_PORTS: "1,2,3",
+      DISTER_API_PORT: "tcp://10.0.0.1:4168",
+      DISTER_URL: "http://127.0.0.1:4168",
+      DISTER_: "",
+      OTHER: "x",
     };
     expect(load("{}", [], env)).toEqual(CONFIG_DEFAULTS);
     const unknown = ["DISTER_BIN", "DISTER_GRUOP", "DISTER_GROUP_NAME", "DISTER_PORTS", "DISTER_API_PORT", "DISTER_"];

@@ -59,7 +59,8 @@ export function withSecretFiles(config: Config, logger: Logger): Config {
 }
 
 function withTokenFile(agent: Config["Agent"], logger: Logger): Config["Agent"] {
-  const [key, path] = ["Agent.tokenFile", agent.tokenFile];
+  const key = "Agent.tokenFile";
+  const path = agent.tokenFile;
   if (path === "") return agent;
   const refuse = refusal(key);
   if (agent.token !== "")

@@ -11,7 +11,8 @@ import { parseJsonc } from "./config.ts";
  */
 export async function readServiceFiles(folder: string, logger: Logger): Promise<ServiceFiles> {
   if (folder === "") return () => ({ instances: [], errors: new Map(), omitted: new Map() });
-  const [files, unreadable] = [new Map<string, unknown>(), new Map<string, string>()];
+  const files = new Map<string, unknown>();
+  const unreadable = new Map<string, string>();
   // Skip hidden files, because editors keep their working copies in them.
   for (const file of (await readdir(folder)).filter((name) => !name.startsWith(".")).sort()) {
     if (file.endsWith(".hcl"))

@@ -3,7 +3,8 @@ import { expect, it } from "vitest";
 import { LogQueue, type Output, PENDING_CHARS_MAX } from "./log-queue.ts";
 
 function setUp() {
-  const [written, reports]: [string[], string[]] = [[], []];
+  const written: string[] = [];
+  const reports: string[] = [];
   let unblock = (): void => {};
   const unblocked = new Promise<void>((resolve) => {
     unblock = resolve;

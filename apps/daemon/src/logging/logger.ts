@@ -54,7 +54,9 @@ export async function openLogger({ folder, level, fields }: LoggerOptions): Prom
   );
   const open = async (name: string): Promise<Output> => (folder === "" ? standard : logFiles({ folder, name }, report));
   // Refusals go to separate files. Any caller can cause them, and must not be able to push the lines of writes out of the files.
-  const [events, calls, refusals] = [await open("disterd"), await open("audit"), await open("refused")];
+  const events = await open("disterd");
+  const calls = await open("audit");
+  const refusals = await open("refused");
   const root = pino(
     {
       level,

@@ -33,7 +33,8 @@ it("more than 20 equal messages in ten seconds are suppressed and counted", () =
 });
 
 it("the limit applies per message, across all child loggers", () => {
-  const [a, b] = [logger.child({ part: "a" }), logger.child({ part: "b" })];
+  const a = logger.child({ part: "a" });
+  const b = logger.child({ part: "b" });
   for (let i = 0; i < 15; i++) {
     a.info("one");
     b.info("one");

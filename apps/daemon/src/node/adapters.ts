@@ -58,7 +58,9 @@ export async function openMemberAdapters(node: MemberNode, parts: AdapterParts):
   if (Consul.port > 0) {
     const server = new AdapterServer(
       {
-        ...{ ...parts, accounts, adapter: await agents.adapter() },
+        ...parts,
+        accounts,
+        adapter: await agents.adapter(),
         refused: (caller, name, code) => backend.open(caller, name).end(code),
         agentOf: (caller) => agents.joinFor(caller),
       },

@@ -10,7 +10,8 @@ import { ENTRY_KIND, NO_LOGGER } from "@dister/types";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { BackupSchedule } from "./backup-schedule.ts";
 
-const [CLUSTER, NODE] = ["00000000000000C1", "00000000000000A1"];
+const CLUSTER = "00000000000000C1";
+const NODE = "00000000000000A1";
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 
@@ -34,7 +35,9 @@ async function someBackup(): Promise<Buffer> {
 async function setUp() {
   const folder = mkdtempSync(join(tmpdir(), "dister-backups-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  const [clock, error, source] = [new ManualClock(), vi.fn(), { bytes: await someBackup() }];
+  const clock = new ManualClock();
+  const error = vi.fn();
+  const source = { bytes: await someBackup() };
   const resting = () => until(() => clock.pending > 0);
   async function* backup(): AsyncGenerator<Uint8Array> {
     yield source.bytes;
@@ -103,7 +106,8 @@ test("a damaged backup gets no name and displaces none, and the next attempt fol
   const { error, source, start, pass, files } = await setUp();
   const schedule = await start();
   await pass(HOUR_MS);
-  const [before, intact] = [files(), source.bytes];
+  const before = files();
+  const intact = source.bytes;
   source.bytes = intact.subarray(0, -1);
   await pass(HOUR_MS);
   expect([files(), error.mock.lastCall?.[0]]).toEqual([before, "scheduled backup failed"]);

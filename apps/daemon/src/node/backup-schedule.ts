@@ -98,9 +98,12 @@ export class BackupSchedule {
   /** Saves one backup. The file gets its final name only after it is durable, and has been read back and verified. */
   async #save(): Promise<void> {
     const { node, cluster, backup, fileSystem, clock, logger } = this.#parts;
-    const [{ folder }, { signal }, timeMs] = [this.#options, this.#stopped, clock.wallMs()];
+    const { folder } = this.#options;
+    const { signal } = this.#stopped;
+    const timeMs = clock.wallMs();
     const time = new Date(timeMs).toISOString().slice(0, 19).replaceAll(":", "-");
-    const [draft, file] = [join(folder, `${node}.part`), join(folder, `dister-${cluster()}-${time}Z.backup`)];
+    const draft = join(folder, `${node}.part`);
+    const file = join(folder, `dister-${cluster()}-${time}Z.backup`);
     try {
       // Remove an old draft first. An existing file would keep its owner and mode, and may be a link that another user has
       // planted.

@@ -47,7 +47,9 @@ async function leader(own: Authority, stored: Authority | undefined, Secret = ["
       inUse = read();
     },
     member: {
-      ...{ isRemoved: () => node.isRemoved, isLeader: () => !node.isRemoved, authority: () => node.stored },
+      isRemoved: () => node.isRemoved,
+      isLeader: () => !node.isRemoved,
+      authority: () => node.stored,
       setAuthority: async (authority) => (node.stored = authority),
     },
   });

@@ -119,11 +119,16 @@ export class CertificateRenewal {
   async #run(node: RenewedNode): Promise<void> {
     const { clock, rng, logger } = this.#parts;
     const { signal } = this.#stopped;
-    let [reasonsBefore, nextMs, attempts] = ["", 0, 0];
+    let reasonsBefore = "";
+    let nextMs = 0;
+    let attempts = 0;
     const fallback = new FallbackFile(this.#config.Tls.fallbackFile, logger);
     while (!signal.aborted) {
       const reasons = this.#reasons(node).join();
-      if (reasons !== "" && reasons !== reasonsBefore) [nextMs, attempts] = [0, 0];
+      if (reasons !== "" && reasons !== reasonsBefore) {
+        nextMs = 0;
+        attempts = 0;
+      }
       reasonsBefore = reasons;
       if (clock.nowMs() >= nextMs) {
         await this.#review(node).catch((error: Error) => {
@@ -227,7 +232,9 @@ export class CertificateRenewal {
     // Validate the new certificate before saving it, because the clock of the issuing server can be wrong.
     TlsCredentials.of({ cert, ca, key: this.#key }, { group, client: Role === ROLE.client, wallMs: clock.wallMs() });
     await saveCredentials(Tls, credentials);
-    [this.#certificate, this.#ca, this.#authority] = [new X509Certificate(cert), ca, authority];
+    this.#certificate = new X509Certificate(cert);
+    this.#ca = ca;
+    this.#authority = authority;
     logger.info("certificate renewed", { validTo: new Date(this.#certificate.validTo).toISOString() });
   }
 

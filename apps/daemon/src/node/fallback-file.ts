@@ -32,7 +32,8 @@ export class FallbackFile {
     if (this.#path === "" || line === this.#written) return;
     try {
       await replaceFile(this.#path, `${line}\n${sign("sha256", Buffer.from(line), key).toString("base64")}\n`, 0o644);
-      [this.#written, this.#hasWarned] = [line, false];
+      this.#written = line;
+      this.#hasWarned = false;
     } catch (error) {
       if (!this.#hasWarned) this.#logger.warn("fallback file not written", { reason: (error as Error).message });
       this.#hasWarned = true;

@@ -6,7 +6,8 @@ const ADDRESS = { host: "127.0.0.1", named: true };
 const peer = (id: string, name: string) => ({ id, name }) as NodeInfo;
 
 test("a node learns of the peers that connected while its data was being opened", () => {
-  const [starting, node] = [{ observe: vi.fn() }, { observe: vi.fn() }];
+  const starting = { observe: vi.fn() };
+  const node = { observe: vi.fn() };
   const handshakes = new Handshakes(starting);
   handshakes.observe(peer("A", "outdated"), ADDRESS);
   handshakes.observe(peer("A", "early"), ADDRESS);

@@ -132,7 +132,8 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
   const name = config.Name || hostname();
   const { tls, renewal } = await openCertificates(config, name, outputs, closers);
   const Peers = [...new Set([...config.Peers, ...(renewal?.servers.peers ?? [])])];
-  const [{ Role: role, Ports: ports }, ip] = [config, advertisedIp(config)];
+  const { Role: role, Ports: ports } = config;
+  const ip = advertisedIp(config);
   const identity = IdentityFile.open({ fileSystem, rng, folder, group: config.Group });
   const { nodeId, clusterId } = identity.current;
   if (config.Role === ROLE.client) assertNotMember(identity, fileSystem, folder);

@@ -54,7 +54,8 @@ const RUN: Readonly<Record<OfflineCommand, Run>> = {
   async restore(line, terminal) {
     const from = backupOf(line);
     const config = configOf(line);
-    const [otherGroup, withoutPasswords] = [line.options.has("othergroup"), line.options.has("withoutpasswords")];
+    const otherGroup = line.options.has("othergroup");
+    const withoutPasswords = line.options.has("withoutpasswords");
     const restored = await restore(offlineParts(), {
       from,
       config,

@@ -64,8 +64,19 @@ async function memberAt(peers: TcpPeers, address: HelloAddress): Promise<string 
  */
 function visitorOf({ Group: group }: Config): NodeInfo {
   return {
-    ...{ group, id: hexIdOf(rng.bytes(8)), boot: hexIdOf(rng.bytes(8)), name: hostname(), ip: "", ports: ANY_PORTS },
-    ...{ role: ROLE.client, raft: RAFT_ROLE.follower, status: STATUS.alive, cluster: "", logid: 0, serviceid: 0 },
-    ...{ version: VERSION, stateVersion: STATE_VERSION },
+    group,
+    id: hexIdOf(rng.bytes(8)),
+    boot: hexIdOf(rng.bytes(8)),
+    name: hostname(),
+    ip: "",
+    ports: ANY_PORTS,
+    role: ROLE.client,
+    raft: RAFT_ROLE.follower,
+    status: STATUS.alive,
+    cluster: "",
+    logid: 0,
+    serviceid: 0,
+    version: VERSION,
+    stateVersion: STATE_VERSION,
   };
 }

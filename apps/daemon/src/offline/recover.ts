@@ -272,7 +272,8 @@ async function completeState(
 
 /** Copies a file, and syncs its content. The caller must sync the folder to make the name durable. */
 async function copyFile(fileSystem: FileSystem, { from, to }: { from: string; to: string }): Promise<void> {
-  const [source, target] = [fileSystem.open(from, "read"), fileSystem.open(to, "create")];
+  const source = fileSystem.open(from, "read");
+  const target = fileSystem.open(to, "create");
   try {
     const buffer = new Uint8Array(COPY_BYTES);
     for (let at = 0; ; ) {

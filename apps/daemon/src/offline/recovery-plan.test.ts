@@ -2,7 +2,9 @@ import { type Member, membershipOf } from "@dister/types";
 import { describe, expect, test } from "vitest";
 import { planRecovery, type RecoverableData, type RecoveryPlan } from "./recovery-plan.ts";
 
-const [A, B, C] = ["00000000000000A1", "00000000000000B2", "00000000000000C3"];
+const A = "00000000000000A1";
+const B = "00000000000000B2";
+const C = "00000000000000C3";
 
 function member(id: string, voter = true): Member {
   return { id, name: id, role: 0, voter, address: { host: "h", ports: { raft: 1, repl: 2, api: 3 } } };

@@ -84,7 +84,8 @@ export async function restore(parts: OfflineParts, options: RestoreOptions): Pro
   fileSystem.syncDirectory(dirname(resolve(place.savePath)));
   const unlock = prepareFolder(parts, place.restoring);
   try {
-    const [cluster, node] = [hexIdOf(parts.rng.bytes(8)), hexIdOf(parts.rng.bytes(8))];
+    const cluster = hexIdOf(parts.rng.bytes(8));
+    const node = hexIdOf(parts.rng.bytes(8));
     const passwords = passwordsOf(head, options);
     const restored = { head, cluster, node, group: config.Group, folder: place.folder, passwords, start };
     await build(parts, place.restoring, restored, options);
@@ -136,7 +137,8 @@ async function build(parts: OfflineParts, folder: string, restored: Restored, op
   const { config } = options;
   const { fileSystem, rng } = parts;
   const { node: nodeId, cluster: clusterId, group } = restored;
-  const [index, term] = [logIdIndex(restored.start), restored.head.term];
+  const index = logIdIndex(restored.start);
+  const term = restored.head.term;
   const { services, inState } = await fillState(parts, { path: join(folder, "state.db"), index }, options);
   const membership = onlyVoter(nodeId, config, { membership: inState, host: ownHostIn(restored.head) });
   const identity = { nodeId, group, clusterId, accepted: { clusterId, membership }, logMade: true };

@@ -25,7 +25,8 @@ function compare(field: string, consul: unknown, dister: unknown): string[] {
 }
 
 function compareLists(field: string, consul: readonly unknown[], dister: readonly unknown[]): string[] {
-  const [first, second] = [byIdentity(consul), byIdentity(dister)];
+  const first = byIdentity(consul);
+  const second = byIdentity(dister);
   const values = [...new Set([...first.keys(), ...second.keys()])].flatMap((id) =>
     compare(`${field}[${id}]`, first.get(id), second.get(id)),
   );

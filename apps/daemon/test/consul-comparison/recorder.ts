@@ -53,7 +53,8 @@ export class Recorder {
 
   /** Creates a session, and sets a variable to its id. */
   async session(name: string, fields: object = {}): Promise<void> {
-    const [line, body] = ["PUT session/create", { Name: name, ...fields }];
+    const line = "PUT session/create";
+    const body = { Name: name, ...fields };
     const reply = await this.#fetch(line, body);
     if (reply.status === 200) this.set(name, JSON.parse(reply.text).ID);
     this.#record(nameOf(line, body), reply);

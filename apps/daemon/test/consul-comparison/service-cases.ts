@@ -31,7 +31,8 @@ export async function registrations(agent: Recorder): Promise<void> {
     { Name: "many", Tags: Array.from({ length: 100 }, (_, n) => `tag${n}`) },
   ];
   for (const sample of samples) {
-    const [id, name] = [encodeURIComponent(sample.ID || sample.Name), encodeURIComponent(sample.Name)];
+    const id = encodeURIComponent(sample.ID || sample.Name);
+    const name = encodeURIComponent(sample.Name);
     await agent.send(REGISTER, sample);
     await agent.get(`agent/service/${id}`, `catalog/service/${name}`, `health/service/${name}`);
     await agent.send(`PUT agent/service/deregister/${id}`);

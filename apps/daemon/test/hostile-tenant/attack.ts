@@ -114,7 +114,8 @@ export function largest(limit: number, requestOf: (size: number) => Request, bou
   const { beyond = limit + 1, entrances, accepted = 200, proof, ...refusal } = boundary;
   const expected: Refusal = { naming: limit, ...(!refusal.status && { code: "DISTER_ERR_INVALID" }), ...refusal };
   return async ({ stranger, impostor, reader, writer }) => {
-    const [allowed, excessive] = [requestOf(limit), requestOf(beyond)];
+    const allowed = requestOf(limit);
+    const excessive = requestOf(beyond);
     const isApplied = proof && (async () => (await writer.send(proof)).status === 200);
     for (const entrance of entrances ?? entrancesFor(excessive)) {
       const { status, message } = await writer.send(allowed, entrance, isApplied);
@@ -135,7 +136,8 @@ export async function flood(
   send: (at: number) => Promise<Answer>,
   { count, atOnce = 64 }: { count: number; atOnce?: number },
 ): Promise<Answer | undefined> {
-  let [next, failure]: [number, Answer | undefined] = [0, undefined];
+  let next: number = 0;
+  let failure: Answer | undefined;
   const work = async (): Promise<void> => {
     while (next < count && failure === undefined) {
       const answer = await send(next++);
@@ -157,7 +159,8 @@ export async function keepUp(
   step: (at: number) => Promise<unknown>,
   { count, atOnce = 1 }: { count: number; atOnce?: number },
 ): Promise<void> {
-  let [next, isOver] = [0, false];
+  let next = 0;
+  let isOver = false;
   const work = async (): Promise<void> => {
     while (next < count || !isOver) await step(next++);
   };

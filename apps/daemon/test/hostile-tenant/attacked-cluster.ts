@@ -48,7 +48,8 @@ export class AttackedCluster implements Target {
   }
 
   static async start(): Promise<AttackedCluster> {
-    const [consulPorts, dnsPorts] = [await reservePorts(SERVERS), await reservePorts(SERVERS)];
+    const consulPorts = await reservePorts(SERVERS);
+    const dnsPorts = await reservePorts(SERVERS);
     const argsOf = (name: string): string[] => {
       const at = Number(name.slice("node".length)) - 1;
       const adapters = at < SERVERS ? [`--ConsulPort=${consulPorts[at]}`, `--DnsPort=${dnsPorts[at]}`] : [];
@@ -58,7 +59,8 @@ export class AttackedCluster implements Target {
     const config = { Dns: { udpBytesMax: LIMITS.dnsUdpBytesMax } };
     const daemons = await DaemonCluster.start(SERVERS, argsOf, measuredEnv(HEAP_MIB), config);
     try {
-      const [client, leader] = [await daemons.add({ Role: "client" }), await daemons.leader()];
+      const client = await daemons.add({ Role: "client" });
+      const leader = await daemons.leader();
       const apiPort = (at: number): number => daemons.slots[at]!.ports.api;
       const ports: Ports = {
         HTTP: apiPort(leader),

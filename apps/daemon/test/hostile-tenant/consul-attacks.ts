@@ -64,7 +64,8 @@ export const CONSUL_ATTACKS = {
   listingReplacedBytesMax: {
     "listings that are not read, while their keys are replaced": async ({ writer, reader }) => {
       // Node.js would keep values of 1 MiB outside of the heap.
-      const [count, value] = [80, "x".repeat(MIB / 2)];
+      const count = 80;
+      const value = "x".repeat(MIB / 2);
       const listings: Socket[] = [];
       for (let round = 0; (round - 2) * count * value.length < 2 * LIMITS.listingReplacedBytesMax; round++) {
         await sendAll((at) => writer.send(put(`/kv/shop/${at}`, value)), { count, atOnce: 4 });

@@ -51,7 +51,8 @@ type Step = (round: string) => Promise<unknown>;
 
 /** What the team does at one node in each round, by name. The first step is the write that others depend on. */
 function stepsAt(node: TeamNode, { fence, id }: Lock): Record<string, Step> {
-  const [http, socket] = [connect({ ...optionsOf(node), transport: "http" }), connect(optionsOf(node))];
+  const http = connect({ ...optionsOf(node), transport: "http" });
+  const socket = connect(optionsOf(node));
   const key = `bank/${node.name}`;
   // A release with an unknown outcome can leave a lock behind.
   let jobs = 0;
@@ -104,11 +105,13 @@ function work(node: TeamNode, lock: Lock): () => Promise<void> {
       return false;
     }
   };
-  let [next, wake] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  let next = Promise.withResolvers<void>();
+  let wake = Promise.withResolvers<void>();
   void (async () => {
     for (let round = 0; ; round++) {
       const current = next;
-      [next, wake] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+      next = Promise.withResolvers<void>();
+      wake = Promise.withResolvers<void>();
       // Together, because under an attack each step can wait behind all the writes of the attacker.
       if (await succeeds(write!, round)) await Promise.all(others.map((step) => succeeds(step, round)));
       current.resolve();

@@ -1,12 +1,17 @@
 // Posts to `orders` without retries until its input ends. Again and again, it stalls between a choice and its request.
 import { connect } from "@dister/client";
 
-const [STALL_MS, RUNNING_MS, AT_ONCE] = [1_000, 700, 4];
+const STALL_MS = 1_000;
+const RUNNING_MS = 700;
+const AT_ONCE = 4;
 
 const transport = process.argv[2] === "http" ? "http" : "websocket";
 const client = connect({ transport, timeoutMs: 300_000, onError: () => undefined });
 const instances = new Set<string>();
-let [answered, stalls, stallsAtMs, isOver] = [0, 0, 0, false];
+let answered = 0;
+let stalls = 0;
+let stallsAtMs = 0;
+let isOver = false;
 process.stdin.resume().once("end", () => (isOver = true));
 
 const send = client.createFetch({

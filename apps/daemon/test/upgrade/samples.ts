@@ -4,7 +4,8 @@ import type { Command, InstanceConfig, Token } from "@dister/types";
 export const SECRET = "the secret of the saved backups";
 
 /** The leases of the first two commands, which follow the membership. */
-const [LEASE, ENDED_LEASE] = [20_000, 30_000];
+const LEASE = 20_000;
+const ENDED_LEASE = 30_000;
 const YEAR_2100_MS = 4_102_444_800_000;
 
 const token = (name: string, more: Partial<Token> = {}): Token => {
@@ -78,8 +79,15 @@ export const SAMPLES: {
   serviceDelete: [{ names: ["gone"] }],
   machineJoin: [
     {
-      ...{ name: "web1", address: "127.0.0.1", aliases: ["127.0.0.1"], agent: "A", place: { folder: "1", boot: "1" } },
-      ...{ isMember: false, isCopy: false, leaseMs: 3_600_000, keepsAddress: false },
+      name: "web1",
+      address: "127.0.0.1",
+      aliases: ["127.0.0.1"],
+      agent: "A",
+      place: { folder: "1", boot: "1" },
+      isMember: false,
+      isCopy: false,
+      leaseMs: 3_600_000,
+      keepsAddress: false,
     },
   ],
   machineSet: ["db1", "gone"].map((name) => ({ name, address: "db.invalid", meta: { rack: "7" } })),

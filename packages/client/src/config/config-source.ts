@@ -119,7 +119,8 @@ export class ConfigSource<Output> {
     signal.throwIfAborted();
     const { platform, tasks } = this.#core;
     const waitMs = Math.min(FALLBACK_MS, timeoutMs);
-    const [waited, expired] = [sleep(platform.clock, waitMs, signal), sleep(platform.clock, timeoutMs, signal)];
+    const waited = sleep(platform.clock, waitMs, signal);
+    const expired = sleep(platform.clock, timeoutMs, signal);
     const own = await this.#ownVersion;
     const options = { signal, timeoutMs: own ? waitMs : timeoutMs };
     try {

@@ -21,7 +21,9 @@ function silentNode(url: string) {
 
 function startCall(name: OperationName) {
   const clock = new ManualClock();
-  const [local, first, second] = [silentNode("local"), silentNode("first"), silentNode("second")];
+  const local = silentNode("local");
+  const first = silentNode("first");
+  const second = silentNode("second");
   const transport = new FallbackTransport(local, { clock, servers: () => [first, second], report() {} });
   const outcomes: Outcome[] = [];
   const call = { name, query: undefined, body: undefined, requestId: undefined };

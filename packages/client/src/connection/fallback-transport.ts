@@ -27,7 +27,8 @@ interface OpenAttempt {
 /** Silence is counted in ticks, so that a pause of this process does not count as a pause of the node. */
 const TICK_MS = 500;
 /** Ticks of silence before a node is probed: the first number while a reply is due, the second while only long polls are open. */
-const [PROBE_TICKS, IDLE_PROBE_TICKS] = [2, 6];
+const PROBE_TICKS = 2;
+const IDLE_PROBE_TICKS = 6;
 /** Ticks in which a node must answer a probe. */
 const ANSWER_TICKS = 3;
 
@@ -100,7 +101,8 @@ export class FallbackTransport implements Transport {
   }
 
   #start(open: OpenAttempt): void {
-    const [{ attempt }, link] = [open, this.#current];
+    const { attempt } = open;
+    const link = this.#current;
     const onPush = (message: object): void => {
       this.#heardFrom(link);
       attempt.onPush!(message);
@@ -142,7 +144,9 @@ export class FallbackTransport implements Transport {
   #heardFrom(link: Link): void {
     if (link !== this.#current) return;
     const isNewServer = link !== this.#local && !this.#hasAnswered;
-    [this.#silentTicks, this.#unansweredTicks, this.#hasAnswered] = [0, 0, true];
+    this.#silentTicks = 0;
+    this.#unansweredTicks = 0;
+    this.#hasAnswered = true;
     if (!isNewServer) return;
     const message = `${this.#localError!.message}. Using the server ${link.url} until the local node is back`;
     const details = { peer: this.#local.url, fallback: link.url };
@@ -156,7 +160,8 @@ export class FallbackTransport implements Transport {
   #moveTo(servers: Link[], failure?: DisterError): void {
     const left = this.#current;
     this.#servers = servers;
-    [this.#silentTicks, this.#unansweredTicks] = [0, 0];
+    this.#silentTicks = 0;
+    this.#unansweredTicks = 0;
     if (left === this.#current) return;
     this.#probes.get(left)?.();
     this.#probes.delete(left);

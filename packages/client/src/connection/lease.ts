@@ -47,7 +47,8 @@ const RENEWALS = 3;
 /** Longest delay after a failed renewal, in milliseconds. */
 const RETRY_MS = 1_000;
 /** A shared lease accepts new keys during this fraction of its TTL, and at most this many keys. */
-const [SHARED_PART, SHARED_USES_MAX] = [0.01, LIMITS.leaseKeysMax];
+const SHARED_PART = 0.01;
+const SHARED_USES_MAX = LIMITS.leaseKeysMax;
 const RELEASED = new DisterError("DISTER_ERR_STOPPED", { what: "the lease" });
 
 export async function createLease(leases: Leases, options: LeaseOptions = {}): Promise<HeldLease> {

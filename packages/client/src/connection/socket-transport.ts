@@ -13,7 +13,8 @@ const FRAME_CHARS_MAX = Math.floor(LIMITS.socketMessageBytesMax / 3);
 /** Silence is counted in ticks and not by the clock, so that a pause of this process does not count as a pause of the node. */
 const TICK_MS = 500;
 /** Ticks of silence before a ping: the first number while a reply is due, the second while only long polls and watches are open. */
-const [PING_TICKS, IDLE_PING_TICKS] = [2, 6];
+const PING_TICKS = 2;
+const IDLE_PING_TICKS = 6;
 /** Ticks of silence after a ping until the connection counts as failed. */
 const PONG_TICKS = 4;
 /** Time after which a refused WebSocket is tried again, in milliseconds. */

@@ -144,7 +144,8 @@ export class Tasks {
     // A failed verification and a fallback get their own warnings, so that an earlier warning about the outage does not suppress them.
     const outage = error.message.includes(UNVERIFIED) ? "stranger" : "outage";
     const kind = isRetryable(error) && !(error as DisterError).details["fallback"] ? outage : error.message;
-    const [lastMs, nowMs] = [this.#warnedMs.get(kind), this.#platform.clock.nowMs()];
+    const lastMs = this.#warnedMs.get(kind);
+    const nowMs = this.#platform.clock.nowMs();
     if (this.#warnedMs.size >= WARNINGS_MAX) this.#warnedMs.clear();
     this.#warnedMs.set(kind, nowMs);
     if (lastMs === undefined || nowMs - lastMs > WARNING_QUIET_MS) this.#platform.warn(error.message);

@@ -15,7 +15,8 @@ export function tokenFromEnvironment(platform: Platform): TokenSource {
   const { env, clock } = platform;
   const path = env["DISTER_TOKEN_FILE"];
   if (!path) return () => env["DISTER_TOKEN"] ?? "";
-  let [token, readMs] = ["", 0];
+  let token = "";
+  let readMs = 0;
   return () => {
     if (token !== "" && clock.nowMs() - readMs < REREAD_MS) return token;
     readMs = clock.nowMs();

@@ -103,7 +103,8 @@ export async function once<T>(
   const { caller, leases, platform, settings, tasks } = core;
   const request = lockRequest(name, options);
   const { timeoutMs } = request;
-  const [key, ttl] = [name + DONE_SUFFIX, checkedTtl(options.retainMs ?? LIMITS.leaseTtlMsMax, "retainMs")];
+  const key = name + DONE_SUFFIX;
+  const ttl = checkedTtl(options.retainMs ?? LIMITS.leaseTtlMsMax, "retainMs");
   const deadlineMs = platform.clock.nowMs() + request.waitMs;
   const isRepeated = (error: unknown): boolean => isRetryable(error) && platform.clock.nowMs() < deadlineMs;
   const isDone = async (signal: AbortSignal): Promise<boolean> => {

@@ -38,7 +38,10 @@ function start() {
   const task = tasks.run((signal) => acknowledgments.run(signal));
   const pass = (ms = 10): Promise<void> => clock.pass(ms, 10);
   return {
-    ...{ sent, task, pass, instances },
+    sent,
+    task,
+    pass,
+    instances,
     stall: (ms: number) => (stalledMs += ms),
     change: async (fields: Partial<typeof position>): Promise<void> => {
       Object.assign(position, fields);

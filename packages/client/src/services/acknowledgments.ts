@@ -167,7 +167,8 @@ export class Acknowledgments {
   }
 
   #detectStall(): void {
-    const [lastMs, nowMs] = [this.#tickedMs, this.#parts.platform.clock.nowMs()];
+    const lastMs = this.#tickedMs;
+    const nowMs = this.#parts.platform.clock.nowMs();
     this.#tickedMs = nowMs;
     if (nowMs - lastMs <= STALL_MS) return;
     this.#confirmation = new AbortController();

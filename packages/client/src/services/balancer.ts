@@ -150,7 +150,8 @@ class InstanceList {
   }
 
   readonly #update = (): void => {
-    const [before, now] = [this.#instances!, this.#read()];
+    const before = this.#instances!;
+    const now = this.#read();
     // Also compare the content, because after an outage the table contains new objects for unchanged instances.
     const isSame = (one: Instance, at: number) =>
       one === before[at] || JSON.stringify(one) === JSON.stringify(before[at]);

@@ -344,7 +344,8 @@ export class LeasedRegistration implements Registration {
    * keep replacing each other.
    */
   async #write(lease: LogId, options: CallOptions): Promise<void> {
-    const [{ tags, weight, local, installed }, meta] = [this.#options, this.#meta];
+    const { tags, weight, local, installed } = this.#options;
+    const meta = this.#meta;
     const draining = this.#phase !== "serving" || undefined;
     const instance = { ...this.#instance, tags, meta, weight, local, installed, checks: this.#checks, lease, draining };
     const body = apiDefinitions({ name: this.#name, instances: [instance] });
@@ -367,7 +368,8 @@ export class LeasedRegistration implements Registration {
   }
 
   #listenForSignals(server: ListeningServer | undefined): (() => void) | undefined {
-    const [core, limits] = [this.#core, this.#signalLimits];
+    const core = this.#core;
+    const limits = this.#signalLimits;
     if (limits === undefined) return undefined;
     return core.platform.onStopSignal({
       drain: () => this.drain({ ...limits, timeoutMs: SIGNAL_TIMEOUT_MS }).catch((error) => core.tasks.report(error)),

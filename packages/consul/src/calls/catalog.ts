@@ -150,7 +150,8 @@ export class Catalog {
     lookup: Omit<Lookup, "node">,
     { address, access, node }: Pick<Call, "address" | "access" | "node">,
   ): Entry | undefined {
-    const [ownNode, { nodes }] = [node(), this];
+    const ownNode = node();
+    const { nodes } = this;
     const own = this.find({ ...lookup, node: ownNode.name }, access);
     if (own !== undefined) return own;
     const machine = isLoopback(address) ? ownNode.address : address.replace(/^::ffff:/, "");

@@ -93,7 +93,8 @@ export function checksOfEntry(entry: Entry): CheckState[] {
   checks.push(...fixedChecksOf(instance));
   // Normally, the checks of the node show that an agent is away or a machine is drained. An instance from dister's own API is
   // listed under a node without such checks, so it gets them itself.
-  const [id, hasNode] = [serviceIdOf(instance), instance.meta?.[CATALOG_META.node] !== undefined];
+  const id = serviceIdOf(instance);
+  const hasNode = instance.meta?.[CATALOG_META.node] !== undefined;
   if (instance.away && !hasNode) checks.push({ ...FAILED_SERF_CHECK, id: `${SERF_CHECK.id}:${id}` });
   const isDrained = instance.mode !== "active" && !(instance.machineDrained && hasNode);
   const isOff = isDrained || (statusOf(instance) === "critical" && checks.length === 0 && !instance.away);

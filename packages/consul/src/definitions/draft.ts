@@ -121,8 +121,10 @@ export class Draft {
   setChecks(definitions: readonly CheckDefinition[]): void {
     const ids = new Set(definitions.map(({ check }) => check.id));
     if (ids.size < definitions.length) throw new ConsulError(400, "Invalid check: two checks have the same CheckID");
-    if ([...this.#checks.keys()].every((id) => ids.has(id)))
-      [this.#startsCritical, this.#forgetMs] = [false, undefined];
+    if ([...this.#checks.keys()].every((id) => ids.has(id))) {
+      this.#startsCritical = false;
+      this.#forgetMs = undefined;
+    }
     for (const definition of definitions) {
       const { check, status, forgetMs } = definition;
       this.given.push(definition);
@@ -146,7 +148,8 @@ export class Draft {
    * @throws DisterError `DISTER_ERR_INVALID`, with the names that the fields have in dister.
    */
   validated(): ServiceConfig {
-    const [checks, fixed] = [[...this.#checks.values()], [...this.#fixed.values()]];
+    const checks = [...this.#checks.values()];
+    const fixed = [...this.#fixed.values()];
     if (checks.length > 0 && fixed.length > 0) throw unsupported("Mixing checks of the agent and of the catalog");
     const isCritical = checks.length > 0 ? this.#startsCritical : fixed.some(({ status }) => status === "critical");
     this.meta.set(CATALOG_META.warning, fixed.some(({ status }) => status === "warning") ? "true" : undefined);
@@ -198,7 +201,8 @@ function meshFieldOf(fields: Fields): string | undefined {
 
 function weightsIn(fields: Fields): { passing: number; warning: number } {
   const [weights] = fields.objects("Weights");
-  const [passing, warning] = [weights?.number("Passing") ?? 0, weights?.number("Warning") ?? 0];
+  const passing = weights?.number("Passing") ?? 0;
+  const warning = weights?.number("Warning") ?? 0;
   // Go's client sends zeros for "not set".
   if (passing + warning === 0) return { passing: 1, warning: 1 };
   return { passing, warning };

@@ -46,7 +46,8 @@ export function instancesOfFolder(files: ReadonlyMap<string, unknown>, node: Cat
   // Repeat until no new error occurs. If a file is dropped, other files with checks for its services become invalid too.
   for (;;) {
     const valid = parsed.filter(({ name }) => !errors.has(name));
-    const [instances, errorCount] = [new Instances(node), errors.size];
+    const instances = new Instances(node);
+    const errorCount = errors.size;
     for (const file of valid) attempt(file.name, () => instances.addTargets(file));
     for (const file of valid) attempt(file.name, () => instances.addChecks(file));
     if (errors.size > errorCount) continue;
@@ -143,7 +144,8 @@ function ownTargets(given: readonly unknown[], { name, address }: CatalogNode): 
   return parseServices(InstancesSchema, withHosts).flatMap((service) => {
     if (service.name === NODE_CHECKS_SERVICE) throw invalid("name", service.name, "a name that is not reserved");
     return service.node.map((instance) => {
-      const [id, meta] = [instanceIdOf(instance.id, name), { ...instance.meta, [CATALOG_META.node]: name }];
+      const id = instanceIdOf(instance.id, name);
+      const meta = { ...instance.meta, [CATALOG_META.node]: name };
       return { withChecks: () => ({ ...service, node: [{ ...instance, id, meta }] }) };
     });
   });

@@ -19,7 +19,8 @@ export class Filter {
 
   /** @throws ConsulError for an expression that is invalid for these selectors. */
   constructor({ query }: Pick<Call, "query">, selectors: Selectors) {
-    const [text, max] = [query.get("filter") ?? "", LIMITS.consulFilterCharsMax];
+    const text = query.get("filter") ?? "";
+    const max = LIMITS.consulFilterCharsMax;
     if (text.length > max) throw unsupported(`A filter of more than ${max} characters`);
     this.#test = text === "" ? undefined : this.#compile(new FilterParser(text).parse(), selectors);
   }

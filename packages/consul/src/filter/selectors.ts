@@ -27,8 +27,16 @@ const SERVICE_FIELDS = {
 const node = { ...NODE_FIELDS, Meta: TEXT_MAP };
 const service = { ...SERVICE_FIELDS, Service: "" };
 const check = {
-  ...{ Node: "", CheckID: "", Name: "", Status: "", Notes: "", Output: "", Type: "" },
-  ...{ ServiceID: "", ServiceName: "", ServiceTags: TAGS },
+  Node: "",
+  CheckID: "",
+  Name: "",
+  Status: "",
+  Notes: "",
+  Output: "",
+  Type: "",
+  ServiceID: "",
+  ServiceName: "",
+  ServiceTags: TAGS,
 };
 
 /** The selectable fields for each kind of list element. */

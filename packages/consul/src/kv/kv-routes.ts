@@ -159,7 +159,8 @@ function operationsOf(body: string): KvOperation[] {
     const [fields, another] = ["KV", "Node", "Service", "Check", "Session"].flatMap((kind) => kinds.objects(kind));
     if (fields === undefined || another !== undefined || kinds.value("KV") === undefined)
       throw unsupported(`Operation ${at}`, "transactions have only KV operations");
-    const [verb, value] = [fields.text("Verb") ?? "", fields.text("Value") ?? ""];
+    const verb = fields.text("Verb") ?? "";
+    const value = fields.text("Value") ?? "";
     if (!Object.hasOwn(VERBS, verb)) throw fields.invalid("Verb", Object.keys(VERBS).join(", "));
     if (!isBase64Value(value)) throw fields.invalid("Value", "base64");
     return validated({

@@ -78,7 +78,10 @@ export class AgentMemory {
       if (text === undefined) return;
       const { version, inventory, kept, rights } = JSON.parse(text);
       assertNotNewer("the file of the agent", { got: version, supported: FILE_VERSION });
-      [this.inventory, this.kept, this.rights, this.#savedText] = [inventory, [...kept], new Map(rights), text];
+      this.inventory = inventory;
+      this.kept = [...kept];
+      this.rights = new Map(rights);
+      this.#savedText = text;
     } catch (error) {
       // The message of a syntax error is not logged, because it quotes the file, which can contain tokens.
       const reason = error instanceof SyntaxError ? "it is not JSON" : (error as Error).message;
@@ -131,7 +134,8 @@ export class AgentMemory {
     assertRoom(kept, LIMITS.agentKeptBytesMax);
     const own = kept.filter(({ owner }) => owner === (token?.name ?? ANONYMOUS));
     if (rights.hasTokens) assertRoom(own, LIMITS.agentKeptBytesMax / 2);
-    [this.inventory, this.kept] = [call.inventory, kept];
+    this.inventory = call.inventory;
+    this.kept = kept;
     await this.save();
     return reply;
   }

@@ -90,7 +90,8 @@ export function listedCheck(shown: ListedCheck["shown"], entry: Entry | undefine
 }
 
 function inventoryOf(node: CatalogNode, parts: RouteParts): Inventory {
-  const [entries, views] = [[...parts.catalog.ofNode(node.name)], new CheckViews(parts.catalog)];
+  const entries = [...parts.catalog.ofNode(node.name)];
+  const views = new CheckViews(parts.catalog);
   const ofNode = views.ofNode(node).filter(({ CheckID }) => CheckID !== SERF_CHECK.id);
   return {
     self: viewSelf(node, parts),

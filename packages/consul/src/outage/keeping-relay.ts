@@ -73,7 +73,8 @@ export class KeepingRelay implements AdapterRelay {
   };
 
   async send(request: RelayedRequest): Promise<AdapterReply> {
-    const [{ relay, clock }, memory] = [this.#components, this.#memory];
+    const { relay, clock } = this.#components;
+    const memory = this.#memory;
     const { method, url, secret, body } = request;
     if (!url.startsWith("/v1/agent/")) return relay.send(request);
     const endMs = clock.nowMs() + DELIVERY_WAIT_MS;
@@ -106,7 +107,8 @@ export class KeepingRelay implements AdapterRelay {
    */
   async #attempt(request: RelayedRequest, canAnswer: () => boolean): Promise<AdapterReply | undefined> {
     const { relay, clock } = this.#components;
-    const [ended, abandoned] = [new AbortController(), new AbortController()];
+    const ended = new AbortController();
+    const abandoned = new AbortController();
     const signal = AbortSignal.any([request.signal, abandoned.signal]);
     const attempt = relay.send({ ...request, signal }).catch(errorReply);
     void attempt.then(() => {
@@ -146,7 +148,8 @@ export class KeepingRelay implements AdapterRelay {
   }
 
   async #catchUp(): Promise<void> {
-    const [{ rules, clock }, memory] = [this.#components, this.#memory];
+    const { rules, clock } = this.#components;
+    const memory = this.#memory;
     while (memory.kept.length > 0) await this.#deliverOldest();
     for (const key of new Set([keyOf(undefined), ...memory.rights.keys()])) {
       if (rules() === undefined || memory.rights.get(key)?.rules === rules()) continue;

@@ -65,7 +65,8 @@ function changeRoutes({ catalog }: RouteParts, registrar: Registrar): Routes {
     "PUT agent/maintenance": change((call) => registrar.setNodeMaintenance(call, reasonOf(call))),
     "PUT agent/check/register": change(async (call, fields) => {
       assertKnownFields(fields, "check");
-      const [name, serviceId] = [fields.text("Name"), fields.text("ServiceID")];
+      const name = fields.text("Name");
+      const serviceId = fields.text("ServiceID");
       if (name === undefined) throw new ConsulError(400, "Missing check name");
       if (serviceId === undefined) {
         await call.access.require([{ right: "service:write", name: NODE_CHECKS_SERVICE }]);
@@ -118,7 +119,8 @@ function readRoutes(parts: RouteParts): Routes {
   const view = (entry: Entry) => ({ ...viewService(entry), Datacenter: catalog.datacenter });
   const own = async (call: Call) => {
     await sync(parts);
-    const [node, visible] = [call.node(), new VisibleNames(call.access, "service:read")];
+    const node = call.node();
+    const visible = new VisibleNames(call.access, "service:read");
     return [catalog.ofNode(node.name, visible), visible.has(NODES_SCOPE) ? [node] : []] as const;
   };
   return {

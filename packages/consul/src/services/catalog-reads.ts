@@ -57,7 +57,9 @@ function tagsByService(call: Call, parts: RouteParts): Query {
     // find changes.
     ...allServices(() => indexes.last.definitions),
     reply: (visible) => {
-      const [services, isSelected, view] = [catalog.services(visible), selector(call, catalog), flatViews(parts)];
+      const services = catalog.services(visible);
+      const isSelected = selector(call, catalog);
+      const view = flatViews(parts);
       function* fields(): Generator<[string, string[]][]> {
         for (const service of services) {
           const found: (readonly Entry[])[] = [];
@@ -90,7 +92,8 @@ function nodeServices(call: Call, { catalog, indexes }: RouteParts, form: "objec
   return {
     ...allServices(() => Math.max(indexes.last.definitions, indexes.last.nodes)),
     reply: (visible) => {
-      const [builtIn, registered] = [catalog.ofServer(call.name, visible), catalog.ofNode(call.name, visible)];
+      const builtIn = catalog.ofServer(call.name, visible);
+      const registered = catalog.ofNode(call.name, visible);
       function* entries(): Generator<Entry> {
         yield* builtIn;
         yield* registered;

@@ -99,7 +99,8 @@ function draftsOf(
       drafts.set(id, Draft.ofEntry(entry, node.address));
   }
   for (const [check] of checksIn(fields)) {
-    const [id, fixed] = [check.text("ServiceID") ?? "", fixedCheckOf(check)];
+    const id = check.text("ServiceID") ?? "";
+    const fixed = fixedCheckOf(check);
     if (fixed.id === SERF_CHECK.id && isLive(node)) continue;
     const entry =
       id === "" ? node.checks : drafts.has(id) ? undefined : catalog.find({ kind: "service", id, node: name }, access);

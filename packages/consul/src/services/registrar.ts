@@ -142,7 +142,8 @@ export class Registrar {
   #displacedBy(access: BackendCall, draft: Draft) {
     const { catalog } = this.#parts;
     const instance = draft.validated().node[0]!;
-    const [old, node] = [this.stored(draft), nodeNameOf(instance)];
+    const old = this.stored(draft);
+    const node = nodeNameOf(instance);
     const isWritable = ({ service }: Entry): boolean => access.allows({ right: "service:write", name: service.name });
     const others = (kind: Lookup["kind"], id: string): Entry[] =>
       catalog.findAll({ kind, id, node }).filter((entry) => !isSame(nameOf(entry), draft));

@@ -1,7 +1,17 @@
 /** Start of the output of failed checks that got a response: a status, a reply, or a protocol error. */
 const REPLIES = [
-  ...["status ", "grpc status ", "NOT_SERVING", "SERVICE_UNKNOWN", "SQLSTATE ", "ER_", "error ", "invalid reply"],
-  ...["login refused", "closed ", "more than ", "not a valid HTTP"],
+  "status ",
+  "grpc status ",
+  "NOT_SERVING",
+  "SERVICE_UNKNOWN",
+  "SQLSTATE ",
+  "ER_",
+  "error ",
+  "invalid reply",
+  "login refused",
+  "closed ",
+  "more than ",
+  "not a valid HTTP",
 ];
 
 /** Errors of connections that the target refused or closed, or that failed in TLS. */

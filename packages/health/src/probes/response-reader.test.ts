@@ -10,7 +10,8 @@ const INVALID = "not a valid HTTP response";
 function read(text: string, { method = "GET", closes = false } = {}): string {
   const bytes = Buffer.from(text);
   const [whole, single] = [[bytes], [...bytes].map((byte) => Buffer.of(byte))].map((parts) => {
-    let [received, outcome] = ["", "waiting"];
+    let received = "";
+    let outcome = "waiting";
     const reader = new ResponseReader(method, {
       onStatus: (status) => (received += `${status} `),
       onBody: (body) => (received += body.toString()),

@@ -149,7 +149,9 @@ function open(request: WebRequest, { secureContext, verify }: WebProbeOptions, c
   if (url.protocol === "http:") return connect({ host, port: Number(url.port || 80), lookup });
   const name = withoutBrackets(hostHeaderOf(request)[1].replace(/:\d*$/, ""));
   return connectTls({
-    ...{ host, port: Number(url.port || 443), lookup },
+    host,
+    port: Number(url.port || 443),
+    lookup,
     ...(isIP(name) === 0 && { servername: name }),
     ...(secureContext && { secureContext }),
     // Set this explicitly, so that no environment variable can turn the verification off.
@@ -165,7 +167,8 @@ function open(request: WebRequest, { secureContext, verify }: WebProbeOptions, c
 function readRest(socket: Socket, { timeoutMs }: ProbeOptions, clock: Clock = systemClock): void {
   if (socket.destroyed) return;
   const endMs = clock.nowMs() + timeoutMs;
-  let [bytes, bytesBefore] = [0, 0];
+  let bytes = 0;
+  let bytesBefore = 0;
   const checkProgress = (): void => {
     if (bytes === bytesBefore || clock.nowMs() >= endMs) {
       socket.destroy();

@@ -65,7 +65,8 @@ export class CheckQueue<C extends { readonly answered: boolean }> {
    */
   next(isReady: (check: C) => boolean): { readonly check: C; readonly slot: Slot } | undefined {
     const { slotsMax, openMax } = this.#limits;
-    const [answered, others] = [this.#answered, this.#others];
+    const answered = this.#answered;
+    const others = this.#others;
     if (answered.slots + others.slots >= slotsMax || answered.open + others.open >= openMax) return undefined;
     const othersMayStart = others.slots < Math.ceil(slotsMax / 2) && others.open < Math.ceil(openMax / 2);
     for (const one of othersMayStart ? [others, answered] : [answered]) {

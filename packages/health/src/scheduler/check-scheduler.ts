@@ -266,7 +266,11 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
       this.#startWaiting(this.#queueOf(check));
     };
     const run: Run = {
-      ...{ controller, slot, isSlow: false, overdue: false, dropped: false },
+      controller,
+      slot,
+      isSlow: false,
+      overdue: false,
+      dropped: false,
       timer: clock.setTimer(slotMs, slow),
     };
     this.#runs.set(target.key, run);

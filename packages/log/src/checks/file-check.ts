@@ -168,7 +168,9 @@ class ContentsReader {
 
   result(stop: ChainStop): FileContents {
     const items = this.#items.subarray(0, (this.#lastIndex - this.#header.baseIndex + 1) * ITEM_BYTES);
-    const [lastIndex, hardState, knownIndex] = [this.#lastIndex, this.#hardState, this.#knownIndex];
+    const lastIndex = this.#lastIndex;
+    const hardState = this.#hardState;
+    const knownIndex = this.#knownIndex;
     return {
       stop,
       items,

@@ -117,7 +117,8 @@ function damageOf(facts: TailFacts, after: BytesAfterTail): string | undefined {
  * Returns the reason if it cannot, and otherwise undefined.
  */
 function brokenRecordAfter(window: RecordWindow, { offset, header }: ChainStop, dirtyEnd: number): string | undefined {
-  let [at, torn] = [offset, header];
+  let at = offset;
+  let torn = header;
   while (torn !== undefined) {
     at += RECORD_HEADER_BYTES + torn.payloadLength;
     if (at >= dirtyEnd) return undefined;

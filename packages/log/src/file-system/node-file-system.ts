@@ -35,12 +35,10 @@ const FILE_MODE = 0o600;
 const FOLDER_MODE = 0o700;
 const FLAGS = { create: "wx+", write: "r+", read: "r" } as const;
 
-const [openAsync, writeAsync, truncateAsync, fdatasyncAsync] = [
-  promisify(open),
-  promisify(write),
-  promisify(ftruncate),
-  promisify(fdatasync),
-];
+const openAsync = promisify(open);
+const writeAsync = promisify(write);
+const truncateAsync = promisify(ftruncate);
+const fdatasyncAsync = promisify(fdatasync);
 
 /** The asynchronous file operations. They run in the thread pool of Node.js, except that each durable writer has its own thread. */
 const BACKGROUND: BackgroundFiles = {

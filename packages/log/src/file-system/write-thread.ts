@@ -55,7 +55,9 @@ export class WriteThread {
   constructor() {
     this.#worker = new Worker(PROGRAM, {
       // Start the thread without the command-line options and the preloaded modules of this process.
-      ...{ eval: true, execArgv: [], env: {} },
+      eval: true,
+      execArgv: [],
+      env: {},
       workerData: { slots: this.#slots, shared: this.#shared },
       resourceLimits: { maxYoungGenerationSizeMb: 1 },
     });

@@ -1,7 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { laterHardState } from "./hard-state.ts";
 
-const [A, B] = ["00000000000000AA", "00000000000000BB"];
+const A = "00000000000000AA";
+const B = "00000000000000BB";
 
 describe("laterHardState", () => {
   test("the hard state with the higher term is the later one, regardless of the votes", () => {
@@ -10,20 +11,16 @@ describe("laterHardState", () => {
       [A, null],
       [null, A],
     ] as const) {
-      const [one, other] = [
-        { term: 2, vote: low, commit: 0 },
-        { term: 3, vote: high, commit: 0 },
-      ];
+      const one = { term: 2, vote: low, commit: 0 };
+      const other = { term: 3, vote: high, commit: 0 };
       expect(laterHardState(one, other)).toEqual(other);
       expect(laterHardState(other, one)).toEqual(other);
     }
   });
 
   test("in one term the hard state with a vote is the later one, and it gets the higher commit", () => {
-    const [none, vote] = [
-      { term: 2, vote: null, commit: 9 },
-      { term: 2, vote: A, commit: 4 },
-    ];
+    const none = { term: 2, vote: null, commit: 9 };
+    const vote = { term: 2, vote: A, commit: 4 };
     expect(laterHardState(none, vote)).toEqual({ term: 2, vote: A, commit: 9 });
     expect(laterHardState(vote, none)).toEqual({ term: 2, vote: A, commit: 9 });
     expect(laterHardState({ ...vote, term: 7 }, none)).toEqual({ term: 7, vote: A, commit: 9 });

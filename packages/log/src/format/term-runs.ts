@@ -20,7 +20,8 @@ export class TermRuns {
 
   /** Term of an entry; undefined before the first one. */
   at(index: number): number | undefined {
-    let [low, high] = [0, this.#from.length];
+    let low = 0;
+    let high = this.#from.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (this.#from[middle]! <= index) low = middle + 1;

@@ -238,7 +238,9 @@ function itemsToRepair(
   const actual = Buffer.alloc(expected.length);
   actual.set(onDisk);
   if (actual.equals(expected)) return undefined;
-  let [first, last, rebuilt] = [-1, -1, 0];
+  let first = -1;
+  let last = -1;
+  let rebuilt = 0;
   for (let at = 0; at < expected.length; at += ITEM_BYTES) {
     if (actual.compare(expected, at, at + ITEM_BYTES, at, at + ITEM_BYTES) === 0) continue;
     if (first < 0) first = at;

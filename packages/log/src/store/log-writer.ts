@@ -427,7 +427,8 @@ async function bothDone(...operations: readonly Promise<void>[]): Promise<void> 
 
 /** Returns the first and the last log index whose index items these steps write. The first is infinity if they write none. */
 function rangeOf(steps: readonly RecordsStep[]): [lowest: number, highest: number] {
-  let [lowest, highest] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
+  let lowest = Number.POSITIVE_INFINITY;
+  let highest = Number.NEGATIVE_INFINITY;
   for (const { lowestIndex, lastIndex, zeroTo, entries } of steps) {
     if (entries.length === 0) continue;
     lowest = Math.min(lowest, lowestIndex);

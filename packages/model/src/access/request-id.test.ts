@@ -11,7 +11,9 @@ test("only <session>~<number>~<lowest open number> is a numbered id", () => {
 
 test("the lowest open number passes settled requests, in any order", () => {
   const numbers = new RequestNumbers("s");
-  const [first, second, third] = [numbers.open(), numbers.open(), numbers.open()];
+  const first = numbers.open();
+  const second = numbers.open();
+  const third = numbers.open();
   expect([first, second, third].map(({ id }) => id)).toEqual(["s~1~1", "s~2~1", "s~3~1"]);
   numbers.settle(second, true);
   expect(numbers.open().id).toBe("s~4~1");
@@ -31,7 +33,8 @@ test("a slow request does not retain the outcomes of many later ones", () => {
 
 test("an unknown outcome remains open, and later requests have a new session", () => {
   const numbers = new RequestNumbers("s");
-  const [lost, other] = [numbers.open(), numbers.open()];
+  const lost = numbers.open();
+  const other = numbers.open();
   numbers.settle(lost, false);
   numbers.settle(other, false);
   expect([numbers.open().id, numbers.open().id]).toEqual(["s.1~1~1", "s.1~2~1"]);

@@ -9,7 +9,8 @@ const PART = /(\d+(?:\.\d*)?|\.\d+)(\p{Ll}+)/guy;
 /** Parses a duration such as `1m30s` to milliseconds with fractions; undefined if it is invalid. Only 0 needs no unit. */
 export function parseDuration(text: string, unitsMs: Readonly<Record<string, number>> = UNITS_MS): number | undefined {
   if (text === "0") return 0;
-  let [ms, length] = [0, 0];
+  let ms = 0;
+  let length = 0;
   for (const [part, number, unit = ""] of text.matchAll(PART)) {
     if (!Object.hasOwn(unitsMs, unit)) return undefined;
     ms += Number(number) * unitsMs[unit]!;

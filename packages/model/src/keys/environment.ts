@@ -69,7 +69,8 @@ export function editEnvironment(original: string, edits: ReadonlyMap<string, str
     return `${JSON.stringify({ ...JSON.parse(text), ...Object.fromEntries(changes) }, null, 2)}\n`;
   // Editing from the end keeps the earlier offsets valid.
   for (const [name, , place] of (dotenvEntries(text) as Entry[]).filter(([name]) => changes.has(name)).reverse()) {
-    const [[line, from, to], value] = [place!, changes.get(name)];
+    const [line, from, to] = place!;
+    const value = changes.get(name);
     if (value === undefined) text = text.slice(0, line) + text.slice(to).replace(/^[^\n]*\n?/, "");
     else
       text =

@@ -56,7 +56,8 @@ function folderPage(state: Pick<StateReader, "kvPage">, query: KvPageQuery): KvP
 function searchPage(state: Pick<StateReader, "kvPage" | "kvHasMore">, query: KvPageQuery, text: string): KvPage {
   const { prefix, after, limit } = query;
   const records: KvRecord[] = [];
-  let [examined, bytes] = [after, 0];
+  let examined = after;
+  let bytes = 0;
   for (const record of state.kvPage({ prefix, after, limit: LIMITS.searchedKeysMax })) {
     examined = record.key;
     if (!record.key.toLowerCase().includes(text)) continue;

@@ -106,7 +106,9 @@ export class CatalogNodes {
     known?: CatalogNodes,
   ): CatalogNodes {
     const { state } = backend;
-    const [members, machines, service] = [backend.members(), state.machines(), state.service(NODE_CHECKS_SERVICE)];
+    const members = backend.members();
+    const machines = state.machines();
+    const service = state.service(NODE_CHECKS_SERVICE);
     return known && known.#members === members && known.#machines === machines && known.#service === service
       ? known
       : new CatalogNodes(members, machines, service);
@@ -154,11 +156,26 @@ export class CatalogNodes {
 
 function serverInstance({ name, address }: Member, position: number): ServiceInstance {
   return {
-    ...{ id: `${SERVERS_SERVICE}@${name}`, host: address.host, port: String(address.ports.raft), priority: "1" },
+    id: `${SERVERS_SERVICE}@${name}`,
+    host: address.host,
+    port: String(address.ports.raft),
+    priority: "1",
     meta: { [CATALOG_META.node]: name, [CATALOG_META.nodeAddress]: "true" },
-    ...{ checks: [], checkStates: [], interval: "0", timeout: "0", rise: "0", fall: "0" },
-    ...{ status: 1, checked: false, mode: "active", retained: false },
-    ...{ position, definedIndex: 1, statusChangedAtMs: 0, sinceMs: 0, failedAtMs: 0 },
+    checks: [],
+    checkStates: [],
+    interval: "0",
+    timeout: "0",
+    rise: "0",
+    fall: "0",
+    status: 1,
+    checked: false,
+    mode: "active",
+    retained: false,
+    position,
+    definedIndex: 1,
+    statusChangedAtMs: 0,
+    sinceMs: 0,
+    failedAtMs: 0,
   };
 }
 

@@ -24,7 +24,11 @@ export class WaitingWatches {
   readonly #applied: () => LogId;
   /** By type and name of the target. */
   readonly #byTarget: Readonly<Record<WaitTarget["type"], Map<string, Set<Wake>>>> = {
-    ...{ key: new Map(), prefix: new Map(), service: new Map(), services: new Map(), lock: new Map() },
+    key: new Map(),
+    prefix: new Map(),
+    service: new Map(),
+    services: new Map(),
+    lock: new Map(),
     locks: new Map(),
     members: new Map(),
     leases: new Map(),

@@ -4,7 +4,13 @@ import { queueRoom } from "./change-queue.ts";
 import { follow, type Watches } from "./watches.ts";
 
 const put = (key: string, value: string, logid: number): WatchEvent => ({
-  ...{ type: "put", key, value, createIndex: 1, modifyIndex: 1, version: 1, logid },
+  type: "put",
+  key,
+  value,
+  createIndex: 1,
+  modifyIndex: 1,
+  version: 1,
+  logid,
 });
 
 const ALL_KEYS = { target: { type: "prefix", name: "" }, previous: false } as const;

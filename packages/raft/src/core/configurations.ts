@@ -85,13 +85,15 @@ export class Configurations {
  * and leaves at least one, so that any two majorities overlap.
  */
 export function membershipObjection(from: Membership, to: Membership): string | undefined {
-  const [before, after] = [new Set(voterIds(from)), new Set(voterIds(to))];
+  const before = new Set(voterIds(from));
+  const after = new Set(voterIds(to));
   if (after.size === 0) return "the last voter cannot be removed";
   if (to.members.length > LIMITS.membersMax) return `a cluster has at most ${LIMITS.membersMax} members`;
   const added = [...after].filter((id) => !before.has(id)).length;
   const removed = [...before].filter((id) => !after.has(id)).length;
   if (added + removed > 1) return `only one voter can change at a time: got ${added} added and ${removed} removed`;
-  const [previous, next] = [stateVersionOf(from), stateVersionOf(to)];
+  const previous = stateVersionOf(from);
+  const next = stateVersionOf(to);
   if (next < previous) return `the state version cannot decrease from ${previous} to ${next}`;
   if (new Set(to.members.map((member) => member.id)).size !== to.members.length) return "a member is listed twice";
   return undefined;

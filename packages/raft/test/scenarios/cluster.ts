@@ -113,7 +113,8 @@ export class ScenarioCluster {
     node.applyingEntries = entries;
     // During the construction of a node, `lone` is not set yet and applying is never held.
     if ((node.lone as ScenarioNode["lone"] | undefined)?.applying === false) {
-      const [first, last] = [entries[0]!.index, entries.at(-1)!.index];
+      const first = entries[0]!.index;
+      const last = entries.at(-1)!.index;
       return this.record(node, `has ${first === last ? first : `${first} to ${last}`} to apply`);
     }
     this.finishApplying(node);

@@ -100,7 +100,9 @@ export class Words {
       const parts = /^(\d+)(?:\.\.(\d+))?:(\d+)(?:=(.*))?$/.exec(this.#words[0] ?? "");
       if (parts === null) return found;
       this.#words.shift();
-      const [first, term, text] = [Number(parts[1]), Number(parts[3]), parts[4]];
+      const first = Number(parts[1]);
+      const term = Number(parts[3]);
+      const text = parts[4];
       const members = /^\(([a-z,]*)(?:\/([a-z,]*))?\)$/.exec(text ?? "");
       for (let index = first; index <= Number(parts[2] ?? first); index++) {
         if (members === null) found.push(text === undefined ? entry(index, term) : entry(index, term, text));

@@ -84,7 +84,8 @@ export function printMembership(membership: Membership): string {
       .filter((member) => member.voter === voter)
       .map((member) => nameOf(member.id))
       .join(" ");
-  const [voters, learners] = [named(true), named(false)];
+  const voters = named(true);
+  const learners = named(false);
   if (voters === "" && learners === "") return "no members";
   return `voters ${voters || "none"}${learners === "" ? "" : `, learners ${learners}`}`;
 }

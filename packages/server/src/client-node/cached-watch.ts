@@ -162,7 +162,8 @@ export class CachedWatch<T extends Copy = Copy> {
     this.#end();
     const server = this.#parts.heartbeat.following;
     if (server !== null && !this.#isClosed) {
-      const [state, isListed] = [this.#canResume ? undefined : [], this.#service === undefined];
+      const state = this.#canResume ? undefined : [];
+      const isListed = this.#service === undefined;
       const run: Run = { server, ended: new AbortController(), state, isListed, isCatchingUp: false };
       this.#run = run;
       this.#guard(run, this.#follow(run));
@@ -187,10 +188,8 @@ export class CachedWatch<T extends Copy = Copy> {
     this.clear();
     this.#notify();
     if (run === undefined || !isAcknowledged) return;
-    const [query, more] = [
-      { ...this.#position(), leave: "1" },
-      { secret: this.secret, server: run.server },
-    ];
+    const query = { ...this.#position(), leave: "1" };
+    const more = { secret: this.secret, server: run.server };
     await this.#parts.forwarder.read("follower.acknowledge", query, more).catch(() => undefined);
   }
 

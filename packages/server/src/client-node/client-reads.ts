@@ -103,7 +103,8 @@ export class ClientReads implements ServiceReads {
     read: (copy: C) => T,
   ): Promise<Answer<T>> {
     // The bounds are fixed before the wait. Answers that this node gives during the wait are concurrent with this read.
-    const [needed, staleKeysMin] = [this.#returned[subject], this.#staleKeysMin];
+    const needed = this.#returned[subject];
+    const staleKeysMin = this.#staleKeysMin;
     const isHit = watch?.includes(needed) === true;
     if (isHit) this.#tally.hit();
     else {

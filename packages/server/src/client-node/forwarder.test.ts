@@ -10,7 +10,8 @@ const REPLY = Buffer.from(JSON.stringify({ status: 200, body: { result: 1, messa
 /** The first attempt of a wait of 10 s fails with an error after 8 s. */
 async function callsAfter(error: DisterError): Promise<{ attempts: Forwarded[]; canceled: number[] }> {
   const clock = new ManualClock();
-  const [attempts, canceled]: [Forwarded[], number[]] = [[], []];
+  const attempts: Forwarded[] = [];
+  const canceled: number[] = [];
   const call = async (_to: NodeId, name: string, body: unknown): Promise<unknown> => {
     if (name === "client.cancel") return canceled.push((body as { id: number }).id);
     if (attempts.push(decodeForwarded(body as Uint8Array).head as Forwarded) > 1) return REPLY;

@@ -132,7 +132,8 @@ export class Heartbeat {
     const { servers, clock, logger, onFollowing, onRules } = this.#parts;
     const sentMs = clock.nowMs();
     const reply = await servers.call(server, "client.heartbeat", { waits: this.isFresh });
-    const [wasFresh, rulesLogId] = [this.isFresh, this.#last?.rulesLogId];
+    const wasFresh = this.isFresh;
+    const rulesLogId = this.#last?.rulesLogId;
     if (this.#following === null) logger.info("following a server", { server, logId: reply.logId });
     this.#following = server;
     this.#last = reply;

@@ -25,7 +25,8 @@ function through(fake: object, clock: ManualClock): { servers: Servers; forwarde
 }
 
 it("local reads include a write of the Consul API", async () => {
-  const [clock, { signal }] = [new ManualClock(), new AbortController()];
+  const clock = new ManualClock();
+  const { signal } = new AbortController();
   let logId = 7;
   const write: HttpAdapter["handle"] = async () => {
     logId = 8;
@@ -67,8 +68,11 @@ it("a blocking query continues with the rest of its wait, also after each server
   const servers = { ranked: () => ["a", "b", "c"], call, recordFailure: () => true, holdMs: 4_000 };
   const relay = new Relay({
     ...through(servers, clock),
-    ...{ self: "client", reads: { answered: () => undefined } },
-    ...{ credentials, isUnencrypted: false, clock },
+    self: "client",
+    reads: { answered: () => undefined },
+    credentials,
+    isUnencrypted: false,
+    clock,
   });
   const repeatUrl = vi.fn(String);
   const request = { method: "GET", url: "/v1/kv/a?index=1", secret: undefined, body: new Uint8Array(0), changes: [] };

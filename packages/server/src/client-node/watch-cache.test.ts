@@ -43,7 +43,9 @@ class Bench {
     const ignore = (): void => undefined;
     const logger = { debug: ignore, info: ignore, warn: ignore, error: ignore, child: () => logger };
     const heartbeat: Heartbeat = new Heartbeat({
-      ...{ self: "C", clock, logger },
+      self: "C",
+      clock,
+      logger,
       servers: { stopped: false, ranked: () => (this.isCutOff ? [] : ["S"]), avoid: ignore, call: this.#heartbeat },
       onFollowing: () => this.cache.connect(),
       onRules: () => this.cache.verify(),

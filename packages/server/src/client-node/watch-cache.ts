@@ -159,7 +159,8 @@ export class WatchCache {
     const name = this.#options.name.replaceAll(/[^!-~]/g, "_").slice(0, LIMITS.nameCharsMax);
     const follower = `${this.#options.id}-${++this.#lastId}`;
     const watch = new CachedWatch(this.#parts, {
-      ...{ secret, copy },
+      secret,
+      copy,
       query: { target, previous: false, records: target.type !== "key", name, follower },
       onChanged: () => this.#resize(entry),
       onFailed: keeper ?? (() => void this.#remove(entry)),

@@ -49,7 +49,8 @@ it("a caller with less displaces the oldest holding of the caller with the most,
 
 it("a stalled holding gives way to its own caller, one with progress does not", () => {
   const { hold, clock, ended } = scene();
-  const [moving, stalled] = [hold("shop", 40, 1_000), hold("shop", 40, 1_000)];
+  const moving = hold("shop", 40, 1_000);
+  const stalled = hold("shop", 40, 1_000);
   expect(() => hold("shop", 40)).toThrow();
   clock.advance(1_000);
   moving.refresh(1_000);
@@ -113,7 +114,8 @@ it("the queues of slow watches stay within the account of their caller, and leav
     call.end();
     return call.queueRoom();
   };
-  const [shop, ro] = [roomOf("shop"), roomOf("ro")];
+  const shop = roomOf("shop");
+  const ro = roomOf("ro");
   expect([shop.take(80), shop.take(1), ro.take(80), closed]).toEqual([true, false, true, []]);
   expect([roomOf("bank").take(10), closed]).toEqual([true, ["shop"]]);
   ro.release(80);

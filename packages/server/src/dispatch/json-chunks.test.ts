@@ -38,7 +38,8 @@ it("chunks of a JSON reply stay small for text with many escapes", () => {
 it("replies with a shared value have the same bytes for it", () => {
   const value = ["é".repeat(200_000)];
   const shared = share(value);
-  const [first, second] = [[...jsonChunks({ id: 1, shared })], [...jsonChunks({ id: 22, shared })]];
+  const first = [...jsonChunks({ id: 1, shared })];
+  const second = [...jsonChunks({ id: 22, shared })];
   expect(second.join("")).toBe(JSON.stringify({ id: 22, shared: value }));
   expect(second.filter((chunk) => !first.includes(chunk))).toEqual(['{"id":22,"shared":']);
   expect(second.filter((chunk) => typeof chunk === "string").join("")).toBe('{"id":22,"shared":}');

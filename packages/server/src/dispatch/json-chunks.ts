@@ -79,14 +79,16 @@ export async function encodeInSlices(
  * passed on without a copy.
  */
 export function* chunksOf(texts: Iterable<Chunk>, textsMax = Number.POSITIVE_INFINITY): Generator<Chunk, void> {
-  let [chunk, count] = ["", 0];
+  let chunk = "";
+  let count = 0;
   for (const text of texts) {
     if (typeof text === "string") {
       chunk += text;
       if (chunk.length < CHUNK_CHARS && ++count < textsMax) continue;
       yield chunk;
     } else yield* chunk === "" ? [text] : [chunk, text];
-    [chunk, count] = ["", 0];
+    chunk = "";
+    count = 0;
   }
   yield chunk;
 }

@@ -166,13 +166,16 @@ export class RequestAuth {
     const names = [...new Set([...first, ...others])].filter((name) => name !== undefined);
     audit({
       ...(this.#tokenName && { tokenName: this.#tokenName }),
-      ...{ wallMs: clock.wallMs(), token: tokenIdOf(secret) ?? null, address, call: this.#call },
-      ...{
-        names: names.slice(0, NAMES_MAX).map((name) => name.slice(0, NAME_CHARS_MAX)),
-        ...(names.length > NAMES_MAX && { omitted: names.length - NAMES_MAX }),
-      },
+      wallMs: clock.wallMs(),
+      token: tokenIdOf(secret) ?? null,
+      address,
+      call: this.#call,
+      names: names.slice(0, NAMES_MAX).map((name) => name.slice(0, NAME_CHARS_MAX)),
+      ...(names.length > NAMES_MAX && { omitted: names.length - NAMES_MAX }),
       ...(this.grants && { grants: this.grants }),
-      ...{ outcome, isRefused, ...(logid && { logid }) },
+      outcome,
+      isRefused,
+      ...(logid && { logid }),
     });
   }
 

@@ -12,7 +12,8 @@ function source(generated: string[], failsAt?: string): Generator<Chunk, void> {
 }
 
 it("shared chunks are generated once, by whichever reader is ahead", () => {
-  const [shared, generated] = [new SharedChunks(), [] as string[]];
+  const shared = new SharedChunks();
+  const generated = [] as string[];
   const slow = shared.read(source(generated));
   const first = slow.next().value;
   const fast = [...shared.read(source(generated))];

@@ -46,7 +46,8 @@ export class SharedChunks {
       }
       this.#chunks.push(typeof value === "string" ? Buffer.from(value) : value);
     } catch (error) {
-      [this.#state, this.#failure] = ["cut", error];
+      this.#state = "cut";
+      this.#failure = error;
       return false;
     }
     this.#bytes += this.#chunks.at(-1)!.length;

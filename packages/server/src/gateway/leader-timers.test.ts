@@ -111,7 +111,8 @@ test("only the first renewals and reports at a leader are in the log, and they s
       ...["a", "b"].map((id) => bench.report({ name: "mailer", id })),
     ]);
   await renewAll();
-  const [count, serviceLogId] = [bench.commandCount, bench.state.serviceLogId()];
+  const count = bench.commandCount;
+  const serviceLogId = bench.state.serviceLogId();
   await bench.elect();
   for (let round = 0; round < 5; round++) {
     await renewAll();

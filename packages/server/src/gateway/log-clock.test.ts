@@ -55,7 +55,8 @@ test("log time starts at 1, and continues with the monotonic clock after the new
 });
 
 test("a wrong wall clock does not affect log time, also not that of the next leader", () => {
-  const [leader, next] = [new Node(), new Node()];
+  const leader = new Node();
+  const next = new Node();
   leader.clock.jumpWall(365 * 86_400_000);
   leader.clock.advance(1_000);
   next.apply(leader.logClock.nowMs());
@@ -71,7 +72,8 @@ test("a leader loses no time by applying its own commands", () => {
 });
 
 test("log time does not jump after a leader that was behind, whether its command is applied or not", () => {
-  const [applied, unapplied] = [new Node(), new Node()];
+  const applied = new Node();
+  const unapplied = new Node();
   for (const node of [applied, unapplied]) {
     node.apply(1_000);
     node.clock.advance(60_000);

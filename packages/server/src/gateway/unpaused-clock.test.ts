@@ -34,7 +34,8 @@ test("a pause is detected before any timer has fired", () => {
 });
 
 test("nothing is left of a timer that has fired, or was cancelled after a pause", () => {
-  const [fired, cancelled] = [timerOf(1_000), timerOf(5_000)];
+  const fired = timerOf(1_000);
+  const cancelled = timerOf(5_000);
   for (const { real } of [fired, cancelled]) {
     real.pause(60_000);
     real.advance(2_000);

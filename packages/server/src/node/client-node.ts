@@ -139,7 +139,8 @@ export class ClientNode {
     );
     const servers = this.#servers;
     const { heartbeat, forwarder, cache, reads } = clientCache(components, { servers, metrics: this.metrics }, options);
-    [this.#heartbeat, this.#cache] = [heartbeat, cache];
+    this.#heartbeat = heartbeat;
+    this.#cache = cache;
     const isStopping = (): boolean => this.#stopping;
     this.operations = new ClientOperations({ ...components, servers, heartbeat, cache, accounts, isStopping });
     const { operations, metrics } = this;
@@ -156,7 +157,8 @@ export class ClientNode {
       { servers, forwarder, reads, control, write, hasTokens: () => heartbeat.hasTokens },
       options,
     );
-    [this.agent, this.relay] = [agent, relay];
+    this.agent = agent;
+    this.relay = relay;
     const parts = { reads, forwarder, heartbeat, operations, metrics, self, network, rng, clock };
     const { handlers, forward } = clientHandlers(parts);
     this.catalog = (secret) =>
@@ -164,7 +166,10 @@ export class ClientNode {
     this.#dispatcher = new Dispatcher({
       control,
       cluster: () => servers.cluster,
-      ...{ metrics, scheduler, clock, logger },
+      metrics,
+      scheduler,
+      clock,
+      logger,
       handlers,
       forward: async (call, sent) => forward(call, await withOwnAgent({ agent, self, network }, call, sent)),
     });
@@ -242,13 +247,19 @@ function clientCache(
   { cacheBytes: bytesMax, api }: ClientNodeOptions,
 ) {
   const heartbeat: Heartbeat = new Heartbeat({
-    ...{ servers, self: self.id, clock, logger, requiresTokens: api.requiresTokens },
+    servers,
+    self: self.id,
+    clock,
+    logger,
+    requiresTokens: api.requiresTokens,
     onFollowing: () => cache.connect(),
     onRules: () => cache.verify(),
   });
   const session = hexIdOf(rng.bytes(8));
   const forwarder = new Forwarder({
-    ...{ servers, clock, session },
+    servers,
+    clock,
+    session,
     leader: () => heartbeat.leader,
     minLogId: () => reads.minLogId,
   });

@@ -85,7 +85,12 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const clients = new ClientNodes({ state, member, clock });
   const followers = new Followers({ state, accounts, clock });
   const propagation = new PropagationTracker({
-    ...{ self: self.id, member, peers, followers, scheduler, clock },
+    self: self.id,
+    member,
+    peers,
+    followers,
+    scheduler,
+    clock,
     isRestarted: log.lastIndex() > 0,
   });
   const claims = new LockClaims({ state, reads, writes, watches, member, clock });
@@ -171,7 +176,9 @@ function memberControl(
   const hasUnapplied = (): boolean => log.lastIndex() > state.applied().index;
   return {
     authorizer: new MemberAuthorizer({
-      ...{ state, clock, readBarrier: async () => reads.ready("linearizable") },
+      state,
+      clock,
+      readBarrier: async () => reads.ready("linearizable"),
       requiresTokens: api.requiresTokens,
       hasOldRules: () =>
         hasUnapplied() && (member.current === null || (member.freshness.isStale && unappliedRules.exist())),

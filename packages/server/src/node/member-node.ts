@@ -316,7 +316,8 @@ export class MemberNode {
 
   #onStatus(status: CoreStatus): void {
     const { self } = this.components;
-    const [got, supported] = [stateVersionOf(status.membership), self.stateVersion];
+    const got = stateVersionOf(status.membership);
+    const supported = self.stateVersion;
     if (got > supported) {
       this.#options.onFatal(new DisterError("DISTER_ERR_NEWER", { what: "the state in the log", got, supported }));
       return;

@@ -62,12 +62,17 @@ export class AdapterServer {
   async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { method = "", url = "", headers, socket } = request;
     const { adapter, refused, agentOf } = this.#parts;
-    const [listener, caller] = [this.#listener, identifyCaller(request)];
+    const listener = this.#listener;
+    const caller = identifyCaller(request);
     const account = listener.connections.accountOf(request);
     try {
       allowedOrigin(request, { hosts: this.#hosts, origins: [] });
       const reply = await adapter.handle({
-        ...{ method, url, headers, caller, signal: listener.signalOf(socket) },
+        method,
+        url,
+        headers,
+        caller,
+        signal: listener.signalOf(socket),
         joinAgent: agentOf?.(caller),
         admit: (name, effect) => account.open(name, effect),
         hold: () => account.wait(),

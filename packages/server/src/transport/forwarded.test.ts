@@ -8,7 +8,8 @@ import type { ApiRequest } from "../dispatch/request.ts";
 import { encodeForwarded, ForwardedRequests } from "./forwarded.ts";
 
 it("a client node cannot cancel the request of another one with the same ids", async () => {
-  const [started, finished] = [Promise.withResolvers<AbortSignal>(), Promise.withResolvers<void>()];
+  const started = Promise.withResolvers<AbortSignal>();
+  const finished = Promise.withResolvers<void>();
   const dispatch = (request: ApiRequest) => {
     started.resolve(request.signal);
     return finished.promise;
@@ -24,7 +25,8 @@ it("a client node cannot cancel the request of another one with the same ids", a
     agents: { identify: () => ({ id: "", name: "", address: "" }), join: async () => "" },
   });
   const head = { id: 1, operation: "kv.get", route: "GET /kv", query: {}, minLogId: 0 };
-  const [own, other] = [new AbortController().signal, new AbortController().signal];
+  const own = new AbortController().signal;
+  const other = new AbortController().signal;
   void requests.answer(encodeForwarded(head, new Uint8Array(0)), { id: "client", ip: "127.0.0.1" } as NodeInfo, own);
   const signal = await started.promise;
   requests.cancel(1, other);

@@ -155,7 +155,14 @@ export class ForwardedRequests {
     let encoded!: Uint8Array;
     await applied(head.minLogId);
     await dispatcher.dispatch({
-      ...{ operation, route, query, requestId, attemptId, waitMsMax, caller, account },
+      operation,
+      route,
+      query,
+      requestId,
+      attemptId,
+      waitMsMax,
+      caller,
+      account,
       withoutStreams: {
         events: "client nodes do not stream events; use long polling, or connect to a server",
         bytes: "a client node cannot create a backup; send the request to a server",
@@ -179,7 +186,11 @@ export class ForwardedRequests {
     const { method, url, agent } = head;
     const { scheduler, agents } = this.#parts;
     const request: AdapterRequest = {
-      ...{ method, url, headers: {}, caller, signal: gone.signal },
+      method,
+      url,
+      headers: {},
+      caller,
+      signal: gone.signal,
       node: agents.identify(agent, from),
       joinAgent: () => agents.join(agent, from),
       admit: (name, effect) => account.open(name, effect),

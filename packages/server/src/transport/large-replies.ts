@@ -75,7 +75,8 @@ export class LargeReplies {
   }
 
   #stream(chunks: Iterator<Chunk, void>, account: CallAccount): Chunk | Readable {
-    const [first, second] = [chunks.next().value ?? "", chunks.next().value];
+    const first = chunks.next().value ?? "";
+    const second = chunks.next().value;
     if (second === undefined) return first;
     const start = [first, second];
     const longest = start.reduce((counted, chunk) => countChunk(chunk, counted, account), 0);

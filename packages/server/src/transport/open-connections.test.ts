@@ -65,7 +65,8 @@ it("an HTTP connection with too many pipelined requests is closed", async () => 
 it("a new HTTP connection beyond the limit closes the oldest one, even if that is active", async () => {
   const begun = Promise.withResolvers<void>();
   const { open } = await serve(() => begun.resolve(), 12);
-  const [first, second] = [await open(), await open()];
+  const first = await open();
+  const second = await open();
   first.write(get("/"));
   await begun.promise;
   const third = await open();
@@ -74,7 +75,9 @@ it("a new HTTP connection beyond the limit closes the oldest one, even if that i
 });
 
 it("requests that arrive together on many connections leave turns to timers", async () => {
-  let [handled, inTurn, mostInTurn] = [0, 0, 0];
+  let handled = 0;
+  let inTurn = 0;
+  let mostInTurn = 0;
   const { clock, open } = await serve((_request, response) => {
     clock.advance(1);
     if (inTurn++ === 0) setTimeout(() => (inTurn = 0));

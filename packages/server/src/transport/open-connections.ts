@@ -85,7 +85,8 @@ export class OpenConnections {
 
   #accept(socket: Socket): void {
     const close = (): void => void socket.destroy();
-    const [place, waitingBytes] = [new Holding(this.#accounts, close), new Holding(this.#accounts, close)];
+    const place = new Holding(this.#accounts, close);
+    const waitingBytes = new Holding(this.#accounts, close);
     const key = { name: writtenAddress(socket.remoteAddress ?? "", socket.remotePort ?? 0) };
     const connection: OpenConnection = { socket, key, place, close, current: null, waiting: [], waitingBytes };
     place.set("connections", UNKNOWN_CALLER, 1, 0);
@@ -136,7 +137,8 @@ export class OpenConnections {
   /** Receives the rest of a rejected request up to a limit, because many clients read the reply only after sending. */
   #discardRest(connection: OpenConnection, request: IncomingMessage): void {
     const { socket } = connection;
-    const [bytes, sinceMs] = [socket.bytesRead, this.#clock.nowMs()];
+    const bytes = socket.bytesRead;
+    const sinceMs = this.#clock.nowMs();
     const timer = setInterval(() => {
       const isTooMuch =
         socket.bytesRead - bytes > LIMITS.httpDiscardedBytesMax || this.#clock.nowMs() - sinceMs > DISCARD_MS;

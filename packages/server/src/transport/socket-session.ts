@@ -200,7 +200,8 @@ export class SocketSession {
   }
 
   #call(message: CallMessage, text: string): void {
-    const [chars, values] = [text.length, countValues(text, KEYS_BODY)];
+    const chars = text.length;
+    const values = countValues(text, KEYS_BODY);
     const { id } = message;
     const { dispatcher, accounts } = this.#parts;
     if (this.#open.has(id)) {

@@ -15,7 +15,8 @@ const PIECES_MAX = 512;
 /** A socket is closed if one read contains this many pings and pongs, because each ping costs a write. */
 const CONTROL_FRAMES_MAX = 100;
 /** The shortest and the longest possible header of a frame from a client. */
-const [HEADER_BYTES_MIN, HEADER_BYTES_MAX] = [6, 14];
+const HEADER_BYTES_MIN = 6;
+const HEADER_BYTES_MAX = 14;
 
 interface SocketParts extends SocketSessionParts {
   readonly connections: Pick<OpenConnections, "upgrade">;
@@ -105,7 +106,9 @@ export class Sockets {
  * pings.
  */
 function countPartialBytes(socket: WebSocket, connection: Duplex, report: (bytes: number) => void): void {
-  let [bytes, lastRead, controlFrames] = [0, 0, 0];
+  let bytes = 0;
+  let lastRead = 0;
+  let controlFrames = 0;
   const subtractControlFrame = (data: Buffer): void => {
     bytes -= data.length + HEADER_BYTES_MIN;
     if (++controlFrames === CONTROL_FRAMES_MAX) socket.terminate();

@@ -16,7 +16,8 @@ test("a cluster from any backup of any earlier cluster starts above all of them"
   fc.assert(
     fc.property(fc.array(cluster, { maxLength: 8 }), (clusters) => {
       const backups: { index: number; dataMs: number }[] = [];
-      let [index, nowMs] = [0, NOW_MS];
+      let index = 0;
+      let nowMs = NOW_MS;
       for (const { lifeMs, entriesPerSecond, nextBackup } of clusters) {
         backups.push({ index, dataMs: nowMs });
         index += Math.floor((lifeMs * entriesPerSecond) / 1_000);

@@ -22,7 +22,8 @@ export async function* backupStream(
   secret = "",
 ): AsyncGenerator<Uint8Array> {
   const hash = createHash("sha256");
-  let [bytes, chunks] = [0, 0];
+  let bytes = 0;
+  let chunks = 0;
   const counted = (part: Uint8Array): Uint8Array => {
     hash.update(part);
     bytes += part.length;

@@ -8,9 +8,12 @@ const writes = fc.array(fc.tuple(fc.nat(5), fc.option(fc.nat(), { freq: 2 })));
 test("the changes of a row map lead to its rows at the time of the call, and delete only saved rows", () => {
   fc.assert(
     fc.property(fc.array(writes), (rounds) => {
-      const [map, model, saved] = [new RowMap<number, number>(), new Map<number, number>(), new Map<number, number>()];
+      const map = new RowMap<number, number>();
+      const model = new Map<number, number>();
+      const saved = new Map<number, number>();
       for (const round of rounds) {
-        const [changes, expected] = [map.takeChanges(), new Map(model)];
+        const changes = map.takeChanges();
+        const expected = new Map(model);
         for (const [key, row] of round) {
           if (row === null) expect(map.delete(key)).toBe(model.delete(key));
           else for (const target of [map, model]) target.set(key, row);

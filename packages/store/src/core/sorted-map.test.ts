@@ -9,7 +9,8 @@ test("a sorted map equals a sorted list of entries after any changes", () => {
   const change = fc.record({ name, value: fc.option(fc.nat(), { freq: 4 }) });
   fc.assert(
     fc.property(fc.array(change, { maxLength: 200, size: "max" }), (changes) => {
-      const [map, model] = [new SortedMap<{ name: string; value: number }>(), new Map<string, number>()];
+      const map = new SortedMap<{ name: string; value: number }>();
+      const model = new Map<string, number>();
       for (const { name: key, value } of changes) {
         if (value === null) for (const one of [map, model]) one.delete(key);
         else {

@@ -29,7 +29,8 @@ export const HISTORY_TABLE: Table<HistoryState & StateHead, true> = {
   checksums: () => [],
   // Each checkpoint rewrites the whole history, because it has usually been replaced completely since the previous checkpoint.
   takeChanges({ history }) {
-    const [parts, oldCount] = [history.parts(), history.savedPartCount];
+    const parts = history.parts();
+    const oldCount = history.savedPartCount;
     history.savedPartCount = Math.max(oldCount, parts.length);
     return historyRows(history.oldest, parts, oldCount);
   },

@@ -201,7 +201,8 @@ export class KeyBlock {
    * @param willFill - reserves room for a full block. Growing in steps would leave eight buffers to the garbage collector.
    */
   slice(start = 0, end: number = this.count, willFill = false): KeyBlock {
-    const [first, last] = [this.#offsets[start]!, this.#offsets[end]!];
+    const first = this.#offsets[start]!;
+    const last = this.#offsets[end]!;
     const bytes = Buffer.allocUnsafeSlow(Math.max(last - first, willFill ? BLOCK_BYTES_MAX + CAPACITY_STEP : 0));
     this.#bytes.copy(bytes, 0, first, last);
     const offsets = this.#offsets.slice(start, end + 1).map((offset) => offset - first);

@@ -59,7 +59,8 @@ export function* blockRows(blocks: readonly KeyBlock[]): Generator<RowChange> {
  * different blocks. The zeros that are yielded before the result only let the caller pause.
  */
 export function* blockChecksums(blocks: readonly KeyBlock[]): Generator<number> {
-  let [ofRecords, ofLargeValues] = [0, 0];
+  let ofRecords = 0;
+  let ofLargeValues = 0;
   for (const block of blocks) {
     if (block.count > 0) ofRecords = crc32(block.bytes, ofRecords);
     yield 0;

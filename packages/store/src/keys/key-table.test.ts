@@ -74,9 +74,11 @@ test("a checkpoint saves the keys of its start, whatever changes before its rows
       const db = openForWriting(MEMORY_PATH);
       db.exec(schemaSql([KEY_TABLE]));
       const writer = new RowWriter(db, {});
-      let [table, model] = [new KeyTable(), new Map<string, KvRecord>()];
+      let table = new KeyTable();
+      let model = new Map<string, KvRecord>();
       for (const [beforeRead, beforeWrite, isCrash] of rounds) {
-        const [saved, taken] = [change(table, model, []), table.takeChanges()];
+        const saved = change(table, model, []);
+        const taken = table.takeChanges();
         change(table, model, beforeRead);
         const rows = [...taken];
         change(table, model, beforeWrite);
@@ -85,7 +87,8 @@ test("a checkpoint saves the keys of its start, whatever changes before its rows
         loaded.restore(savedBlocks(rowReader(db, writer.commit().digest)));
         expect(all(loaded)).toEqual(saved);
         if (!isCrash) continue;
-        [table, model] = [loaded, new Map(saved.map((record) => [record.key, record]))];
+        table = loaded;
+        model = new Map(saved.map((record) => [record.key, record]));
         change(table, model, beforeWrite);
       }
       db.close();
@@ -95,7 +98,8 @@ test("a checkpoint saves the keys of its start, whatever changes before its rows
 });
 
 test("the rows of emptied blocks are deleted", () => {
-  const [table, db] = [new KeyTable(), openForWriting(MEMORY_PATH)];
+  const table = new KeyTable();
+  const db = openForWriting(MEMORY_PATH);
   db.exec(schemaSql([KEY_TABLE]));
   const writer = new RowWriter(db, {});
   const savedRows = (): unknown => {
@@ -130,9 +134,12 @@ test("new keys after a key that is written again and again do not get a block ea
 test("frozen blocks depend neither on the order of the writes nor on later ones", () => {
   fc.assert(
     fc.property(changes, changes, (before, after) => {
-      const [table, inOrder, model] = [new KeyTable(), new KeyTable(), new Map<string, KvRecord>()];
+      const table = new KeyTable();
+      const inOrder = new KeyTable();
+      const model = new Map<string, KvRecord>();
       for (const record of change(table, model, before)) inOrder.set(record);
-      const [frozen, ofPrefix] = [table.frozen(), table.frozen(rangeOf("é", ""))];
+      const frozen = table.frozen();
+      const ofPrefix = table.frozen(rangeOf("é", ""));
       change(table, model, after);
       expect(bytesOf(frozen.blocks)).toBe(bytesOf(inOrder.blocks));
       const page = { prefix: "é", after: "", limit: 1_000 };
@@ -143,7 +150,8 @@ test("frozen blocks depend neither on the order of the writes nor on later ones"
 });
 
 test("a listing that is not read ends before it retains too many replaced values", () => {
-  const [table, value] = [new KeyTable(), "x".repeat(LIMITS.listingReplacedBytesMax / 128)];
+  const table = new KeyTable();
+  const value = "x".repeat(LIMITS.listingReplacedBytesMax / 128);
   table.set(recordOf("k", "first"));
   const listing = table.listing(rangeOf("", ""));
   const readAfter = (writes: number): KvRecord[] => {
@@ -158,7 +166,8 @@ test.each([
   ["survives copies of blocks that it does not have", (table: KeyTable) => table.frozen(), false],
   ["ends if listings retain too many blocks", (table: KeyTable) => table.listing(rangeOf("", "")), true],
 ])("a listing %s", (_name, freeze, ends) => {
-  const [table, value] = [new KeyTable(), "x".repeat(SMALL_VALUE_BYTES_MAX)];
+  const table = new KeyTable();
+  const value = "x".repeat(SMALL_VALUE_BYTES_MAX);
   for (const key of "abcdefg") table.set(recordOf(key, value));
   const listing = table.listing(rangeOf("", ""));
   for (let bytes = 0; bytes <= 2 * LIMITS.listingReplacedBytesMax; bytes += 7 * value.length) {
@@ -181,7 +190,8 @@ test.each([
   ["UPDATE key_block SET key = 'l'", "wrong checksum"],
   ["UPDATE key_block SET cell = zeroblob(24)", "wrong checksum"],
 ])("keys are not loaded after %s", (damage, reason) => {
-  const [table, db] = [new KeyTable(), openForWriting(MEMORY_PATH)];
+  const table = new KeyTable();
+  const db = openForWriting(MEMORY_PATH);
   db.exec(schemaSql([KEY_TABLE]));
   table.set(recordOf("k", "x".repeat(1_000)));
   const writer = new RowWriter(db, {});

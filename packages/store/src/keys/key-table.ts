@@ -84,7 +84,8 @@ export class KeyTable extends KeyView {
 
   /** Returns a view that has the current keys of a range, without copying them. Later changes do not affect it. */
   frozen({ from, to }: Pick<KeyRange, "from" | "to"> = { from: "", to: undefined }): KeyView {
-    const [start, end] = [this.blockOf(from), to === undefined ? undefined : this.blockOf(to) + 1];
+    const start = this.blockOf(from);
+    const end = to === undefined ? undefined : this.blockOf(to) + 1;
     this.#generation++;
     return new KeyView(this.blocks.slice(start, end), this.bounds.slice(start, end));
   }

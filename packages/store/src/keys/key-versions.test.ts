@@ -4,8 +4,13 @@ import { Ledger } from "../core/ledger.ts";
 import { KeyVersions, type SavedVersion } from "./key-versions.ts";
 
 const version = (key: string, untilIndex: number, value = ""): KeyVersion => ({
-  ...{ key, value, createIndex: 1, modifyIndex: 1, version: 1 },
-  ...{ untilIndex, untilMs: 0 },
+  key,
+  value,
+  createIndex: 1,
+  modifyIndex: 1,
+  version: 1,
+  untilIndex,
+  untilMs: 0,
 });
 const add = (versions: KeyVersions, one: KeyVersion): void => versions.add(one, one.untilIndex, one.untilMs);
 const flat = ({ record, untilIndex, untilMs }: SavedVersion): KeyVersion => ({ ...record, untilIndex, untilMs });

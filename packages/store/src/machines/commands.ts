@@ -30,9 +30,16 @@ export const MACHINE_COMMANDS: CommandDefinitions<MachineCommand["type"], Leases
     tag: 24,
     since: 2,
     codec: struct({
-      ...{ name: NAME, address: ADDRESS, aliases: ALIASES, agent: NAME, place: PLACE },
-      ...{ isMember: flag, isCopy: flag, knownAddress: optional(ADDRESS) },
-      ...{ leaseMs: uint(LIMITS.leaseTtlMsMax), keepsAddress: flag },
+      name: NAME,
+      address: ADDRESS,
+      aliases: ALIASES,
+      agent: NAME,
+      place: PLACE,
+      isMember: flag,
+      isCopy: flag,
+      knownAddress: optional(ADDRESS),
+      leaseMs: uint(LIMITS.leaseTtlMsMax),
+      keepsAddress: flag,
     }),
     // A join is allowed even when the cluster's memory is full, because an agent must always be able to return.
     grows: "nothing",
@@ -91,7 +98,12 @@ function join(command: Join, context: Context): number {
   const { awaySinceMs: _sinceMs, owner: _owner, formerAddress: _former, ...kept } = old ?? NEW_MACHINE;
   const formerAddress = previousAddress(command, old);
   const machine = {
-    ...{ ...kept, name, address, agent, place, ...(caller && { owner: caller }) },
+    ...kept,
+    name,
+    address,
+    agent,
+    place,
+    ...(caller && { owner: caller }),
     ...(command.keepsAddress && formerAddress && { formerAddress }),
     // A member keeps its stored aliases, which are set by the command that drains it.
     aliases: isMember ? kept.aliases : command.aliases,
@@ -140,7 +152,8 @@ function set({ name, address, meta }: Omit<MachineSetCommand, "type">, context: 
   const machine = { ...base, meta, address: old?.agent === undefined ? address : old.address };
   // All machines together are limited to the size of one service, because a client node receives them in a single reply.
   const addedBytes = machineBytes(machine) - (old === undefined ? 0 : machineBytes(old));
-  const [bytes, allowed] = [state.machines.bytes + addedBytes, LIMITS.serviceBytesMax];
+  const bytes = state.machines.bytes + addedBytes;
+  const allowed = LIMITS.serviceBytesMax;
   if (addedBytes > 0 && bytes > allowed)
     throw new Rejection("DISTER_ERR_TOO_LARGE", { field: "machines", bytes, allowed });
   demandOf(machine, old).assertRoom(context);

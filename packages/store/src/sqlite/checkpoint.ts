@@ -32,7 +32,8 @@ export async function writeChanges<S extends StateHead>(
       if (scheduler?.isBusy) await scheduler.next();
       if (batchBytes < BATCH_BYTES) continue;
       await persister.write(batch);
-      [batch, batchBytes] = [[], 0];
+      batch = [];
+      batchBytes = 0;
     }
   }
   await persister.write(batch);

@@ -88,7 +88,8 @@ export class TxnPlan {
   #read(key: string): void {
     const { value = "", message = "" } = this.#key(key) ?? {};
     this.#readBytes += Buffer.byteLength(key) + Buffer.byteLength(value) + Buffer.byteLength(message);
-    const [bytes, allowed] = [this.#readBytes, LIMITS.txnReadBytesMax];
+    const bytes = this.#readBytes;
+    const allowed = LIMITS.txnReadBytesMax;
     if (bytes > allowed) throw new Rejection("DISTER_ERR_TOO_LARGE", { field: "result", bytes, allowed });
   }
 

@@ -41,7 +41,8 @@ async function start(lab: PeerLab, id: NodeId, group = "g"): Promise<PeerNode> {
 }
 
 async function pair(lab: PeerLab): Promise<{ a: PeerNode; b: PeerNode }> {
-  const [a, b] = [await start(lab, A), await start(lab, B)];
+  const a = await start(lab, A);
+  const b = await start(lab, B);
   a.transport.setPeer(B, b.address);
   b.transport.setPeer(A, a.address);
   await lab.until(() => a.transport.isUp(B) && b.transport.isUp(A), "both are connected");
@@ -140,7 +141,8 @@ function answerChecks(check: LabCheck): void {
   });
 
   check("a call directly after setPeer waits for the connection", async (lab) => {
-    const [a, b] = [await start(lab, A), await start(lab, B)];
+    const a = await start(lab, A);
+    const b = await start(lab, B);
     b.rpc.serve("echo", (_from, body) => Promise.resolve(body));
     a.transport.setPeer(B, b.address);
     const { value } = await ended(lab, a.rpc.call(B, "echo", bytes(7), { timeoutMs: 5_000 }));
@@ -255,7 +257,8 @@ function failureChecks(check: LabCheck): void {
 
 function helloChecks(check: LabCheck): void {
   check("hello returns the node info of an address that is not a peer yet", async (lab) => {
-    const [a, b] = [await start(lab, A), await start(lab, B)];
+    const a = await start(lab, A);
+    const b = await start(lab, B);
     const address = { host: b.address.host, raftPort: b.address.ports.raft };
     const { value } = await ended(lab, a.rpc.hello(address));
     expectEqual([value?.id, value?.group, value?.ip], [B, "g", b.address.host], "node info");
@@ -265,7 +268,9 @@ function helloChecks(check: LabCheck): void {
   check(
     "hello to an unused address, to another group, and to the node itself fail with different errors",
     async (lab) => {
-      const [a, b, gone] = [await start(lab, A), await start(lab, B, "other"), await start(lab, C)];
+      const a = await start(lab, A);
+      const b = await start(lab, B, "other");
+      const gone = await start(lab, C);
       await gone.stop();
       const to = (node: PeerNode) => ({ host: node.address.host, raftPort: node.address.ports.raft });
       expectCode(await ended(lab, a.rpc.hello(to(gone))), "DISTER_ERR_PEER_UNREACHABLE");

@@ -22,7 +22,8 @@ export function expect(condition: boolean, message: string): asserts condition {
 
 /** Fails the test unless both values are equal as JSON. */
 export function expectEqual(got: unknown, wanted: unknown, what: string): void {
-  const [a, b] = [JSON.stringify(got, inOrder), JSON.stringify(wanted, inOrder)];
+  const a = JSON.stringify(got, inOrder);
+  const b = JSON.stringify(wanted, inOrder);
   if (a !== b) throw new Error(`${what}: got ${a}, expected ${b}`);
 }
 

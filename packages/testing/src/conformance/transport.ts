@@ -166,8 +166,10 @@ function join(one: TransportNode, other: TransportNode): void {
 }
 
 async function pair(lab: TransportLab): Promise<Pair> {
-  const [a, b] = [await lab.start(A), await lab.start(B)];
-  const [atA, atB] = [new RecordingReceiver(), new RecordingReceiver()];
+  const a = await lab.start(A);
+  const b = await lab.start(B);
+  const atA = new RecordingReceiver();
+  const atB = new RecordingReceiver();
   a.transport.bind(atA);
   b.transport.bind(atB);
   join(a, b);
@@ -261,8 +263,10 @@ function messageChecks(check: LabCheck): void {
 
 function connectionChecks(check: LabCheck): void {
   check("peerUp is called once on each side, and never inside bind for an existing connection", async (lab) => {
-    const [a, b] = [await lab.start(A), await lab.start(B)];
-    const [atA, atB] = [new RecordingReceiver(), new RecordingReceiver()];
+    const a = await lab.start(A);
+    const b = await lab.start(B);
+    const atA = new RecordingReceiver();
+    const atB = new RecordingReceiver();
     join(a, b);
     await lab.until(() => a.transport.isUp(B) && b.transport.isUp(A), "both connected");
     a.transport.bind(atA);
@@ -314,7 +318,8 @@ function connectionChecks(check: LabCheck): void {
   });
 
   check("X5, M9: nodes of another group, of another cluster, or with another id never connect", async (lab) => {
-    const [a, b] = [await lab.start(A, { cluster: "0000000000000001" }), await lab.start(B)];
+    const a = await lab.start(A, { cluster: "0000000000000001" });
+    const b = await lab.start(B);
     const group = await lab.start(C, { group: "other" });
     const cluster = await lab.start(D, { cluster: "0000000000000002" });
     const nodes = [a, b, group, cluster];
@@ -448,7 +453,8 @@ async function* failing(): AsyncGenerator<Uint8Array> {
 }
 
 function total(chunks: readonly Uint8Array[]): { bytes: number; sum: number } {
-  let [bytes, sum] = [0, 0];
+  let bytes = 0;
+  let sum = 0;
   for (const chunk of chunks) {
     bytes += chunk.length;
     for (const byte of chunk) sum = (sum * 31 + byte) % 1_000_003;

@@ -27,7 +27,10 @@ export const SocketMessageSchema = z.discriminatedUnion(
       requestId,
     }),
     z.strictObject({
-      ...{ id, method: z.enum(["GET", "POST", "PUT", "DELETE"]), body, requestId },
+      id,
+      method: z.enum(["GET", "POST", "PUT", "DELETE"]),
+      body,
+      requestId,
       path: z.string().startsWith("/").max(8_192).describe("Path and query of a call of the HTTP API."),
     }),
     z.strictObject({ id, method: z.literal("CANCEL") }).describe("Ends the call with this id."),

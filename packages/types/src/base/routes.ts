@@ -16,7 +16,10 @@ export type Route = `${"GET" | "POST" | "PUT" | "DELETE"} /${string}`;
 const effect =
   (effect: Effect) =>
   (...routes: readonly [Route, ...Route[]]) => ({ effect, routes });
-const [read, command, renewal, once] = [effect("read"), effect("command"), effect("renewal"), effect("once")];
+const read = effect("read");
+const command = effect("command");
+const renewal = effect("renewal");
+const once = effect("once");
 
 /**
  * The names of all operations, with what a client needs to send them. `OPERATIONS` of `@dister/types/api` has their schemas and

@@ -117,7 +117,8 @@ export const KvQuerySchema = z.strictObject({
   history: integerText(1, LIMITS.keyVersionsMax).optional().describe("With `k`: number of earlier versions to return."),
   meta: z.enum(["0", "1"]).optional().describe("1: include createIndex, modifyIndex, and version."),
   consistency: ConsistencySchema.default("linearizable"),
-  ...{ ...WAITING_READ, maxStale },
+  ...WAITING_READ,
+  maxStale,
 });
 
 /** Query of a read of one key: `GET /kv?k=<key>` and `GET /kv/<key>`. */

@@ -123,7 +123,9 @@ export const TxnSchema = z
   .transform(({ compare, then, else: otherwise, ttl: ttlMs }): TxnCommand => {
     const lease = ttlMs === undefined ? undefined : NEW_LEASE;
     return {
-      ...{ type: "txn", compare, then: then.map((one) => operationOf(one, lease)) },
+      type: "txn",
+      compare,
+      then: then.map((one) => operationOf(one, lease)),
       else: otherwise.map((one) => operationOf(one, undefined)),
       ...(ttlMs === undefined ? {} : { ttlMs }),
     };

@@ -39,7 +39,8 @@ export function shown(value: unknown): string {
  * the password; and the query of a URL.
  */
 function withoutCredentials(whole: string): string {
-  const [at, queryAt] = [whole.lastIndexOf("@"), whole.includes("/") ? whole.search(/[?#]/) : -1];
+  const at = whole.lastIndexOf("@");
+  const queryAt = whole.includes("/") ? whole.search(/[?#]/) : -1;
   const text = queryAt < 0 ? whole : `${whole.slice(0, queryAt + 1)}***`;
   if (at < 0) return text;
   const scheme = /^[a-z][a-z\d+.-]{0,20}:\/\//i.exec(text)?.[0] ?? "";

@@ -27,8 +27,20 @@ export const INSTANCE_STATE_FIELDS = Object.freeze([
 
 /** Fields of an instance that are not part of its checks. */
 const OWN_FIELDS: ReadonlySet<string> = new Set([
-  ...["id", "tags", "meta", "status", "start", "lease", "draining", "priority", "forget", "member", "agent", "checks"],
-  ...["local", "installed"],
+  "id",
+  "tags",
+  "meta",
+  "status",
+  "start",
+  "lease",
+  "draining",
+  "priority",
+  "forget",
+  "member",
+  "agent",
+  "checks",
+  "local",
+  "installed",
   ...INSTANCE_STATE_FIELDS,
 ]);
 

@@ -168,7 +168,8 @@ export const ServiceQuerySchema = z
     consistency: ConsistencySchema.optional(),
     passing: z.literal("1").optional().describe("1: only instances with status 1."),
     tag: z.string().min(1).optional().describe("Only instances with this tag."),
-    ...{ ...WAITING_READ, maxStale },
+    ...WAITING_READ,
+    maxStale,
     format: z
       .enum(["prometheus-sd"], { error: "prometheus-sd, or no format" })
       .optional()

@@ -21,7 +21,8 @@ export function withLoginAsHeader(check: Record<string, unknown>): Record<string
   if (url === null || url.username + url.password === "" || typeof headers !== "string") return check;
   const login = `${url.username}:${url.password}`;
   const bytes = login.replaceAll(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCodePoint(Number.parseInt(hex, 16)));
-  [url.username, url.password] = ["", ""];
+  url.username = "";
+  url.password = "";
   return { ...check, url: url.href, headers: `Authorization: Basic ${btoa(bytes)}\n${headers}`.trimEnd() };
 }
 
@@ -35,7 +36,8 @@ export function parseCheckHeaders(text: string): [name: string, value: string][]
   const headers: [string, string][] = [];
   for (const line of lines) {
     const colon = line.indexOf(":");
-    const [name, value] = [line.slice(0, Math.max(0, colon)), line.slice(colon + 1).trim()];
+    const name = line.slice(0, Math.max(0, colon));
+    const value = line.slice(colon + 1).trim();
     if (!/^[\w!#$%&'*+.^`|~-]+$/.test(name) || !/^[\x20-\x7e\t]*$/.test(value)) return undefined;
     if (REFUSED_HEADERS.has(name.toLowerCase())) return undefined;
     headers.push([name, value]);
@@ -53,7 +55,8 @@ export function parseExpectedStatus(text: string): [first: number, last: number]
   for (const part of text.split(",")) {
     const [, from, to] = /^\s*([1-5]\d\d)(?:-([1-5]\d\d))?\s*$/.exec(part) ?? [];
     if (from === undefined) return undefined;
-    const [first, last] = [Number(from), Number(to ?? from)];
+    const first = Number(from);
+    const last = Number(to ?? from);
     if (first > last) return undefined;
     ranges.push([first, last]);
   }

@@ -48,7 +48,8 @@ export function encodePreface(preface: Preface): Uint8Array {
 /** Decodes a preface. @throws DisterError `DISTER_ERR_MESSAGE`. */
 export function decodePreface(bytes: Uint8Array): Preface {
   const input = new MessageReader(bytes);
-  const [versionMin, versionMax] = [input.u8(), input.u8()];
+  const versionMin = input.u8();
+  const versionMax = input.u8();
   if (versionMin === 0 || versionMin > versionMax) throw badMessage(`versions ${versionMin} to ${versionMax}`);
   const number = input.u8();
   const purpose = PURPOSES.find((name) => PURPOSE[name] === number);

@@ -32,7 +32,8 @@ const frame = (bytes: number): Uint8Array => encodeFrame({ kind: FRAME_KIND.msg 
 test("a connection sends the frames of one event loop turn in one write, in order", async () => {
   const [one, other] = await sockets();
   const write = vi.spyOn(one, "write");
-  const [sender, receiver] = [new Connection(one), new Connection(other)];
+  const sender = new Connection(one);
+  const receiver = new Connection(other);
   receiver.allowLargeFrames();
   const sizes: number[] = [];
   receiver.listen(({ body }) => sizes.push(body.length));
@@ -45,8 +46,10 @@ test("a connection sends the frames of one event loop turn in one write, in orde
 
 test("a connection sends large frames together without copying them", async () => {
   const [one, other] = await sockets();
-  const [cork, uncork] = [vi.spyOn(one, "cork"), vi.spyOn(one, "uncork")];
-  const [sender, receiver] = [new Connection(one), new Connection(other)];
+  const cork = vi.spyOn(one, "cork");
+  const uncork = vi.spyOn(one, "uncork");
+  const sender = new Connection(one);
+  const receiver = new Connection(other);
   receiver.allowLargeFrames();
   let bytes = 0;
   receiver.listen(({ body }) => {
@@ -65,7 +68,8 @@ test("a connection handles a backlog in many turns of the event loop, completely
   one.end();
   const receiver = new Connection(other);
   const received: number[] = [];
-  let [bytes, mostBytes] = [0, 0];
+  let bytes = 0;
+  let mostBytes = 0;
   receiver.listen(({ body }) => {
     received.push(body.length);
     if (bytes === 0) {
@@ -94,7 +98,8 @@ test("X2: a connection drops frames beyond the limit of its send queue, so its m
 
 test("a connection without a reader slows down the sender", async () => {
   const [one, other] = await sockets();
-  const [sender, receiver] = [new Connection(one), new Connection(other)];
+  const sender = new Connection(one);
+  const receiver = new Connection(other);
   receiver.allowLargeFrames();
   const first = receiver.read();
   let written = 0;
@@ -137,7 +142,8 @@ test("X1: invalid bytes close a connection, after the valid frames before them",
 
 test("finish sends the queue and then closes the connection", async () => {
   const [one, other] = await sockets();
-  const [sender, receiver] = [new Connection(one), new Connection(other)];
+  const sender = new Connection(one);
+  const receiver = new Connection(other);
   sender.send(frame(3));
   sender.finish("that is all");
   expect((await receiver.read()).body.length).toBe(3);

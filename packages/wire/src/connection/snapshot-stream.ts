@@ -59,7 +59,8 @@ export async function sendSnapshotOver(
   });
   // Mark a rejection of `answer` as handled. If sending fails first, that error is thrown instead, and nobody awaits `answer`.
   answer.catch(() => {});
-  let [bytes, crc] = [0, 0];
+  let bytes = 0;
+  let crc = 0;
   for await (const chunk of chunksFrom(first)) {
     invariant(chunk.length <= LIMITS.snapshotChunkBytes, `a chunk of ${chunk.length} bytes`);
     bytes += chunk.length;
@@ -128,7 +129,8 @@ function startKeepAlive(connection: Connection, clock: Clock): { end(): void } {
 }
 
 async function* chunks(read: () => Promise<Frame>): AsyncGenerator<Uint8Array> {
-  let [bytes, crc] = [0, 0];
+  let bytes = 0;
+  let crc = 0;
   for (;;) {
     const frame = await read();
     if (frame.kind === FRAME_KIND.snapshotEnd) {

@@ -26,7 +26,8 @@ describe("X2: admission", () => {
 
   test("a flood from one address evicts no connection of another address and none with a complete handshake", () => {
     const admission = new Admission<{ name: string }>(LIMITS);
-    const [node, slow] = [one("node"), one("slow")];
+    const node = one("node");
+    const slow = one("slow");
     admission.admit(node, "192.0.2.1");
     admission.complete(node);
     admission.admit(slow, "192.0.2.2");

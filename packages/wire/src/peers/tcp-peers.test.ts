@@ -128,10 +128,12 @@ describe("X1: invalid input closes only its own connection", () => {
     ["a frame after a hello", "hello", encodeFrame({ kind: FRAME_KIND.ping }, NONE)],
   ];
   test.each(bad)("%s", async (_name, purpose, bytes) => {
-    const [recorder, lines] = [new Recorder(), new Lines()];
+    const recorder = new Recorder();
+    const lines = new Lines();
     const peers = await started(A, {}, { logger: lines });
     peers.bind(recorder);
-    const [good, evil] = [await connectAs(B, peers, "raft"), await connectAs(C, peers, purpose)];
+    const good = await connectAs(B, peers, "raft");
+    const evil = await connectAs(C, peers, purpose);
     evil.listen(() => {});
     evil.send(bytes);
     await until(() => evil.closed !== undefined, "the invalid connection is closed");
@@ -146,7 +148,8 @@ describe("X1: invalid input closes only its own connection", () => {
 test("a call that times out before the connection is open is not sent", async () => {
   let lateMs = 0;
   const clock = { ...systemClock, nowMs: () => systemClock.nowMs() + lateMs };
-  const [a, b] = [await started(A, {}, { clock }), await started(B)];
+  const a = await started(A, {}, { clock });
+  const b = await started(B);
   let calls = 0;
   b.serve("count", async () => {
     calls++;
@@ -178,7 +181,8 @@ test("X13: a peer cannot run more simultaneous calls than the limit", async () =
 
 test("messages sent during the connection setup arrive", async () => {
   const recorder = new Recorder();
-  const [a, b] = [await started(A), await started(B)];
+  const a = await started(A);
+  const b = await started(B);
   b.bind(recorder);
   a.setPeer(B, addressOf(b));
   a.send(B, [STAND, PROBE]);
@@ -220,7 +224,8 @@ describe("snapshots", () => {
   test("a sender gets the refusal of a receiver while it still streams a snapshot", async () => {
     const recorder = new Recorder();
     recorder.refuse = true;
-    const [a, b] = [await started(A), await started(B)];
+    const a = await started(A);
+    const b = await started(B);
     b.bind(recorder);
     a.setPeer(B, addressOf(b));
     let ended = false;
@@ -237,7 +242,8 @@ describe("snapshots", () => {
 
   test("a snapshot chunk above the limit is not sent", async () => {
     const recorder = new Recorder();
-    const [a, b] = [await started(A), await started(B)];
+    const a = await started(A);
+    const b = await started(B);
     b.bind(recorder);
     a.setPeer(B, addressOf(b));
     const once = async function* () {
@@ -250,7 +256,8 @@ describe("snapshots", () => {
   test("X1: a request for a chunk after the last one ends a snapshot transfer", async () => {
     const recorder = new Recorder();
     recorder.first = OFFER.content.chunkCount + 1;
-    const [a, b] = [await started(A), await started(B)];
+    const a = await started(A);
+    const b = await started(B);
     b.bind(recorder);
     a.setPeer(B, addressOf(b));
     let read = 0;
@@ -291,7 +298,9 @@ describe("connections of a peer", () => {
   const fakeAddress = (port: number) => ({ host: "127.0.0.1", ports: { raft: port, repl: port, api: 0 } });
 
   test("a connection without replies to pings is closed and opened again", async () => {
-    const [clock, recorder, peer] = [new ManualClock(), new Recorder(), await fake(B)];
+    const clock = new ManualClock();
+    const recorder = new Recorder();
+    const peer = await fake(B);
     const a = await started(A, {}, { clock });
     a.bind(recorder);
     a.setPeer(B, fakeAddress(peer.port));
@@ -314,7 +323,9 @@ describe("connections of a peer", () => {
   });
 
   test("a silent repl connection is replaced when the raft connection is open again after an outage", async () => {
-    const [clock, recorder, peer] = [new ManualClock(), new Recorder(), await fake(B)];
+    const clock = new ManualClock();
+    const recorder = new Recorder();
+    const peer = await fake(B);
     const a = await started(A, {}, { clock });
     a.bind(recorder);
     a.setPeer(B, fakeAddress(peer.port));
@@ -335,7 +346,8 @@ describe("connections of a peer", () => {
   });
 
   test("a peer whose own connection closes is down until it replies on the other one", async () => {
-    const [recorder, peer] = [new Recorder(), await fake(B)];
+    const recorder = new Recorder();
+    const peer = await fake(B);
     const a = await started(A);
     a.bind(recorder);
     a.setPeer(B, fakeAddress(peer.port));
@@ -350,7 +362,8 @@ describe("connections of a peer", () => {
   });
 
   test("a newer connection of a peer replaces the older one without a down event", async () => {
-    const [recorder, peer] = [new Recorder(), await fake(B)];
+    const recorder = new Recorder();
+    const peer = await fake(B);
     const a = await started(A);
     a.bind(recorder);
     a.setPeer(B, fakeAddress(peer.port));
@@ -389,8 +402,10 @@ describe("connections of a peer", () => {
   });
 
   test("a message that cannot be encoded is dropped and logged, and the next one arrives", async () => {
-    const [recorder, lines] = [new Recorder(), new Lines()];
-    const [a, b] = [await started(A, {}, { logger: lines }), await started(B)];
+    const recorder = new Recorder();
+    const lines = new Lines();
+    const a = await started(A, {}, { logger: lines });
+    const b = await started(B);
     b.bind(recorder);
     a.setPeer(B, addressOf(b));
     await until(() => a.isUp(B), "connected");
@@ -400,7 +415,8 @@ describe("connections of a peer", () => {
   });
 
   test("closing a node rejects its open calls and all later ones", async () => {
-    const [a, b] = [await started(A), await started(B)];
+    const a = await started(A);
+    const b = await started(B);
     let called = false;
     b.serve("never", () => {
       called = true;

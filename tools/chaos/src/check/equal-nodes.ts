@@ -19,10 +19,14 @@ const REST_MS = 60_000;
  */
 export async function waitForQuiet(cluster: Cluster): Promise<void> {
   const positions = cluster.nodes.map(({ position }) => position);
-  let [seen, sinceMs] = ["", performance.now()];
+  let seen = "";
+  let sinceMs = performance.now();
   await waitFor(async () => {
     const now = (await Promise.all(positions.map((node) => appliedLogId(cluster, node)))).join();
-    if (now !== seen) [seen, sinceMs] = [now, performance.now()];
+    if (now !== seen) {
+      seen = now;
+      sinceMs = performance.now();
+    }
     return performance.now() - sinceMs >= QUIET_MS;
   }, REST_MS);
 }

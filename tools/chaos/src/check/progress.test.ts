@@ -20,11 +20,9 @@ const seconds = (progress: Progress): number[] =>
   progress.end().map(({ durationMs }) => Math.round(durationMs / 1_000));
 const stalls = (...all: number[]): Stall[] => all.map((one) => ({ majority: [0, 1], durationMs: one * 1_000 }));
 
-const [A, B, C] = [
-  [0, 1],
-  [0, 2],
-  [1, 2],
-];
+const A = [0, 1];
+const B = [0, 2];
+const C = [1, 2];
 const HEALTHY: Period = [2, [A, B, C], [0, 1, 2]];
 
 describe("the rule of progress", () => {

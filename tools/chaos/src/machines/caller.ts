@@ -12,7 +12,8 @@ export interface CallerRequest {
   readonly error: string | undefined;
 }
 
-const [PAUSE_MS, TIMEOUT_MS] = [400, 10_000];
+const PAUSE_MS = 400;
+const TIMEOUT_MS = 10_000;
 const client = connect({ retries: 0, onError: ({ message }) => console.log(Date.now(), message) });
 const serviceFetch = client.createFetch({ retries: 0 });
 

@@ -50,7 +50,8 @@ function scene({ agents }: Site): Act[] {
 function* randomActs({ agents }: Site, chance: Chance, totalMs: number): Generator<Act> {
   const endMs = performance.now() + totalMs;
   for (let count = 0; performance.now() < endMs; count++) {
-    const [agent, ms] = [chance.one(agents), chance.integer(1_000, 35_000)];
+    const agent = chance.one(agents);
+    const ms = chance.integer(1_000, 35_000);
     yield chance.one([
       cut(chance.some(agents, chance.integer(1, 3)), chance.one(["ports", "all packets"] as const), ms),
       restart(agent, chance.one(["SIGTERM", "SIGKILL"] as const), ms),

@@ -60,7 +60,8 @@ export class Machine {
     process.kill(pid);
     // The process is an orphan, which stays as a zombie without an executable.
     await waitFor(() => !existsSync(`/proc/${pid}/exe`), 60_000);
-    const [path, folder] = [join(this.dir, "dister.json"), join(this.dir, "services")];
+    const path = join(this.dir, "dister.json");
+    const folder = join(this.dir, "services");
     const config = JSON.parse(readFileSync(path, "utf8"));
     const added = { Consul: { port: CONSUL_PORT }, Dns: { port: DNS_PORT }, Agent: { ...config.Agent, folder } };
     writeFileSync(path, JSON.stringify({ ...config, ...added }));

@@ -6,7 +6,8 @@ export const SERVICES = KINDS.flatMap((kind, at) =>
   [1, 2].map((count) => ({ kind, count, name: `${kind}-${count}`, port: 9_000 + 10 * at + count })),
 );
 
-export const [CONSUL_PORT, DNS_PORT] = [8_500, 8_600];
+export const CONSUL_PORT = 8_500;
+export const DNS_PORT = 8_600;
 
 /** A registration in the format of Consul, without an address. */
 export function consulDefinition({ kind, name, port }: (typeof SERVICES)[number]) {

@@ -1,9 +1,17 @@
 /** Instructions of classic BPF. A jump has the numbers of instructions to skip if it is true, and if it is false. */
-const [LOAD_WORD, LOAD_HALF, LOAD_LENGTH, IF_EQUAL, IF_ABOVE, RETURN] = [0x20, 0x28, 0x80, 0x15, 0x25, 0x06];
+const LOAD_WORD = 0x20;
+const LOAD_HALF = 0x28;
+const LOAD_LENGTH = 0x80;
+const IF_EQUAL = 0x15;
+const IF_ABOVE = 0x25;
+const RETURN = 0x06;
 /** Offsets in an Ethernet frame with an IPv4 header without options. */
-const [IP_HEADER, DESTINATION_ADDRESS, DESTINATION_PORT] = [14, 30, 36];
+const IP_HEADER = 14;
+const DESTINATION_ADDRESS = 30;
+const DESTINATION_PORT = 36;
 /** Results for `tc`. */
-const [DROP, NEXT_FILTER] = [2, 0xffff_ffff];
+const DROP = 2;
+const NEXT_FILTER = 0xffff_ffff;
 /** Above the size of any packet, also of one that the kernel has not split yet. */
 const ANY_BYTES = 2 ** 30;
 

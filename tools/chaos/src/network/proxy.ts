@@ -110,7 +110,8 @@ class Handshake {
   }
 
   listen(ids: ProxyParts["ids"]): void {
-    const [socket, upstream] = [this.#socket, this.#upstream];
+    const socket = this.#socket;
+    const upstream = this.#upstream;
     const abandon = (): void => {
       // The port is closed, or one side has disconnected: the other side gets a reset, as without a proxy.
       socket.resetAndDestroy();

@@ -35,7 +35,8 @@ export async function runRestores(options: RestoreRunOptions): Promise<string[]>
     for (let round = 1; round <= count && !signal.aborted && clients.violations.length === 0; round++) {
       backups.push(await saveBackup(cluster, join(folder, `${round}.backup`)));
       const isRecovery = round % 3 === 0 && cluster.minority > 0;
-      const [first, backup] = [chance.one(cluster.nodes), chance.one(backups)];
+      const first = chance.one(cluster.nodes);
+      const backup = chance.one(backups);
       // The survivor misses the next writes.
       if (isRecovery) await first.end("SIGKILL");
       await clients.mark(`round${round}`);

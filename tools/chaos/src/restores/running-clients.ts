@@ -88,7 +88,8 @@ export class RunningClients {
   }
 
   async #watch(client: Client): Promise<void> {
-    const [mirror, modifyIndexes] = [new Map<string, Value>(), new Map<string, number>()];
+    const mirror = new Map<string, Value>();
+    const modifyIndexes = new Map<string, number>();
     this.#mirrors.push(mirror);
     for await (const event of client.watch({ prefix: PREFIX }, { signal: this.#ending.signal })) {
       this.counts.set(event.type, (this.counts.get(event.type) ?? 0) + 1);

@@ -37,7 +37,7 @@ export class SdkCalls {
     try {
       const value = await call();
       this.#tally.count(this.#name, "ok", kind === "write");
-      return { ...{ outcome: "ok", value, code: undefined }, requestId: undefined, startMs, endMs: performance.now() };
+      return { outcome: "ok", value, code: undefined, requestId: undefined, startMs, endMs: performance.now() };
     } catch (error) {
       if (!isDisterError(error)) throw error;
       const { code, details } = error;

@@ -23,7 +23,8 @@ export function readPart(file: string): string {
 
 /** Runs a part as a CommonJS module, and returns its exports. */
 export function loadPart(file: string): unknown {
-  const [filename, loaded] = [pathOf(file), { exports: {} }];
+  const filename = pathOf(file);
+  const loaded = { exports: {} };
   const run = compileFunction(readPart(file), ["module", "exports", "require", "__filename"], { filename });
   run(loaded, loaded.exports, createRequire(filename), filename);
   return loaded.exports;

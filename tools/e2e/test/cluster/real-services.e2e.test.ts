@@ -29,7 +29,9 @@ test.skipIf(isMissing)("MariaDB and nginx are registered, killed, drained, and r
   const cluster = await DaemonCluster.start(3);
   onTestFinished(() => cluster.close());
   const operator = new Operator(cluster);
-  const [db, big, small] = [await start(mariadb), await start(nginx), await start(nginx)];
+  const db = await start(mariadb);
+  const big = await start(nginx);
+  const small = await start(nginx);
 
   const instancesAt = async (node: number, name: string): Promise<ServiceView["node"]> =>
     JSON.parse((await operator.get(node, `/service?name=${name}`)).body).data.node;
@@ -48,7 +50,11 @@ test.skipIf(isMissing)("MariaDB and nginx are registered, killed, drained, and r
   };
 
   const web = (id: string, { port }: { port: number }, priority: number) => ({
-    ...{ id, priority, url: `http://127.0.0.1:${port}/fine`, expect: "200-299", contains: "well" },
+    id,
+    priority,
+    url: `http://127.0.0.1:${port}/fine`,
+    expect: "200-299",
+    contains: "well",
     ...CHECK,
   });
   const definitions = [

@@ -95,7 +95,8 @@ export async function startCart({ url, secret }) {
   const key = "cart/settings";
   const deployer = open("ada@ci");
   await deployer.kv.setJson(key, { poolSize: 10 });
-  const [servers, configs] = [[], []];
+  const servers = [];
+  const configs = [];
   const isOverloaded = () => configs.reduce((sum, { value }) => sum + value.poolSize, 0) >= 500;
   for (let n = 1; n <= 6; n++) {
     const client = open("cart");

@@ -254,7 +254,8 @@ test.runIf(hasBrowser)("the console shows the same processes of a real dister ru
     rmSync(folder, { recursive: true });
   });
   const pidOf = async (number: number) => (await run.prints(new RegExp(`process ${number} .pid (\\d+). passes`)))[1]!;
-  const [killed, sibling] = [await pidOf(1), await pidOf(2)];
+  const killed = await pidOf(1);
+  const sibling = await pidOf(2);
   await open(cluster.url(0), "#/services/wiki");
   const rows = page.getByLabel("Processes").getByRole("row");
   const rowOf = (pid: string) => rows.filter({ hasText: pid }).filter({ hasText: /v1.*serving/ });
@@ -342,8 +343,16 @@ describe.runIf(hasBrowser)("a rollout in the console", () => {
     });
     const time = new Date().toISOString();
     await admin.kv.setJson("stuck/@rollout", {
-      ...{ id: lock.token, service: "stuck", key: "stuck/env", startedBy: "ci", startedAt: time, updatedAt: time },
-      ...{ status: "running", phase: "verifying", soakMs: 1, stages: [{ size: "100%", instances: ["s1"] }] },
+      id: lock.token,
+      service: "stuck",
+      key: "stuck/env",
+      startedBy: "ci",
+      startedAt: time,
+      updatedAt: time,
+      status: "running",
+      phase: "verifying",
+      soakMs: 1,
+      stages: [{ size: "100%", instances: ["s1"] }],
     });
     await stage(1, "verifying");
     await lock.release();

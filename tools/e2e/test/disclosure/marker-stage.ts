@@ -91,19 +91,17 @@ export async function startStage() {
   });
   writeFileSync(join(folder, "program.cjs"), PROGRAM);
   const env = {
-    ...{
-      PLAIN,
-      SEALED,
-      NODE: process.execPath,
-      CONSUL: `http://127.0.0.1:${consul.port}`,
-      OLD_CONSUL: await startOldConsul(),
-    },
-    ...{ DISTER_URL: url, DISTER_TOKEN: secret, DISTER_KEYPAIR_DIR: join(folder, "keys") },
-    ...{
-      STATE_DIRECTORY: join(folder, "state"),
-      TMPDIR: folder,
-      PATH: join(folder, "bin") + delimiter + process.env["PATH"],
-    },
+    PLAIN,
+    SEALED,
+    NODE: process.execPath,
+    CONSUL: `http://127.0.0.1:${consul.port}`,
+    OLD_CONSUL: await startOldConsul(),
+    DISTER_URL: url,
+    DISTER_TOKEN: secret,
+    DISTER_KEYPAIR_DIR: join(folder, "keys"),
+    STATE_DIRECTORY: join(folder, "state"),
+    TMPDIR: folder,
+    PATH: join(folder, "bin") + delimiter + process.env["PATH"],
   };
   const children: Child[] = [];
   const shell = (line: string, variables: Record<string, string> = {}): Child => {

@@ -185,7 +185,8 @@ it("a tag with commas and spaces is one tag for the policy first, for filters, a
 it("the settings of a service outlive its last instance, until it is removed by name", async () => {
   const client = connect({ urls: nodes[0]!.url });
   const { services } = client;
-  const [name, instances] = ["settings", [{ id: "a", host: "127.0.0.1", port: 1, ttlMs: 600_000 }]];
+  const name = "settings";
+  const instances = [{ id: "a", host: "127.0.0.1", port: 1, ttlMs: 600_000 }];
   await services.register({
     name,
     type: "tcp",

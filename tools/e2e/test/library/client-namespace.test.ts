@@ -49,7 +49,8 @@ test("events have relative names, also beside a watch of the same target outside
   const view = nested("watch");
   const { logid: from } = await client.kv.set({ "watch/eu/a": "1", "watch/a": "outside" });
   const options = { from, previous: true };
-  const [inside, outside] = [view.watch({ prefix: "" }, options), client.watch({ prefix: "watch/eu/" }, options)];
+  const inside = view.watch({ prefix: "" }, options);
+  const outside = client.watch({ prefix: "watch/eu/" }, options);
   await client.kv.set({ "watch/eu/a": "2", "watch/a": "outside" });
   await view.kv.delete("a");
   for (const type of ["put", "delete"]) {

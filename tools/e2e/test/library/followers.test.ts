@@ -29,7 +29,8 @@ it.each(["websocket", "http"] as const)("a drain waits for the request of a fetc
   const name = `called-${transport}`;
   await asRoot("POST", "/service", [{ name, node: [{ id: "a", host: "a.invalid", port: 1, checks: [] }] }]);
   const library = connect({ urls: [client.url], token: reader.secret, name: "checkout", transport });
-  const [sent, response] = [Promise.withResolvers<void>(), Promise.withResolvers<Response>()];
+  const sent = Promise.withResolvers<void>();
+  const response = Promise.withResolvers<Response>();
   const send = () => {
     sent.resolve();
     return response.promise;

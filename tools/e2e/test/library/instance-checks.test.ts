@@ -32,7 +32,8 @@ const becomes = (name: string, state: string) => until(async () => (await stateO
 const resultsOf = async (name: string) => (await client.services.checks(name)).instances[0]!.checks!;
 
 it("an instance has the worst result of its checks, each from its own observer", async () => {
-  const [name, backend] = ["worst", await Backend.open()];
+  const name = "worst";
+  const backend = await Backend.open();
   await register(name, { port: backend.port, checks: [{ type: "tcp" }, { id: "app", ...TTL }] });
   await until(async () => (await resultsOf(name))[0]!.state === "passing");
   expect(await stateOf(name)).toBe("unknown");

@@ -122,7 +122,8 @@ test.each([1, 2, 3])("a client chooses as a node does throughout the random hist
     if (service === undefined || service.node.length === 0) continue;
     for (const [at, { policy, ...filters }] of SELECTIONS.entries()) {
       const atNode = balancers.of(service, { policy: policy === "weighted" ? "priority" : policy, ...filters });
-      const [expected, got] = [sweep((key) => atNode.pick(key)), sweep((key) => local[at]!.pick(key))];
+      const expected = sweep((key) => atNode.pick(key));
+      const got = sweep((key) => local[at]!.pick(key));
       if (policy !== "round-robin" || expected.length !== PICKS) expect(got, `step ${step}, ${at}`).toBe(expected);
       // Each process has its own turns.
       else for (const id of IDS) expect(Math.abs(got.split(id).length - expected.split(id).length)).toBeLessThan(3);

@@ -3,7 +3,9 @@ import { startTestNode } from "@dister/daemon/testing";
 import { expect, onTestFinished, test } from "vitest";
 
 /** Addresses for documentation. Nothing connects to them, because the instances have no checks. */
-const [OLD, NEW, NAT] = ["192.0.2.1", "192.0.2.2", "192.0.2.3"];
+const OLD = "192.0.2.1";
+const NEW = "192.0.2.2";
+const NAT = "192.0.2.3";
 const ttlMs = 3_000;
 
 /** Returns a client on a machine whose address the test can change. */

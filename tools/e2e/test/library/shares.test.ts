@@ -39,7 +39,8 @@ it("a transaction that only reads has no log entry and retains nothing", async (
 });
 
 it("ending an owner shows first, then removes what its revoked token has left, and nothing of others", async () => {
-  const [shop, bank] = [await tokenWith([...RULES], { name: "shop" }), await tokenWith([...RULES], { name: "bank" })];
+  const shop = await tokenWith([...RULES], { name: "shop" });
+  const bank = await tokenWith([...RULES], { name: "bank" });
   for (const [name, token] of Object.entries({ shop, bank })) {
     const post = (path: string, body: unknown) => request(follower, "POST", path, body, bearer(token));
     await post("/kv", Object.fromEntries(Array.from({ length: 2_500 }, (_, at) => [`${1_000 + at}/${name}`, ""])));
@@ -47,7 +48,8 @@ it("ending an owner shows first, then removes what its revoked token has left, a
     await post("/service", [{ name, type: "ttl", node: [{ id: "a", host: "127.0.0.1", ttl: 60_000 }] }]);
   }
   await admin.tokens.revoke([shop.id]);
-  const [ofShop, ofBank] = [follower.state.usage("shop"), follower.state.usage("bank")];
+  const ofShop = follower.state.usage("shop");
+  const ofBank = follower.state.usage("bank");
   const shown = await admin.owners.end({ name: "shop", dryRun: true });
   expect(cluster.audit.at(-1)!.names).toEqual(["(dry run)", "shop"]);
   expect(shown).toMatchObject({
@@ -66,7 +68,8 @@ it("ending an owner shows first, then removes what its revoked token has left, a
 it("callers without a token are an owner that can renew its leases", async () => {
   await admin.roles.set({ name: "anonymous", rules: ["kv:write"], share: { leases: 1 } });
   const create = () => request<{ id: number }>(follower, "POST", "/lease", { ttl: 60_000 });
-  const [first, second] = [await create(), await create()];
+  const first = await create();
+  const second = await create();
   expect([second.status, (await request(follower, "POST", "/lease/renew", [first.body.data.id])).status]).toEqual([
     429, 200,
   ]);

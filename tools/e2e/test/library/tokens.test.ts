@@ -30,7 +30,8 @@ it("a watch survives the replacement of its token, and a configuration also a ti
   const sdk = connect({ urls: follower().url, token: () => token.secret, onError });
   const events = sdk.watch({ key: "rotated" });
   await events.next();
-  const [waiting, old] = [events.next(), token];
+  const waiting = events.next();
+  const old = token;
   token = await tokenWith(["kv:read"]);
   await asRoot("DELETE", "/token", [old.id]);
   await asRoot("POST", "/kv", { rotated: "1" });

@@ -162,9 +162,11 @@ describe.skipIf(!isInstalled("nginx")).concurrent("at 50 requests a second", () 
       await shop.deploy(0, "none");
       expect(await shop.release()).toMatch(/^r\d$/);
       shop.site.write("start-times");
-      const [beginMs, earlierWaitMs] = [performance.now(), cpuWaitMs()];
+      const beginMs = performance.now();
+      const earlierWaitMs = cpuWaitMs();
       await shop.rollBack();
-      const [tookMs, startMs] = [performance.now() - beginMs, Math.max(...shop.site.lines("start-times").map(Number))];
+      const tookMs = performance.now() - beginMs;
+      const startMs = Math.max(...shop.site.lines("start-times").map(Number));
       process.stdout.write(
         `rollback with ${setup.name}: ${tookMs.toFixed(0)} ms, of which the start took ${startMs.toFixed(0)} ms\n`,
       );

@@ -128,7 +128,8 @@ export class Site {
 
   /** Makes a change, and resolves when its command has ended. */
   async change(change: Change): Promise<void> {
-    const [service, key] = [this.#service, `${this.#service}/env`];
+    const service = this.#service;
+    const key = `${this.#service}/env`;
     if (change === "service restart") return this.execute([...DISTER, "service", "restart", service, ...SOAK]);
     this.#versions.push(change === "kv rollback" ? this.#versions.at(-2)! : `v${this.#versions.length + 1}`);
     if (change === "kv rollback") return this.execute([...DISTER, "kv", "rollback", key]);

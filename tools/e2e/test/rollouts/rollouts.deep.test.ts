@@ -178,7 +178,8 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
     // With a further command, no shell can replace itself with the program.
     const scripts = { start: `${program.command.join(" ")} && echo done` };
     writeFileSync(join(stage.folder, "package.json"), JSON.stringify({ scripts }));
-    const [stopped, killed] = [stage.run(RUN, ["npm", "start"]), stage.run(RUN, ["npm", "start"])];
+    const stopped = stage.run(RUN, ["npm", "start"]);
+    const killed = stage.run(RUN, ["npm", "start"]);
     const running = () =>
       stage.processes().flatMap(({ instance, greeting }) => (instance ? [`${instance} ${greeting}`] : []));
     const [stoppedV1, killedV1] = (await stage.serving(2)).map(({ id }) => `${id} v1`);

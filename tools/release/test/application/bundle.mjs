@@ -4,7 +4,8 @@ import { basename, dirname } from "node:path";
 import { promisify } from "node:util";
 
 const [tool, outfile] = process.argv.slice(2);
-const [path, filename] = [dirname(outfile), basename(outfile)];
+const path = dirname(outfile);
+const filename = basename(outfile);
 
 if (tool === "webpack") {
   const { default: webpack } = await import("webpack");

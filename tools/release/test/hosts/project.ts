@@ -19,7 +19,8 @@ export async function installProject(libraries: readonly string[]): Promise<stri
   const work = mkdtempSync(join(tmpdir(), "dister-hosts-"));
   afterAll(() => rmSync(work, { recursive: true, force: true, maxRetries: 5 }));
   // Next.js would take the staged workspace for its root if the project were inside it.
-  const [staged, project] = [join(work, "staged"), join(work, "project")];
+  const staged = join(work, "staged");
+  const project = join(work, "project");
   for (const folder of [staged, project]) mkdirSync(folder);
   const packages = await stage(staged, "https://example.invalid/dister");
   const client = packages.filter(({ name }) => name === "@dister/client");

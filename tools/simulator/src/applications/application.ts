@@ -10,7 +10,8 @@ import { textOf, type World } from "./world.ts";
 
 export const TIMEOUT_MS = 10_000;
 /** The promised times after which a silent socket is closed: while a reply is due, and otherwise. */
-const [DUE_MS, SILENT_MS] = [3_500, 5_500];
+const DUE_MS = 3_500;
+const SILENT_MS = 5_500;
 /** The same for the handshake with the only node, at the next tick of the client. */
 const OPENING_MS = TIMEOUT_MS + 500;
 
@@ -130,7 +131,8 @@ export class Application {
 
   /** Returns a function that is true as long as this process has not been paused, and all its nodes have been usable. */
   undisturbed(): () => boolean {
-    const [startMs, runningMs] = [this.#world.nowMs, this.host.runningMs];
+    const startMs = this.#world.nowMs;
+    const runningMs = this.host.runningMs;
     return () =>
       this.isRunning &&
       this.host.runningMs - runningMs > this.#world.nowMs - startMs - 1 &&
@@ -140,7 +142,9 @@ export class Application {
   /** Called at short intervals. */
   check(): void {
     if (!this.isRunning) return;
-    const [world, platform, elapsedMs] = [this.#world, this.#platform, this.host.runningMs - this.#checkedMs];
+    const world = this.#world;
+    const platform = this.#platform;
+    const elapsedMs = this.host.runningMs - this.#checkedMs;
     this.#checkedMs = this.host.runningMs;
     for (const socket of platform.sockets) {
       const isOpeningOnlyNode = this.routes.length === 1 && socket.calls.has(0);
@@ -165,7 +169,9 @@ export class Application {
 
   async close(): Promise<void> {
     if (this.isClosing) return;
-    const [world, platform, isUndisturbed] = [this.#world, this.#platform, this.undisturbed()];
+    const world = this.#world;
+    const platform = this.#platform;
+    const isUndisturbed = this.undisturbed();
     const leases = [...this.leases].filter(([, { aborted }]) => !aborted);
     this.isClosing = true;
     world.log(`${this.name} closes`);

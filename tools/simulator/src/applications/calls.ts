@@ -58,8 +58,10 @@ export class Calls implements Workload {
 
   /** What no fault should change: an unknown option, and a value that is not text. */
   async #values(application: Application, key: string): Promise<void> {
-    const [world, { kv }] = [this.#world, application.client];
-    const [bytes, misspelled] = [Uint8Array.of(0xff, 0), { timeoutMs: TIMEOUT_MS, ttl: 1_000 }];
+    const world = this.#world;
+    const { kv } = application.client;
+    const bytes = Uint8Array.of(0xff, 0);
+    const misspelled = { timeoutMs: TIMEOUT_MS, ttl: 1_000 };
     const refused = await application.await(key, "options", kv.set(`${key}/option`, "", misspelled));
     if (!("error" in refused && isDisterError(refused.error, "DISTER_ERR_INVALID")))
       world.fail("options", "ttl is accepted");
@@ -78,12 +80,15 @@ export class Calls implements Workload {
   }
 
   async #call(application: Application, what: string, call: (options: CallOptions) => Promise<unknown>) {
-    const [world, { random, host, routes }] = [this.#world, application];
+    const world = this.#world;
+    const { random, host, routes } = application;
     const timeoutMs = random.pick([TIMEOUT_MS, TIMEOUT_MS, TIMEOUT_MS, 3_000, 500, 5]);
     const signal = random.chance(0.15) ? application.signal() : undefined;
-    const [startMs, runningMs] = [world.nowMs, host.runningMs];
+    const startMs = world.nowMs;
+    const runningMs = host.runningMs;
     const result = await application.await(what, "time-limits", call({ timeoutMs, signal }));
-    const [tookMs, ranMs] = [world.nowMs - startMs, host.runningMs - runningMs];
+    const tookMs = world.nowMs - startMs;
+    const ranMs = host.runningMs - runningMs;
     world.count("calls");
     if (ranMs > timeoutMs + 2) world.fail("time-limits", `${what} has taken ${ranMs.toFixed(0)} of ${timeoutMs} ms`);
     if (!("error" in result) || signal?.aborted || application.isClosing) return result;

@@ -120,7 +120,8 @@ class ClientRun {
   }
 
   async run(faults: readonly number[] | undefined): Promise<void> {
-    const [world, { cluster, simulation }] = [this.#world, this.#world];
+    const world = this.#world;
+    const { cluster, simulation } = this.#world;
     this.#check();
     for (const server of cluster.servers) await server.start();
     const faultsMs = Math.max(...this.#workloads.map((workload) => workload.faultsMs ?? FAULTS_MS));

@@ -61,7 +61,8 @@ export class Cluster {
   isUsable(position: number): boolean {
     const isHealthy = (server: Server): boolean =>
       server.running !== undefined && server.running.node.notReady === undefined && !this.#disturbed.has(server);
-    const [server, leader] = [this.servers[position]!, this.leader];
+    const server = this.servers[position]!;
+    const leader = this.leader;
     if (leader === undefined || !isHealthy(leader) || !isHealthy(server)) return false;
     return (
       server.running!.node.status?.leader === leader.member.id && this.servers.filter(isHealthy).length > this.size / 2
@@ -96,7 +97,8 @@ export class Cluster {
   /** Cuts a server off from the others, or delays what it receives. Returns the function that ends this. */
   disturb(server: Server, delayMs?: number): () => void {
     if (this.#disturbed.has(server)) return () => undefined;
-    const [network, { id }] = [this.network, server.member];
+    const network = this.network;
+    const { id } = server.member;
     const others = this.servers.filter((other) => other !== server).map(({ member }) => member.id);
     this.#disturbed.add(server);
     for (const other of others) {
@@ -128,7 +130,8 @@ export class Cluster {
 
   #newMember(position: number): Member {
     const address = { host: hostAt(position), ports: DEFAULT_PORTS };
-    const [id, name] = [hexIdOf(this.#random.bytes(8)), `node${position + 1}`];
+    const id = hexIdOf(this.#random.bytes(8));
+    const name = `node${position + 1}`;
     return { id, name, role: ROLE.server, voter: true, address };
   }
 }
@@ -141,7 +144,8 @@ export function hostAt(position: number): string {
 async function startLog(state: Store, restored: Membership | undefined): Promise<MemoryLogStore> {
   const log = new MemoryLogStore();
   if (restored === undefined) return log;
-  const [index, term] = [state.applied().index + 1, state.applied().term + 1];
+  const index = state.applied().index + 1;
+  const term = state.applied().term + 1;
   const entry = { index, term, r: 0, kind: ENTRY_KIND.membership, payload: encodeMembership(restored) };
   await log.reset(state.applied());
   await log.append({ entries: [entry], hardState: { term, vote: null, commit: index } });

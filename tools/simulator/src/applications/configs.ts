@@ -7,7 +7,8 @@ import type { Workload } from "./workload.ts";
 import { textOf, type World } from "./world.ts";
 
 /** One key that is overwritten and deleted, and one that only gets updates. */
-const [WRITTEN, UPDATED] = ["config/written", "config/updated"];
+const WRITTEN = "config/written";
+const UPDATED = "config/updated";
 const START_MS = 2_000;
 
 interface Stored {
@@ -105,9 +106,12 @@ export class Configs implements Workload {
   }
 
   async #follow(application: Application): Promise<void> {
-    const [world, { client, host, random, name }] = [this.#world, application];
-    const [key, startMs] = [random.pick([WRITTEN, WRITTEN, UPDATED]), host.runningMs];
-    const [possible, { history }] = [new Set([this.#expected(key)]), world.cluster];
+    const world = this.#world;
+    const { client, host, random, name } = application;
+    const key = random.pick([WRITTEN, WRITTEN, UPDATED]);
+    const startMs = host.runningMs;
+    const possible = new Set([this.#expected(key)]);
+    const { history } = world.cluster;
     this.#starting.set(possible, key);
     const result = await application.await(
       "config()",

@@ -120,7 +120,10 @@ export class Entrance {
     const { dispatcher, accounts } = this.#parts;
     void dispatcher.dispatch({
       ...ROUTER.find(method, path)!,
-      ...{ caller: CALLER, requestId, signal, withoutStreams: { events: "not simulated", bytes: "not simulated" } },
+      caller: CALLER,
+      requestId,
+      signal,
+      withoutStreams: { events: "not simulated", bytes: "not simulated" },
       account: new CallAccount(accounts, this.#placeOf(connection), 0),
       body: () => (body === undefined ? undefined : Buffer.from(body)),
       send: (reply) => {

@@ -82,7 +82,8 @@ export async function runFaults(
   const names = (Object.keys(FAULTS) as (keyof typeof FAULTS)[]).filter(() => plan.chance(0.5));
   const backups: Backup[] = [];
   const faults = Array.from({ length: names.length === 0 ? 0 : plan.pick([3, 8, 16]) }, async (_, number) => {
-    const [name, atMs] = [plan.pick(names), plan.next() * forMs];
+    const name = plan.pick(names);
+    const atMs = plan.next() * forMs;
     const durationMs = Math.min(plan.next() * plan.pick([500, 5_000, 20_000]), forMs - atMs);
     if (only?.includes(number) === false) return;
     await simulation.sleep(atMs, `fault ${number}: ${name} for ${durationMs.toFixed(0)} ms`);
@@ -98,7 +99,8 @@ function lasting({ world, durationMs }: Scene): Promise<void> {
 
 /** Those of one machine, those to one node, or all. */
 function someRoutes({ world, machines, random }: Scene): Route[] {
-  const [machine, position] = [random.pick(machines), random.below(world.cluster.size)];
+  const machine = random.pick(machines);
+  const position = random.below(world.cluster.size);
   const routes = random.pick([
     [...machine.routes],
     machines.map(({ routes }) => routes[position]!),

@@ -153,7 +153,8 @@ export class Locks implements Workload {
     { signal, token }: LockHolding,
     isUntilAbort = false,
   ): Promise<Work> {
-    const [world, { host, random }] = [this.#world, application];
+    const world = this.#world;
+    const { host, random } = application;
     const work = {
       application,
       name,

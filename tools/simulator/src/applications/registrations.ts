@@ -72,8 +72,10 @@ export class Registrations implements Workload {
   }
 
   async #register(application: Application): Promise<void> {
-    const [world, { client, host, random, name }] = [this.#world, application];
-    const [port, startMs] = [this.#registered.length + 1, host.runningMs];
+    const world = this.#world;
+    const { client, host, random, name } = application;
+    const port = this.#registered.length + 1;
+    const startMs = host.runningMs;
     const id = random.chance(0.3) ? SHARED : `r${port}`;
     const registered: Registered = { application, id, port, mode: "active", isDrained: false };
     const address = `127.2.${port >> 8}.${port & 255}`;
@@ -108,12 +110,14 @@ export class Registrations implements Workload {
   /** Resolves at any time, or often soon after the registration has been lost. */
   async #awkwardMoment(application: Application, registration: Registration): Promise<void> {
     const { host, random } = application;
-    const [signal, chance] = [application.signal(), random.pick([0, 0.02, 0.2])];
+    const signal = application.signal();
+    const chance = random.pick([0, 0.02, 0.2]);
     while (!signal.aborted && (registration.isRegistered || !random.chance(chance))) await host.sleep(100);
   }
 
   async #drain(registered: Registered, registration: Registration): Promise<void> {
-    const [world, { application, id, port }] = [this.#world, registered];
+    const world = this.#world;
+    const { application, id, port } = registered;
     const { history } = world.cluster;
     registered.mode = "draining";
     world.log(`${application.name} drains ${id} with port ${port}`);

@@ -84,7 +84,8 @@ export class Requests {
 
   async drain(application: Application, id: string): Promise<void> {
     const world = this.#world;
-    const [startMs, { history }] = [world.nowMs, world.cluster];
+    const startMs = world.nowMs;
+    const { history } = world.cluster;
     const options = { waitMs: application.random.pick([3_000, 15_000, 15_000]), minWaitMs: 0 };
     this.#stallCaller(application);
     const call = application.client.services.setMode({ name: SERVICE, id, mode: "draining" }, options);

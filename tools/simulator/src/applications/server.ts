@@ -81,8 +81,18 @@ export class Server {
     const scheduler = schedulerOf(host, rng);
     const node = new MemberNode(
       {
-        ...{ identity, self, state, clock, scheduler, rng, defer },
-        ...{ log: this.#log, transport: peer, rpc: peer, network: NO_NETWORK, logger: NO_LOGGER },
+        identity,
+        self,
+        state,
+        clock,
+        scheduler,
+        rng,
+        defer,
+        log: this.#log,
+        transport: peer,
+        rpc: peer,
+        network: NO_NETWORK,
+        logger: NO_LOGGER,
         createApi: (parts) => (this.entrance = new Entrance(parts, host, address.ports.api)),
       },
       {

@@ -114,8 +114,10 @@ export class Services implements Workload {
   }
 
   async #balance(application: Application): Promise<void> {
-    const [world, { client, host, random, name }] = [this.#world, application];
-    const [startMs, runningMs] = [world.nowMs, host.runningMs];
+    const world = this.#world;
+    const { client, host, random, name } = application;
+    const startMs = world.nowMs;
+    const runningMs = host.runningMs;
     const result = await application.await(
       "balancer()",
       "last-instances",
@@ -127,7 +129,8 @@ export class Services implements Workload {
       world.fail("last-instances", `${name} has waited ${tookMs.toFixed(0)} ms for a balancer`);
     if ("error" in result)
       return application.isClosing ? undefined : world.fail("last-instances", textOf(result.error));
-    const [balancer, signal] = [result.value, application.signal()];
+    const balancer = result.value;
+    const signal = application.signal();
     this.#balancers.set(balancer, application);
     let pooled = balancer.instances;
     balancer.onChange((instances) => {

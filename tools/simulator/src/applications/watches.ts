@@ -55,8 +55,11 @@ export class Watches implements Workload {
   }
 
   async #watch(application: Application, what: string): Promise<void> {
-    const [world, { client, random, host }] = [this.#world, application];
-    const [target, signal, slowMs] = [random.pick(TARGETS), application.signal(), random.pick([0, 0, 5, 300])];
+    const world = this.#world;
+    const { client, random, host } = application;
+    const target = random.pick(TARGETS);
+    const signal = application.signal();
+    const slowMs = random.pick([0, 0, 5, 300]);
     const watcher = new Watcher(world, application, `${what} of ${application.name}`, target.key ?? PREFIX);
     watcher.purged = this.#purged;
     const from = random.chance(0.3) ? random.pick(random.pick(world.cluster.histories).keyChanges)?.logId : undefined;
@@ -126,7 +129,9 @@ class Watcher {
   }
 
   #receiveChange(event: WatchEvent): string | undefined {
-    const [cursor, next, { cluster }] = [this.#cursor!, this.#next(), this.#world];
+    const cursor = this.#cursor!;
+    const next = this.#next();
+    const { cluster } = this.#world;
     if (event.type === "compacted") {
       this.#cursor = undefined;
       const missed = cursor.history.keyChanges.slice(cursor.position);

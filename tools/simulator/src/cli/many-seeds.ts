@@ -22,7 +22,8 @@ export async function runMany(options: {
   const goals = options.services ? [...COVERAGE_GOALS, ...SERVICE_GOALS] : COVERAGE_GOALS;
   const startedMs = performance.now();
   const minutes = (): number => (performance.now() - startedMs) / 60_000;
-  let [printedMs, printedViolations] = [startedMs, 0];
+  let printedMs = startedMs;
+  let printedViolations = 0;
   const total = await sweep(options, ({ seeds, simulatedMs, violations }) => {
     // Printed at once, so that a violation can be investigated before all seeds have finished.
     for (; printedViolations < violations.length; printedViolations++)

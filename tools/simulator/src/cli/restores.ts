@@ -2,7 +2,8 @@ import { runRestores } from "../restores/restore-run.ts";
 
 /** Simulates restores and recoveries, and prints the results. Returns true if there is no violation. */
 export async function runManyRestores({ from, seeds }: { from: number; seeds: number }): Promise<boolean> {
-  let [clusters, violations] = [0, 0];
+  let clusters = 0;
+  let violations = 0;
   for (let seed = from; seed < from + seeds; seed++) {
     const result = await runRestores(seed);
     clusters += result.clusters;

@@ -87,7 +87,8 @@ export class Client {
   }
 
   async #put(): Promise<void> {
-    const [key, value] = [this.#random.pick(KEYS), this.#nextId()];
+    const key = this.#random.pick(KEYS);
+    const value = this.#nextId();
     const invokedAt = this.#nowMs;
     const { outcome } = await this.#write({ type: "kvSet", pairs: [[key, value]] }, value);
     this.#histories.registerWritten({ ...this.#times(invokedAt), input: { kind: "put", key, value }, outcome }, value);
@@ -110,7 +111,9 @@ export class Client {
 
   /** Sets a key if it still has the value that this client knows, otherwise reads it. */
   async #compareAndSet(): Promise<void> {
-    const [key, from, value] = [SWAPPED_KEY, this.#swapped, this.#nextId()];
+    const key = SWAPPED_KEY;
+    const from = this.#swapped;
+    const value = this.#nextId();
     const invokedAt = this.#nowMs;
     const compare: Comparison =
       from === null

@@ -167,7 +167,8 @@ function lostVotes(cluster: Cluster, fault: Fault): void {
     process.machine.crash("power", retainedShare);
   };
   const onNextVote = (remaining: number): void => {
-    const [downTimeouts, retainedShare] = [random.between(0, 0.3), random.chance(0.8) ? 0 : undefined];
+    const downTimeouts = random.between(0, 0.3);
+    const retainedShare = random.chance(0.8) ? 0 : undefined;
     triggers.on("grants a vote", {}, (voter) => {
       crash(voter, downTimeouts, retainedShare);
       schedule(cluster, electionTimeoutMs * downTimeouts, `${voter.name} returns`, () => voter.machine.start());

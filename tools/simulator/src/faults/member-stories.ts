@@ -139,7 +139,8 @@ function runDamagedVoter(cluster: Cluster, leader: Process, random: Random): voi
   isolate(cluster, lagging, []);
   cluster.clientPreference = { machine: leader.machine, operation: "write" };
   schedule(cluster, random.between(0, 30), "writes", () => leader.run(() => proposeWrites(cluster, leader, random)));
-  const [bytesFromEnd, downMs] = [random.below(250), electionTimeoutMs * random.between(0, 0.5)];
+  const bytesFromEnd = random.below(250);
+  const downMs = electionTimeoutMs * random.between(0, 0.5);
   const leaderDownMs = electionTimeoutMs * random.between(1, 6);
   schedule(cluster, electionTimeoutMs * random.between(0.2, 1.5), `${damaged.name} is damaged`, () => {
     cluster.clientPreference = null;
@@ -173,11 +174,9 @@ function runOverwrittenDamage(cluster: Cluster, leader: Process, random: Random)
   isolate(cluster, machine, []);
   for (let remaining = 1 + random.below(4); remaining > 0; remaining--)
     leader.run(() => proposeWrites(cluster, leader, random));
-  const [offset, waitMs, downMs] = [
-    4 + random.below(86),
-    random.between(0.5, 8),
-    electionTimeoutMs * random.between(0, 0.3),
-  ];
+  const offset = 4 + random.below(86);
+  const waitMs = random.between(0.5, 8);
+  const downMs = electionTimeoutMs * random.between(0, 0.3);
   triggers.on("overwrites its log", { machine: machine.id }, () => {
     const logEnd = endOfLog(machine);
     if (logEnd === undefined) return;
@@ -213,7 +212,8 @@ function runSlowDisks(cluster: Cluster, leader: Process, random: Random): void {
   for (const { disk } of slow) disk.setSpeed({ syncMsMin: syncMsMax / 2, syncMsMax });
   isolate(cluster, leader.machine, slow);
   schedule(cluster, random.between(1, 20), "writes", () => leader.run(() => proposeWrites(cluster, leader, random)));
-  const [downTimeouts, leaderDownTimeouts] = [random.between(0, 1), random.between(1, 8)];
+  const downTimeouts = random.between(0, 1);
+  const leaderDownTimeouts = random.between(1, 8);
   schedule(cluster, random.between(21, 60), "leader crashes", () => {
     leader.machine.restartAtMs = simulation.nowMs + electionTimeoutMs * leaderDownTimeouts;
     leader.machine.crash("power");

@@ -96,8 +96,14 @@ export class FoundingProcess {
     this.identity = IdentityFile.open({ fileSystem, rng, folder: "/dister.db", group: "g" });
     const ports = portsOf(node.number);
     this.#self = new Self({
-      ...{ identity: this.identity, name: `n${node.number}`, ip: "10.0.0.1" },
-      ...{ role: 0, version: "0", stateVersion: 1, ports, rng },
+      identity: this.identity,
+      name: `n${node.number}`,
+      ip: "10.0.0.1",
+      role: 0,
+      version: "0",
+      stateVersion: 1,
+      ports,
+      rng,
     });
     const peer = network.join(() => this.#self.info());
     this.#disconnect = () => peer.vanish();

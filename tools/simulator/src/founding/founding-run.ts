@@ -119,7 +119,8 @@ export class FoundingRun {
     const fault = random.pick(["kill", "halt", "halt", "cut", "heal"]);
     if (fault === "kill" && node.process !== null) this.cutPower(node, random.between(0, 2_000));
     if (fault === "halt") this.#halt(node);
-    const [from, to] = [node.process?.self.id, other.process?.self.id];
+    const from = node.process?.self.id;
+    const to = other.process?.self.id;
     if (from === undefined || to === undefined || from === to) return;
     if (fault === "cut") this.#network.cut(from, to);
     if (fault === "heal") this.#network.healAll();

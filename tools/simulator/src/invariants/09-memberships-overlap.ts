@@ -23,7 +23,8 @@ export class MembershipsOverlap implements Invariant {
       const membership = decodeMembership(entry.payload);
       const committed = this.#facts.membership;
       if (haveDisjointMajorities(membership, committed.value)) {
-        const [newVoters, committedVoters] = [voterIds(membership).join(), voterIds(committed.value).join()];
+        const newVoters = voterIds(membership).join();
+        const committedVoters = voterIds(committed.value).join();
         throw new Error(`${process.name}: ${newVoters} and the committed ${committedVoters} have disjoint majorities`);
       }
       this.#assertOnlyChange(process, entry.index);
@@ -42,7 +43,8 @@ export class MembershipsOverlap implements Invariant {
 
 /** True if a majority of one membership has no voter in common with a majority of the other. */
 function haveDisjointMajorities(a: Membership, b: Membership): boolean {
-  const [as, bs] = [new Set(voterIds(a)), new Set(voterIds(b))];
+  const as = new Set(voterIds(a));
+  const bs = new Set(voterIds(b));
   const shared = [...as].filter((id) => bs.has(id)).length;
   const majority = (size: number): number => Math.floor(size / 2) + 1;
   const sharedNeeded = (size: number): number => Math.max(0, majority(size) - (size - shared));

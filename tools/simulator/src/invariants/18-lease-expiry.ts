@@ -59,7 +59,8 @@ export class LeaseExpiry implements Invariant {
   }
 
   #check(id: LeaseId): void {
-    const [validUntil, endedAt] = [this.#validUntil.get(id), this.#endedAt.get(id)];
+    const validUntil = this.#validUntil.get(id);
+    const endedAt = this.#endedAt.get(id);
     if (validUntil === undefined || endedAt === undefined) return;
     const earlyMs = validUntil - endedAt;
     if (earlyMs > TOLERANCE_MS) throw new Violation(this.name, `lease ${id} ended ${earlyMs.toFixed(1)} ms early`);

@@ -47,7 +47,8 @@ export class AgentMachine {
     this.leaseMs = leaseMs;
     this.#world = world;
     this.#boot = address;
-    const [fileSystem, rng] = [new MemoryFileSystem(), world.simulation.random(address)];
+    const fileSystem = new MemoryFileSystem();
+    const rng = world.simulation.random(address);
     fileSystem.makeDirectory(FOLDER);
     this.#identity = IdentityFile.open({ fileSystem, rng, folder: FOLDER, group: GROUP });
   }
@@ -62,7 +63,8 @@ export class AgentMachine {
   async startAgent(): Promise<void> {
     if (this.running !== undefined) return;
     const { simulation, cluster } = this.#world;
-    const [identity, host] = [this.#identity, this.#newProcess("agent")];
+    const identity = this.#identity;
+    const host = this.#newProcess("agent");
     const rng = simulation.random(host.name);
     const software = { version: "0.0.0", stateVersion: STATE_VERSION };
     const self = new Self({
@@ -79,7 +81,11 @@ export class AgentMachine {
     const interfaces = () => [{ address: this.address, prefixLength: 24, internal: false }];
     const node = new ClientNode(
       {
-        ...{ ...parts, identity, self, transport: peer, rpc: inProcess(peer, host) },
+        ...parts,
+        identity,
+        self,
+        transport: peer,
+        rpc: inProcess(peer, host),
         network: { lookup: () => Promise.reject(new Error("no names")), interfaces },
         createApi: (api) => (this.entrance = new Entrance(api, host, DEFAULT_PORTS.api)),
       },
@@ -117,7 +123,8 @@ export class AgentMachine {
   startProgram(name: string): Program {
     const { simulation } = this.#world;
     const host = this.#newProcess(name);
-    const [routes, random] = [[new Route(simulation, `${host.name} route`)], simulation.random(host.name)];
+    const routes = [new Route(simulation, `${host.name} route`)];
+    const random = simulation.random(host.name);
     const { components } = new SimulatedPlatform({ host, cluster: { servers: [this] }, routes, random });
     const platform = { ...components, localAddress: async () => this.address, ownAddresses: () => [this.address] };
     const onError = (error: Error): void => this.#world.log(`${host.name} reports ${textOf(error)}`);
@@ -128,7 +135,8 @@ export class AgentMachine {
   /** Drops all packets between this machine and the servers for a time. Cuts can overlap. */
   async cut(durationMs: number): Promise<void> {
     const { simulation, cluster } = this.#world;
-    const [{ network }, { nodeId }] = [cluster, this.#identity.current];
+    const { network } = cluster;
+    const { nodeId } = this.#identity.current;
     const servers = cluster.servers.map(({ member }) => member.id);
     this.#cutCount++;
     for (const server of servers) {

@@ -81,7 +81,8 @@ export class MachineRun {
 
   /** Overlapping troubles of agents, the network, and the leader. All instances stay healthy. */
   async #storm(): Promise<void> {
-    const [random, { cluster }] = [this.#random, this.#world];
+    const random = this.#random;
+    const { cluster } = this.#world;
     const troubles: Record<string, (machine: AgentMachine, ms: number) => Promise<unknown>> = {
       "cuts of all agents": (_machine, ms) =>
         Promise.all(this.#machines.map((one) => one.cut(ms + random.next() * 3_000))),
@@ -103,7 +104,8 @@ export class MachineRun {
       },
     };
     const running = Array.from({ length: random.pick([1, 2, 5]) }, async () => {
-      const [[name, trouble], machine] = [random.pick(Object.entries(troubles)), random.pick(this.#machines)];
+      const [name, trouble] = random.pick(Object.entries(troubles));
+      const machine = random.pick(this.#machines);
       const ms = random.next() * random.pick([5_000, 30_000, 90_000]);
       await this.#sleep(random.next() * 20_000);
       this.#world.count(name);

@@ -27,7 +27,8 @@ export async function detectMutation(mutation: Mutation, seedsMax = mutation.see
   const child = spawn(process.execPath, [worker, "--from", "1", "--count", String(seedsMax), ...flags], {
     stdio: ["ignore", "pipe", "pipe"],
   });
-  let [seeds, errors] = [0, ""];
+  let seeds = 0;
+  let errors = "";
   let found: WorkerReport["violations"][number] | undefined;
   const startTimer = (): NodeJS.Timeout =>
     setTimeout(() => {

@@ -21,7 +21,8 @@ export async function catchUp(store: Store, log: readonly LogEntry[]): Promise<v
 
 /** Returns the store that a node has after a crash and its next start. */
 export async function afterCrash(crashed: Store, log: readonly LogEntry[]): Promise<Store> {
-  const [store, applied] = [await openReplica(crashed.image()), crashed.applied().index];
+  const store = await openReplica(crashed.image());
+  const applied = crashed.applied().index;
   await crashed.close();
   await catchUp(
     store,

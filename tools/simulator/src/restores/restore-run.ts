@@ -87,7 +87,8 @@ class RestoreRun {
   }
 
   #command(): Command {
-    const [key, leases] = [`k${this.#random.below(8)}`, [...this.#leader.leases()].map(({ id }) => id)];
+    const key = `k${this.#random.below(8)}`;
+    const leases = [...this.#leader.leases()].map(({ id }) => id);
     return this.#random.pick<Command>([
       { type: "kvSet", pairs: [[key, String(this.#wallMs)]] },
       { type: "kvSet", pairs: [[key, String(this.#wallMs)]] },
@@ -99,7 +100,8 @@ class RestoreRun {
 
   async #write(command: Command): Promise<void> {
     const payload = encodeCommand({ requestId: `r${this.#wallMs}`, timeMs: 0, wallMs: this.#wallMs, command });
-    const [index, r] = [this.#leader.applied().index + 1, this.#random.below(LOG_ID_RANDOM_SIZE)];
+    const index = this.#leader.applied().index + 1;
+    const r = this.#random.below(LOG_ID_RANDOM_SIZE);
     this.#log.push({ index, term: 1, r, kind: ENTRY_KIND.command, payload });
     await catchUp(this.#leader, this.#log);
   }

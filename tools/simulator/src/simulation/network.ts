@@ -179,7 +179,8 @@ export class Network {
     deliver: () => void,
   ): void {
     const { delayMsMin, delayMsMax, lossRate } = this.#linkConditions.get(`${from}>${to}`) ?? this.#defaultConditions;
-    const [isLost, delayMs] = [this.#callRandom.chance(lossRate), this.#callRandom.between(delayMsMin, delayMsMax)];
+    const isLost = this.#callRandom.chance(lossRate);
+    const delayMs = this.#callRandom.between(delayMsMin, delayMsMax);
     if (isLost || this.#drops(from, to, { port: "repl", bytes })) return;
     const epoch = this.#epoch(from, to);
     this.#simulation.after(delayMs, `${from}>${to} ${label}`, () => {
@@ -196,7 +197,9 @@ export class Network {
     const link = `${from}>${to}`;
     const conditions = this.#linkConditions.get(link) ?? this.#defaultConditions;
     // Drawn for every message, so that a cut link does not change the random numbers of later messages.
-    const [loss, duplicate, reorder] = [this.#random.next(), this.#random.next(), this.#random.next()];
+    const loss = this.#random.next();
+    const duplicate = this.#random.next();
+    const reorder = this.#random.next();
     const delayMs = this.#random.between(conditions.delayMsMin, conditions.delayMsMax);
     const queue = messagePort(message);
     const bytes = message.type === "append" ? message.entries.reduce((sum, { payload }) => sum + payload.length, 0) : 0;

@@ -71,7 +71,9 @@ export function settingsOf(seed: number): RunSettings {
       checkpointEntries: random.pick(isSnapshotTheme ? [3, 5] : [5, 20, 1_000]),
       keepEntries: random.pick(isSnapshotTheme ? [0, 0, 3] : [0, 5, 30]),
       // Only the numbers of entries trigger compaction, because the logs are too small for limits in bytes.
-      ...{ checkpointBytes: 2 ** 30, keepBytes: 2 ** 30, holdBytes: 2 ** 30 },
+      checkpointBytes: 2 ** 30,
+      keepBytes: 2 ** 30,
+      holdBytes: 2 ** 30,
       holdEntries: 8,
     },
   };

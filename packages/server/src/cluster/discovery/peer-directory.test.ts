@@ -123,7 +123,8 @@ describe("PeerDirectory", () => {
   it("a node that has been gone for ten minutes is forgotten unless it is a member or still reported", () => {
     const member: Member = { id: B, name: "b", role: 0, voter: true, address: { host: "10.0.0.2", ports: PORTS } };
     directory.addMember(member);
-    const [gone, reported] = ["00000000000000CC", "00000000000000DD"];
+    const gone = "00000000000000CC";
+    const reported = "00000000000000DD";
     directory.observeIndirectly({ ...infoOf("10.0.0.3"), id: gone });
     for (let minute = 0; minute < 15; minute++) {
       directory.observeIndirectly({ ...infoOf("10.0.0.4"), id: reported });

@@ -63,7 +63,8 @@ describe("scanTargets", () => {
         for (const target of targetsOf(...own)) {
           const allowed = open.some(({ address, prefixLength }) => {
             const length = Math.max(24, prefixLength);
-            const [here, there] = [bitsOf(address), bitsOf(target)];
+            const here = bitsOf(address);
+            const there = bitsOf(target);
             const host = there.slice(length);
             const isEdge = length < 31 && (/^0+$/.test(host) || /^1+$/.test(host));
             return here.slice(0, length) === there.slice(0, length) && !isEdge;

@@ -7,7 +7,10 @@ import { NO_CLEANUP } from "./membership-update.ts";
 
 const SELF = "00000000000000AA";
 const other = (id: string): Member => ({
-  ...{ id, name: id, role: ROLE.server, voter: true },
+  id,
+  name: id,
+  role: ROLE.server,
+  voter: true,
   address: { host: "127.0.0.1", ports: DEFAULT_PORTS },
 });
 
@@ -22,11 +25,13 @@ it("a removed node finds out from the members if it received its removal, but no
   };
   const status = { role: "follower", leader: null, progress: [], membership, membershipIndex: 3, commitIndex: 2 };
   const parts = {
-    ...{ peers: peersOver(rpc), clock, logger: NO_LOGGER, self: { id: SELF }, transport: { isUp: () => true } },
-    ...{
-      raft: { status: () => status, membership },
-      directory: { addMember: () => {}, refresh: () => {}, all: () => [] },
-    },
+    peers: peersOver(rpc),
+    clock,
+    logger: NO_LOGGER,
+    self: { id: SELF },
+    transport: { isUp: () => true },
+    raft: { status: () => status, membership },
+    directory: { addMember: () => {}, refresh: () => {}, all: () => [] },
     duplicates: { check: () => {} },
   };
   const manager = new MembershipManager(parts as never, { cleanup: NO_CLEANUP });

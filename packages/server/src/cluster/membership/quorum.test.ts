@@ -3,7 +3,13 @@ import { describe, expect, it } from "vitest";
 import { ACTIVE_WITHIN_MS, answering, quorumOf } from "./quorum.ts";
 
 const peer = (id: string, rest: Partial<PeerProgress> = {}): PeerProgress => ({
-  ...{ id, match: 9, next: 10, state: "replicate", silentMs: 20, damaged: false, lostData: false },
+  id,
+  match: 9,
+  next: 10,
+  state: "replicate",
+  silentMs: 20,
+  damaged: false,
+  lostData: false,
   ...rest,
 });
 const up = (id: string): boolean => id !== "cut";

@@ -27,7 +27,9 @@ export function openApiDocument(version: string): Record<string, unknown> {
     content: { "application/json": { schema: describer.schema(ErrorReplySchema) } },
   };
   const requestId = {
-    ...{ name: "x-request-id", in: "header", schema: describer.schema(RequestIdSchema) },
+    name: "x-request-id",
+    in: "header",
+    schema: describer.schema(RequestIdSchema),
     description: "Within 15 minutes, a repeated write with the same id has no effect and returns the first reply.",
   };
   const document = {

@@ -111,7 +111,8 @@ export class AgentServer {
    */
   async sync(request: PeerRequest<"agent.sync">, from: From): Promise<AgentChecks> {
     const { agents, reads, clock } = this.#parts;
-    const [id, endMs] = [agentIdOf(request), clock.nowMs() + request.waitMs];
+    const id = agentIdOf(request);
+    const endMs = clock.nowMs() + request.waitMs;
     await reads.ready("linearizable");
     const auth = await this.#authorize(request, from);
     const { lease, address } = this.#ownMachine(request, from);
@@ -138,7 +139,8 @@ export class AgentServer {
     const { state, agents, reads } = this.#parts;
     await reads.ready("linearizable");
     await this.#authorize(request, from);
-    const [{ name, address }, agent] = [this.#ownMachine(request, from), agentIdOf(request)];
+    const { name, address } = this.#ownMachine(request, from);
+    const agent = agentIdOf(request);
     const stored = state.instance({ service: NODE_CHECKS_SERVICE, id: nodeInstanceId(name) });
     const marks = agents.instancesOf(agent).flatMap(({ service, id, instance }) => {
       const mark = instance.meta?.[CATALOG_META.file];
@@ -195,7 +197,8 @@ export class AgentServer {
 
   /** Verifies the identity and the address of an agent. @throws DisterError `DISTER_ERR_LEASE_NOT_FOUND` if it must join again. */
   #ownMachine(request: AgentCredentials, from: From): Machine {
-    const [claim, machine] = [this.#claim(request, from), this.#parts.state.machine(request.name)];
+    const claim = this.#claim(request, from);
+    const machine = this.#parts.state.machine(request.name);
     if (machine?.lease !== undefined && isRecordOf(request, claim, machine)) return machine;
     const hasMoved = machine?.lease !== undefined && machine.address !== claim.address;
     const problem = hasMoved ? `is at ${claim.address}, but its lease is for ${machine.address}` : "has lost its lease";
@@ -259,8 +262,13 @@ function checksInstance(
   old: ServiceInstance | undefined,
 ) {
   const node = {
-    ...{ checks: [], start: "passing", ...(old && redactNode(definitionOf(old))) },
-    ...{ id: nodeInstanceId(name), host: address, agent, meta: { ...old?.meta, [CATALOG_META.node]: name } },
+    checks: [],
+    start: "passing",
+    ...(old && redactNode(definitionOf(old))),
+    id: nodeInstanceId(name),
+    host: address,
+    agent,
+    meta: { ...old?.meta, [CATALOG_META.node]: name },
   };
   return parseOrThrow(ServiceConfigSchema, { name: NODE_CHECKS_SERVICE, node: [node] }, "node").node[0]!;
 }

@@ -19,7 +19,11 @@ export function agentWrite(
   return async (operation, body) => {
     const result = Promise.withResolvers<void>();
     void dispatcher().dispatch({
-      ...{ operation, route: ROUTES[operation].routes[0], query: {}, requestId: undefined, withoutStreams: {} },
+      operation,
+      route: ROUTES[operation].routes[0],
+      query: {},
+      requestId: undefined,
+      withoutStreams: {},
       caller: { secret, address: "127.0.0.1", channel: "loopback" },
       account: new CallAccount(accounts, connection, 0),
       signal: new AbortController().signal,

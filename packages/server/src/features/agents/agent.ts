@@ -112,7 +112,12 @@ export class Agent {
     this.#folder =
       options.folder &&
       new ServiceFolder({
-        ...{ read: options.folder.read, write, signal: this.#stopped.signal, clock, rng, logger },
+        read: options.folder.read,
+        write,
+        signal: this.#stopped.signal,
+        clock,
+        rng,
+        logger,
         credentials: () => this.credentials(),
         stored: async () => link.call("agent.instances", await this.credentials()),
       });
@@ -163,8 +168,14 @@ export class Agent {
     const { token: secret, place = { folder: "", boot: "" } } = this.#options;
     const hasLostIp = this.#hasHadIp && !this.#addresses.includes(ip);
     return {
-      ...{ key: identity.current.agentKey!, name, secret, place, leaseMs: this.#leaseMs },
-      ...{ ip: hasLostIp ? "" : ip, addresses: this.#addresses, knownAddress: this.#knownAddress },
+      key: identity.current.agentKey!,
+      name,
+      secret,
+      place,
+      leaseMs: this.#leaseMs,
+      ip: hasLostIp ? "" : ip,
+      addresses: this.#addresses,
+      knownAddress: this.#knownAddress,
       isCopy: this.#refusedMs > COPY_LEASES * this.#leaseMs,
     };
   }
@@ -201,7 +212,8 @@ export class Agent {
     if (this.#isRunning || signal.aborted) return;
     this.#isRunning = true;
     this.#sender = new ReportSender({
-      ...{ clock, logger },
+      clock,
+      logger,
       send: async (votes) => link.call("agent.votes", { ...(await this.credentials()), votes }),
       keys: () => this.#checker.keys(),
       vote: (key) => this.#checker.vote(key),

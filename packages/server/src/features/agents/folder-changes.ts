@@ -47,7 +47,8 @@ export function changesOf(
   );
   const changes: Change[] = [];
   for (const { service, files } of instances) {
-    const [key, given] = [keyOf(service), service.node[0]!];
+    const key = keyOf(service);
+    const given = service.node[0]!;
     const old = stored.get(key)?.mark;
     stored.delete(key);
     const digest = createHmac("sha256", secret)

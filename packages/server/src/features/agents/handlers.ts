@@ -48,7 +48,8 @@ export function machineHandlers(parts: MachineParts): Omit<Handlers<"machine">, 
     "machine.list": async ({ query }, call) => {
       await reads.ready("local");
       const known = (await knownMachines(parts)).filter(({ name }) => isSameName(name, query.name ?? name));
-      const [byKey, policy] = [await instancesByKey(state, call), call.auth.confirm()];
+      const byKey = await instancesByKey(state, call);
+      const policy = call.auth.confirm();
       const isReadable = ({ service }: Placed) => policy.allows({ right: "service:read", name: service }, state);
       const views: MachineView[] = [];
       for (const { keys, ...machine } of known) {
@@ -88,7 +89,8 @@ async function knownMachines(parts: MachineParts): Promise<KnownMachine[]> {
   for (const token of state.access().tokens.values()) {
     const name = nodeOfToken(token);
     if (name === undefined) continue;
-    const [owner, role] = [token.name, roleName(token.node!.role) as RoleName];
+    const owner = token.name;
+    const role = roleName(token.node!.role) as RoleName;
     byName.set(name, { name, address: "", role, state: "away", mode: "active", owner, keys: [] });
   }
   for (const machine of state.machines()) byName.set(machine.name.toLowerCase(), knownMachine(machine));
@@ -96,7 +98,11 @@ async function knownMachines(parts: MachineParts): Promise<KnownMachine[]> {
     const { id, name, role } = member;
     const { address, aliases } = await resolvedMachine(member, parts);
     byName.set(name.toLowerCase(), {
-      ...{ mode: "active", ...byName.get(name.toLowerCase()), name, address, role: roleName(role) as RoleName },
+      mode: "active",
+      ...byName.get(name.toLowerCase()),
+      name,
+      address,
+      role: roleName(role) as RoleName,
       state: id === self || transport.isUp(id) ? "alive" : "away",
       keys: machineKeys({ ...state.machine(name), name, aliases }),
     });

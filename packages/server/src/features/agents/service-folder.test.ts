@@ -53,7 +53,9 @@ class Machine {
         marks: this.#marks(),
       }),
       write: async (_operation, body) => this.#write(body as { name: string; node?: InstanceConfig[] }[]),
-      ...{ signal: new AbortController().signal, clock: this.clock, logger: { ...NO_LOGGER, warn } },
+      signal: new AbortController().signal,
+      clock: this.clock,
+      logger: { ...NO_LOGGER, warn },
     });
     this.#folder.apply();
     return this.writes();
@@ -150,10 +152,12 @@ test("a script needs no permission only with the whole command and the instance 
   await machine.start();
   const allowed = async () => [await machine.runs("web", "/bin/sh old"), await machine.runs("web", "/bin/sh new")];
   expect([await allowed(), await machine.runs("other", "/bin/sh old")]).toEqual([[true, false], false]);
-  [machine.instances, machine.errors] = [[], new Map([["a", "invalid"]])];
+  machine.instances = [];
+  machine.errors = new Map([["a", "invalid"]]);
   await machine.reload();
   expect(await allowed()).toEqual([true, false]);
-  [machine.instances, machine.errors] = [[inFile("a", "web", withScript("/bin/sh new"))], new Map()];
+  machine.instances = [inFile("a", "web", withScript("/bin/sh new"))];
+  machine.errors = new Map();
   await machine.reload();
   expect(await allowed()).toEqual([false, true]);
   machine.instances = [];

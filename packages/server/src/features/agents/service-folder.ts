@@ -69,7 +69,8 @@ export class ServiceFolder {
    * cluster may have lost instances in a restore.
    */
   apply(): void {
-    [this.#hasJoined, this.#isDue] = [true, true];
+    this.#hasJoined = true;
+    this.#isDue = true;
     if (!this.#isRunning) void this.#run();
   }
 
@@ -113,7 +114,8 @@ export class ServiceFolder {
   async #pass(): Promise<void> {
     const files = await this.#files;
     if (files === undefined) return;
-    const [{ name, key: secret }, stored] = [await this.#parts.credentials(), await this.#parts.stored()];
+    const { name, key: secret } = await this.#parts.credentials();
+    const stored = await this.#parts.stored();
     const { instances, errors, omitted } = files({ name, address: stored.node.host! });
     for (const [file, fields] of omitted) this.#warn("fields of a service file ignored", { file, fields });
     for (const [file, reason] of errors) this.#warn("service file refused", { file, reason });
@@ -149,7 +151,8 @@ export class ServiceFolder {
         this.#warn("service file refused", { file, reason: (error as Error).message });
       }
     };
-    const [sets, removals] = [changes.filter((one) => "set" in one), changes.filter((one) => "remove" in one)];
+    const sets = changes.filter((one) => "set" in one);
+    const removals = changes.filter((one) => "remove" in one);
     for (const file of new Set(sets.flatMap(({ files }) => files))) {
       const due = sets.filter((change) => change.files.includes(file) && isDue(change));
       if (due.length > 0)

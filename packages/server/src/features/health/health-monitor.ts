@@ -252,7 +252,10 @@ export class HealthMonitor {
     this.#ttlChecks = ttlChecks;
     this.#aggregator = new HealthAggregator(
       {
-        ...{ ...shared, self, scheduler, checker: this.#checker },
+        ...shared,
+        self,
+        scheduler,
+        checker: this.#checker,
         observersOf: (known) => this.#observersOf(known),
         peers: () => raft.status().progress,
         waitsForLogTime: () => ttlChecks.hasLoggedDeadlines,

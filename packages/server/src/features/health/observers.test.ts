@@ -57,7 +57,10 @@ describe("observersOf for a loopback address", () => {
   const membership = (hosts: Record<string, string>) =>
     membershipOf(
       Object.entries(hosts).map(([id, host]) => ({
-        ...{ id, name: id, role: ROLE.server, voter: id !== "C3" },
+        id,
+        name: id,
+        role: ROLE.server,
+        voter: id !== "C3",
         address: { host, ports: { raft: 1, repl: 2, api: 3 } },
       })),
     );

@@ -144,7 +144,8 @@ export class TtlChecks {
   }
 
   async #expire(key: string): Promise<void> {
-    const [known, countdown] = [this.#parts.instances.check(key), this.#countdowns.get(key)];
+    const known = this.#parts.instances.check(key);
+    const countdown = this.#countdowns.get(key);
     if (known === undefined || countdown?.definedIndex !== known.instance.definedIndex) return;
     const { status } = known.published;
     if (status === "critical" && !countdown.pending) return;

@@ -140,7 +140,8 @@ export class LeaseKeeper {
 
   /** Handles `lease.left`: returns the time that each lease has left. @param only - the id of one lease, or null for all leases. */
   leftAsLeader(only: LeaseId | null): [id: LeaseId, leftMs: number | null][] {
-    const [expiresMs, nowMs] = [this.#started(), this.#clock.nowMs()];
+    const expiresMs = this.#started();
+    const nowMs = this.#clock.nowMs();
     const ids = only === null ? [...expiresMs.keys()] : [only].filter((id) => expiresMs.has(id));
     return ids.map((id) => {
       const leftMs = Math.max(0, Math.floor(expiresMs.get(id)! - nowMs));
@@ -250,7 +251,8 @@ export class LeaseKeeper {
     if (this.#ledTerm() !== this.#term) return;
     this.#timer?.cancel();
     this.#dueMs = Number.POSITIVE_INFINITY;
-    const [leases, isDelayOver] = [this.#findExpired(), this.#findDelayOver()];
+    const leases = this.#findExpired();
+    const isDelayOver = this.#findDelayOver();
     const waitsForLogTime = this.#delays.size > 0 || this.#hasLoggedDeadlines();
     if (leases.length === 0 && !isDelayOver) {
       if (!waitsForLogTime) return;
@@ -279,7 +281,8 @@ export class LeaseKeeper {
     const nowMs = this.#clock.nowMs();
     const leases: LeaseId[] = [];
     let nextMs = Number.POSITIVE_INFINITY;
-    let [keys, instances] = [0, 0];
+    let keys = 0;
+    let instances = 0;
     for (const [id, expiresMs] of this.#expiresMs!) {
       if (this.#ending.has(id)) continue;
       const hasRoom = leases.length < LIMITS.leasesPerWriteMax && keys < KEYS_MAX && instances < INSTANCES_MAX;
@@ -298,7 +301,8 @@ export class LeaseKeeper {
    * another check for the delays that are still running.
    */
   #findDelayOver(): boolean {
-    const [nowMs, logTimeMs] = [this.#clock.nowMs(), this.#parts.gateway.logClock.nowMs()];
+    const nowMs = this.#clock.nowMs();
+    const logTimeMs = this.#parts.gateway.logClock.nowMs();
     let isOver = false;
     for (const untilMs of this.#delays.values()) {
       if (untilMs <= logTimeMs) isOver = true;

@@ -42,7 +42,8 @@ describe("slow start", () => {
 
     /** Registers the service again in reverse order. */
     reverse(): void {
-      const [modifyIndex, node] = [this.#service.modifyIndex + 1, [...this.#service.node].reverse()];
+      const modifyIndex = this.#service.modifyIndex + 1;
+      const node = [...this.#service.node].reverse();
       this.#service = { ...this.#service, node, modifyIndex, definedIndex: modifyIndex };
       this.#balancers.changed("s", this.#service);
     }
@@ -207,7 +208,8 @@ describe("beyond their memory, the least recently used balancers are removed", (
   function withTwoBalancers() {
     const balancers = new ServiceBalancers(new SeededRng(1), new ManualClock());
     const use = (name: string) => balancers.of(named(name, service([1])), { policy: "round-robin" });
-    const [idle, busy] = [use("idle"), use("busy")];
+    const idle = use("idle");
+    const busy = use("busy");
     return { balancers, use, kept: () => [use("idle") === idle, use("busy") === busy] };
   }
 
@@ -226,7 +228,8 @@ describe("beyond their memory, the least recently used balancers are removed", (
     const small = service([1], 2);
     const large = { ...service([1]), node: [{ ...small.node[0]!, meta: { large: "x".repeat(1024 * 1024) } }] };
     for (let at = 0; at < 60; at++) {
-      const [before, after] = [named(`s${at}`, large), named(`s${at}`, small)];
+      const before = named(`s${at}`, large);
+      const after = named(`s${at}`, small);
       balancers.of(before, { policy: "priority" });
       balancers.changed(after.name, after, changeOf(before, after));
       use("busy");

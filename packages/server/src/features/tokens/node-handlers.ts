@@ -75,7 +75,11 @@ export function nodeTokenHandlers(parts: NodeTokenParts): Handlers<"invitation" 
       // Until an upgrade is finished, the cluster accepts only an invitation with nothing but a role.
       const isPlain = parts.stateVersion() < 2 && !name && !reusable && services.length === 0;
       const { token, secret } = newToken(rng, {
-        ...{ name: `invitation:${role}`, rules: [], roles: [], expiresMs, node: { role: ROLE[role], joinedMs: 0 } },
+        name: `invitation:${role}`,
+        rules: [],
+        roles: [],
+        expiresMs,
+        node: { role: ROLE[role], joinedMs: 0 },
         ...(!isPlain && { invitation }),
       });
       call.auth.changed = [token.name, token.id];
@@ -104,7 +108,10 @@ export function nodeTokenHandlers(parts: NodeTokenParts): Handlers<"invitation" 
         });
       }
       const token = tokenWith(secret, {
-        ...{ name: nodeTokenName(name), rules: nodeRules(name, invitation), roles: [NODE_ROLE], expiresMs: 0 },
+        name: nodeTokenName(name),
+        rules: nodeRules(name, invitation),
+        roles: [NODE_ROLE],
+        expiresMs: 0,
         node: { role: ROLE[role], joinedMs: clock.wallMs() },
       });
       call.auth.changed = [token.name, token.id];
@@ -154,14 +161,12 @@ function issueCertificate(parts: NodeTokenParts): Handler<"certificate.issue"> {
     auth.isAudited = true;
     auth.changed = [token.name];
     return {
-      ...{
-        ...credentials,
-        group,
-        name,
-        role: roleName(token.node.role) as RoleName,
-        servers: serversOf(members()),
-        ...(authority && { authority }),
-      },
+      ...credentials,
+      group,
+      name,
+      role: roleName(token.node.role) as RoleName,
+      servers: serversOf(members()),
+      ...(authority && { authority }),
       ...(isJoining && { secrets: client ? { ...secrets, Secret: [] } : secrets }),
     };
   };

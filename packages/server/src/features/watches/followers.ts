@@ -134,9 +134,11 @@ export class Followers {
    * @param waitedMs - how long the caller that made the change has been waiting for acknowledgments.
    */
   request(services: readonly string[], logId: LogId, absent: ReadonlySet<string>, waitedMs: number): Acknowledgments {
-    const [pending, moved]: [PendingFollower[], string[]] = [[], []];
+    const pending: PendingFollower[] = [];
+    const moved: string[] = [];
     const overdue = new Map<Follower["token"], string>();
-    let [acknowledged, omitted] = [0, 0];
+    let acknowledged = 0;
+    let omitted = 0;
     const ofEach = services.map((service) => {
       const target: WatchTarget = { type: "service", name: service };
       return { service, target, needed: Math.min(logId, this.#changedAt(target) ?? logId) };

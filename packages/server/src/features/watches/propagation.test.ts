@@ -16,14 +16,18 @@ import { Followers } from "./followers.ts";
 import { type PropagationOptions, PropagationTracker } from "./propagation.ts";
 
 const WEB = { type: "service", name: "web" } as const;
-const [BEFORE, DRAINED] = [logIdOf(4, 7), logIdOf(5, 7)];
+const BEFORE = logIdOf(4, 7);
+const DRAINED = logIdOf(5, 7);
 const ABSENCE_MS = LIMITS.followerAbsenceMsMax;
 const STEP_MS = 50;
 /** The longest pause between two rounds, and a step of the clock. */
 const LATE_MS = 300;
 
 const member = (id: string) => ({
-  ...{ id, name: `node${id}`, role: ROLE.server, voter: true },
+  id,
+  name: `node${id}`,
+  role: ROLE.server,
+  voter: true,
   address: { host: "h", ports: { raft: 1, repl: 2, api: 3 } },
 });
 
@@ -60,14 +64,12 @@ class Bench {
       },
     };
     const tracker = new PropagationTracker({
-      ...{
-        self,
-        followers,
-        isRestarted,
-        clock,
-        peers: peersOver(this.#rpc),
-        scheduler: { isBusy: false, next: async () => undefined },
-      },
+      self,
+      followers,
+      isRestarted,
+      clock,
+      peers: peersOver(this.#rpc),
+      scheduler: { isBusy: false, next: async () => undefined },
       member: { services: { raft, gateway: { applied } } },
     });
     this.nodes.set(self, { followers, tracker, accounts });

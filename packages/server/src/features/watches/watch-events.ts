@@ -60,7 +60,8 @@ export function isInGap(target: WatchTarget, { of, ranges }: ChangeGap): boolean
 export function watchEventsOf(event: WatchedEvent, query: WatchQuery): WatchEvent[] {
   if (event.type !== "service") return [watchEventOf(event, query.previous)];
   if (query.records) return recordEvents(event, query.previous);
-  const [settings, instances] = [settingsEvents(event, query.previous), instanceEvents(event, query)];
+  const settings = settingsEvents(event, query.previous);
+  const instances = instanceEvents(event, query);
   // Subscribers see a service before its first instance, and until after its last instance.
   return event.service === null ? [...instances, ...settings] : [...settings, ...instances];
 }
@@ -106,7 +107,8 @@ function withoutWriters<T extends Writers>(record: T | null) {
 function instanceEvents(change: ServiceChange, query: WatchQuery): WatchEvent[] {
   const { name, logId: logid, instances, isExpiry } = change;
   return instances.flatMap(({ id, instance, previous }): WatchEvent[] => {
-    const [after, before] = [shown(instance, query), shown(previous, query)];
+    const after = shown(instance, query);
+    const before = shown(previous, query);
     if (isDeepStrictEqual(before, after)) return [];
     const hasExpired = isExpiry && (instance === null || isAbsent(instance));
     const more = { ...(query.previous && { previous: before.instance }), ...(hasExpired && EXPIRED) };

@@ -7,8 +7,8 @@ import { parse } from "yaml";
 import { EXAMPLES, isInstalled, outcomeOf } from "../programs.ts";
 
 const here = (path: string): string => join(EXAMPLES, path);
-const CONFIG = here("deploy/prometheus.yml");
-const ALERTS = here("deploy/prometheus-alerts.yml");
+const CONFIG = here("operations/prometheus.yml");
+const ALERTS = here("operations/prometheus-alerts.yml");
 const hasPromtool = isInstalled("promtool");
 
 let temporary: string;

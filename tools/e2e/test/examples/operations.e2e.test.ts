@@ -11,18 +11,18 @@ import { parse, parseAllDocuments } from "yaml";
 import { isInstalled, outcomeOf, start as startProgram } from "../programs.ts";
 
 const ANY_PORTS = { raft: 0, repl: 0, api: 0 };
-const folder = fileURLToPath(new URL("../../../../examples/deploy/", import.meta.url));
+const folder = fileURLToPath(new URL("../../../../examples/operations/", import.meta.url));
 const docs = fileURLToPath(new URL("../../../../docs/reference/", import.meta.url));
 const text = (name: string): string => readFileSync(join(folder, name), "utf8");
 
 let temporary: string;
 beforeAll(() => {
-  temporary = mkdtempSync(join(tmpdir(), "dister-deploy-"));
+  temporary = mkdtempSync(join(tmpdir(), "dister-operations-"));
 });
 afterAll(() => rmSync(temporary, { recursive: true }));
 
 it("every file is listed in the README", () => {
-  const listed = [...readFileSync(join(folder, "../README.md"), "utf8").matchAll(/`deploy\/([\w.-]+)` *\|/g)];
+  const listed = [...readFileSync(join(folder, "../README.md"), "utf8").matchAll(/`operations\/([\w.-]+)` *\|/g)];
   expect(new Set(listed.map(([, file]) => file))).toEqual(new Set(readdirSync(folder)));
 });
 

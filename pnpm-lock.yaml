@@ -4,55 +4,63 @@ settings:
   autoInstallPeers: true
   excludeLinksFromLockfile: false
 
+catalogs:
+  default:
+    '@openfeature/core':
+      specifier: ^1.12.0
+      version: 1.12.0
+    '@openfeature/server-sdk':
+      specifier: ^1.23.0
+      version: 1.23.0
+    '@types/dns-packet':
+      specifier: ^5.6.5
+      version: 5.6.5
+    '@types/ws':
+      specifier: ^8.18.2
+      version: 8.18.2
+    dns-packet:
+      specifier: ^5.6.1
+      version: 5.6.1
+    esbuild:
+      specifier: ^0.28.2
+      version: 0.28.2
+    express:
+      specifier: ^5.3.0
+      version: 5.3.0
+    fast-check:
+      specifier: ^4.10.2
+      version: 4.10.2
+    jsonc-parser:
+      specifier: ^3.3.1
+      version: 3.3.1
+    mysql2:
+      specifier: ^3.24.6
+      version: 3.24.6
+    pg:
+      specifier: ^8.23.1
+      version: 8.23.1
+    tsup:
+      specifier: ^9.0.0
+      version: 9.0.0
+    typescript:
+      specifier: npm:@typescript/typescript6@6.0.2
+      version: 6.0.2
+    vitest:
+      specifier: ^5.1.1
+      version: 5.1.1
+    ws:
+      specifier: ^8.23.4
+      version: 8.23.4
+    yaml:
+      specifier: ^2.9.1
+      version: 2.9.1
+    zod:
+      specifier: ^4.6.7
+      version: 4.6.7
+
 importers:
 
   .:
-    dependencies:
-      '@codemirror/commands':
-        specifier: ^6.11.2
-        version: 6.11.2
-      '@codemirror/lang-json':
-        specifier: ^6.0.2
-        version: 6.0.2
-      '@codemirror/lang-yaml':
-        specifier: ^6.1.3
-        version: 6.1.3
-      '@codemirror/language':
-        specifier: ^6.13.1
-        version: 6.13.1
-      '@codemirror/lint':
-        specifier: ^6.9.8
-        version: 6.9.8
-      '@codemirror/merge':
-        specifier: ^6.13.0
-        version: 6.13.0
-      '@codemirror/search':
-        specifier: ^6.7.3
-        version: 6.7.3
-      '@codemirror/state':
-        specifier: ^6.7.6
-        version: 6.7.6
-      '@codemirror/view':
-        specifier: ^6.44.3
-        version: 6.44.3
-      '@lezer/highlight':
-        specifier: ^1.2.5
-        version: 1.2.5
-      '@preact/signals':
-        specifier: ^2.12.0
-        version: 2.12.0(preact@11.3.0)
-      esbuild:
-        specifier: ^0.28.2
-        version: 0.28.2
-      preact:
-        specifier: ^11.3.0
-        version: 11.3.0
-      yaml:
-        specifier: ^2.9.1
-        version: 2.9.1
-      zod:
-        specifier: ^4.6.7
-        version: 4.6.7
     devDependencies:
       '@biomejs/biome':
         specifier: ^2.6.8
@@ -66,32 +74,23 @@ importers:
       dependency-cruiser:
         specifier: ^18.7.2
         version: 18.7.2
-      fast-check:
-        specifier: ^4.10.2
-        version: 4.10.2
       oxlint:
         specifier: ^1.94.0
         version: 1.94.0(oxlint-tsgolint@7.0.2007)
       oxlint-tsgolint:
         specifier: ^7.0.2007
         version: 7.0.2007
-      publint:
-        specifier: ^0.3.25
-        version: 0.3.25
-      tsup:
-        specifier: ^9.0.0
-        version: 9.0.0(@typescript/typescript6@6.0.2)(postcss@8.5.33)(yaml@2.9.1)
       turbo:
         specifier: ^2.11.11
         version: 2.11.11
       typescript:
-        specifier: npm:@typescript/typescript6@6.0.2
+        specifier: 'catalog:'
         version: '@typescript/typescript6@6.0.2'
       typescript-native:
         specifier: npm:typescript@7.0.2
         version: typescript@7.0.2
       vitest:
-        specifier: ^5.1.1
+        specifier: 'catalog:'
         version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(yaml@2.9.1))
 
   apps/cli:
@@ -124,21 +123,60 @@ importers:
         specifier: ^9.0.0
         version: 9.0.0
       jsonc-parser:
-        specifier: ^3.3.1
+        specifier: 'catalog:'
         version: 3.3.1
       zod:
-        specifier: ^4.6.7
+        specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
+      '@dister/build':
+        specifier: workspace:*
+        version: link:../../tools/build
       '@dister/daemon':
         specifier: workspace:*
         version: link:../daemon
       '@dister/testing':
         specifier: workspace:*
         version: link:../../packages/testing
+      tsup:
+        specifier: 'catalog:'
+        version: 9.0.0(postcss@8.5.33)(typescript@7.0.2)(yaml@2.9.1)
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(yaml@2.9.1))
 
   apps/console:
     devDependencies:
+      '@codemirror/commands':
+        specifier: ^6.11.2
+        version: 6.11.2
+      '@codemirror/lang-json':
+        specifier: ^6.0.2
+        version: 6.0.2
+      '@codemirror/lang-yaml':
+        specifier: ^6.1.3
+        version: 6.1.3
+      '@codemirror/language':
+        specifier: ^6.13.1
+        version: 6.13.1
+      '@codemirror/lint':
+        specifier: ^6.9.8
+        version: 6.9.8
+      '@codemirror/merge':
+        specifier: ^6.13.0
+        version: 6.13.0
+      '@codemirror/search':
+        specifier: ^6.7.3
+        version: 6.7.3
+      '@codemirror/state':
+        specifier: ^6.7.6
+        version: 6.7.6
+      '@codemirror/view':
+        specifier: ^6.44.3
+        version: 6.44.3
+      '@dister/build':
+        specifier: workspace:*
+        version: link:../../tools/build
       '@dister/client':
         specifier: workspace:*
         version: link:../../packages/client
@@ -148,6 +186,27 @@ importers:
       '@dister/types':
         specifier: workspace:*
         version: link:../../packages/types
+      '@lezer/highlight':
+        specifier: ^1.2.5
+        version: 1.2.5
+      '@preact/signals':
+        specifier: ^2.12.0
+        version: 2.12.0(preact@11.3.0)
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+      preact:
+        specifier: ^11.3.0
+        version: 11.3.0
+      tsup:
+        specifier: 'catalog:'
+        version: 9.0.0(postcss@8.5.33)(typescript@7.0.2)(yaml@2.9.1)
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(yaml@2.9.1))
+      yaml:
+        specifier: 'catalog:'
+        version: 2.9.1
 
   apps/daemon:
     dependencies:
@@ -185,15 +244,18 @@ importers:
         specifier: workspace:*
         version: link:../../packages/wire
       jsonc-parser:
-        specifier: ^3.3.1
+        specifier: 'catalog:'
         version: 3.3.1
       pino:
         specifier: ^10.4.0
         version: 10.4.0
       zod:
-        specifier: ^4.6.7
+        specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
+      '@dister/build':
+        specifier: workspace:*
+        version: link:../../tools/build
       '@dister/raft':
         specifier: workspace:*
         version: link:../../packages/raft
@@ -201,23 +263,32 @@ importers:
         specifier: workspace:*
         version: link:../../packages/testing
       '@types/dns-packet':
-        specifier: ^5.6.5
+        specifier: 'catalog:'
         version: 5.6.5
       '@types/ws':
-        specifier: ^8.18.2
+        specifier: 'catalog:'
         version: 8.18.2
       dns-packet:
-        specifier: ^5.6.1
+        specifier: 'catalog:'
         version: 5.6.1
+      esbuild:
+        specifier: 'catalog:'
+        version: 0.28.2
+      tsup:
+        specifier: 'catalog:'
+        version: 9.0.0(postcss@8.5.33)(typescript@7.0.2)(yaml@2.9.1)
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(yaml@2.9.1))
       ws:
-        specifier: ^8.23.4
+        specifier: 'catalog:'
         version: 8.23.4
     optionalDependencies:
       mysql2:
-        specifier: ^3.24.6
+        specifier: 'catalog:'
         version: 3.24.6(@types/node@24.19.2)
       pg:
-        specifier: ^8.23.1
+        specifier: 'catalog:'
         version: 8.23.1
 
   examples:
@@ -241,20 +312,20 @@ importers:
         specifier: workspace:*
         version: link:../packages/types
       zod:
-        specifier: ^4.6.7
+        specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
       '@openfeature/core':
-        specifier: ^1.12.0
+        specifier: 'catalog:'
         version: 1.12.0
       '@openfeature/server-sdk':
-        specifier: ^1.23.0
+        specifier: 'catalog:'
         version: 1.23.0(@openfeature/core@1.12.0)
       '@types/express':
         specifier: ^5.0.6
         version: 5.0.6
       express:
-        specifier: ^5.3.0
+        specifier: 'catalog:'
         version: 5.3.0
       fastify:
         specifier: ^5.12.10
@@ -272,9 +343,21 @@ importers:
         specifier: workspace:*
         version: link:../types
     devDependencies:
+      '@dister/build':
+        specifier: workspace:*
+        version: link:../../tools/build
       '@dister/testing':
         specifier: workspace:*
         version: link:../testing
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+      tsup:
+        specifier: 'catalog:'
+        version: 9.0.0(postcss@8.5.33)(typescript@7.0.2)(yaml@2.9.1)
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(yaml@2.9.1))
 
   packages/certificates:
     dependencies:
@@ -293,6 +376,16 @@ importers:
       reflect-metadata:
         specifier: ^0.2.2
         version: 0.2.2
+    devDependencies:
+      '@dister/build':
+        specifier: workspace:*
+        version: link:../../tools/build
+      tsup:
+        specifier: 'catalog:'
+        version: 9.0.0(postcss@8.5.33)(typescript@7.0.2)(yaml@2.9.1)
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(yaml@2.9.1))
 
   packages/client:
     dependencies:
@@ -306,15 +399,21 @@ importers:
         specifier: workspace:*
         version: link:../types
       ws:
-        specifier: ^8.23.4
+        specifier: 'catalog:'
         version: 8.23.4
     devDependencies:
       '@dister/testing':
         specifier: workspace:*
         version: link:../testing
       '@types/ws':
-        specifier: ^8.18.2
+        specifier: 'catalog:'
         version: 8.18.2
+      tsup:
+        specifier: 'catalog:'
+        version: 9.0.0(postcss@8.5.33)(typescript@7.0.2)(yaml@2.9.1)
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(yaml@2.9.1))
 
   packages/consul:
     dependencies:
@@ -325,15 +424,24 @@ importers:
         specifier: workspace:*
         version: link:../types
       zod:
-        specifier: ^4.6.7
+        specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
+      '@dister/build':
+        specifier: workspace:*
+        version: link:../../tools/build
       '@dister/store':
         specifier: workspace:*
         version: link:../store
       '@dister/testing':
         specifier: workspace:*
         version: link:../testing
+      tsup:
+        specifier: 'catalog:'
+        version: 9.0.0(postcss@8.5.33)(typescript@7.0.2)(yaml@2.9.1)
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(yaml@2.9.1))
 
   packages/dns:
     dependencies:
@@ -344,15 +452,27 @@ importers:
         specifier: workspace:*
         version: link:../types
       dns-packet:
-        specifier: ^5.6.1
+        specifier: 'catalog:'
         version: 5.6.1
     devDependencies:
+      '@dister/build':
+        specifier: workspace:*
+        version: link:../../tools/build
       '@dister/testing':
         specifier: workspace:*
         version: link:../testing
       '@types/dns-packet':
-        specifier: ^5.6.5
+        specifier: 'catalog:'
         version: 5.6.5
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+      tsup:
+        specifier: 'catalog:'
+        version: 9.0.0(postcss@8.5.33)(typescript@7.0.2)(yaml@2.9.1)
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(yaml@2.9.1))
 
   packages/health:
     dependencies:
@@ -360,6 +480,9 @@ importers:
         specifier: workspace:*
         version: link:../types
     devDependencies:
+      '@dister/build':
+        specifier: workspace:*
+        version: link:../../tools/build
       '@dister/testing':
         specifier: workspace:*
         version: link:../testing
@@ -369,15 +492,27 @@ importers:
       '@types/pg':
         specifier: ^8.23.1
         version: 8.23.1
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
       grpc-health-check:
         specifier: ^2.1.0
         version: 2.1.0
       mysql2:
-        specifier: ^3.24.6
+        specifier: 'catalog:'
         version: 3.24.6(@types/node@24.19.2)
       pg:
-        specifier: ^8.23.1
+        specifier: 'catalog:'
         version: 8.23.1
+      tsup:
+        specifier: 'catalog:'
+        version: 9.0.0(postcss@8.5.33)(typescript@7.0.2)(yaml@2.9.1)
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(yaml@2.9.1))
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
 
   packages/log:
     dependencies:
@@ -385,9 +520,21 @@ importers:
         specifier: workspace:*
         version: link:../types
     devDependencies:
+      '@dister/build':
+        specifier: workspace:*
+        version: link:../../tools/build
       '@dister/testing':
         specifier: workspace:*
         version: link:../testing
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+      tsup:
+        specifier: 'catalog:'
+        version: 9.0.0(postcss@8.5.33)(typescript@7.0.2)(yaml@2.9.1)
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(yaml@2.9.1))
 
   packages/model:
     dependencies:
@@ -395,9 +542,21 @@ importers:
         specifier: workspace:*
         version: link:../types
     devDependencies:
+      '@dister/build':
+        specifier: workspace:*
+        version: link:../../tools/build
       '@dister/testing':
         specifier: workspace:*
         version: link:../testing
+      tsup:
+        specifier: 'catalog:'
+        version: 9.0.0(postcss@8.5.33)(typescript@7.0.2)(yaml@2.9.1)
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(yaml@2.9.1))
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
 
   packages/raft:
     dependencies:
@@ -405,9 +564,21 @@ importers:
         specifier: workspace:*
         version: link:../types
     devDependencies:
+      '@dister/build':
+        specifier: workspace:*
+        version: link:../../tools/build
       '@dister/testing':
         specifier: workspace:*
         version: link:../testing
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+      tsup:
+        specifier: 'catalog:'
+        version: 9.0.0(postcss@8.5.33)(typescript@7.0.2)(yaml@2.9.1)
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(yaml@2.9.1))
 
   packages/secrets:
     dependencies:
@@ -420,6 +591,16 @@ importers:
       age-encryption:
         specifier: ^0.3.1
         version: 0.3.1
+    devDependencies:
+      '@dister/build':
+        specifier: workspace:*
+        version: link:../../tools/build
+      tsup:
+        specifier: 'catalog:'
+        version: 9.0.0(postcss@8.5.33)(typescript@7.0.2)(yaml@2.9.1)
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(yaml@2.9.1))
 
   packages/server:
     dependencies:
@@ -445,7 +626,7 @@ importers:
         specifier: workspace:*
         version: link:../types
       '@types/ws':
-        specifier: ^8.18.2
+        specifier: 'catalog:'
         version: 8.18.2
       find-my-way:
         specifier: ^9.10.1
@@ -454,12 +635,15 @@ importers:
         specifier: ^15.1.3
         version: 15.1.3
       ws:
-        specifier: ^8.23.4
+        specifier: 'catalog:'
         version: 8.23.4
       zod:
-        specifier: ^4.6.7
+        specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
+      '@dister/build':
+        specifier: workspace:*
+        version: link:../../tools/build
       '@dister/testing':
         specifier: workspace:*
         version: link:../testing
@@ -469,6 +653,15 @@ importers:
       ajv:
         specifier: ^8.20.0
         version: 8.20.0
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+      tsup:
+        specifier: 'catalog:'
+        version: 9.0.0(postcss@8.5.33)(typescript@7.0.2)(yaml@2.9.1)
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(yaml@2.9.1))
 
   packages/store:
     dependencies:
@@ -482,15 +675,27 @@ importers:
         specifier: ^13.2.0
         version: 13.2.0
       zod:
-        specifier: ^4.6.7
+        specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
+      '@dister/build':
+        specifier: workspace:*
+        version: link:../../tools/build
       '@dister/testing':
         specifier: workspace:*
         version: link:../testing
       '@types/better-sqlite3':
         specifier: ^9.6.0
         version: 9.6.0
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+      tsup:
+        specifier: 'catalog:'
+        version: 9.0.0(postcss@8.5.33)(typescript@7.0.2)(yaml@2.9.1)
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(yaml@2.9.1))
 
   packages/supervisor:
     dependencies:
@@ -507,20 +712,48 @@ importers:
         specifier: workspace:*
         version: link:../types
     devDependencies:
+      '@dister/build':
+        specifier: workspace:*
+        version: link:../../tools/build
       '@dister/testing':
         specifier: workspace:*
         version: link:../testing
+      tsup:
+        specifier: 'catalog:'
+        version: 9.0.0(postcss@8.5.33)(typescript@7.0.2)(yaml@2.9.1)
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(yaml@2.9.1))
 
   packages/testing:
     dependencies:
       '@dister/types':
         specifier: workspace:*
         version: link:../types
+    devDependencies:
+      '@dister/build':
+        specifier: workspace:*
+        version: link:../../tools/build
+      tsup:
+        specifier: 'catalog:'
+        version: 9.0.0(postcss@8.5.33)(typescript@7.0.2)(yaml@2.9.1)
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(yaml@2.9.1))
 
   packages/types:
     devDependencies:
+      '@dister/build':
+        specifier: workspace:*
+        version: link:../../tools/build
+      tsup:
+        specifier: 'catalog:'
+        version: 9.0.0(postcss@8.5.33)(typescript@7.0.2)(yaml@2.9.1)
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(yaml@2.9.1))
       zod:
-        specifier: ^4.6.7
+        specifier: 'catalog:'
         version: 4.6.7
 
   packages/wire:
@@ -529,12 +762,27 @@ importers:
         specifier: workspace:*
         version: link:../types
     devDependencies:
+      '@dister/build':
+        specifier: workspace:*
+        version: link:../../tools/build
       '@dister/testing':
         specifier: workspace:*
         version: link:../testing
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+      tsup:
+        specifier: 'catalog:'
+        version: 9.0.0(postcss@8.5.33)(typescript@7.0.2)(yaml@2.9.1)
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(yaml@2.9.1))
 
   tools/bench:
     dependencies:
+      '@dister/build':
+        specifier: workspace:*
+        version: link:../build
       '@dister/client':
         specifier: workspace:*
         version: link:../../packages/client
@@ -551,9 +799,24 @@ importers:
       etcd3:
         specifier: ^1.1.2
         version: 1.1.2
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(yaml@2.9.1))
+
+  tools/build:
+    dependencies:
+      esbuild:
+        specifier: 'catalog:'
+        version: 0.28.2
+      tsup:
+        specifier: 'catalog:'
+        version: 9.0.0(postcss@8.5.33)(typescript@7.0.2)(yaml@2.9.1)
 
   tools/chaos:
     dependencies:
+      '@dister/build':
+        specifier: workspace:*
+        version: link:../build
       '@dister/client':
         specifier: workspace:*
         version: link:../../packages/client
@@ -572,8 +835,19 @@ importers:
       '@dister/wire':
         specifier: workspace:*
         version: link:../../packages/wire
+    devDependencies:
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(yaml@2.9.1))
 
-  tools/ci: {}
+  tools/ci:
+    dependencies:
+      '@dister/build':
+        specifier: workspace:*
+        version: link:../build
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(yaml@2.9.1))
 
   tools/docs:
     devDependencies:
@@ -586,6 +860,9 @@ importers:
       markdown-it:
         specifier: ^14.3.4
         version: 14.3.4
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(yaml@2.9.1))
 
   tools/e2e:
     devDependencies:
@@ -598,15 +875,9 @@ importers:
       '@dister/model':
         specifier: workspace:*
         version: link:../../packages/model
-      '@dister/server':
-        specifier: workspace:*
-        version: link:../../packages/server
       '@dister/store':
         specifier: workspace:*
         version: link:../../packages/store
-      '@dister/supervisor':
-        specifier: workspace:*
-        version: link:../../packages/supervisor
       '@dister/testing':
         specifier: workspace:*
         version: link:../../packages/testing
@@ -614,40 +885,65 @@ importers:
         specifier: workspace:*
         version: link:../../packages/types
       '@openfeature/core':
-        specifier: ^1.12.0
+        specifier: 'catalog:'
         version: 1.12.0
       '@openfeature/server-sdk':
-        specifier: ^1.23.0
+        specifier: 'catalog:'
         version: 1.23.0(@openfeature/core@1.12.0)
       '@types/ws':
-        specifier: ^8.18.2
+        specifier: 'catalog:'
         version: 8.18.2
       axe-core:
         specifier: ^4.14.1
         version: 4.14.1
       express:
-        specifier: ^5.3.0
+        specifier: 'catalog:'
         version: 5.3.0
       playwright-core:
         specifier: ^1.66.1
         version: 1.66.1
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(yaml@2.9.1))
       ws:
-        specifier: ^8.23.4
+        specifier: 'catalog:'
         version: 8.23.4
       yaml:
-        specifier: ^2.9.1
+        specifier: 'catalog:'
         version: 2.9.1
       zod:
-        specifier: ^4.6.7
+        specifier: 'catalog:'
         version: 4.6.7
 
-  tools/linearizability: {}
+  tools/linearizability:
+    devDependencies:
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(yaml@2.9.1))
 
   tools/release:
     devDependencies:
       '@dister/testing':
         specifier: workspace:*
         version: link:../../packages/testing
+      esbuild:
+        specifier: 'catalog:'
+        version: 0.28.2
+      publint:
+        specifier: ^0.3.25
+        version: 0.3.25
+      tsup:
+        specifier: 'catalog:'
+        version: 9.0.0(@typescript/typescript6@6.0.2)(postcss@8.5.33)(yaml@2.9.1)
+      typescript:
+        specifier: 'catalog:'
+        version: '@typescript/typescript6@6.0.2'
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(yaml@2.9.1))
 
   tools/simulator:
     dependencies:
@@ -685,15 +981,18 @@ importers:
         specifier: workspace:*
         version: link:../../packages/types
       '@types/dns-packet':
-        specifier: ^5.6.5
+        specifier: 'catalog:'
         version: 5.6.5
       dns-packet:
-        specifier: ^5.6.1
+        specifier: 'catalog:'
         version: 5.6.1
     devDependencies:
       esbuild:
-        specifier: ^0.28.0
+        specifier: 'catalog:'
         version: 0.28.2
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(yaml@2.9.1))
 
 packages:
 
@@ -5648,6 +5947,33 @@ snapshots:
     optionalDependencies:
       postcss: 8.5.33
       typescript: '@typescript/typescript6@6.0.2'
+    transitivePeerDependencies:
+      - jiti
+      - tsx
+      - yaml
+
+  tsup@9.0.0(postcss@8.5.33)(typescript@7.0.2)(yaml@2.9.1):
+    dependencies:
+      bundle-require: 5.1.0(esbuild@0.28.2)
+      cac: 7.1.0
+      chokidar: 5.0.0
+      consola: 3.4.2
+      esbuild: 0.28.2
+      fix-dts-default-cjs-exports: 1.0.1
+      joycon: 3.1.1
+      obug: 3.0.0
+      picocolors: 1.1.1
+      postcss-load-config: 6.0.1(postcss@8.5.33)(yaml@2.9.1)
+      resolve-from: 5.0.0
+      rollup: 4.68.7
+      source-map-js: 1.2.4
+      sucrase: 3.35.1
+      tinyexec: 1.3.1
+      tinyglobby: 0.2.17
+      tree-kill: 1.2.2
+    optionalDependencies:
+      postcss: 8.5.33
+      typescript: 7.0.2
     transitivePeerDependencies:
       - jiti
       - tsx

@@ -3,11 +3,29 @@ packages:
   - apps/*
   - tools/*
   - examples
+# The versions of the dependencies that several packages declare.
+catalog:
+  "@openfeature/core": ^1.12.0
+  "@openfeature/server-sdk": ^1.23.0
+  "@types/dns-packet": ^5.6.5
+  "@types/ws": ^8.18.2
+  dns-packet: ^5.6.1
+  esbuild: ^0.28.2
+  express: ^5.3.0
+  fast-check: ^4.10.2
+  jsonc-parser: ^3.3.1
+  mysql2: ^3.24.6
+  pg: ^8.23.1
+  tsup: ^9.0.0
+  typescript: npm:@typescript/typescript6@6.0.2
+  vitest: ^5.1.1
+  ws: ^8.23.4
+  yaml: ^2.9.1
+  zod: ^4.6.7
 allowBuilds:
   esbuild: true
   protobufjs: false # its script only warns of versions
   better-sqlite3: false # version 13 ships its binaries in the package
 verifyDepsBeforeRun: install # a script in a fresh clone installs first
-confirmModulesPurge: false # `npm start` installs less than `pnpm install`
 updateNotifier: false
 preferSymlinkedExecutables: true

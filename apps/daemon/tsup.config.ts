@@ -1,10 +1,16 @@
-import { defineConfig, library } from "../../tsup.base.ts";
+import { rmSync } from "node:fs";
+import { library, programs } from "@dister/build";
+import { defineConfig } from "tsup";
 
 // This entry contains its part of `@dister/testing`, which is only a development dependency.
 const testing = { testing: "src/testing/index.ts" };
 
+// The three builds run at the same time, so none of them can clean the folder that they share.
+rmSync("dist", { recursive: true, force: true });
+
 export default defineConfig([
-  { ...library(), entry: { index: "src/index.ts", main: "src/main.ts", ...testing }, clean: ["!testing.cjs*"] },
+  programs(["disterd"]),
+  { ...library(), entry: { index: "src/index.ts", ...testing }, clean: false },
   // Jest loads only CommonJS by default.
   { ...library(), entry: testing, format: ["cjs"], clean: false, define: { "import.meta.filename": "__filename" } },
 ]);

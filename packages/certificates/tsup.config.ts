@@ -1,3 +1,4 @@
-import { defineConfig, library } from "../../tsup.base.ts";
+import { library } from "@dister/build";
+import { defineConfig } from "tsup";
 
 export default defineConfig(library("src/index.ts", "src/signing.ts"));

@@ -1,4 +1,5 @@
-import { defineConfig, library } from "../../tsup.base.ts";
+import { library } from "@dister/build";
+import { defineConfig } from "tsup";
 
 // The bundle looks for the code of its worker thread beside itself.
 const entry = {

@@ -1,4 +1,5 @@
-import { defineConfig, library } from "../../tsup.base.ts";
+import { library } from "@dister/build";
+import { defineConfig } from "tsup";
 
 const folders = ["api", "schemas", "system"];
 export default defineConfig(library("src/index.ts", ...folders.map((folder) => `src/${folder}/index.ts`)));

@@ -1,12 +1,12 @@
-import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { build } from "tsup";
+import { page } from "../tsup.config.ts";
 
 /** Builds the page into a temporary folder. */
-export function buildPage(): { folder: string; remove(): void } {
+export async function buildPage(): Promise<{ folder: string; remove(): void }> {
   const folder = mkdtempSync(join(tmpdir(), "dister-page-"));
-  execFileSync(process.execPath, [fileURLToPath(new URL("../src/build-page.ts", import.meta.url)), folder]);
+  await build({ ...page(folder), config: false, silent: true });
   return { folder, remove: () => rmSync(folder, { recursive: true }) };
 }

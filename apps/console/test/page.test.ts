@@ -8,10 +8,10 @@ import { buildPage } from "./built-page.ts";
 
 const KB = 1_000;
 const AT_START = ["icon.svg", "index.html", "main.js", "page.css"];
-let page: ReturnType<typeof buildPage>;
+let page: Awaited<ReturnType<typeof buildPage>>;
 
 beforeAll(async () => {
-  page = buildPage();
+  page = await buildPage();
 });
 afterAll(() => page.remove());
 
@@ -40,8 +40,7 @@ describe("the built page", () => {
   });
 
   test("has the licenses of its libraries", () => {
-    for (const name of ["preact", "@codemirror/view", "yaml"])
-      expect(read("LICENSES.txt")).toContain(`${name}/LICENSE`);
+    for (const name of ["preact", "@codemirror/view", "yaml"]) expect(read("LICENSES.txt")).toContain(`\n${name} `);
   });
 
   test("loads only its own files and complies with its content security policy", () => {

@@ -1,5 +1,5 @@
 // Measures the disk usage of one node with default settings while it overwrites the same 10,000 keys.
-// Usage: node --conditions=@dister/source bench/disk-use.ts [million writes]
+// Usage: pnpm bench disk-use [million writes]
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

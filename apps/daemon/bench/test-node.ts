@@ -1,4 +1,4 @@
-// How long `startTestNode` and `startTestCluster` take. With `--conditions=@dister/source` it runs the bundle of the tests.
+// How long `startTestNode` and `startTestCluster` take.
 import { readFileSync } from "node:fs";
 import { startTestCluster } from "@dister/daemon/testing";
 

@@ -1,6 +1,6 @@
 import { type DisterError, isDisterError, ROLE } from "@dister/types";
 import type { Config } from "@dister/types/schemas";
-import { shrinkHeap } from "@dister/types/system";
+import { assertNodeVersion, shrinkHeap } from "@dister/types/system";
 import { parseCommandLine } from "./config/command-line.ts";
 import { fileWithSecret, loadConfig, unknownVariables } from "./config/config.ts";
 import { helpText } from "./config/help.ts";
@@ -17,6 +17,10 @@ import { VERSION } from "./version.ts";
 const STOP_MS = 8_000;
 
 async function main(): Promise<void> {
+  // SQLite crashes older versions of Node.js without a message.
+  assertNodeVersion();
+  // A blocked disk occupies up to six threads of the pool, and name lookups need one. The default is four.
+  process.env["UV_THREADPOOL_SIZE"] ??= "12";
   const line = parseCommandLine(argv);
   const { command, options, config: flags } = line;
   if (options.has("help")) return void process.stdout.write(helpText());

@@ -3,8 +3,8 @@ import { reservePorts, until } from "@dister/testing/system";
 import { expect, onTestFinished, test } from "vitest";
 import { TestFolder } from "../src/testing/test-folder.ts";
 
-/** The build of the library, which imports each package by its name. The bundle runs the same modules, but hides their names. */
-const DISTERD = join(import.meta.dirname, "../dist/main.js");
+/** The sources import each package by its name. The bundle runs the same modules, but hides their names. */
+const DISTERD = join(import.meta.dirname, "../src/main.ts");
 const PRINT_MODULES = `data:text/javascript,import { registerHooks } from "node:module";
   registerHooks({ resolve: (name, context, next) => (console.log("imported", name), next(name, context)) });`;
 
@@ -16,7 +16,10 @@ test("a client node loads neither Raft, nor the log, nor the state machine, nor 
     ...["--Role=client", "--Peers=127.0.0.1:1", "--Ip=127.0.0.1", `--SavePath=${folder.path}`],
     ...["Raft", "Repl", "Api", "Consul", "Dns"].map((name, at) => `--${name}Port=${ports[at]}`),
   ];
-  const daemon = folder.run([process.execPath, `--import=${PRINT_MODULES}`, DISTERD, ...flags], {});
+  const daemon = folder.run(
+    [process.execPath, "--conditions=@dister/source", `--import=${PRINT_MODULES}`, DISTERD, ...flags],
+    {},
+  );
   await until(
     async () => daemon.output.includes("client node started"),
     () => daemon.output,

@@ -11,7 +11,7 @@ interface Dashboard {
 }
 
 const example = (name: string): string =>
-  readFileSync(new URL(`../../../examples/deploy/${name}`, import.meta.url), "utf8");
+  readFileSync(new URL(`../../../examples/operations/${name}`, import.meta.url), "utf8");
 
 /** The queries as Grafana sends them, with the variables filled in. */
 function queries(): string[] {

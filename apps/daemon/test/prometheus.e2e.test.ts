@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { api, DaemonCluster } from "./daemons.ts";
 import { PROMETHEUS, Prometheus, type Target } from "./real-prometheus.ts";
 
-const EXAMPLE = new URL("../../../examples/deploy/prometheus.yml", import.meta.url);
+const EXAMPLE = new URL("../../../examples/operations/prometheus.yml", import.meta.url);
 
 /** The example configuration with the addresses and shorter intervals of the test. */
 function configuration(discovery: string, scraped: string): string {

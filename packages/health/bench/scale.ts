@@ -2,7 +2,7 @@
  * Checks ten thousand targets on one loopback server every two seconds in one process, and measures late checks and the
  * delay of the event loop. The server has its own process, so that its work does not count.
  *
- * `pnpm bench` in packages/health; `TARGETS`, `INTERVAL_MS` and `SECONDS` change the load.
+ * Run it with `pnpm bench health`; `TARGETS`, `INTERVAL_MS` and `SECONDS` change the load.
  */
 
 import { fork } from "node:child_process";

@@ -6,7 +6,7 @@ import { System } from "./systems.ts";
 
 /** Measures what an application gets: each system through the client that its users install. */
 const DEFAULT_CELLS = "put:1,put:64,get:64,cas:16,lock:1,lock:8,watch:300,watch-apart:300";
-const USAGE = `pnpm bench:clients [--systems dister,dister-http,etcd,consul] [--rounds 5] [--seconds 2]
+const USAGE = `pnpm bench clients [--systems dister,dister-http,etcd,consul] [--rounds 5] [--seconds 2]
                    [--cells ${DEFAULT_CELLS}]`;
 
 const { values } = parseArgs({

@@ -6,7 +6,7 @@ import { parseArgs } from "node:util";
 import { alternate, fill, KINDS, type Kind, load, type Measured, median, medianRatio, tableRow } from "./load.ts";
 import { System } from "./systems.ts";
 
-const USAGE = `pnpm bench:cluster [--against etcd|token|million|COMMIT] [--kinds ${KINDS.join(",")}] [--connections 1,64,256]
+const USAGE = `pnpm bench cluster [--against etcd|token|million|COMMIT] [--kinds ${KINDS.join(",")}] [--connections 1,64,256]
                    [--rounds 5] [--seconds 3] [--empty]`;
 
 const { values } = parseArgs({

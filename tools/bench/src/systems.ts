@@ -4,8 +4,8 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { ROOT, rebuildDaemon } from "@dister/build";
 import { reservePorts } from "@dister/testing/system";
-import { bundleDaemon, ROOT } from "../../ci/src/bundle-programs.ts";
 import { type BenchClient, HOST, HttpClient } from "./client.ts";
 import { EtcdClient } from "./etcd-client.ts";
 
@@ -105,7 +105,7 @@ export class System {
     const program = options.program ?? [
       process.execPath,
       ...(options.isProbed ? [PROBE] : []),
-      await bundleDaemon(join(root, "apps/daemon/dist"), { absWorkingDir: root }),
+      await rebuildDaemon(join(root, "apps/daemon/dist"), { root }),
     ];
     const ports = await reservePorts(3 * nodes);
     const peers = ports.slice(0, nodes).map((port) => `127.0.0.1:${port}`);

@@ -3,7 +3,7 @@ import { promisify } from "node:util";
 import { expect, test } from "vitest";
 
 test("a short benchmark of three nodes prints a row per workload", async () => {
-  const main = new URL("../src/main.ts", import.meta.url).pathname;
+  const main = new URL("../src/cluster.ts", import.meta.url).pathname;
   const options = ["--kinds=put", "--connections=4", "--rounds=1", "--seconds=0.2", "--empty"];
   const { stdout } = await promisify(execFile)(process.execPath, ["--conditions=@dister/source", main, ...options]);
   expect(stdout).toMatch(/^put, 4 at once, dister +\d+ +[\d.]+/m);

@@ -1,7 +1,7 @@
-import { defineConfig, type Options } from "tsup";
+import type { Options } from "tsup";
 
 /**
- * How every package is built: one ESM file for each entry, and a map to the sources, which are published too. Types are added
+ * How every library is built: one ESM file for each entry, and a map to the sources, which are published too. Types are added
  * for a release; here the packages read each other's sources.
  */
 export function library(...entry: string[]): Options {
@@ -16,5 +16,3 @@ export function library(...entry: string[]): Options {
     },
   };
 }
-
-export { defineConfig };

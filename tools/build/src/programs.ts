@@ -1,81 +1,131 @@
-// Bundles `dister` and `disterd`. These bundles are what the package `dister` publishes, and what tests start.
+// How tsup bundles the programs `dister` and `disterd`. These bundles are what the packages publish, and what tests start.
 //
 // A program reads or opens all its files when it starts, so it keeps working while npm replaces or removes the package. A dynamic
 // `import` still saves time and memory, because a bundle runs a module only when that module is first imported.
 // The format is CommonJS, because an ES module that imports `node:http` also makes Node.js load its `fetch`.
 
-import { randomUUID } from "node:crypto";
-import { cpSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { basename, dirname, join, resolve } from "node:path";
-import { pathToFileURL } from "node:url";
-import { type BuildOptions, build, type Plugin } from "esbuild";
+import { dirname, join, resolve } from "node:path";
+import type { Plugin } from "esbuild";
+import type { Options } from "tsup";
+import { licensesOf } from "./licenses.ts";
 
+/** The root of this repository. */
 export const ROOT: string = join(import.meta.dirname, "../../..");
-const DIST = join(ROOT, "apps/cli/dist");
-const CONSOLE_PAGE = join(ROOT, "apps/console/dist/page");
-const SQLITE_MANIFEST = createRequire(join(ROOT, "packages/store/package.json")).resolve("better-sqlite3/package.json");
-const SQLITE_ADDONS = join(dirname(SQLITE_MANIFEST), "prebuilds");
 const IN_BUNDLES = join(import.meta.dirname, "in-bundles");
 
-/** Large libraries that few processes ever use, each with a package that depends on it. They become parts: see `in-bundles/parts.ts`. */
-const RARELY_USED = {
-  "@dister/certificates/signing": "apps/daemon",
-  "age-encryption": "packages/secrets",
-  mysql2: "apps/daemon",
-  pg: "apps/daemon",
+/** Large libraries that few processes ever use. Each becomes a part: see `in-bundles/parts.ts`. */
+const RARELY_USED = [
+  { part: "part-age-encryption", library: "age-encryption", declaredBy: "packages/secrets" },
+  { part: "part-mysql2", library: "mysql2", declaredBy: "apps/daemon" },
+  { part: "part-pg", library: "pg", declaredBy: "apps/daemon" },
+  { part: "part-signing", library: "@dister/certificates/signing", declaredBy: "apps/daemon" },
+];
+
+/** The only other part: the code of the thread that writes the database. */
+const STORE_WORKER = "packages/store/src/sqlite/persist-worker.ts";
+
+/** The main module of each program, and the parts that it may load. */
+const PROGRAMS = {
+  dister: { main: "apps/cli/src/main.ts", parts: ["part-age-encryption", "part-signing"] },
+  disterd: { main: "apps/daemon/src/main.ts", parts: ["part-mysql2", "part-pg", "part-signing", "part-store-worker"] },
 };
+export type Program = keyof typeof PROGRAMS;
 
-/** The two folders that `disterd` reads when it starts, as URLs that may be relative to its bundle. */
-interface Assets {
-  readonly page: string;
-  readonly sqlite: string;
-}
-
-/** Bundles `dister` into the `dist` folder of its package. Returns the paths of the source files that it contains. */
-export function bundleCli(): Promise<string[]> {
-  // The command line never checks a database, and `npm start` does not install these drivers for `@dister/health`.
-  const options = { entryPoints: ["apps/cli/src/main.ts"], external: ["mysql2", "pg"] };
-  return writeProgram(join(DIST, "dister.cjs"), ["@dister/certificates/signing", "age-encryption"], options);
+/** Other sources than the present ones, such as those of an earlier release. */
+export interface Sources {
+  /** The root of a checkout. Default: this repository. */
+  readonly root?: string;
+  /** Further folders in which the libraries of that checkout are looked for. */
+  readonly nodePaths?: string[];
+  /** Plugins that change source files. */
+  readonly plugins?: Plugin[];
 }
 
 /**
- * Bundles `disterd` for tests, and returns the path of its script. The script uses the console and SQLite of this checkout.
- * @param folder - must lie beside a `package.json`, from which `disterd` takes its version.
- * @param options - for other sources than the present ones.
+ * Returns the options with which tsup writes `NAME.cjs` for each program, together with its parts, the files that it reads, and
+ * `LICENSES.txt`. The output folder must lie beside a `package.json`, from which a program takes its version.
  */
-export async function bundleDaemon(
-  folder = join(ROOT, "apps/daemon/dist"),
-  options: BuildOptions = {},
-): Promise<string> {
-  const assets = { page: pathToFileURL(CONSOLE_PAGE).href, sqlite: pathToFileURL(SQLITE_ADDONS).href };
-  await writeDaemon(folder, assets, options);
-  return join(folder, "disterd.cjs");
+export function programs(names: readonly Program[], sources: Sources = {}): Options {
+  const { root = ROOT, nodePaths = [], plugins = [] } = sources;
+  const mains = Object.fromEntries(names.map((name) => [name, join(root, PROGRAMS[name].main)]));
+  const parts = [...new Set(names.flatMap((name) => PROGRAMS[name].parts))];
+  const entryOf = (part: string): string =>
+    RARELY_USED.find((rare) => rare.part === part)?.library ?? join(root, STORE_WORKER);
+  return {
+    entry: mains,
+    format: "cjs",
+    outExtension: () => ({ js: ".cjs" }),
+    target: "node20.19",
+    noExternal: [/./],
+    removeNodeProtocol: false,
+    // V8 keeps the text of a script in memory. Names remain for stack traces.
+    minifyWhitespace: true,
+    minifySyntax: true,
+    banner: { js: '"use strict";const bundleUrl=require("node:url").pathToFileURL(__filename).href;' },
+    define: { "import.meta.url": "bundleUrl", PARTS: JSON.stringify(parts.join(" ")) },
+    // `ws` would otherwise search the machine for its optional native modules.
+    env: { WS_NO_BUFFER_UTIL: "1", WS_NO_UTF_8_VALIDATE: "1" },
+    esbuildOptions(options) {
+      // `entry` accepts only files, and most parts are libraries.
+      options.entryPoints = { ...mains, ...Object.fromEntries(parts.map((part) => [part, entryOf(part)])) };
+      options.absWorkingDir = root;
+      options.outdir = resolve(options.outdir!);
+      options.nodePaths = nodePaths;
+      options.conditions = ["@dister/source"];
+      // `pg` loads this module only on request.
+      options.external = ["pg-native"];
+      // V8 needs only one byte for each character of a script if all are ASCII.
+      options.charset = "ascii";
+      options.legalComments = "none";
+      options.lineLimit = 200;
+    },
+    esbuildPlugins: [
+      openingParts(Object.values(mains)),
+      librariesInParts(root),
+      withoutFileSearch,
+      accompanyingFiles(names),
+      ...plugins,
+    ],
+  };
 }
 
-/** Builds the package `dister`: both programs, the files that `disterd` needs, and the licenses. The console must be built first. */
-async function buildPackage(): Promise<void> {
-  rmSync(DIST, { recursive: true, force: true });
-  const sources = [...(await bundleCli()), ...(await writeDaemon(DIST, { page: "page", sqlite: "sqlite" }))];
-  cpSync(CONSOLE_PAGE, join(DIST, "page"), { recursive: true });
-  cpSync(SQLITE_ADDONS, join(DIST, "sqlite"), { recursive: true });
-  writeFileSync(join(DIST, "LICENSES.txt"), licensesOf(sources));
+/** Lets each main module open the parts before anything else runs. */
+function openingParts(mains: readonly string[]): Plugin {
+  const firstLine = `import ${JSON.stringify(join(IN_BUNDLES, "parts.ts"))};`;
+  return {
+    name: "opening-parts",
+    setup(builder) {
+      builder.onLoad({ filter: /main\.ts$/ }, ({ path }) =>
+        mains.includes(path) ? { contents: firstLine + readFileSync(path, "utf8"), loader: "ts" } : null,
+      );
+    },
+  };
 }
 
-async function writeDaemon(folder: string, assets: Assets, options: BuildOptions = {}): Promise<string[]> {
-  const define = { SQLITE_FOLDER: JSON.stringify(assets.sqlite), PAGE_FOLDER: JSON.stringify(assets.page) };
-  const from = (entry: string): BuildOptions => ({
-    ...options,
-    define,
-    entryPoints: [entry],
-    plugins: [withoutFileSearch, ...(options.plugins ?? [])],
-  });
-  const worker = partFile("store-worker");
-  const libraries = ["@dister/certificates/signing", "mysql2", "pg"] as const;
-  return [
-    ...(await write(join(folder, worker), from("packages/store/src/sqlite/persist-worker.ts"))),
-    ...(await writeProgram(join(folder, "disterd.cjs"), libraries, from("apps/daemon/src/main.ts"), [worker])),
-  ];
+/** Generates the entry of the part of each rarely used library, and lets the programs load the library from that part. */
+function librariesInParts(root: string): Plugin {
+  return {
+    name: "libraries-in-parts",
+    setup(builder) {
+      for (const { part, library, declaredBy } of RARELY_USED) {
+        const filter = new RegExp(`^${library}$`);
+        builder.onResolve({ filter }, ({ kind, namespace }) => {
+          if (namespace === "part") return null;
+          return { path: library, namespace: kind === "entry-point" ? "part" : "from-part" };
+        });
+        builder.onLoad({ filter, namespace: "part" }, () => ({
+          contents: `module.exports = require("${library}");`,
+          resolveDir: join(root, declaredBy),
+        }));
+        builder.onLoad({ filter, namespace: "from-part" }, () => ({
+          contents: `module.exports = require("./parts.ts").loadPart("${part}");`,
+          resolveDir: IN_BUNDLES,
+        }));
+      }
+    },
+  };
 }
 
 /** Replaces the three modules with which `disterd` would look for files beside their own source. */
@@ -92,98 +142,23 @@ const withoutFileSearch: Plugin = {
   },
 };
 
-function partFile(name: string): string {
-  return `part-${basename(name)}.cjs`;
-}
-
-/**
- * Writes a program, and a part for each of the given libraries. Returns the paths of the source files that they contain.
- * @param otherParts - the file names of further parts, which are written already.
- */
-async function writeProgram(
-  script: string,
-  libraries: readonly (keyof typeof RARELY_USED)[],
-  options: BuildOptions,
-  otherParts: readonly string[] = [],
-): Promise<string[]> {
-  const parts = libraries.map((name) => {
-    const resolveDir = join(options.absWorkingDir ?? ROOT, RARELY_USED[name]);
-    const stdin = { contents: `module.exports = require("${name}");`, resolveDir };
-    return write(join(dirname(script), partFile(name)), { ...options, entryPoints: [], stdin });
-  });
-  const fromParts: Plugin = {
-    name: "from-parts",
+/** Writes the licenses, and for `disterd` copies the addons of SQLite and the console. Tests also run without a built console. */
+function accompanyingFiles(names: readonly Program[]): Plugin {
+  const page = join(ROOT, "apps/console/dist/page");
+  const sqlite = createRequire(join(ROOT, "packages/store/package.json")).resolve("better-sqlite3/package.json");
+  return {
+    name: "accompanying-files",
     setup(builder) {
-      builder.onResolve({ filter: new RegExp(`^(${libraries.join("|")})$`) }, ({ path }) => ({
-        path,
-        namespace: "part",
-      }));
-      builder.onLoad({ filter: /./, namespace: "part" }, ({ path }) => ({
-        contents: `module.exports = require("./parts.ts").loadPart("${partFile(path)}");`,
-        resolveDir: IN_BUNDLES,
-      }));
+      builder.onEnd(({ metafile }) => {
+        if (metafile === undefined) return;
+        const { outdir, absWorkingDir } = builder.initialOptions;
+        mkdirSync(outdir!, { recursive: true });
+        const inputs = Object.keys(metafile.inputs).map((input) => resolve(absWorkingDir!, input));
+        writeFileSync(join(outdir!, "LICENSES.txt"), licensesOf(inputs));
+        if (!names.includes("disterd")) return;
+        cpSync(join(dirname(sqlite), "prebuilds"), join(outdir!, "sqlite"), { recursive: true });
+        if (existsSync(page)) cpSync(page, join(outdir!, "page"), { recursive: true });
+      });
     },
   };
-  // The parts come first, because the program opens them as soon as it starts.
-  const inParts = (await Promise.all(parts)).flat();
-  const inProgram = await write(script, {
-    ...options,
-    inject: [join(IN_BUNDLES, "parts.ts")],
-    define: { ...options.define, PART_FILES: JSON.stringify([...libraries.map(partFile), ...otherParts].join(" ")) },
-    plugins: [fromParts, ...(options.plugins ?? [])],
-  });
-  return [...inParts, ...inProgram];
 }
-
-/** Writes one bundle, and returns the paths of the source files that it contains. */
-async function write(path: string, { define, ...options }: BuildOptions): Promise<string[]> {
-  const { outputFiles, metafile } = await build({
-    absWorkingDir: ROOT,
-    bundle: true,
-    platform: "node",
-    format: "cjs",
-    target: "node20.19",
-    conditions: ["@dister/source"],
-    mainFields: ["module", "main"],
-    // V8 keeps the text of a script in memory, with one byte for each character if all are ASCII. Names remain for stack traces.
-    minifyWhitespace: true,
-    minifySyntax: true,
-    charset: "ascii",
-    legalComments: "none",
-    lineLimit: 200,
-    banner: { js: '"use strict";const bundleUrl=require("node:url").pathToFileURL(__filename).href;' },
-    define: {
-      "import.meta.url": "bundleUrl",
-      // `ws` would otherwise search the machine for its optional native modules.
-      "process.env.WS_NO_BUFFER_UTIL": "true",
-      "process.env.WS_NO_UTF_8_VALIDATE": "true",
-      ...define,
-    },
-    // `pg` loads this module only on request.
-    external: ["pg-native"],
-    logLevel: "warning",
-    ...options,
-    write: false,
-    metafile: true,
-  });
-  // The file is replaced in one step, because other tests may be starting the program at this moment.
-  const temporary = `${path}.${randomUUID()}`;
-  mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(temporary, outputFiles[0]!.contents);
-  renameSync(temporary, path);
-  return Object.keys(metafile.inputs).map((input) => resolve(options.absWorkingDir ?? ROOT, input));
-}
-
-/** Returns the name, the version, and the license text of each npm package to which one of the files belongs. */
-function licensesOf(files: readonly string[]): string {
-  const folders = files.flatMap((file) => /^.*node_modules[\\/](@[^\\/]+[\\/])?[^\\/]+/.exec(file)?.[0] ?? []);
-  const notices = [...new Set(folders)].map((folder) => {
-    const { name, version, license } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
-    const texts = readdirSync(folder).filter((file) => /^(licen[cs]e|notice)/i.test(file));
-    return [`${name} ${version} (${license})`, ...texts.map((file) => readFileSync(join(folder, file), "utf8"))];
-  });
-  const sections = notices.map((parts) => parts.join("\n\n")).sort();
-  return ["dister and disterd contain the following packages.", ...sections].join(`\n\n${"-".repeat(80)}\n`);
-}
-
-if (process.argv[1] === import.meta.filename) await buildPackage();

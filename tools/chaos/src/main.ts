@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { bundleCli, bundleDaemon } from "../../ci/src/bundle-programs.ts";
+import { rebuildCli, rebuildDaemon } from "@dister/build";
 import { runCluster } from "./cluster-run.ts";
 import { runMachines } from "./machines/machine-run.ts";
 import { type Options, optionsOf, USAGE } from "./options.ts";
@@ -28,7 +28,7 @@ async function run(options: Options): Promise<number> {
     console.log("this machine allows no namespaces, which --machines needs");
     return 2;
   }
-  await Promise.all([bundleDaemon(), bundleCli()]);
+  await Promise.all([rebuildDaemon(), rebuildCli()]);
   const folder = mkdtempSync(join(options.folder ?? tmpdir(), "dister-chaos-"));
   const ending = new AbortController();
   for (const signal of ["SIGINT", "SIGTERM"] as const) {

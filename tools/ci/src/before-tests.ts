@@ -1,6 +1,11 @@
-import { bundleCli, bundleDaemon } from "./bundle-programs.ts";
+import { rebuildCli, rebuildDaemon } from "@dister/build";
 
-/** Vitest calls this before the tests of a package that start programs. The daemon's tests do not depend on the command line. */
+let daemon: Promise<unknown> | undefined;
+let cli: Promise<unknown> | undefined;
+
+/** Vitest calls this before the tests of each package that starts programs. The daemon's tests do not depend on the command line. */
 export default async function beforeTests({ name }: { readonly name: string }): Promise<void> {
-  await Promise.all([bundleDaemon(), name !== "daemon" && bundleCli()]);
+  daemon ??= rebuildDaemon();
+  if (name !== "daemon") cli ??= rebuildCli();
+  await Promise.all([daemon, cli]);
 }

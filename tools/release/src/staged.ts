@@ -35,6 +35,8 @@ type Exports = Record<string, string | { "@dister/source": string; types: string
 
 /** These packages contain all their dependencies in their bundles. */
 const BUNDLED = ["dister", "@dister/client"];
+/** Its tarball is copied to machines alone. */
+const DAEMON = "@dister/daemon";
 
 /**
  * Puts all public packages, as they are built, side by side into an empty folder, as a workspace to publish. They have no types yet.
@@ -127,11 +129,40 @@ async function copyTypes({ folder, source, entries }: Staged, declarations: stri
 
 /** Writes a tarball of each package into a folder, and returns their paths. */
 export async function pack(packages: readonly Staged[], into: string): Promise<string[]> {
-  const names = await run("npm", ["pack", "--silent", ...packages.map(({ folder }) => folder)], into);
+  const folders = packages.map((one) => (one.name === DAEMON ? withOurPackages(one, packages) : one.folder));
+  const names = await run("npm", ["pack", "--silent", ...folders], into);
   return names
     .trim()
     .split("\n")
     .map((name) => join(into, name));
+}
+
+/**
+ * Returns the folder of a copy of a package that contains those of our packages that it needs, as npm's `bundleDependencies`. Its
+ * tarball can then be installed alone, without a registry that has our packages. npm does not install the dependencies of a bundled
+ * package, so the copy declares them itself.
+ */
+function withOurPackages(staged: Staged, packages: readonly Staged[]): string {
+  const copy = `${staged.folder}-alone`;
+  cpSync(staged.folder, copy, { recursive: true });
+  const manifest = manifestOf(staged.folder);
+  const dependencies = new Map(Object.entries(manifest.dependencies ?? {}));
+  const bundleDependencies = [];
+  // The loop also visits the entries that it adds.
+  for (const [name] of dependencies) {
+    const ours = packages.find((one) => one.name === name);
+    if (ours === undefined) continue;
+    cpSync(ours.folder, join(copy, "node_modules", name), { recursive: true });
+    bundleDependencies.push(name);
+    for (const entry of Object.entries(manifestOf(ours.folder).dependencies ?? {})) dependencies.set(...entry);
+  }
+  const changed = { ...manifest, dependencies: Object.fromEntries(dependencies), bundleDependencies };
+  writeFileSync(join(copy, "package.json"), JSON.stringify(changed, undefined, 2));
+  return copy;
+}
+
+function manifestOf(folder: string): { dependencies?: Record<string, string> } {
+  return JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
 }
 
 /** Without the condition with which the packages of this repository read each other's sources. */

@@ -35,7 +35,7 @@ export async function standaloneTypes(entry: string, declarations: string): Prom
   const config = join(declarations, `${basename(folder)}.json`);
   writeFileSync(config, JSON.stringify({ compilerOptions: { module: "NodeNext", paths } }));
   const args = [`--entry.bundle=${entry}`, "--no-config", "--format=esm", "--dts-only", `--out-dir=${folder}`];
-  await run(join(ROOT, "node_modules/.bin/tsup"), [...args, `--tsconfig=${config}`], declarations);
+  await run(join(ROOT, "tools/release/node_modules/.bin/tsup"), [...args, `--tsconfig=${config}`], declarations);
   return withoutZod(readFileSync(join(folder, "bundle.d.mts"), "utf8"));
 }
 

@@ -147,6 +147,12 @@ it.runIf(hasNode20)("npx dister up prints in one line which versions of Node.js 
   await expect(up).rejects.toThrow(/failed:\n\n[^\n]*needs Node\.js 22\.19[^\n]*\n$/);
 });
 
+it.runIf(hasNode20)("disterd prints in one line which versions of Node.js it needs, and exits with 78", async () => {
+  const start = run("node", [join(ROOT, "apps/daemon/bin/disterd.js")], emptyProject(), node20);
+  await expect(start).rejects.toThrow(/failed:\n\n[^\n]*needs Node\.js 22\.19[^\n]*\n$/);
+  await expect(start).rejects.toMatchObject({ cause: { code: 78 } });
+});
+
 it.runIf(hasNode20)(
   "an example that embeds a node fetches a newer Node.js when it is started with version 20",
   async () => {

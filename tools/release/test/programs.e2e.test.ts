@@ -1,16 +1,16 @@
-// The package `dister` as a machine gets it: one tarball, installed by the line of the guide, without a registry.
+// The packages `dister` and `@dister/daemon` as a machine gets them: one tarball, installed by the line of the guide.
 
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Child, eventually, until } from "@dister/testing/system";
+import { Child, eventually, reservePorts, until } from "@dister/testing/system";
 import { afterAll, expect, it, onTestFinished } from "vitest";
 import { freeBase } from "../../../apps/cli/test/free-base.ts";
 import { run } from "../src/run.ts";
 import { pack, ROOT, stage } from "../src/staged.ts";
 
 const textOf = (path: string): string => readFileSync(join(ROOT, path), "utf8");
-const [installLine] = /^npm install --global .*$/m.exec(textOf("docs/guides/install.md"))!;
+const [installLine, daemonInstallLine] = textOf("docs/guides/install.md").match(/^npm install --global .*$/gm)!;
 const { version } = JSON.parse(textOf("apps/cli/package.json")) as { version: string };
 
 const work = mkdtempSync(join(tmpdir(), "dister-programs-"));
@@ -30,7 +30,7 @@ const prefix = await install();
 const DISTER = join(prefix, "bin/dister");
 
 it("the line of the guide, which the image also runs, installs one package with both programs", async () => {
-  expect(textOf("examples/deploy/Containerfile")).toContain(installLine);
+  expect(textOf("examples/operations/Containerfile")).toContain(installLine);
   const manifests = readdirSync(join(prefix, "lib/node_modules"), { recursive: true, encoding: "utf8" });
   expect(manifests.filter((file) => file.endsWith("package.json"))).toEqual(["dister/package.json"]);
   const printed = ["dister", "disterd"].map((program) => run(join(prefix, "bin", program), ["--version"], work));
@@ -43,6 +43,32 @@ it("the package names the libraries that it contains, and all of them have a per
   const titles = sections.slice(1).map((section) => section.split("\n", 1)[0]!);
   expect(titles.map((title) => title.split(" ")[0])).toEqual(expect.arrayContaining(["better-sqlite3", "pg", "zod"]));
   expect(titles.filter((title) => !/\((MIT|ISC|0BSD|BSD-[23]-Clause|Apache-2\.0)\)$/.test(title))).toEqual([]);
+});
+
+it("@dister/daemon starts a node by itself, from its tarball alone and in a clone", async () => {
+  const daemonPrefix = mkdtempSync(join(work, "daemon-"));
+  await run("sh", ["-c", `${daemonInstallLine} --prefix="${daemonPrefix}" --prefer-offline --no-audit`], tarballs);
+  expect(readdirSync(join(daemonPrefix, "bin"))).toEqual(["disterd"]);
+  for (const program of [join(daemonPrefix, "bin/disterd"), join(ROOT, "apps/daemon/bin/disterd.js")]) {
+    const [raft, repl, api] = await reservePorts(3);
+    const ports = [`--RaftPort=${raft}`, `--ReplPort=${repl}`, `--ApiPort=${api}`];
+    const alone = [
+      "--MinNode=1",
+      "--Ip=127.0.0.1",
+      "--Listen=127.0.0.1",
+      `--SavePath=${mkdtempSync(join(work, "data-"))}`,
+    ];
+    const node = start([program, ...alone, ...ports], { PATH: process.env["PATH"]! });
+    const env = { DISTER_URL: `http://127.0.0.1:${api}` };
+    await until(
+      async () => (await fetch(`${env.DISTER_URL}/health/ready`).catch(() => {}))?.ok === true,
+      () => node.output,
+    );
+    await run(DISTER, ["kv", "put", "color", "blue"], work, env);
+    expect(await run(DISTER, ["kv", "get", "color"], work, env)).toBe("blue\n");
+    expect((await fetch(`${env.DISTER_URL}/ui/`)).status).toBe(200);
+    expect((await node.signal("SIGTERM")).code).toBe(0);
+  }
 });
 
 /** Creates a secured cluster of one stopped node, and returns what is needed to start it and to call it. */

@@ -9,7 +9,7 @@ test("the example is the unit that init and join write", async () => {
     "--cfg",
     "/etc/dister/dister.json",
   ]);
-  await expect(unit).toMatchFileSnapshot("../../../../examples/deploy/disterd.service");
+  await expect(unit).toMatchFileSnapshot("../../../../examples/operations/disterd.service");
 });
 
 test("a systemd that can miss the report of the start does not wait for it", () => {

@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Child } from "@dister/testing/system";
 
-/** The script of `disterd`. When this module runs from its sources, it is the bundle that the tests of this repository build. */
+/** The bundle of `disterd` lies in `dist`. This module runs either from there or from its source file. */
 const DISTERD = import.meta.filename.endsWith(".ts")
   ? join(import.meta.filename, "../../../dist/disterd.cjs")
-  : join(import.meta.filename, "../main.js");
+  : join(import.meta.filename, "../disterd.cjs");
 
 /**
  * The script of the cleaner process. It reads lists of process ids from its input. When the input ends, it kills the processes of

@@ -1,8 +1,8 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { ROOT, rebuildDaemon } from "@dister/build";
 import { STATE_VERSION } from "@dister/store";
-import { bundleDaemon, ROOT } from "../../../../tools/ci/src/bundle-programs.ts";
 
 /** The commit of each release. Its formats are frozen, and a cluster must roll from it to the present and back. */
 export const RELEASES = {
@@ -32,7 +32,7 @@ export function buildRelease(release: Release, folder: string): Promise<string> 
     symlinkSync(join(folder, path), link, "junction");
   }
   const nodePaths = packages.map((path) => join(ROOT, path, "node_modules"));
-  return bundleDaemon(join(folder, "apps/daemon/dist"), { absWorkingDir: folder, nodePaths });
+  return rebuildDaemon(join(folder, "apps/daemon/dist"), { root: folder, nodePaths });
 }
 
 /** The state version of the planted release. */
@@ -75,7 +75,7 @@ export function buildPlantedRelease(folder: string): Promise<string> {
     sources.set(join(ROOT, file), parts.join(replace));
   }
   copyFileSync(join(ROOT, "apps/daemon/package.json"), join(folder, "package.json"));
-  return bundleDaemon(join(folder, "dist"), {
+  return rebuildDaemon(join(folder, "dist"), {
     plugins: [
       {
         name: "planted",

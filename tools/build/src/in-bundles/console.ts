@@ -2,9 +2,7 @@
 
 import { fileURLToPath } from "node:url";
 
-/** The bundler defines this URL, which may be relative to the bundle. */
-declare const PAGE_FOLDER: string;
-
+/** The page lies beside the bundle. */
 export function consoleFolder(): string {
-  return fileURLToPath(new URL(PAGE_FOLDER, import.meta.url));
+  return fileURLToPath(new URL("page", import.meta.url));
 }

@@ -4,8 +4,6 @@ import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
 
-/** The bundler defines this URL, which may be relative to the bundle. The folder contains an addon for each platform. */
-declare const SQLITE_FOLDER: string;
 const PATH_KEY = "dister.sqliteAddon";
 
 let addon: object | undefined;
@@ -24,8 +22,9 @@ export function getBinding(): object {
   return addon;
 }
 
+/** The folder `sqlite` beside the bundle contains an addon for each platform. */
 function addonPath(): string {
   const isMusl = process.platform === "linux" && readFileSync("/proc/self/maps", "latin1").includes("/ld-musl-");
   const file = `${isMusl ? "linuxmusl" : process.platform}-${process.arch}.node`;
-  return fileURLToPath(new URL(`${SQLITE_FOLDER}/${file}`, import.meta.url));
+  return fileURLToPath(new URL(`sqlite/${file}`, import.meta.url));
 }

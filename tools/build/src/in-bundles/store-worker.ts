@@ -6,6 +6,6 @@ import { readPart } from "./parts.ts";
 /** Ignores the given file, which could belong to another version of dister by the time the thread starts. */
 export class Worker extends Thread {
   constructor(_file: URL, options: WorkerOptions) {
-    super(readPart("part-store-worker.cjs"), { ...options, eval: true });
+    super(readPart("part-store-worker"), { ...options, eval: true });
   }
 }

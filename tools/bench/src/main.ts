@@ -1,0 +1,38 @@
+// `pnpm bench NAME [options]` runs one benchmark. Without a name, it lists them.
+import { spawnSync } from "node:child_process";
+import { join } from "node:path";
+import { ROOT } from "@dister/build";
+
+/** A benchmark of one package lies in the folder `bench` of that package. */
+const BENCHMARKS = [
+  {
+    name: "clients",
+    file: "tools/bench/src/clients.ts",
+    measures: "dister, etcd, and Consul through their npm clients",
+  },
+  { name: "cluster", file: "tools/bench/src/cluster.ts", measures: "a cluster beside etcd or another commit" },
+  { name: "footprint", file: "tools/bench/src/footprint.ts", measures: "memory, CPU time, and disk beside Consul" },
+  { name: "times", file: "tools/bench/src/times.ts", measures: "a start, a restart, and a failover" },
+  { name: "growth", file: "tools/bench/src/growth.ts", measures: "a change in a small and in a large service" },
+  { name: "stalls", file: "tools/bench/src/stalls.ts", measures: "how long large requests delay others" },
+  { name: "fleet", file: "tools/bench/src/fleet.ts", measures: "10,000 instances and their subscribers" },
+  { name: "agents", file: "tools/bench/src/agents.ts", measures: "an idle agent, and servers with 200 agents" },
+  { name: "disk-use", file: "apps/daemon/bench/disk-use.ts", measures: "the disk of a node under endless writes" },
+  { name: "test-node", file: "apps/daemon/bench/test-node.ts", measures: "the start of nodes for tests" },
+  { name: "balance", file: "packages/balance/bench/pick.ts", measures: "a pick with each balancing policy" },
+  { name: "health", file: "packages/health/bench/scale.ts", measures: "10,000 health checks in one process" },
+  { name: "proxy", file: "packages/supervisor/bench/proxy.ts", measures: "the proxy of dister run beside Caddy" },
+];
+
+const [wanted, ...options] = process.argv.slice(2);
+const benchmark = BENCHMARKS.find(({ name }) => name === wanted);
+if (benchmark === undefined) {
+  const isWrong = wanted !== undefined && wanted !== "--help";
+  if (isWrong) console.error(`There is no benchmark named "${wanted}".`);
+  console.log("Usage: pnpm bench NAME [options]\n");
+  for (const { name, measures } of BENCHMARKS) console.log(`  ${name.padEnd(10)} ${measures}`);
+  process.exitCode = isWrong ? 2 : 0;
+} else {
+  const args = ["--conditions=@dister/source", join(ROOT, benchmark.file), ...options];
+  process.exitCode = spawnSync(process.execPath, args, { stdio: "inherit" }).status ?? 1;
+}

@@ -40,7 +40,7 @@ const rule = (name, from, allowed) => ({
   name,
   severity: "error",
   comment: `${name} imports only ${allowed.join(", ") || "nothing of ours"}`,
-  from: { path: from, pathNot: "\\.test\\.ts$|/test/|/bench/" },
+  from: { path: from, pathNot: "\\.test\\.ts$|/test/|/bench/|/tsup\\.config\\.ts$" },
   to: { path: "^(packages|apps|tools)/", pathNot: [from, ...folder(allowed)] },
 });
 

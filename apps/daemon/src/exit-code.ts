@@ -23,7 +23,10 @@ const PERMANENT: ReadonlySet<string> = new Set([
  * damaged log.
  */
 export function stoppedCodeOf(error: unknown): number {
-  const isPermanent = isDisterError(error, "DISTER_ERR_ENTRY") || isDisterError(error, "DISTER_ERR_NEWER");
+  const isPermanent =
+    isDisterError(error, "DISTER_ERR_ENTRY") ||
+    isDisterError(error, "DISTER_ERR_NEWER") ||
+    isDisterError(error, "DISTER_ERR_STATE_VERSION");
   return isPermanent ? EXIT.data : EXIT.failed;
 }
 
@@ -44,6 +47,7 @@ export function exitCodeOf(error: unknown): number {
     case "DISTER_ERR_LOG_CORRUPT":
     case "DISTER_ERR_ENTRY":
     case "DISTER_ERR_NEWER":
+    case "DISTER_ERR_STATE_VERSION":
       return EXIT.data;
     default:
       return EXIT.failed;

@@ -6,7 +6,15 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { offlineParts } from "../src/offline/offline-parts.ts";
 import { api, DaemonCluster } from "./daemons.ts";
 import { SAMPLES, SECRET } from "./upgrade/samples.ts";
-import { copyData, describeState, entriesUpTo, openSavedLog, savedFolder, savedState } from "./upgrade/saved-data.ts";
+import {
+  copyData,
+  describeState,
+  entriesUpTo,
+  openSavedLog,
+  SUPPORTED_VERSIONS,
+  savedFolder,
+  savedState,
+} from "./upgrade/saved-data.ts";
 
 const parts = offlineParts();
 
@@ -30,43 +38,40 @@ async function savedEntries(version: number): Promise<LogEntry[]> {
   return entries;
 }
 
-describe.each(Array.from({ length: STATE_VERSION }, (_, at) => at + 1))(
-  "the saved data of state version %i",
-  (version) => {
-    const backup = join(savedFolder(version), "backup");
+describe.each(SUPPORTED_VERSIONS)("the saved data of state version %i", (version) => {
+  const backup = join(savedFolder(version), "backup");
 
-    test("has commands that are encoded to the same bytes today", async () => {
-      for (const entry of await savedEntries(version)) {
-        const { command } = decodeEntry(entry);
-        if (command !== undefined) expect(Buffer.from(encodeCommand(command))).toEqual(Buffer.from(entry.payload));
-      }
-    });
+  test("has commands that are encoded to the same bytes today", async () => {
+    for (const entry of await savedEntries(version)) {
+      const { command } = decodeEntry(entry);
+      if (command !== undefined) expect(Buffer.from(encodeCommand(command))).toEqual(Buffer.from(entry.payload));
+    }
+  });
 
-    test("has a log that today's rules apply to the same snapshot and digest", async () => {
-      const store = await openStore();
-      await store.apply(await savedEntries(version));
-      expect(await describeState(store)).toEqual(savedState(version));
-    });
+  test("has a log that today's rules apply to the same snapshot and digest", async () => {
+    const store = await openStore();
+    await store.apply(await savedEntries(version));
+    expect(await describeState(store)).toEqual(savedState(version));
+  });
 
-    test("has that state in its database and in its backup", async () => {
-      const loaded = await openStore(join(copyData(version, newCluster().folder), "state.db"));
-      expect(await stateHash(loaded)).toBe(savedState(version).hash);
-      const restored = await openStore();
-      await inspectBackup(parts.readFile(backup));
-      await restoreBackup(parts.readFile(backup), restored, [SECRET]);
-      expect(await stateHash(restored)).toBe(savedState(version).hash);
-    });
+  test("has that state in its database and in its backup", async () => {
+    const loaded = await openStore(join(copyData(version, newCluster().folder), "state.db"));
+    expect(await stateHash(loaded)).toBe(savedState(version).hash);
+    const restored = await openStore();
+    await inspectBackup(parts.readFile(backup));
+    await restoreBackup(parts.readFile(backup), restored, [SECRET]);
+    expect(await stateHash(restored)).toBe(savedState(version).hash);
+  });
 
-    test("starts a node, which serves the keys of the database and of the log, and accepts writes", async () => {
-      const cluster = newCluster();
-      copyData(version, join(cluster.folder, "node1"));
-      await cluster.found(1, () => ({}));
-      expect((await api(cluster.url(0), "POST", "/kv", { today: "1" })).status).toBe(200);
-      expect((await api(cluster.url(0), "GET", "/kv?k=greeting")).data).toBe("grüß dich");
-      expect((await api(cluster.url(0), "GET", "/kv?k=last")).data).toBe("in the log");
-    });
-  },
-);
+  test("starts a node, which serves the keys of the database and of the log, and accepts writes", async () => {
+    const cluster = newCluster();
+    copyData(version, join(cluster.folder, "node1"));
+    await cluster.found(1, () => ({}));
+    expect((await api(cluster.url(0), "POST", "/kv", { today: "1" })).status).toBe(200);
+    expect((await api(cluster.url(0), "GET", "/kv?k=greeting")).data).toBe("grüß dich");
+    expect((await api(cluster.url(0), "GET", "/kv?k=last")).data).toBe("in the log");
+  });
+});
 
 describe("the saved data of the present state version, which `pnpm freeze` writes", () => {
   test("has every type of command", async () => {

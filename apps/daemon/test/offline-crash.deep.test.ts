@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { NodeFileSystem, openLog } from "@dister/log";
 import { IdentityFile } from "@dister/server";
-import { backupStream, encodeCommand, openStore, takeFileLock } from "@dister/store";
+import { backupStream, encodeCommand, openStore, STATE_VERSION, takeFileLock } from "@dister/store";
 import { reservePorts } from "@dister/testing/system";
 import {
   type Command,
@@ -81,6 +81,13 @@ async function backup(): Promise<string> {
       type: "serviceStatus",
       changes: [{ service: "s", id: NODE.id, check: "1", definedIndex: 2, status: "passing" }],
     }),
+    {
+      index: 4,
+      term: 3,
+      r: 7,
+      kind: ENTRY_KIND.membership,
+      payload: encodeMembership(membershipOf([], STATE_VERSION)),
+    },
   ]);
   expect(store.service("s")?.node[0]?.status).toBe(1);
   const source = await store.snapshot();
@@ -294,7 +301,7 @@ async function survivor(poison = false): Promise<{ id: string; cluster: string; 
         term: 9,
         r: 1,
         kind: ENTRY_KIND.membership,
-        payload: encodeMembership(membershipOf([self, ...others])),
+        payload: encodeMembership(membershipOf([self, ...others], STATE_VERSION)),
       },
       tail(last + 2, { type: "kvSet", pairs: [["tail", "1"]] }),
       tail(last + 3, { type: "kvSet", pairs: [["tail", "2"]] }),

@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { NodeFileSystem, openLog } from "@dister/log";
 import { isAvailable, stateOf } from "@dister/model";
-import { backupStream, encodeCommand, openStore } from "@dister/store";
-import { type Command, ENTRY_KIND, type LogEntry, NO_LOGGER } from "@dister/types";
+import { backupStream, encodeCommand, openStore, STATE_VERSION } from "@dister/store";
+import { type Command, ENTRY_KIND, encodeMembership, type LogEntry, membershipOf, NO_LOGGER } from "@dister/types";
 import { CONFIG_DEFAULTS, type Config, ServiceConfigSchema } from "@dister/types/schemas";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { offlineParts } from "../src/offline/offline-parts.ts";
@@ -34,6 +34,16 @@ function entry(index: number, command: Command): LogEntry {
 async function backupOf(commands: readonly Command[]): Promise<string> {
   const store = await openMemory();
   await store.apply(commands.map((command, at) => entry(at + 1, command)));
+  // A backup has the state version of its membership.
+  await store.apply([
+    {
+      index: commands.length + 1,
+      term: 3,
+      r: 7,
+      kind: ENTRY_KIND.membership,
+      payload: encodeMembership(membershipOf([], STATE_VERSION)),
+    },
+  ]);
   const facts = {
     group: "g",
     cluster: "00000000000000CC",

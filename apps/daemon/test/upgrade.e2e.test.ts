@@ -1,8 +1,6 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { connect } from "@dister/client";
-import { reportsMeta } from "@dister/model";
 import { STATE_VERSION } from "@dister/store";
 import { until } from "@dister/testing/system";
 import { BACKUP, type MemberStatus } from "@dister/types";
@@ -17,6 +15,7 @@ import {
   RELEASES,
   type Release,
 } from "./upgrade/releases.ts";
+import { SUPPORTED_VERSIONS } from "./upgrade/saved-data.ts";
 import { WriteLoad } from "./write-load.ts";
 
 const SERVERS = [0, 1, 2];
@@ -148,7 +147,10 @@ async function finish(cluster: DaemonCluster) {
 
 test.for(ALL_RELEASES)("the saved data and the layouts of %s are unchanged", (release, { skip }) => {
   skip(!hasCommitOf(release), NO_HISTORY);
-  const frozen = [":/apps/daemon/test/upgrade/saved", ":/packages/store/test/layouts/"];
+  const frozen = SUPPORTED_VERSIONS.flatMap((version) => [
+    `:/apps/daemon/test/upgrade/saved/${version}`,
+    `:/packages/store/test/layouts/${version}.txt`,
+  ]);
   const args = ["diff", "--name-only", "--no-renames", "--diff-filter=MD", RELEASES[release], "--", ...frozen];
   expect(execFileSync("git", args, { cwd: import.meta.dirname, encoding: "utf8" })).toBe("");
 });
@@ -163,8 +165,8 @@ test.for(ALL_RELEASES)(
     const cluster = await found(3, pinned);
     const client = await cluster.add({ Role: "client" });
     const service = { name: "web", type: "tcp", node: [{ host: "127.0.0.1", port: "1" }] };
-    // At the client node, this would make it an agent, and a cluster of 0.1.0 with agents moves by backup instead.
-    expect((await ask(cluster, 0, "POST /service", [service])).status).toBe(200);
+    // A registration at the client node makes that node an agent.
+    expect((await ask(cluster, client, "POST /service", [service])).status).toBe(200);
     for (const [program, first, rest] of [
       [PRESENT, [0], [1, 2, client]],
       [pinned, [client, 2], [1, 0]],
@@ -178,42 +180,9 @@ test.for(ALL_RELEASES)(
       );
       await underLoad(cluster, () => roll(cluster, rest, program));
       expect((await ask(cluster, client, "GET /service?name=web")).status).toBe(200);
-      // Until the upgrade is finished, a member can go back to a release that would treat these instances differently.
-      for (const field of program === PRESENT && release === "0.1.0"
-        ? [{ installed: true }, { local: "127.0.0.1" }]
-        : []) {
-        const node = [{ host: "127.0.0.1", checks: [], ...field }];
-        for (const route of ["POST /service", "POST /service/instance"]) {
-          expect(await ask(cluster, 0, route, [{ name: "new", node }])).toMatchObject({
-            code: "DISTER_ERR_STATE_VERSION",
-          });
-        }
-      }
     }
   },
 );
-
-test("a backup of 0.1.0 restores the instances of an agent that was down, and the agent returns", async ({ skip }) => {
-  skip(!hasCommitOf("0.1.0"), NO_HISTORY);
-  const folder = join(builds.path, "pinned-agents");
-  mkdirSync(folder);
-  const cluster = await found(1, await buildRelease("0.1.0", folder));
-  const client = await cluster.add({ Role: "client", Agent: { leaseMs: 3_000 } });
-  const services = async () => (await ask(cluster, 0, "GET /service")).data;
-  await ask(cluster, client, "POST /service", [{ name: "web", node: [{ host: "127.0.0.1", checks: [] }] }]);
-  await cluster.kill(client, "SIGTERM");
-  await expect.poll(services).toMatchObject({ web: { node: [{ state: "critical" }] }, "consul.nodes": {} });
-  const file = join(folder, "backup");
-  writeFileSync(file, await backupOf(cluster, 0));
-  await cluster.kill(0, "SIGTERM");
-  rmSync(cluster.dataFolder(0), { recursive: true });
-
-  cluster.program = PRESENT;
-  expect(await cluster.offline(0, "restore", "--from", file)).toMatchObject({ code: 0 });
-  for (const node of [0, client]) await start(cluster, node);
-  expect(await ask(cluster, 0, "POST /cluster/upgrade")).toMatchObject({ status: 200 });
-  await expect.poll(services).toEqual({ web: { name: "web", node: [expect.objectContaining({ state: "passing" })] } });
-});
 
 test("a new command and a changed rule take effect only when the operator finishes the upgrade", async () => {
   const cluster = await found(3, PRESENT);
@@ -266,34 +235,4 @@ test("a changed rule that ignores the state version leads to different states", 
   await roll(cluster, [0], planted);
   await stored(cluster, 0, "ungated/rule");
   expect((await stateHashes(cluster, [0, 1])).size).toBe(2);
-});
-
-test("rollouts work before an upgrade from 0.1.0 is finished, and a purge works after it", async ({ skip }) => {
-  skip(!hasCommitOf("0.1.0"), NO_HISTORY);
-  const folder = join(builds.path, "rollouts");
-  mkdirSync(folder);
-  const cluster = await found(1, await buildRelease("0.1.0", folder));
-  const client = connect({ urls: cluster.url(0), onError: () => undefined });
-  onTestFinished(() => client.close());
-  const service = "shop";
-  const key = "shop/flags";
-  // This instance reports that it follows the key, and the test lets it accept each trial.
-  const report = (trial?: number) => {
-    const meta = reportsMeta([{ key, startId: "start", trial }]);
-    return client.services.registerInstances({ name: service, instances: [{ id: "vm1", checks: [], meta }] });
-  };
-  const rollOut = async (value: string): Promise<void> => {
-    await report();
-    await client.rollouts.run(
-      { service, key, value },
-      { soakMs: 0, onProgress: ({ rollout }) => void report(rollout.id) },
-    );
-    expect(await client.kv.get(key)).toBe(value);
-  };
-  await rollOut("at the old release");
-  await roll(cluster, [0], PRESENT);
-  await rollOut("at the old state version");
-  await expect(client.kv.purge(key)).rejects.toMatchObject({ code: "DISTER_ERR_STATE_VERSION" });
-  await api(cluster.url(0), "POST", "/cluster/upgrade");
-  expect(await client.kv.purge(key)).toMatchObject({ changed: 1 });
 });

@@ -102,14 +102,26 @@ describe("the state version", () => {
   it("is that of the oldest founder, and is not raised while a member cannot follow", async () => {
     cluster = new MemoryCluster();
     const peers = [1, 2, 3];
-    const start = (number: number) => cluster.start(number, { minNode: 3, peers, stateVersion: number < 3 ? 2 : 1 });
+    const start = (number: number) => cluster.start(number, { minNode: 3, peers, stateVersion: number < 3 ? 3 : 2 });
     const nodes = await Promise.all(peers.map(start));
     await ready(...nodes);
     const refused = await request(nodes[0]!, "POST", "/cluster/upgrade");
     expect(refused.body.message).toBe(
-      "the cluster's state version is 1: it cannot be raised while node3 supports only 1",
+      "the cluster's state version is 2: it cannot be raised while node3 supports only 2",
     );
-    expect(nodes.map(activeVersion)).toEqual([1, 1, 1]);
+    expect(nodes.map(activeVersion)).toEqual([2, 2, 2]);
+  });
+
+  it("stops a server whose cluster is older than this release supports", async () => {
+    cluster = new MemoryCluster();
+    const peers = [1, 2];
+    const [present] = await Promise.all([
+      cluster.start(1, { minNode: 2, peers }),
+      cluster.start(2, { minNode: 2, peers, stateVersion: 1 }),
+    ]);
+    await until(() => present.fatal.length > 0, "a fatal error");
+    expect(present.fatal[0]).toMatchObject({ code: "DISTER_ERR_STATE_VERSION" });
+    for (const { fatal } of cluster.nodes.values()) fatal.length = 0;
   });
 });
 

@@ -78,7 +78,7 @@ export interface MemoryClusterParts {
   readonly loggerOf: (name: string) => Logger;
   /** Address of a node by its number; default 127.0.0.1 for all. */
   readonly ipOf: (number: number) => string;
-  /** State version of the servers; default 1. */
+  /** State version of the servers; default `STATE_VERSION`. */
   readonly stateVersion: number;
   /** What the accounts of each node follow; default: the heap of the process. */
   readonly heapBytes: number;

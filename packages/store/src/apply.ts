@@ -9,7 +9,6 @@ import {
   type Membership,
   readEntry,
   type StampedCommand,
-  stateVersionOf,
 } from "@dister/types";
 import { authorizedCaller } from "./access/commands.ts";
 import { commandGrowth, decodeCommand, definitionOf } from "./commands.ts";
@@ -18,7 +17,6 @@ import type { StateDigests } from "./digest.ts";
 import { endUnusedLeases } from "./leases/lease-changes.ts";
 import { assertConfined } from "./machines/confinement.ts";
 import { outcomeError } from "./requests/table.ts";
-import { startMachines } from "./services/machine-changes.ts";
 import type { State } from "./state.ts";
 import { assertStateVersion } from "./state-version.ts";
 
@@ -45,16 +43,14 @@ export function applyEntries(state: State, entries: readonly LogEntry[], digests
     state.applied = { index: entry.index, term: entry.term };
     state.appliedLogId = entryLogId(entry);
     if (membership !== undefined) {
-      const startsMachines = stateVersionOf(state.membership) < 2 && stateVersionOf(membership) >= 2;
       state.membership = membership;
       events.push({ type: "members", logId: state.appliedLogId, membership });
-      if (startsMachines) startMachines({ state, events, wallMs: 0, caller: undefined });
     }
     const outcome = command && applyCommand(state, command, events);
     digests?.applied(state, command?.command.type === "digest");
     return outcome;
   });
-  state.history.add(events, state.appliedLogId, stateVersionOf(state.membership));
+  state.history.add(events, state.appliedLogId);
   return { outcomes, events };
 }
 

@@ -23,7 +23,7 @@ export const COMMANDS: CommandDefinitions<Command["type"], State> = {
   ...ACCESS_COMMANDS,
   ...OWNER_COMMANDS,
   // This command changes no state. It only makes `StateDigests` compute a digest.
-  digest: { tag: 19, since: 1, codec: struct({}), grows: "nothing", apply: () => 0 },
+  digest: { tag: 19, codec: struct({}), grows: "nothing", apply: () => 0 },
 };
 
 //  byte 0     1         2          8           14
@@ -48,10 +48,10 @@ export function definitionOf({ type }: Command): Omit<CommandDefinition<Command,
 
 /**
  * Returns the lowest state version (the version of the replicated commands and rules) that the cluster must be using before this
- * command can be proposed.
+ * command can be proposed. For a command without `since`, that is 1, which every membership has reached.
  */
 export function commandStateVersion(command: Command): number {
-  const { since } = definitionOf(command);
+  const { since = 1 } = definitionOf(command);
   return typeof since === "function" ? since(command) : since;
 }
 

@@ -14,5 +14,5 @@ export {
 export { stateHash } from "./snapshot/state-hash.ts";
 export { moveDatabaseAside } from "./sqlite/database-file.ts";
 export { takeFileLock } from "./sqlite/file-lock.ts";
-export { STATE_VERSION } from "./state-version.ts";
+export { olderStateError, STATE_VERSION, STATE_VERSION_MIN } from "./state-version.ts";
 export { openStore, type Store, type StoreComponents, type StoreOptions } from "./store.ts";

@@ -1,8 +1,16 @@
-import { DisterError, type InstanceConfig, LIMITS, type ServiceConfig } from "@dister/types";
+import { DisterError, type InstanceConfig, LIMITS, membershipOf, type ServiceConfig } from "@dister/types";
 import { describe, expect, test } from "vitest";
 import { secretsDecryption, secretsEncryption } from "../src/backup/secrets.ts";
-import { type BackupFacts, backupStream, inspectBackup, restoreBackup, type Store, stateHash } from "../src/index.ts";
-import { commandEntry, open, setEntry, TIME_MS } from "./harness.ts";
+import {
+  type BackupFacts,
+  backupStream,
+  inspectBackup,
+  restoreBackup,
+  STATE_VERSION,
+  type Store,
+  stateHash,
+} from "../src/index.ts";
+import { commandEntry, membershipEntry, open, setEntry, TIME_MS } from "./harness.ts";
 
 const SALT = "00112233445566778899aabbccddeeff";
 const ENCRYPTED = { secrets: "encrypted", salt: SALT } as const;
@@ -40,7 +48,11 @@ const SERVICES: readonly ServiceConfig[] = [
 
 async function storeOf(services: readonly ServiceConfig[]): Promise<Store> {
   const store = await open();
-  await store.apply([commandEntry(1, { type: "serviceSet", services }), setEntry(2, ["key", "value"])]);
+  await store.apply([
+    membershipEntry(1, membershipOf([], STATE_VERSION)),
+    commandEntry(2, { type: "serviceSet", services }),
+    setEntry(3, ["key", "value"]),
+  ]);
   return store;
 }
 

@@ -1,18 +1,21 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { type InstanceConfig, type Membership, membershipOf } from "@dister/types";
 import { describe, expect, test } from "vitest";
-import { backupStream, inspectBackup, restoreBackup, type Store, stateHash } from "../src/index.ts";
+import { backupStream, inspectBackup, restoreBackup, STATE_VERSION, type Store, stateHash } from "../src/index.ts";
 import { commandEntry, membershipEntry, open, setEntry, TIME_MS, textOf } from "./harness.ts";
 
-const MEMBERS: Membership = membershipOf([
-  {
-    id: "00000000000000A1",
-    name: "one",
-    role: 0,
-    voter: true,
-    address: { host: "10.0.0.1", ports: { raft: 1, repl: 2, api: 3 } },
-  },
-]);
+const MEMBERS: Membership = membershipOf(
+  [
+    {
+      id: "00000000000000A1",
+      name: "one",
+      role: 0,
+      voter: true,
+      address: { host: "10.0.0.1", ports: { raft: 1, repl: 2, api: 3 } },
+    },
+  ],
+  STATE_VERSION,
+);
 
 const NODE: InstanceConfig = {
   id: "i",
@@ -100,7 +103,9 @@ describe("a backup", () => {
   });
 
   test("a backup of an empty state is valid", async () => {
-    const bytes = await backupOf(await open());
+    const from = await open();
+    await from.apply([membershipEntry(1, MEMBERS)]);
+    const bytes = await backupOf(from);
     const to = await open();
     await restoreBackup(chunks(bytes), to);
     expect(to.kvCount()).toBe(0);
@@ -164,6 +169,18 @@ describe("invalid backups", () => {
     await refused(Buffer.from("SQLite format 3\0"), /not a dister backup/);
     await refused(Buffer.from("DISTERB"), /incomplete: it ends at byte 7/);
     await refused(Buffer.alloc(100_000), /not a dister backup/);
+  });
+
+  test.each([
+    ["a membership", [membershipEntry(1, membershipOf(MEMBERS.members, 1))]],
+    ["no membership", [setEntry(1, ["key", "value"])]],
+  ])("a backup of state version 1 with %s is neither verified nor restored", async (_what, entries) => {
+    const from = await open();
+    await from.apply(entries);
+    const bytes = await backupOf(from);
+    const refusal = { code: "DISTER_ERR_STATE_VERSION", message: expect.stringContaining("dister upgrade finish") };
+    await expect(inspectBackup(chunks(bytes))).rejects.toMatchObject(refusal);
+    await expect(restoreBackup(chunks(bytes), await open())).rejects.toMatchObject(refusal);
   });
 
   test("a restore rejects an older format", async () => {

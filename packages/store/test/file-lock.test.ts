@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { takeFileLock } from "@dister/store";
@@ -35,13 +35,6 @@ test("a file lock excludes its own process and leaves an empty file for the owne
   release();
   expect(holder()).toBeUndefined();
   expect(readdirSync(folder)).toEqual(["lock"]);
-});
-
-test("a file lock replaces an older kind of lock with a process id in the file", () => {
-  writeFileSync(path, `${process.pid} 1 boot\n`);
-  const release = takeFileLock(path);
-  expect(holder()).toBe(process.pid);
-  release();
 });
 
 test("a file lock excludes other processes and ends with its process, also after kill -9", async () => {

@@ -2,7 +2,7 @@ import { isAvailable, isLastResort, listed } from "@dister/model";
 import type { Command, InstanceConfig, MachineJoinCommand, StatusChange } from "@dister/types";
 import { expect } from "vitest";
 import { type Store, stateHash } from "../src/index.ts";
-import { check, type EntryMaker, someMembership, someNode } from "./check.ts";
+import { check, type EntryMaker, someNode } from "./check.ts";
 import { transfer } from "./harness.ts";
 
 const NAME = { service: "web", id: "1" };
@@ -30,7 +30,6 @@ function stepsOf(store: Store, make: EntryMaker) {
   return {
     apply,
     expire,
-    raiseVersion: () => store.apply([make.membership({ ...someMembership(1), stateVersion: 2 })]),
     /** Returns the message of the rejection. */
     join: async (fields: Partial<MachineJoinCommand> = {}) => (await apply({ ...JOIN, ...fields })).error?.message,
     loseAgent: () => expire(store.machine("web1")!.lease!),
@@ -59,7 +58,6 @@ function stepsOf(store: Store, make: EntryMaker) {
 
 async function joined(store: Store, make: EntryMaker) {
   const steps = stepsOf(store, make);
-  await steps.raiseVersion();
   await steps.join();
   return steps;
 }
@@ -288,15 +286,4 @@ check("an agent can take neither the name of an external node nor the id of anot
   await apply({ type: "machineSet", name: "DB1", address: THERE, meta: {} });
   expect(await join({ name: "db1", agent: "B" })).toContain("the catalog has another node named DB1");
   expect(await join({ name: "web2" })).toContain("has the id");
-});
-
-check("state version 2 drops the nodes of 0.1.0, whose agents are away until they join", async (store, make) => {
-  const { raiseVersion, join, register, use } = stepsOf(store, make);
-  await register({}, "consul.nodes");
-  await register();
-  expect(use()).toBe("used");
-  await raiseVersion();
-  expect([use(), store.services().length]).toEqual(["last resort", 1]);
-  await join();
-  expect(use()).toBe("used");
 });

@@ -3,10 +3,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { NodeFileSystem } from "@dister/log";
-import { backupStream, encodeCommand, openStore, takeFileLock } from "@dister/store";
+import { backupStream, encodeCommand, openStore, STATE_VERSION, takeFileLock } from "@dister/store";
 import { ManualClock } from "@dister/testing";
 import { until } from "@dister/testing/system";
-import { ENTRY_KIND, NO_LOGGER } from "@dister/types";
+import { ENTRY_KIND, encodeMembership, membershipOf, NO_LOGGER } from "@dister/types";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { BackupSchedule } from "./backup-schedule.ts";
 
@@ -24,7 +24,16 @@ async function someBackup(): Promise<Buffer> {
     wallMs: 1,
     command: { type: "kvSet", pairs: [["a", "1"]] },
   });
-  await store.apply([{ index: 1, term: 1, r: 1, kind: ENTRY_KIND.command, payload }]);
+  await store.apply([
+    {
+      index: 1,
+      term: 1,
+      r: 1,
+      kind: ENTRY_KIND.membership,
+      payload: encodeMembership(membershipOf([], STATE_VERSION)),
+    },
+    { index: 2, term: 1, r: 1, kind: ENTRY_KIND.command, payload },
+  ]);
   const facts = { group: "g", cluster: CLUSTER, node: NODE, version: "0", timeMs: 1, secrets: "none" } as const;
   const source = await store.snapshot();
   const bytes = await buffer(backupStream(source, { ...facts, logid: store.appliedLogId(), keys: 1, services: 0 }, ""));

@@ -10,6 +10,7 @@ import { FileWatch } from "../machine/file-watch.ts";
 import { type DamagedStart, isDamage } from "../offline/damaged-start.ts";
 import { LOCK_NAME } from "../offline/data-folders.ts";
 import { offlineParts } from "../offline/offline-parts.ts";
+import { assertNotOlder } from "../offline/older-state.ts";
 import { reset } from "../offline/reset.ts";
 import { addPendingTokens } from "../offline/token-reset.ts";
 import { openMemberAdapters } from "./adapters.ts";
@@ -121,6 +122,7 @@ async function openData(parts: Parts & Pick<Start, "fileSystem" | "folder">, clo
     await store.scrub();
     await store.close();
   });
+  assertNotOlder(folder, log, store);
   return { log, store };
 }
 

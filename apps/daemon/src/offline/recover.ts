@@ -28,6 +28,7 @@ import {
 } from "./data-folders.ts";
 import { forceConfiguration, onlyVoter } from "./forced-configuration.ts";
 import type { OfflineParts } from "./offline-parts.ts";
+import { assertNotOlder } from "./older-state.ts";
 import { planRecovery, type RecoverableData, type RecoveryPlan } from "./recovery-plan.ts";
 
 const COPY_BYTES = 1024 * 1024;
@@ -164,6 +165,7 @@ async function readSurvivor(
 ): Promise<RecoverFound> {
   const store = await parts.openStore(join(folder, "state.db"));
   try {
+    assertNotOlder(folder, log, store);
     const applied = store.applied();
     const inState = store.membership();
     const founding = identity.accepted?.clusterId === identity.clusterId ? identity.accepted.membership : undefined;

@@ -6,7 +6,6 @@ import { STATE_VERSION } from "@dister/store";
 
 /** The commit of each release. Its formats are frozen, and a cluster must roll from it to the present and back. */
 export const RELEASES = {
-  "0.1.0": "4de08531f2898bc258cfd2f9c2c7f47618b0fc51",
   "0.2.0": "2504bdbceeaa71cb216490afa0a4bdf124b625fd",
 } as const;
 export type Release = keyof typeof RELEASES;

@@ -2,7 +2,7 @@ import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import type { DiskLog } from "@dister/log";
-import { type Store, stateHash } from "@dister/store";
+import { STATE_VERSION, STATE_VERSION_MIN, type Store, stateHash } from "@dister/store";
 import { LIMITS, type LogEntry, type StateDigest } from "@dister/types";
 import { offlineParts } from "../../src/offline/offline-parts.ts";
 
@@ -15,6 +15,12 @@ export interface SavedState {
   readonly hash: string;
   readonly digests: readonly StateDigest[];
 }
+
+/** The state versions that this release supports. Each has saved data. */
+export const SUPPORTED_VERSIONS = Array.from(
+  { length: STATE_VERSION - STATE_VERSION_MIN + 1 },
+  (_, at) => STATE_VERSION_MIN + at,
+);
 
 /** The folder with `data`, `backup`, and `state.json` of a state version. */
 export function savedFolder(stateVersion: number): string {

@@ -68,7 +68,7 @@ export class Heartbeat {
 
   /** False if the last heartbeat did not list the node as a member. A removed server can still accept connections. */
   isMember(id: NodeId): boolean {
-    return this.#last?.memberIds?.includes(id) ?? true;
+    return this.#last?.memberIds.includes(id) ?? true;
   }
 
   /** The log id of the last change of tokens or roles. Undefined while no server is followed. */

@@ -7,7 +7,7 @@ import { decodeBody } from "../dispatch/dispatcher.ts";
 import type { Agent } from "../features/agents/agent.ts";
 import { checkedLoopback } from "../features/health/loopback-checks.ts";
 
-const REFUSALS = ["DISTER_ERR_FORBIDDEN", "DISTER_ERR_CONFLICT", "DISTER_ERR_STATE_VERSION"] as const;
+const REFUSALS = ["DISTER_ERR_FORBIDDEN", "DISTER_ERR_CONFLICT"] as const;
 
 interface OwnInstancesParts {
   readonly agent: Pick<Agent, "join">;
@@ -64,6 +64,6 @@ async function assertNoCopy(agent: OwnInstancesParts["agent"]): Promise<void> {
   try {
     await agent.join();
   } catch (error) {
-    if (!isDisterError(error, "DISTER_ERR_FORBIDDEN") && !isDisterError(error, "DISTER_ERR_STATE_VERSION")) throw error;
+    if (!isDisterError(error, "DISTER_ERR_FORBIDDEN")) throw error;
   }
 }

@@ -1,4 +1,4 @@
-import { type Authorization, type CommandOutcome, logIdIndex, type NodeId, stateVersionOf } from "@dister/types";
+import { type Authorization, type CommandOutcome, logIdIndex, type NodeId } from "@dister/types";
 import type { Discovery } from "../cluster/discovery/discovery.ts";
 import type { OtherClusters } from "../cluster/discovery/other-clusters.ts";
 import type { PeerDirectory } from "../cluster/discovery/peer-directory.ts";
@@ -98,7 +98,6 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const backups = new Backups({ state, reads, member, self, clock, rng, logger }, secrets.Secret[0]);
   const { requiresTokens } = options.api;
   const members = () => member.current?.raft.membership.members ?? [];
-  const stateVersion = () => stateVersionOf(member.services.raft.membership);
   const { group } = identity.current;
   const handlers: Handlers = {
     ...keyHandlers({ state, reads, watches }),
@@ -109,7 +108,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     ...healthHandlers({ peers, reads, clock }),
     ...machineHandlers({ self: self.id, state, members, reads, transport, network, propagation }),
     ...tokenHandlers({ members, state, reads, writes, recentAudit, rng, clock, requiresTokens }),
-    ...nodeTokenHandlers({ group, secrets, members, state, stateVersion, reads, writes, rng, clock }),
+    ...nodeTokenHandlers({ group, secrets, members, state, reads, writes, rng, clock }),
     "machine.leave": leaveHandler({ self: self.id, members, state, writes, peers, transport }),
     ...ownerHandlers({ state, reads }),
     ...adminHandlers({ ...cluster, self, identity, state, transport, host, clock, clients, watches, reads, backups }),

@@ -1,6 +1,6 @@
 import { fullestOwners, listed, sleep } from "@dister/model";
 import { COMPACTION_DEFAULTS, type CoreStatus, RaftNode } from "@dister/raft";
-import { decodeCommand } from "@dister/store";
+import { decodeCommand, olderStateError } from "@dister/store";
 import {
   type Backend,
   type Command,
@@ -320,6 +320,12 @@ export class MemberNode {
     const supported = self.stateVersion;
     if (got > supported) {
       this.#options.onFatal(new DisterError("DISTER_ERR_NEWER", { what: "the state in the log", got, supported }));
+      return;
+    }
+    // A node that is still joining has no members, and does not know the state version yet.
+    const tooOld = status.membership.members.length > 0 && olderStateError("this cluster", status.membership);
+    if (tooOld) {
+      this.#options.onFatal(tooOld);
       return;
     }
     const { role, term, leader, reason } = status;

@@ -33,6 +33,6 @@ export interface HeartbeatReply {
   readonly hasTokens: boolean;
   /** When the state of the server was last confirmed, in milliseconds after the arrival of the call; can be negative. */
   readonly confirmedMs: number;
-  /** The ids of all members. Servers of release 0.1.0 do not send them. */
-  readonly memberIds?: readonly NodeId[];
+  /** The ids of all members. */
+  readonly memberIds: readonly NodeId[];
 }

@@ -73,7 +73,7 @@ export interface Acknowledgments {
    * The names of subscribers for which the drain of an instance no longer waits, because their token has already delayed drains
    * for too long. Only one subscriber is named per token.
    */
-  readonly overdue?: readonly string[];
+  readonly overdue: readonly string[];
 }
 
 export interface MemberFollowers {

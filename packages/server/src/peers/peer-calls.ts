@@ -132,7 +132,7 @@ export const PEER_CALLS = Object.freeze({
       logId: z.int().min(0),
       services: z.array(z.string()),
       absent: z.array(z.string()),
-      waitedMs: z.number().min(0).optional(),
+      waitedMs: z.number().min(0),
       waitMs: z.number().min(0),
     }),
     reply: reply<Acknowledgments>(),

@@ -1,13 +1,5 @@
 import { isExpired, nodeOfToken, rulesOf } from "@dister/model";
-import {
-  type Access,
-  type AccessCommand,
-  ANONYMOUS,
-  type Authorization,
-  LIMITS,
-  stateVersionOf,
-  type Token,
-} from "@dister/types";
+import { type Access, type AccessCommand, ANONYMOUS, type Authorization, LIMITS, type Token } from "@dister/types";
 import { encode, flag } from "../codec/codec.ts";
 import { list, struct } from "../codec/composite.ts";
 import { type ApplyContext, type CommandDefinitions, Rejection } from "../core/command.ts";
@@ -24,7 +16,6 @@ const REUSABLE_BYTES_MAX = 0.75 * LIMITS.accessBytesMax;
 export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], NamesState> = {
   tokenAdd: {
     tag: 11,
-    since: tokenVersion,
     codec: struct({ token: TOKEN, isFirst: flag }),
     grows: "nothing",
     apply({ token, isFirst }, context) {
@@ -38,7 +29,6 @@ export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], NamesSta
   },
   tokenDelete: {
     tag: 12,
-    since: 1,
     codec: struct({ ids: list(TOKEN_ID, LIMITS.rulesMax) }),
     grows: "nothing",
     apply({ ids }, context) {
@@ -50,7 +40,6 @@ export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], NamesSta
   },
   roleSet: {
     tag: 13,
-    since: 1,
     codec: struct({ role: ROLE }),
     grows: "nothing",
     apply({ role }, context) {
@@ -60,7 +49,6 @@ export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], NamesSta
   },
   roleDelete: {
     tag: 14,
-    since: 1,
     codec: struct({ names: list(NAME, LIMITS.rulesMax) }),
     grows: "nothing",
     apply({ names }, context) {
@@ -72,7 +60,6 @@ export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], NamesSta
   },
   invitationUse: {
     tag: 21,
-    since: tokenVersion,
     codec: struct({ id: TOKEN_ID, token: TOKEN }),
     grows: "nothing",
     apply({ id, token }, context) {
@@ -91,7 +78,6 @@ export const ACCESS_COMMANDS: CommandDefinitions<AccessCommand["type"], NamesSta
   },
   authoritySet: {
     tag: 22,
-    since: 1,
     codec: struct({ authority: AUTHORITY }),
     grows: "nothing",
     apply({ authority }, { state }) {
@@ -151,13 +137,9 @@ function assertSize(access: Access, allowed: number): void {
 }
 
 function assertFreeName(name: string | undefined, invitation: Token, context: ApplyContext<NamesState>): void {
-  if (name === undefined || stateVersionOf(context.state.membership) < 2) return;
+  if (name === undefined) return;
   const reason = nameConflict(name, invitation, context);
   if (reason !== undefined) throw conflict(reason);
-}
-
-function tokenVersion({ token }: { readonly token: Token }): number {
-  return token.invitation === undefined ? 1 : 2;
 }
 
 function conflict(reason: string): Rejection {

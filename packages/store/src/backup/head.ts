@@ -3,7 +3,7 @@ import { crc32 } from "node:zlib";
 import { assertNotNewer, BACKUP, decodeMembership, encodeMembership, invariant, type Membership } from "@dister/types";
 import { type BackupHead, BackupHeadSchema } from "@dister/types/schemas";
 import { snapshotError } from "../snapshot/chunks.ts";
-import { assertStateVersion } from "../state-version.ts";
+import { assertStateVersion, olderStateError } from "../state-version.ts";
 
 //  byte 0                 8             12            16
 // +----------------------+-------------+-------------+-----------------+-----------+
@@ -44,7 +44,7 @@ export function backupHeadLength(bytes: Buffer): number | undefined {
 
 /**
  * Decodes a complete head.
- * @throws DisterError `DISTER_ERR_SNAPSHOT`, `DISTER_ERR_NEWER`.
+ * @throws DisterError `DISTER_ERR_SNAPSHOT`, `DISTER_ERR_NEWER`, `DISTER_ERR_STATE_VERSION` for a state that is too old.
  */
 export function decodeBackupHead(bytes: Buffer): { head: BackupHead; membership: Membership } {
   const crcAt = bytes.length - CRC_BYTES;
@@ -57,6 +57,8 @@ export function decodeBackupHead(bytes: Buffer): { head: BackupHead; membership:
   assertStateVersion("the backup", json?.membership);
   const read = BackupHeadSchema.safeParse(json);
   if (!read.success) throw snapshotError("invalid head");
+  const tooOld = olderStateError("the backup", json?.membership);
+  if (tooOld !== undefined) throw tooOld;
   try {
     return { head: read.data, membership: decodeMembership(encodeMembership(read.data.membership as Membership)) };
   } catch (error) {

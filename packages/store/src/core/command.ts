@@ -34,8 +34,8 @@ export type Growth = "keys" | "services" | "nothing";
 export interface CommandDefinition<C, S> {
   /** Identifies the type in the log; never reused. */
   readonly tag: number;
-  /** Lowest active state version at which the command can be proposed. */
-  readonly since: number | ((command: C) => number);
+  /** Lowest active state version at which the command can be proposed. Default: every supported version. */
+  readonly since?: number | ((command: C) => number);
   readonly codec: Codec<C>;
   readonly grows: Growth | ((command: C) => Growth);
   /**

@@ -69,14 +69,11 @@ export class ChangeHistory {
   }
 
   /** Adds all events up to `throughLogId`, in log order. */
-  add(events: readonly ChangeEvent[], throughLogId: LogId, stateVersion = Number.POSITIVE_INFINITY): void {
+  add(events: readonly ChangeEvent[], throughLogId: LogId): void {
     for (const event of events) this.#push(event);
-    // Use a separate budget for deletions only from state version 2. Before that, an older release can still open the database,
-    // and it would ignore `gap` events.
-    const hasTwoRooms = stateVersion >= 2;
-    if (hasTwoRooms) while (this.#deletions.bytes > LIMITS.changesRetainedBytesMax) this.#shrinkDeletions();
+    while (this.#deletions.bytes > LIMITS.changesRetainedBytesMax) this.#shrinkDeletions();
     this.#newest = throughLogId;
-    this.#compact(hasTwoRooms ? { count: 0, bytes: 0 } : this.#deletions);
+    this.#compact();
     if (this.#purges.size > 0) this.#erasePurged();
   }
 
@@ -202,17 +199,10 @@ export class ChangeHistory {
     this.#events[this.#first++] = undefined;
   }
 
-  /**
-   * Drops the events of the oldest log entries until the history is within its limits.
-   * @param deletions - the number and size of the deletion events to count toward those limits; zeros if deletions have a limit
-   * of their own.
-   */
-  #compact(deletions: Room): void {
+  /** Drops the events of the oldest log entries until the events other than deletions are within their limits. */
+  #compact(): void {
     const events = this.#events;
-    while (
-      this.#others.count + deletions.count > LIMITS.changesRetainedMax ||
-      this.#others.bytes + deletions.bytes > LIMITS.changesRetainedBytesMax
-    ) {
+    while (this.#others.count > LIMITS.changesRetainedMax || this.#others.bytes > LIMITS.changesRetainedBytesMax) {
       this.#oldest = events[this.#first]!.logId;
       while (events[this.#first]?.logId === this.#oldest) this.#removeOldest();
     }

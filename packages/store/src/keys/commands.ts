@@ -15,7 +15,6 @@ const STEP = convert(uint(2e15), {
 export const KEY_COMMANDS: CommandDefinitions<KeyCommand["type"], KeysState> = {
   kvSet: {
     tag: 1,
-    since: 1,
     codec: struct({ pairs: list(pair(KEY, text(0, LIMITS.valueBytesMax)), LIMITS.keysPerWriteMax) }),
     grows: "keys",
     apply({ pairs }, context) {
@@ -28,14 +27,12 @@ export const KEY_COMMANDS: CommandDefinitions<KeyCommand["type"], KeysState> = {
   },
   kvDelete: {
     tag: 2,
-    since: 1,
     codec: struct({ keys: list(KEY, LIMITS.keysPerWriteMax) }),
     grows: "nothing",
     apply: ({ keys }, context) => deleteKeys(context, keys),
   },
   kvPurge: {
     tag: 23,
-    since: 2,
     codec: struct({ keys: list(KEY, LIMITS.keysPerWriteMax) }),
     grows: "nothing",
     apply({ keys }, context) {
@@ -45,7 +42,6 @@ export const KEY_COMMANDS: CommandDefinitions<KeyCommand["type"], KeysState> = {
   },
   kvAdd: {
     tag: 16,
-    since: 1,
     codec: struct({ key: KEY, by: STEP }),
     grows: "keys",
     returnsRecords: () => true,

@@ -1,4 +1,4 @@
-import { type KvRecord, type LogId, stateVersionOf } from "@dister/types";
+import type { KvRecord, LogId } from "@dister/types";
 import type { Attachments } from "../core/attachments.ts";
 import type { ApplyContext } from "../core/command.ts";
 import type { Demand, LedgerState } from "../core/ledger.ts";
@@ -102,7 +102,7 @@ export function purgeKey({ state }: Context, key: string): number {
 /** Moves a record that is being replaced or deleted to the key's earlier versions, and detaches it from its lease. */
 function retire({ state, wallMs }: Context, record: KvRecord): void {
   state.ledger.add(record.owner, "bytes", -keyBytes(record));
-  state.versions.add(record, state.applied.index, wallMs, stateVersionOf(state.membership));
+  state.versions.add(record, state.applied.index, wallMs);
   if (record.lease !== undefined) state.leasedKeys.delete(record.lease, record.key);
 }
 

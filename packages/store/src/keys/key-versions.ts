@@ -59,7 +59,7 @@ export class KeyVersions {
    * Keeps a key's record, which was just replaced or deleted, as an earlier version. Evicts older versions that exceed the
    * limits.
    */
-  add(record: KvRecord, untilIndex: number, untilMs: number, stateVersion = Number.POSITIVE_INFINITY): void {
+  add(record: KvRecord, untilIndex: number, untilMs: number): void {
     const version = newVersion({ record, untilIndex, untilMs });
     const versions = this.#byKey.get(record.key)?.concat(version) ?? [version];
     this.#link(version);
@@ -72,7 +72,7 @@ export class KeyVersions {
     for (const resource of LIMITED) {
       let owner = this.#ledger.excessive(record.owner, resource);
       for (; owner !== null; owner = this.#ledger.excessive(record.owner, resource)) {
-        if (stateVersion < 2 || !this.#halveDeleted(owner, resource)) this.removeOldest(owner);
+        if (!this.#halveDeleted(owner, resource)) this.removeOldest(owner);
       }
     }
   }

@@ -30,7 +30,6 @@ const NEW_LEASE = refine(
 export const LEASE_COMMANDS: CommandDefinitions<LeaseCommand["type"], LeasesState> = {
   leaseAdd: {
     tag: 15,
-    since: ({ lease }) => ((lease.agent ?? lease.needsAgent) === undefined ? 1 : 2),
     codec: struct({ lease: NEW_LEASE }),
     grows: "nothing",
     apply({ lease }, context) {
@@ -43,21 +42,18 @@ export const LEASE_COMMANDS: CommandDefinitions<LeaseCommand["type"], LeasesStat
   },
   leaseEnd: {
     tag: 10,
-    since: 1,
     codec: struct({ leases: list(uint(), LIMITS.leasesPerWriteMax), isExpiry: flag }),
     grows: "nothing",
     apply: endLeasesAndDelays,
   },
   leaseRenew: {
     tag: 17,
-    since: 1,
     codec: struct({ leases: list(uint(), LIMITS.leasesPerWriteMax) }),
     grows: "nothing",
     apply: ({ leases }, context) => renewLeases(context, leases),
   },
   timersStart: {
     tag: 18,
-    since: 1,
     codec: struct({ kind: choice(["leases", "checks"] as const) }),
     grows: "nothing",
     apply: ({ kind }, context) => (kind === "leases" ? startLeaseTimers(context) : startCheckTimers(context)),

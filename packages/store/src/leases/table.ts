@@ -29,8 +29,8 @@ export const LEASE_OPTIONS: Fields<Omit<LeaseOptions, "agent" | "needsAgent">> =
 };
 
 /**
- * The codecs of the lease options that concern agents. These options were added in state version 2, so they are encoded after all
- * other fields.
+ * The codecs of the lease options that concern agents. They are separate from the other options, because a row has
+ * them after all its other fields.
  */
 export const AGENT_OPTIONS: Fields<Pick<LeaseOptions, "agent" | "needsAgent">> = {
   agent: optional(NAME),

@@ -28,7 +28,6 @@ const NEW_MACHINE: Omit<Machine, "name" | "address" | "modifyIndex"> = { aliases
 export const MACHINE_COMMANDS: CommandDefinitions<MachineCommand["type"], LeasesState> = {
   machineJoin: {
     tag: 24,
-    since: 2,
     codec: struct({
       name: NAME,
       address: ADDRESS,
@@ -47,14 +46,12 @@ export const MACHINE_COMMANDS: CommandDefinitions<MachineCommand["type"], Leases
   },
   machineSet: {
     tag: 25,
-    since: 2,
     codec: struct({ name: NAME, address: ADDRESS, meta: META }),
     grows: "services",
     apply: set,
   },
   machineMode: {
     tag: 26,
-    since: 2,
     codec: struct({
       name: NAME,
       mode: choice(MACHINE_MODES),
@@ -66,7 +63,6 @@ export const MACHINE_COMMANDS: CommandDefinitions<MachineCommand["type"], Leases
   },
   machineDelete: {
     tag: 27,
-    since: 2,
     codec: struct({ name: NAME }),
     grows: "nothing",
     apply: ({ name }, context) => deleteMachine(context, context.state.machines.get(name)),

@@ -10,7 +10,6 @@ import {
   nodeTokenName,
   type ServiceConfig,
   type StampedCommand,
-  stateVersionOf,
 } from "@dister/types";
 import { type AccessState, getAccess } from "../access/table.ts";
 import { Rejection } from "../core/command.ts";
@@ -25,7 +24,7 @@ type State = ServicesState & AccessState & StateHead;
  */
 export function assertConfined(state: State, { command, authorization }: StampedCommand): void {
   const node = authorization && nodeOfToken(getAccess(state).tokens.get(authorization.token));
-  if (node === undefined || stateVersionOf(state.membership) < 2) return;
+  if (node === undefined) return;
   const [foreign] = foreignTargets(state, node, command);
   if (foreign === undefined) return;
   const reason = `the token of the node ${node} can change only its own machine and the instances of its agent, not ${foreign}`;

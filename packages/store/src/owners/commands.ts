@@ -37,7 +37,6 @@ const STEPS = [
 export const OWNER_COMMANDS: CommandDefinitions<OwnerEndCommand["type"], OwnersState> = {
   ownerEnd: {
     tag: 20,
-    since: 1,
     codec: struct({ owner: NAME, keys: list(KEY, LIMITS.keysPerWriteMax) }),
     grows: "nothing",
     apply({ owner, keys }, context) {

@@ -60,33 +60,21 @@ const STATUS_CHANGE = refine(
 
 const MODE_CHANGE = struct<ModeChange>({ ...INSTANCE_NAME, mode: choice(INSTANCE_MODES), lease: optional(uint()) });
 
-/**
- * Returns the state version that a registration needs. Installed and local instances need version 2: with version 1, a member
- * would remove an installed instance when its lease ends, and would offer a local instance to every caller.
- */
-function registrationVersion({ services }: { readonly services: readonly ServiceConfig[] }): number {
-  const isNew = ({ installed, local }: InstanceConfig): boolean => installed !== undefined || local !== undefined;
-  return services.some(({ node }) => node.some(isNew)) ? 2 : 1;
-}
-
 export const SERVICE_COMMANDS: CommandDefinitions<ServiceCommand["type"], ServicesState> = {
   serviceSet: {
     tag: 3,
-    since: registrationVersion,
     codec: struct({ services: SERVICES }),
     grows: "services",
     apply: ({ services }, context) => setServices(context, services),
   },
   serviceDelete: {
     tag: 4,
-    since: 1,
     codec: struct({ names: list(NAME, LIMITS.servicesPerWriteMax) }),
     grows: "nothing",
     apply: ({ names }, context) => deleteServices(context, names),
   },
   serviceStatus: {
     tag: 5,
-    since: 1,
     codec: struct({ changes: list(STATUS_CHANGE, INSTANCES_MAX) }),
     grows: "nothing",
     apply({ changes }, context) {
@@ -96,21 +84,18 @@ export const SERVICE_COMMANDS: CommandDefinitions<ServiceCommand["type"], Servic
   },
   instanceSet: {
     tag: 6,
-    since: registrationVersion,
     codec: struct({ services: SERVICES, ifLease: optional(uint()) }),
     grows: "services",
     apply: (command, context) => setInstances(context, command),
   },
   instanceDelete: {
     tag: 7,
-    since: 1,
     codec: struct({ instances: list(struct<InstanceName>(INSTANCE_NAME), INSTANCES_MAX) }),
     grows: "nothing",
     apply: ({ instances }, context) => deleteInstances(context, instances),
   },
   instanceMode: {
     tag: 8,
-    since: 1,
     codec: struct({ changes: list(MODE_CHANGE, INSTANCES_MAX) }),
     grows: "nothing",
     apply: ({ changes }, context) => setModes(context, changes),

@@ -2,7 +2,7 @@
 
 import { isMachineForgotten } from "@dister/model";
 import type { InstanceName, LeaseId, Machine } from "@dister/types";
-import { changeInstances, deleteInstances, deleteServices } from "./apply-services.ts";
+import { changeInstances, deleteInstances } from "./apply-services.ts";
 import type { Context } from "./service-edit.ts";
 import { afterSilence, onItsMachine } from "./silence.ts";
 
@@ -62,16 +62,6 @@ export function removeMachine(context: Context, { name, agent, mode }: Machine):
 export function removeForgottenMachines(context: Context): void {
   const { machines, logTimeMs } = context.state;
   for (const machine of machines.values()) if (isMachineForgotten(machine, logTimeMs)) removeMachine(context, machine);
-}
-
-/**
- * Migrates the state when the cluster upgrades to state version 2. It deletes the service `consul.nodes`, in which release 0.1.0
- * stored machines. The agents of those machines count as away until they join again.
- */
-export function startMachines(context: Context): void {
-  deleteServices(context, ["consul.nodes"]);
-  const names = context.state.services.find(({ agent }) => agent !== undefined);
-  changeInstances(context, names, (old, settings) => onItsMachine(context, settings, old));
 }
 
 function withWrongDrain({ state }: Context): InstanceName[] {

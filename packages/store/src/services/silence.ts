@@ -4,7 +4,7 @@
 // service. It stays one until it passes again, until it is seen to fail, or until a time limit is over.
 
 import { isAbsent, isHealthy } from "@dister/model";
-import { checksOf, type ServiceInstance, type ServiceSettings, type StatusChange, stateVersionOf } from "@dister/types";
+import { checksOf, type ServiceInstance, type ServiceSettings, type StatusChange } from "@dister/types";
 import { withAway, withMachineDrain, withResult } from "./instance-changes.ts";
 import { type Context, causeOf } from "./service-edit.ts";
 
@@ -85,7 +85,7 @@ export function afterSilence(
   next: ServiceInstance,
 ): ServiceInstance {
   const mayBeFine = isHealthy(old) || old.lastResortUntilMs !== undefined;
-  if (next.status === 1 || !mayBeFine || !hasMachines(context)) return withoutLastResort(next);
+  if (next.status === 1 || !mayBeFine) return withoutLastResort(next);
   // With protection off, no new deadline is set. An existing deadline stays, because an expired instance is removed at that time.
   if (protect === "off") return next;
   return { ...next, lastResortUntilMs: context.state.logTimeMs + lastResortMs(context, next) };
@@ -108,11 +108,7 @@ function lastResortMs({ state }: Context, { agent }: ServiceInstance): number {
 
 function lacksAgent(context: Context, instance: ServiceInstance): boolean {
   const { machines, leases } = context.state;
-  if (instance.agent === undefined || isAbsent(instance) || !hasMachines(context)) return false;
+  if (instance.agent === undefined || isAbsent(instance)) return false;
   const ownTtlMs = leases.get(Number(instance.lease))?.ttlMs || Number.POSITIVE_INFINITY;
   return ownTtlMs > VOUCHING_LEASE_MS_MAX && machines.ofAgent(instance.agent)?.lease === undefined;
-}
-
-function hasMachines({ state }: Context): boolean {
-  return stateVersionOf(state.membership) >= 2;
 }

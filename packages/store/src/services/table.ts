@@ -99,10 +99,7 @@ export const INSTANCE_TABLE: Table<ServicesState, InstanceRow> = defineTable<Ser
 function restoreInstance(state: ServicesState, row: InstanceRow): void {
   const record = state.services.get(row.service)?.record;
   if (record === undefined) throw new BytesError("an instance has no service");
-  // Drop the check "agent lease", which release 0.1.0 added to the instances of an agent that was down, and which its backups
-  // contain.
-  const checkStates = row.state.checkStates.filter(({ id }) => id !== "agent lease");
-  const instance: ServiceInstance = { ...parseDefinition(row.definition), ...row.state, checkStates };
+  const instance: ServiceInstance = { ...parseDefinition(row.definition), ...row.state };
   if (instance.id !== row.id) throw new BytesError("instance has a different id");
   const checkCount = instance.checks?.length ?? (record.type === undefined ? 0 : 1);
   if (instance.checkStates.length !== checkCount) throw new BytesError("instance has a different number of checks");

@@ -1,4 +1,4 @@
-import { closeSync, openSync, readFileSync, statSync, truncateSync } from "node:fs";
+import { closeSync, openSync, readFileSync, statSync } from "node:fs";
 import { DisterError } from "@dister/types";
 import { type Database, openExclusively } from "./database.ts";
 import { databaseError } from "./database-error.ts";
@@ -32,8 +32,6 @@ function makeEmptyFile(path: string): void {
     closeSync(openSync(path, "wx", FILE_MODE));
   } catch (error) {
     if (codeOf(error) !== "EEXIST") throw error;
-    // Empty the file if an older kind of lock has left its process id in it. A file that is currently locked is always empty.
-    if (statSync(path).size > 0) truncateSync(path);
   }
 }
 

@@ -66,7 +66,6 @@ const TTL = refine(uint(LIMITS.leaseTtlMsMax), (ttlMs) => {
 export const TXN_COMMANDS: CommandDefinitions<"txn", LeasesState> = {
   txn: {
     tag: 9,
-    since: (command) => (command.then.some(hasAutoPurge) || command.else.some(hasAutoPurge) ? 2 : 1),
     codec: struct({
       // A conditional write needs up to two comparisons for each key, and one for its fencing token.
       compare: list(COMPARISON, 2 * LIMITS.keysPerWriteMax + 1),
@@ -79,10 +78,6 @@ export const TXN_COMMANDS: CommandDefinitions<"txn", LeasesState> = {
     apply: applyTxn,
   },
 };
-
-function hasAutoPurge(operation: TxnOperation): boolean {
-  return operation.type === "put" && operation.autoPurge === true;
-}
 
 function hasOperation(command: Pick<TxnCommand, "then" | "else">, type: TxnOperation["type"]): boolean {
   return [command.then, command.else].some((operations) => operations.some((operation) => operation.type === type));

@@ -47,7 +47,6 @@ export interface Token {
   };
   /**
    * For a token that invites a node to join: the name and the services that the node may use, and whether several nodes may join.
-   * Absent in a cluster below state version 2.
    */
   readonly invitation?: {
     /** The name of the new node; with `reusable`, the prefix of each node's name. Default: the machine chooses. */

@@ -1,14 +1,6 @@
 import { encodeCommand, openStore } from "@dister/store";
 import { SeededRng } from "@dister/testing";
-import {
-  type Command,
-  ENTRY_KIND,
-  encodeMembership,
-  isDisterError,
-  NO_LOGGER,
-  NO_MEMBERSHIP,
-  type WatchEvent,
-} from "@dister/types";
+import { type Command, ENTRY_KIND, isDisterError, NO_LOGGER, type WatchEvent } from "@dister/types";
 import { ServiceConfigSchema } from "@dister/types/schemas";
 import { expect, onTestFinished, test } from "vitest";
 
@@ -157,8 +149,6 @@ test.each([true, false])(
   "a node, a client, and a later client keep the instance of an ended lease only if it has expired: %s",
   async (isExpiry) => {
     const { state, watched, balancers, apply, sweep } = await open();
-    const payload = encodeMembership({ ...NO_MEMBERSHIP, stateVersion: 2 });
-    await state.apply([{ index: 1, term: 1, r: 0, kind: ENTRY_KIND.membership, payload }]);
     const balancer = await watched.connect().balancer(NAME);
     await apply({ type: "leaseAdd", lease: { ttlMs: 15_000 } });
     const lease = state.appliedLogId();

@@ -1,6 +1,14 @@
 import { isDeepStrictEqual } from "node:util";
-import { encodeCommand, type Store, startIndex } from "@dister/store";
-import { type Command, ENTRY_KIND, LOG_ID_RANDOM_SIZE, type LogEntry, NEW_LEASE } from "@dister/types";
+import { encodeCommand, STATE_VERSION, type Store, startIndex } from "@dister/store";
+import {
+  type Command,
+  ENTRY_KIND,
+  encodeMembership,
+  LOG_ID_RANDOM_SIZE,
+  type LogEntry,
+  membershipOf,
+  NEW_LEASE,
+} from "@dister/types";
 import { Random } from "../simulation/random.ts";
 import { Violation } from "../simulation/violation.ts";
 import { afterCrash, type Backup, catchUp, fromBackup, openReplica, saveBackup } from "./replica.ts";
@@ -20,6 +28,7 @@ export interface RestoreResult {
 export async function runRestores(seed: number): Promise<RestoreResult> {
   const run = new RestoreRun(Random.of(seed, "restores"), await openReplica(), await openReplica());
   try {
+    await run.found();
     for (let step = 0; step < STEPS; step++) await run.step();
     await run.verifyWatchers();
     return { clusters: run.clusters, violation: null };
@@ -50,6 +59,13 @@ class RestoreRun {
     this.#follower = follower;
     const members = { leader: () => this.#leader, any: () => random.pick([this.#leader, this.#follower]) };
     this.#watchers = [new Watcher(members), new Watcher(members)];
+  }
+
+  /** Applies the first entry of a cluster, which sets its state version. */
+  async found(): Promise<void> {
+    const payload = encodeMembership(membershipOf([], STATE_VERSION));
+    this.#log.push({ index: 1, term: 1, r: 0, kind: ENTRY_KIND.membership, payload });
+    for (const store of [this.#leader, this.#follower]) await catchUp(store, this.#log);
   }
 
   async step(): Promise<void> {

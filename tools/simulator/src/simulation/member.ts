@@ -21,8 +21,7 @@ export function startMember(process: Process, { raft, transport, clock }: Member
       session: `${name}-${starts}`,
       defer: (run) => void simulation.after(0, `${name} gateway turn`, () => process.run(run)),
     },
-    // These clusters stay at state version 1, but all their members run this release, and can apply all of its commands.
-    { holdMs: settings.holdMs, stateVersionOf: () => 1 },
+    { holdMs: settings.holdMs },
   );
   const leases = new LeaseKeeper({ raft, state, gateway, peers, clock, logger: NO_LOGGER });
   const authorizer = new MemberAuthorizer({

@@ -37,7 +37,7 @@ export class DuplicateIdentityCheck {
   }
 
   async #ask(peer: NodeId): Promise<void> {
-    // The call fails if the peer runs an older version or is stopping. It is repeated at the next connection.
+    // The call fails if the peer is stopping. It is repeated at the next connection.
     const other = await this.#peers.call(peer, "identity.duplicate", null).catch(() => null);
     if (other === null) return;
     const { id } = this.#self;

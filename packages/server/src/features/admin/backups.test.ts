@@ -1,6 +1,6 @@
-import { encodeCommand, inspectBackup, openStore } from "@dister/store";
+import { encodeCommand, inspectBackup, openStore, STATE_VERSION } from "@dister/store";
 import { ManualClock, SeededRng } from "@dister/testing";
-import { ENTRY_KIND, NO_LOGGER } from "@dister/types";
+import { ENTRY_KIND, encodeMembership, membershipOf, NO_LOGGER } from "@dister/types";
 import { expect, onTestFinished, test } from "vitest";
 import type { Self } from "../../cluster/identity/self.ts";
 import { Backups } from "./backups.ts";
@@ -28,11 +28,20 @@ test("the head of a backup that waits for a checkpoint includes the writes of th
     rng: new SeededRng(1),
     logger: NO_LOGGER,
   });
-  await write(1);
+  await state.apply([
+    {
+      index: 1,
+      term: 1,
+      r: 0,
+      kind: ENTRY_KIND.membership,
+      payload: encodeMembership(membershipOf([], STATE_VERSION)),
+    },
+  ]);
+  await write(2);
   const [, backup] = await Promise.all([
     state.checkpoint(),
     inspectBackup(backups.stream("local", { logId: undefined })),
-    write(2),
+    write(3),
   ]);
-  expect(backup.head).toMatchObject({ keys: 2, logid: 20_000 });
+  expect(backup.head).toMatchObject({ keys: 2, logid: 30_000 });
 });

@@ -44,7 +44,6 @@ interface NodeTokenParts {
   readonly secrets: GroupSecrets;
   readonly members: () => readonly Member[];
   readonly state: Pick<StateReader, "access">;
-  readonly stateVersion: () => number;
   readonly reads: Pick<Reads, "ready">;
   readonly writes: Writes;
   readonly rng: Rng;
@@ -70,17 +69,15 @@ export function nodeTokenHandlers(parts: NodeTokenParts): Handlers<"invitation" 
         throw forbidden("the cluster has no tokens yet: run `dister token bootstrap` first");
       const authority = fingerprintOf(authorityOf(state).cert);
       await removeInvitations((token) => isExpired(token, clock.wallMs()));
-      const { name, services, reusable } = invitation;
+      const { name, reusable } = invitation;
       const expiresMs = reusable && ttl === undefined ? 0 : clock.wallMs() + (ttl ?? INVITATION_MS);
-      // Until an upgrade is finished, the cluster accepts only an invitation with nothing but a role.
-      const isPlain = parts.stateVersion() < 2 && !name && !reusable && services.length === 0;
       const { token, secret } = newToken(rng, {
         name: `invitation:${role}`,
         rules: [],
         roles: [],
         expiresMs,
         node: { role: ROLE[role], joinedMs: 0 },
-        ...(!isPlain && { invitation }),
+        invitation,
       });
       call.auth.changed = [token.name, token.id];
       await call.write({ type: "tokenAdd", token, isFirst: false });
@@ -95,21 +92,15 @@ export function nodeTokenHandlers(parts: NodeTokenParts): Handlers<"invitation" 
       if (invitation.node.role !== ROLE[role]) {
         throw forbidden(`the invitation is for a ${roleName(invitation.node.role)}, not for a ${role}`);
       }
-      const { name: invited = name, reusable } = invitation.invitation ?? {};
+      const { name: invited = name, reusable, services = [] } = invitation.invitation ?? {};
       if (reusable ? !name.startsWith(invited) : name !== invited) {
         throw forbidden(
           `the invitation is for ${reusable ? "names that start with" : "the name"} ${invited}, not for ${name}`,
         );
       }
-      // Below state version 2, the state machine does not refuse this name.
-      if (role === "client" && members().some((member) => member.name.toLowerCase() === name)) {
-        throw new DisterError("DISTER_ERR_CONFLICT", {
-          reason: `a member already has the name ${name}: choose another --name`,
-        });
-      }
       const token = tokenWith(secret, {
         name: nodeTokenName(name),
-        rules: nodeRules(name, invitation),
+        rules: nodeRules(name, services),
         roles: [NODE_ROLE],
         expiresMs: 0,
         node: { role: ROLE[role], joinedMs: clock.wallMs() },
@@ -135,9 +126,8 @@ export function nodeTokenHandlers(parts: NodeTokenParts): Handlers<"invitation" 
  * Returns the rules of a node's token. Granting `checks` is safe, because the node's own agent runs the checks of all its
  * instances.
  */
-function nodeRules(name: string, { invitation }: Token): Rule[] {
-  if (invitation === undefined) return [`agent ${name}`];
-  const writes = [...invitation.services, NODE_CHECKS_SERVICE].map((service): Rule => `service:write ${service}`);
+function nodeRules(name: string, services: readonly string[]): Rule[] {
+  const writes = [...services, NODE_CHECKS_SERVICE].map((service): Rule => `service:write ${service}`);
   return [`agent ${name}`, ...writes, "checks"];
 }
 

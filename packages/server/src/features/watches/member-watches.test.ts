@@ -6,7 +6,6 @@ import {
   type Command,
   DisterError,
   ENTRY_KIND,
-  encodeMembership,
   LIMITS,
   NO_LOGGER,
   type TxnOperation,
@@ -231,11 +230,9 @@ function serviceConfig(name: string, ids: readonly string[], port: number) {
   return ServiceConfigSchema.parse({ name, type: "tcp", node: ids.map((id) => ({ id, host: "h", port })) });
 }
 
-/** A member with state version 2, and a key with an earlier version that sorts between the busy keys. */
+/** A member with a key with an earlier version that sorts between the busy keys. */
 async function openWithBystander() {
   const opened = await open();
-  const payload = encodeMembership({ members: [], stateVersion: 2 });
-  await opened.state.apply([{ index: 1, term: 1, r: 0, kind: ENTRY_KIND.membership, payload }]);
   for (let count = 0; count < 2; count++) await opened.write([BYSTANDER]);
   const received = async (type: "key" | "prefix", name: string, from: number) => {
     const changes = await opened.watches.changes({ target: { type, name }, previous: false }, from, 0);

@@ -112,7 +112,7 @@ export class PropagationTracker {
       const awaited = merge(answers, drained);
       const propagation = {
         ...awaited,
-        pending: [...awaited.pending, ...answers.flatMap(({ overdue = [] }) => overdue)],
+        pending: [...awaited.pending, ...answers.flatMap(({ overdue }) => overdue)],
       };
       if (leftOf(waitMs) === 0) return propagation;
       if (awaited.pending.length === 0 && awaited.omitted === undefined) {
@@ -130,7 +130,7 @@ export class PropagationTracker {
    * Reports how many of the subscribers connected to this member have acknowledged a change, and which have not. The member
    * itself counts as one acknowledgment once it has applied the change, because all its later replies include the change.
    */
-  async acknowledgedHere({ logId, services, absent, waitMs, waitedMs = 0 }: RoundCall): Promise<Acknowledgments> {
+  async acknowledgedHere({ logId, services, absent, waitMs, waitedMs }: RoundCall): Promise<Acknowledgments> {
     const { followers, member, scheduler, clock, self } = this.#parts;
     await member.services.gateway.applied(logIdIndex(logId), waitMs);
     if (scheduler.isBusy) await scheduler.next(this);
@@ -182,7 +182,7 @@ export class PropagationTracker {
     } catch (error) {
       // If this node is stopping, fail the request, so that the caller can repeat it at another member.
       if (id === self && isDisterError(error, "DISTER_ERR_STOPPED")) throw error;
-      return { acknowledged: 0, pending: [{ name }], omitted: 0, moved: [] };
+      return { acknowledged: 0, pending: [{ name }], omitted: 0, moved: [], overdue: [] };
     }
   }
 

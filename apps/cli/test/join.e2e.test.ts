@@ -123,7 +123,7 @@ describe("a join fails with", () => {
 
   test("the name of another node", async () => {
     const token = await site.invite(one, "--role", "client");
-    await expectRefusal("a member already has the name two", token, "--name", "two");
+    await expectRefusal("has the name two: choose another name", token, "--name", "two");
     await expectRefusal("a node has the name agent", token, "--name", "agent");
   });
 

@@ -25,7 +25,7 @@ export async function showStatus(client: Client): Promise<Reply> {
   };
   // Skip machines and services if the node is not ready, because it would show outdated instances, or keep the command waiting.
   if (exitCode !== EXIT.done) return reply;
-  // Ignore errors, because a server of an older release cannot list machines.
+  // Ignore errors, so that a caller who may not list machines still gets the status.
   const lines = machineLines(await client.nodes.machines().catch(() => []));
   if (lines.length > 0) reply.text += `\n\n${lines.join("\n")}`;
   try {

@@ -40,7 +40,7 @@ export async function listMembers(client: Client): Promise<Reply> {
   };
 }
 
-/** Lists the members, followed by all machines. A node without a cluster, or of an older release, can list only the members. */
+/** Lists the members, followed by all machines. A node without a cluster can list only the members. */
 export async function listAll(client: Client): Promise<Reply> {
   const members = await listMembers(client);
   const machines = await listMachines(client).catch(({ message }: Error) => ({

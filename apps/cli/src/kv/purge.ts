@@ -1,8 +1,7 @@
 // `dister kv purge`, and the option `--purge` of the commands that replace or delete values.
 
 import type { Client, WriteOptions } from "@dister/client";
-import { countText, trialKey } from "@dister/model";
-import { LIMITS } from "@dister/types";
+import { countText } from "@dister/model";
 import { repeatable } from "../session/repeatable.ts";
 import type { Io } from "../terminal/io.ts";
 import { type Reply, warn } from "../terminal/output.ts";
@@ -10,13 +9,9 @@ import { printable } from "../terminal/table.ts";
 
 export const PURGE = ["--purge", "Then erase all earlier versions, so that no rollback can return to them"] as const;
 
-/**
- * Erases the earlier versions of keys. It also purges each key's trial key, in which a rollout keeps the new value while testing
- * it, because older releases of dister left versions there.
- */
+/** Erases the earlier versions of keys. */
 export async function purgeKeys(client: Client, keys: readonly string[], write: WriteOptions = {}) {
-  const trials = keys.map(trialKey).filter((key) => Buffer.byteLength(key) <= LIMITS.keyBytesMax);
-  const data = await client.kv.purge([...keys, ...trials], write);
+  const data = await client.kv.purge(keys, write);
   const erased = `erased ${countText(data.changed, "earlier version")} of ${printable(keys.join(", "))}`;
   return {
     data,

@@ -105,19 +105,13 @@ async function joinItself(admin: Client, machine: Machine, service: Service): Pr
   // If the cluster was restored from a backup, it still contains the token of the lost machine that had this name.
   const old = (await admin.tokens.list()).find((token) => token.name === nodeTokenName(name));
   if (old !== undefined) await admin.tokens.revoke([old.id]);
-  // A cluster whose upgrade is not finished rejects invitations with a name. It also accepts a node without one.
-  const invite = () =>
-    admin.nodes.invite({ name }).catch((error: unknown) => {
-      if (!isDisterError(error, "DISTER_ERR_STATE_VERSION")) throw error;
-      return admin.nodes.invite();
-    });
   let invitation: JoinToken | undefined;
   const node = { name, role: "server", secret: readText(paths.nodeToken).trim() } as const;
   // Wait until the node and the cluster have the same CA. Shortly after becoming the leader, the node stores its CA in the
   // cluster, or adopts the CA of a restored backup. It writes that CA to its file a moment before it serves the new certificate.
   await service.waitFor(async () => {
     try {
-      invitation ??= parseJoinToken((await invite()).token);
+      invitation ??= parseJoinToken((await admin.nodes.invite({ name })).token);
       const ca = readText(paths.ca);
       if (fingerprintOf(ca) !== invitation.authority) return OTHER_CA;
       await useInvitation({ servers: [machine.api], ca }, invitation.secret, node);

@@ -38,8 +38,6 @@ export async function leave(options: LeaveOptions, io: Io): Promise<Reply> {
   const service = new Service(machine, "", io.env);
   const hasLeft = exists(paths.revokedToken) && !exists(paths.nodeToken);
   if (!hasLeft && !options.force) {
-    // A machine that was set up with release 0.1.0 lacks the file by which the client verifies the node.
-    await machine.publishNodeKey();
     await using client = service.connect(readText(paths.nodeToken).trim());
     await leaveCluster(client, machine, options, io).catch((error: unknown) => {
       throw explained(error, name);

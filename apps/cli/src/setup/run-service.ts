@@ -47,9 +47,6 @@ export class RunService {
     if (version < SYSTEMD_VERSION_MIN) {
       throw setupError(`--install needs systemd ${SYSTEMD_VERSION_MIN} or newer, and this machine has ${version}`);
     }
-    // Publish the node's public key, which release 0.1.0 did not do. With it, the client verifies the node, and does not send the
-    // root token to another program on the node's port.
-    if (exists(service.machine.paths.ca)) await service.machine.publishNodeKey();
     return service;
   }
 

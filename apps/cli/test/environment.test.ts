@@ -35,7 +35,7 @@ async function store(...values: string[]): Promise<void> {
 
 /** Registers an instance that reports keys as `dister run` does, but never acts. */
 async function register(keys: string[], report: Partial<ConfigReport> = {}, [name, id] = [service, "vm1"]) {
-  const meta = reportsMeta(keys.map((one) => ({ key: one, startId: name + id, isSupervised: true, ...report })));
+  const meta = reportsMeta(keys.map((one) => ({ key: one, startId: name + id, ...report })));
   await client.services.registerInstances({ name, instances: [{ id, checks: [], meta }] });
 }
 

@@ -1,18 +1,16 @@
-// `dister run` with releases from a real Git repository, with a program that uses `config()`, and with troubled output.
+// `dister run` with releases from a real Git repository, with a program that uses the library, and with troubled output.
 
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { configReports } from "@dister/model";
 import { until } from "@dister/testing/system";
 import { describe, test } from "vitest";
 import { ask, isRunning, supervisedServices } from "./supervised.ts";
 
 const { node, folder, program, startRun, startService, instancesOf, settled } = await supervisedServices();
 const { kv, rollouts } = node.client;
-const HOUR_MS = 3_600_000;
 
 /** Returns the record of the rollout, also if it has failed. */
 async function rollOut(key: string, value: string, soakMs = 0) {
@@ -90,40 +88,18 @@ describe.concurrent("a release", () => {
   });
 });
 
-describe.concurrent("config() of a program", () => {
-  async function startWithFlags(service: string, ...args: string[]) {
-    await kv.set(`${service}/flags`, '"old"');
-    const script = fileURLToPath(new URL("flags-program.ts", import.meta.url));
+describe.concurrent("the library in a program", () => {
+  test("follows a key without a restart, and register() adds no instance", async ({ expect }) => {
+    await kv.set("flagged/flags", '"old"');
+    const script = fileURLToPath(new URL("library-program.ts", import.meta.url));
     const command = ["sh", "-c", '"$@"; exit $?', "sh", process.execPath, "--conditions=@dister/source", script];
-    const started = await startService(service, 2, "--check", "/", "--", ...command, service, ...args);
-    const keys = async () => configReports((await instancesOf(service))[0]!.meta).map(({ key }) => key);
-    await until(async () => (await keys()).includes(`${service}/flags`));
-    return started;
-  }
-
-  test("takes part in a rollout without a restart, and register() adds no instance", async ({ expect }) => {
-    const { port, pids } = await startWithFlags("flagged", "registers");
-    expect(await rollOut("flagged/flags", '"new"', 3_000)).toMatchObject({ status: "done" });
-    expect([await ask(port), (await settled("flagged", 2, "v1")).map(({ pid }) => pid)]).toEqual(["new", pids]);
+    const { port, pids } = await startService("flagged", 2, "--check", "/", "--", ...command, "flagged");
+    await kv.set("flagged/flags", '"new"');
+    await expect.poll(() => ask(port)).toBe("new");
+    expect((await settled("flagged", 2, "v1")).map(({ pid }) => pid)).toEqual(pids);
     expect(await rollOut("flagged/env", "NAME=b")).toMatchObject({ status: "done" });
     expect(await instancesOf("flagged")).toHaveLength(1);
   });
-
-  test.for([
-    ["refuse", { reason: /schema|not here|invalid/ }],
-    ["ill", { reason: /fails its check: status 503/ }],
-    ["crash", { reason: /exited with code 5/, output: ["the flag is crash"] }],
-  ] as const)(
-    "fails the rollout of the flag %s, which harms one of two processes",
-    async ([word, failure], { expect }) => {
-      const { port } = await startWithFlags(word);
-      expect(await rollOut(`${word}/flags`, `"${word}"`, HOUR_MS)).toMatchObject({
-        failure: { ...failure, reason: expect.stringMatching(failure.reason) },
-      });
-      await settled(word, 2, "v1");
-      await expect.poll(() => ask(port)).toBe("old");
-    },
-  );
 });
 
 describe.concurrent("the output of a program", () => {

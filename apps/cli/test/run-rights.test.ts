@@ -154,7 +154,7 @@ test.each(["register", "registerInstances"] as const)(
     const rules = ["service:write rogue", "kv:read common/"];
     await using client = connectWith((await dister("token", "create", "rogue", ...rules)).out);
     const keys = ["bank/env", "bank/@restart", "rogue-two/env", "common/env", "rogue/flags"];
-    const meta = reportsMeta(keys.map((key) => ({ key, startId: "one", isSupervised: true })));
+    const meta = reportsMeta(keys.map((key) => ({ key, startId: "one" })));
     await client.services[method]({ name: "rogue", instances: [{ id: "vm1", checks: [], meta }] });
     const services = await admin.services.list();
     expect(keys.filter((key) => servicesFollowing(key, services).includes("rogue"))).toEqual([

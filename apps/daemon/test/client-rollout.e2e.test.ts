@@ -1,29 +1,17 @@
 import { once } from "node:events";
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import {
-  type ClientOptions,
-  connect,
-  type RolloutOptions,
-  type RolloutProgress,
-  type StandardSchema,
-} from "@dister/client";
+import { connect, type RolloutOptions, type RolloutProgress } from "@dister/client";
 import { configReports, reportsMeta, rolloutKey, trialKey } from "@dister/model";
 import { until } from "@dister/testing/system";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { startTestNode } from "../src/testing/index.ts";
+import { standIn } from "./stand-in.ts";
 
 const node = await startTestNode();
 const { kv, rollouts, services } = node.client;
 afterAll(() => node.stop());
-
-const validate = (value: unknown) =>
-  value === "invalid" ? { issues: [{ message: "not the secret" }] } : { value: String(value) };
-const TEXT: StandardSchema<string> = { "~standard": { version: 1, vendor: "test", validate } };
 
 /** Returns the values of a trial that its history or a replay of its changes still shows. */
 async function remainsOfTrial(key: string): Promise<unknown[]> {
@@ -34,13 +22,13 @@ async function remainsOfTrial(key: string): Promise<unknown[]> {
 
 let serviceCount = 0;
 
-/** A service whose instances fail their check with the value "harmful". */
+/** A service whose instances fail their check with the value "harmful", and refuse the value "invalid". */
 async function startService(count: number) {
   const service = `shop${++serviceCount}`;
-  const key = `${service}/flags`;
+  const key = `${service}/env`;
   await kv.setJson(key, "old");
-  async function startInstance(options: ClientOptions = {}) {
-    const client = connect({ urls: node.url, onError: () => undefined, ...options });
+  async function startInstance() {
+    const client = connect({ urls: node.url, onError: () => undefined });
     const server = createServer((_request, response) =>
       response.writeHead(values.at(-1) === "harmful" ? 500 : 200).end(),
     );
@@ -49,14 +37,16 @@ async function startService(count: number) {
     await once(server.listen(0, "127.0.0.1"), "listening");
     const check = { type: "http", url: "/", intervalMs: 100, timeoutMs: 800, fall: 2 } as const;
     const registration = await client.register(service, server, { check });
-    const config = await client.config(key, TEXT, { registration });
-    values.push(config.value);
-    config.onChange((value) => values.push(value));
+    function use(value: unknown): string | undefined {
+      if (value === "invalid") return "it cannot use this value";
+      values.push(String(value));
+      return undefined;
+    }
+    await standIn(client, registration, { key, detectionMs: 1_000, use });
     const { id } = registration.instance!;
     const report = async () =>
       configReports((await services.get(service))!.instances.find((one) => one.id === id)?.meta)[0];
     await registration.ready();
-    await until(async () => (await report()) !== undefined);
     return { id, client, values, report };
   }
   const instances = await Promise.all(Array.from({ length: count }, () => startInstance()));
@@ -83,7 +73,7 @@ test("a good value reaches the instances stage by stage, and is stored last, wit
 
 test.each([
   ["fails a check", "harmful", {}, "its check fails: status 500", "old,harmful,old"],
-  ["fails the schema", "invalid", {}, "/flags; see the log of the instance for details", "old"],
+  ["an instance refuses", "invalid", {}, "it cannot use this value", "old"],
   [
     "fails the verification",
     "new",
@@ -100,7 +90,7 @@ test.each([
   expect(histories()).toEqual(["old", "old", history]);
   expect(await remainsOfTrial(key)).toEqual([]);
   expect(await kv.record(key)).toMatchObject({ version: 1 });
-  expect(JSON.stringify([await rollouts.get(service), await services.get(service)])).not.toContain("secret");
+  expect(JSON.stringify([await rollouts.get(service), await services.get(service)])).not.toContain(`\\"${value}\\"`);
 });
 
 test("a soak does not end with the last result of an observer that has died", async () => {
@@ -158,21 +148,19 @@ async function endLease(service: string): Promise<void> {
   await fetch(`${node.url}/lease`, { method: "DELETE", headers, body: JSON.stringify([lease]) });
 }
 
-test("a newcomer has the stored value until the end, and a trial is never saved as the last good value", async () => {
-  const { key, startInstance, roll } = await startService(0);
-  const cacheDir = mkdtempSync(join(tmpdir(), "dister-rollout-"));
-  onTestFinished(() => rmSync(cacheDir, { recursive: true }));
-  const saved = () => readdirSync(cacheDir).map((name) => readFileSync(join(cacheDir, name), "utf8"));
-  await startInstance({ cacheDir });
+test("a newcomer has the stored value until the end, and so has config()", async () => {
+  const { key, startInstance, roll } = await startService(1);
+  const validate = (value: unknown) => ({ value });
+  using config = await node.client.config(key, { "~standard": { version: 1, vendor: "test", validate } });
   let newcomer: Awaited<ReturnType<typeof startInstance>> | undefined;
   await roll("new", {
     stages: ["100%"],
     async verify() {
       newcomer = await startInstance();
-      expect([newcomer.values, saved()]).toEqual([["old"], [JSON.stringify({ key, value: '"old"' })]]);
+      expect([newcomer.values, config.value]).toEqual([["old"], "old"]);
     },
   });
-  await until(() => newcomer!.values.at(-1) === "new");
+  await until(() => newcomer!.values.at(-1) === "new" && config.value === "new");
 });
 
 test.each([
@@ -207,7 +195,12 @@ test("an instance that is out of use is skipped; one that follows no trial block
   const [skipped, serving] = instances;
   await services.setMode({ name: service, id: skipped!.id, mode: "maintenance" });
   expect(await rollouts.plan({ service, key, value: "1" })).toMatchObject({
-    stages: [{ instances: [{ id: serving!.id }] }, { instances: [] }, { instances: [] }],
+    stages: [
+      { step: "prepare", instances: [{ id: serving!.id }] },
+      { instances: [{ id: serving!.id }] },
+      { instances: [] },
+      { instances: [] },
+    ],
     skipped: [{ id: skipped!.id }],
   });
   await expect(roll("new", { soakMs: 999 })).rejects.toThrow("invalid soak: got 999 ms, expected at least 1000 ms");

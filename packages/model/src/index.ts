@@ -61,14 +61,12 @@ export {
   assertReportable,
   type CanaryRules,
   type ConfigReport,
-  chosenTrial,
   configReports,
   currentStage,
   isReportMeta,
   isRolloutKey,
   parseRollout,
   parseTrial,
-  type Refusal,
   type Rollout,
   type RolloutFailure,
   type RolloutStage,
@@ -84,7 +82,6 @@ export {
   trialKey,
   trialStep,
 } from "./keys/rollout.ts";
-export { type ConfigUse, parseConfigUse, RUN_VARIABLE, type RunInstance } from "./keys/run-channel.ts";
 export {
   isSealed,
   keypairOf,
@@ -127,6 +124,7 @@ export {
   previousAddress,
 } from "./services/machine.ts";
 export { lastInstancesWarning, machineServices } from "./services/machine-texts.ts";
+export { RUN_VARIABLE, type RunInstance } from "./services/run-instance.ts";
 export {
   definitionOf,
   hasDeadline,

@@ -16,7 +16,6 @@ export {
   type OwnMachine,
   SupervisedInstance,
 } from "./instance/supervised-instance.ts";
-export { openConfigChannel } from "./processes/config-channel.ts";
 export { CapturedOutput, type LineSink, lossySink } from "./processes/output.ts";
 export { claimPort, PROXY_PORTS } from "./processes/ports.ts";
 export type { ReleaseOptions } from "./processes/releases.ts";

@@ -24,7 +24,7 @@ import {
 
 /** Adds `rollout`. */
 export function addRollout(program: Command, session: Session): void {
-  const rollout = program.command("rollout").description("Roll out any key, such as flags; show or abort a rollout");
+  const rollout = program.command("rollout").description("Roll out a whole environment; show or abort a rollout");
   const start = rollout
     .command("start", { isDefault: true })
     .description("Roll out a value; the word start is optional")
@@ -36,7 +36,7 @@ export function addRollout(program: Command, session: Session): void {
       readNonEmpty,
     )
     .option(...SHOW_VALUES)
-    .addHelpText("after", examples("dister rollout start shop/flags --file flags.json --verify ./smoke-test"));
+    .addHelpText("after", examples("dister rollout start shop/env --file shop.env --verify ./smoke-test"));
   withStages(start).action((key: string, flags: RolloutFlags & { file: string }) =>
     showRolledOut(session, async (client) => {
       const value = await readText(flags.file, session.io);

@@ -196,7 +196,7 @@ function layersOf(service: Service | undefined): string[][] {
   const { instances = [] } = service ?? {};
   const present = instances.filter(({ state }) => state !== "absent");
   const lists = (present.length > 0 ? present : instances).map(({ meta }) =>
-    configReports(meta).flatMap(({ key, isSupervised }) => (isSupervised && !isRolloutKey(key) ? key : [])),
+    configReports(meta).flatMap(({ key }) => (isRolloutKey(key) ? [] : key)),
   );
   return [...new Map(lists.filter((keys) => keys.length > 0).map((keys) => [keys.join(), keys])).values()];
 }

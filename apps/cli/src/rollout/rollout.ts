@@ -107,7 +107,7 @@ export async function rollOut(client: Client, request: KeyChange, session: Sessi
   assertStaysSealed(key, stored?.value, request.value);
   const services = await client.services.listReadable({ consistency: "linearizable" });
   const { service, instances } = participantsOf(request, services);
-  const hasVariables = request.isEnvironment === true || instances.some(({ report }) => report?.isSupervised);
+  const hasVariables = request.isEnvironment === true || instances.some(({ report }) => report !== undefined);
   const value = hasVariables ? marked(request, session.io) : request.value;
   const problem =
     hasVariables && variableProblem(RELEASE_VARIABLE, variablesIn(request.value, "the new value")[RELEASE_VARIABLE]);
@@ -176,7 +176,7 @@ export async function showRollout(client: Client, service: string): Promise<Repl
   }
   const { instances = [] } = (await client.services.get(service)) ?? {};
   const reports = new Map<string, Value>();
-  if (instances.some(({ meta }) => configReports(meta).some(({ isSupervised }) => isSupervised))) {
+  if (instances.some(({ meta }) => configReports(meta).length > 0)) {
     for await (const { key, value } of client.kv.list(reportsPrefix(service))) reports.set(key, value);
   }
   return { data: rollout, text: statusText(rollout, instances, reports), hasStates: true };

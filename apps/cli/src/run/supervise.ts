@@ -10,7 +10,6 @@ import {
   type InstanceOptions,
   type Launcher,
   lossySink,
-  openConfigChannel,
   type Program,
   SupervisedInstance,
   SystemLauncher,
@@ -69,22 +68,9 @@ export async function supervise(request: RunRequest, { client, urls }: Connectio
   if (address === undefined) return EXIT.done;
 
   const { proxy } = address;
-  await using channel = await openConfigChannel((connection, use) => instance?.reportConfig(connection, use)).catch(
-    ({ message }: Error) => {
-      log(`the program's config() calls cannot take part in rollouts: ${message}`);
-      return undefined;
-    },
-  );
   const options = { ...instanceOptions(request), ...address.current(), saved };
-  const { service, id, port, startId } = options;
-  const describe = (): RunInstance => ({
-    service,
-    id,
-    host: address.current().host,
-    port,
-    startId,
-    socket: channel?.path,
-  });
+  const { service, id, port } = options;
+  const describe = (): RunInstance => ({ service, id, host: address.current().host, port });
   // Use a getter, so that each new process gets the address that the machine has at that time.
   Object.defineProperty(env, RUN_VARIABLE, { enumerable: true, get: () => JSON.stringify(describe()) });
   const first = watchFirstStart(launcher);

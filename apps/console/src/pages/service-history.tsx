@@ -72,6 +72,6 @@ function Summary({ version, release, message, changes, author, at, rollout }: Hi
  */
 function environmentOf({ name, instances }: Service): string {
   const reports = instances.flatMap(({ meta }) => configReports(meta));
-  const keys = reports.filter(({ key, isSupervised }) => isSupervised && !isRolloutKey(key)).map(({ key }) => key);
+  const keys = reports.map(({ key }) => key).filter((key) => !isRolloutKey(key));
   return keys.length === 0 || keys.includes(environmentKey(name)) ? environmentKey(name) : keys.at(-1)!;
 }

@@ -53,11 +53,3 @@ export async function parseVersion<Output>(
   const details = { field, got: "an invalid value", allowed: message };
   throw new DisterError("DISTER_ERR_INVALID", details, { message: `invalid ${field}: ${message}` });
 }
-
-/**
- * Describes why a value was refused, in words that anyone who can read the service may see. It leaves out the schema's message,
- * which may quote the value.
- */
-export function refusalReason({ details, message }: DisterError): string {
-  return "field" in details ? `invalid ${String(details["field"])}; see the log of the instance for details` : message;
-}

@@ -1,4 +1,4 @@
-import { type Refusal, sleep } from "@dister/model";
+import { sleep } from "@dister/model";
 import {
   DisterError,
   isDisterError,
@@ -15,7 +15,7 @@ import { decodeRecord, type Value } from "../connection/values.ts";
 import { ignoreMissingKey } from "../kv/kv.ts";
 import { followState } from "../watches/watch-state.ts";
 import { ConfigFile } from "./config-file.ts";
-import { parseVersion, refusalReason, type StandardSchema, type Version } from "./config-schema.ts";
+import { parseVersion, type StandardSchema, type Version } from "./config-schema.ts";
 
 export interface ConfigDefinition<Output> {
   readonly key: string;
@@ -30,10 +30,6 @@ export interface ConfigDefinition<Output> {
 export interface ConfigState<Output> {
   readonly version: Version<Output>;
   readonly logid?: LogId;
-  /** The version number of the configuration key. Absent if the application does not use the value that is stored in the key. */
-  readonly number?: number | undefined;
-  /** Set if the stored value is invalid: its version, and why it was refused. */
-  readonly refused?: Refusal | undefined;
 }
 
 type History = OperationReply<"kv.history">;
@@ -53,8 +49,6 @@ export class ConfigSource<Output> {
   readonly #ownVersion: Promise<Version<Output> | undefined>;
   /** The value in use; undefined during the start. */
   #version: Version<Output> | undefined;
-  /** Why the most recent value from the cluster was refused; undefined if it is in use. */
-  #refusal: DisterError | undefined;
   #isFailing = false;
 
   constructor(core: Core, definition: ConfigDefinition<Output>) {
@@ -99,12 +93,10 @@ export class ConfigSource<Output> {
       }
       // If the newest value is bad, the last good one of these changes applies.
       for (const record of changes ?? []) this.#version = await this.#resolve(record?.value);
-      const number = current?.version;
       const version = this.#version!;
       this.#isFailing = false;
       this.#file?.save(version === this.definition.initial ? null : version.text);
-      const refused = this.#refusal && { version: number, reason: refusalReason(this.#refusal) };
-      yield { version, logid, ...(refused ? { refused } : { number }) };
+      yield { version, logid };
     }
     throw signal.reason;
   }
@@ -152,7 +144,6 @@ export class ConfigSource<Output> {
     findEarlier?: () => Promise<Version<Output> | undefined>,
   ): Promise<Version<Output>> {
     const parsed = await this.#parse(stored);
-    this.#refusal = parsed instanceof DisterError ? parsed : undefined;
     if (!(parsed instanceof DisterError)) return parsed;
     const valid = (await findEarlier?.()) ?? this.#version ?? (await this.#ownVersion);
     if (valid === undefined) throw parsed;

@@ -1,29 +1,19 @@
-import { assertReportable, sleep } from "@dister/model";
-import { isDisterError, type LogId, logIdIndex } from "@dister/types";
+import { sleep } from "@dister/model";
+import { isDisterError, type LogId } from "@dister/types";
 import { CALL_OPTIONS, type CallOptions } from "../connection/caller.ts";
 import type { Core } from "../connection/core.ts";
 import { Listeners } from "../connection/listeners.ts";
-import type { ConfigReporter } from "../connection/platform.ts";
-import { assertFunction, assertOptions, checkedTimeout, invalid } from "../connection/settings.ts";
+import { assertFunction, assertOptions, checkedTimeout } from "../connection/settings.ts";
 import type { Scope } from "../connection/tasks.ts";
 import { decodeJson, encodeJson } from "../connection/values.ts";
 import { Kv } from "../kv/kv.ts";
-import { LeasedRegistration } from "../services/leased-registration.ts";
-import { SupervisedRegistration } from "../services/register.ts";
-import type { Registration } from "../services/registration.ts";
-import { parseVersion, type StandardSchema, type Version } from "./config-schema.ts";
+import { parseVersion, type StandardSchema } from "./config-schema.ts";
 import { ConfigSource, type ConfigState } from "./config-source.ts";
-import { followTrial, type TrialState } from "./config-trial.ts";
 
 /** Options of `config`. `signal` and `timeoutMs` apply only until the first value is available. */
 export interface ConfigOptions<Input> extends CallOptions {
   /** The value to use while the key does not exist. It passes through the schema like stored JSON. */
   readonly initial?: Input | undefined;
-  /**
-   * Makes this instance take part in rollouts of the key: it uses the value that a rollout is trying, and reports which version
-   * it uses. Under `dister run`, the default is the instance that `dister run` has registered.
-   */
-  readonly registration?: Registration | undefined;
 }
 
 /** The typed value of a key that contains JSON. It stays current until `close`, and does not keep the process alive. */
@@ -54,8 +44,7 @@ export async function openConfig<Output, Input>(
   schema: StandardSchema<Output, Input>,
   options: ConfigOptions<Input> = {},
 ): Promise<Config<Output, Input>> {
-  assertOptions(options, ["initial", "registration", ...CALL_OPTIONS]);
-  const registration = checkedRegistration(options.registration, key);
+  assertOptions(options, ["initial", ...CALL_OPTIONS]);
   assertFunction(schema?.["~standard"]?.validate, "schema.~standard.validate");
   const timeoutMs = checkedTimeout(options.timeoutMs ?? core.settings.timeoutMs);
   const text = options.initial === undefined ? undefined : encodeJson(options.initial, key);
@@ -76,8 +65,6 @@ export async function openConfig<Output, Input>(
         if (!scope.signal.aborted) throw error;
       }
     });
-    const reporter = registration ?? core.platform.supervision?.()?.openReporter((error) => core.tasks.report(error));
-    if (reporter !== undefined) core.tasks.run(() => config.followTrials(reporter));
     return config;
   } catch (error) {
     scope.end();
@@ -85,20 +72,6 @@ export async function openConfig<Output, Input>(
   }
 }
 
-function checkedRegistration(registration: unknown, key: string): LeasedRegistration | undefined {
-  if (registration === undefined || registration instanceof SupervisedRegistration) return undefined;
-  if (!(registration instanceof LeasedRegistration)) {
-    throw invalid("registration", typeof registration, "the awaited result of register()");
-  }
-  assertReportable(key);
-  return registration;
-}
-
-/**
- * Implements {@link Config}. It chooses between the value stored in the key (`#state`) and a new value that a rollout is trying
- * on this instance (`#trial`). The new value wins if it passes the schema. After the rollout has ended, the new value stays in
- * use until `#state` is up to date, so that the application never briefly sees the old value again.
- */
 class FollowedConfig<Output, Input> implements Config<Output, Input> {
   readonly #core: Core;
   readonly #source: ConfigSource<Output>;
@@ -107,25 +80,17 @@ class FollowedConfig<Output, Input> implements Config<Output, Input> {
   /** The `update` calls that are waiting to see their own write, each with the log id of that write. */
   readonly #updates = new Map<Scope, LogId>();
   #state: ConfigState<Output>;
-  #trial: TrialState<Output> = {};
-  #reporter: ConfigReporter | undefined;
-  /**
-   * The value that the application gets: the new value that a rollout is trying on this instance, if it is valid, and otherwise
-   * the value stored in the key.
-   */
-  #version: Version<Output>;
 
   constructor(core: Core, source: ConfigSource<Output>, state: ConfigState<Output>, scope: Scope) {
     this.#core = core;
     this.#listeners = new Listeners(core.tasks);
     this.#source = source;
     this.#state = state;
-    this.#version = state.version;
     this.#scope = scope;
   }
 
   get value(): Output {
-    return this.#version.value;
+    return this.#state.version.value;
   }
 
   get stale(): boolean {
@@ -159,37 +124,12 @@ class FollowedConfig<Output, Input> implements Config<Output, Input> {
 
   receive(state: ConfigState<Output>): void {
     this.#scope.signal.throwIfAborted();
-    this.#state = state;
-    for (const [waiting, logid] of this.#updates) if (logid <= (state.logid ?? 0)) waiting.end();
-    this.#apply();
-  }
-
-  async followTrials(reporter: ConfigReporter): Promise<void> {
-    const { signal } = this.#scope;
-    this.#reporter = reporter;
-    this.#apply();
-    try {
-      for await (const trial of followTrial(this.#core, this.#source.definition, reporter.startId, signal)) {
-        this.#trial = trial;
-        this.#apply();
-      }
-    } finally {
-      this.#reporter = undefined;
-      reporter.report(this, undefined);
-    }
-  }
-
-  #apply(): void {
-    const state = this.#state;
-    if (logIdIndex(state.logid ?? 0) >= (this.#trial.untilIndex ?? Number.POSITIVE_INFINITY)) this.#trial = {};
-    const { accepted, refused = state.refused } = this.#trial;
-    const used = accepted ? { trial: accepted.id } : { version: state.number };
-    this.#reporter?.report(this, { key: this.#source.definition.key, ...used, refused });
-    const { version } = accepted ?? state;
     // Compare the JSON text and not the schema's output, which may be a Set or a class instance without a JSON form.
-    if (version.text === this.#version.text) return;
-    this.#version = version;
-    void this.#listeners.emit(this.value);
+    const isChanged = state.version.text !== this.#state.version.text;
+    // Keep the same output while the text stays the same.
+    this.#state = isChanged ? state : { ...state, version: this.#state.version };
+    for (const [waiting, logid] of this.#updates) if (logid <= (state.logid ?? 0)) waiting.end();
+    if (isChanged) void this.#listeners.emit(this.value);
   }
 
   async #write(change: (stored: Input) => Input, options: CallOptions): Promise<LogId> {

@@ -1,4 +1,4 @@
-import type { ConfigUse, RunInstance } from "@dister/model";
+import type { RunInstance } from "@dister/model";
 import type { Clock, Rng } from "@dister/types";
 
 /** Everything that differs between Node.js, browsers, and the simulator. The rest of the client uses nothing else. */
@@ -45,27 +45,8 @@ export interface Platform {
   onBodyEnd?(body: object, listener: () => void): void;
   /** Prints a warning for the user. */
   warn(message: string): void;
-  /** Returns the `dister run` that has started this process, if there is one. */
-  supervision?(): Supervision | undefined;
-}
-
-/** Describes the `dister run` command that has started this process, and the service instance that it has registered. */
-export interface Supervision extends RunInstance {
-  /**
-   * Opens a connection over which one `config()` reports to `dister run`. It does not keep the process alive. Returns undefined
-   * if `dister run` offers no socket.
-   */
-  openReporter(onError: (error: Error) => void): ConfigReporter | undefined;
-}
-
-/** Lets a `config()` take part in rollouts, by publishing which value it uses on behalf of a registered instance. */
-export interface ConfigReporter {
-  readonly startId: string;
-  /**
-   * Publishes which value a `config()` call currently uses for its key. If `use` is undefined, that `config()` stops reporting
-   * for good.
-   */
-  report(config: object, use: ConfigUse | undefined): void;
+  /** Returns the instance of the `dister run` that has started this process, if there is one. */
+  supervision?(): RunInstance | undefined;
 }
 
 /**

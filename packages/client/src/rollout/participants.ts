@@ -94,7 +94,7 @@ export class Participants {
       found?.instances ?? [],
       results?.instances ?? [],
     );
-    if (!instances.some(({ report }) => report?.detectionMs !== undefined)) return instances;
+    if (!instances.some(({ report }) => report !== undefined)) return instances;
     const seen = new Map<string, TrialReport | undefined>();
     try {
       for await (const { key, value } of new Kv(this.#caller, "").list(reportsPrefix(name), call)) {

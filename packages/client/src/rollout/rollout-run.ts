@@ -155,11 +155,10 @@ export class RolloutRun {
     this.#participants = await Participants.find(this.#core.caller, this.#request, call);
     await this.#awaitEarlierChanges();
     const stages = planRollout(this.#request, this.#instances).stages.map(({ step, size }) => ({ step, size }));
-    const isEnvironment = value !== undefined && this.#instances.some(({ report }) => report?.isSupervised);
     this.#rollout = {
       ...this.#rollout,
       stages,
-      ...(isEnvironment && { changes: changesBetween(stored?.value, value), release: releaseOf(value) }),
+      ...(value !== undefined && { changes: changesBetween(stored?.value, value), release: releaseOf(value) }),
     };
     // Add the previous rollout to the history if it was killed, because it could not do so itself.
     const last = parseRollout((await kv.record(rolloutKey(service), call))?.value, service);

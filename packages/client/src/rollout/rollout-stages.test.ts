@@ -18,7 +18,7 @@ const TRIAL = 7;
 
 /** The first letter of the id is its machine. */
 function instance(id: string, more: Partial<RolloutInstance> = {}, report: Partial<ConfigReport> = {}) {
-  const passing = { state: "passing", health: "passing", silentMs: 0, detectionMs: 0, isChanging: false } as const;
+  const passing = { state: "passing", health: "passing", silentMs: 0, isChanging: false } as const;
   return {
     service: "s",
     id,
@@ -36,19 +36,19 @@ function planned(stages: (number | string)[], instances: RolloutInstance[]): str
 
 test("stages count all instances so far, round up, take machines in turn, and end with all", () => {
   const instances = ["a1", "a2", "a3", "b1", "b2"].map((id) => instance(id));
-  expect(planned([2, "50%", 1], instances)).toEqual(["a1,b1", "a2", "", "a3,b2"]);
+  expect(planned([2, "50%", 1], instances)).toEqual(["a1,b1,a2,b2,a3", "a1,b1", "a2", "", "a3,b2"]);
 });
 
 test("all critical instances switch first, also if their state does not show that yet", () => {
   const instances = [instance("a"), instance("b", { state: "critical" }), instance("c", { health: "critical" })];
-  expect(planned([1], instances)).toEqual(["b,c", "a"]);
-  expect(planned([1], instances.slice(1))).toEqual(["b,c", ""]);
+  expect(planned([1], instances)).toEqual(["a,b,c", "b,c", "a"]);
+  expect(planned([1], instances.slice(1))).toEqual(["b,c", "b,c", ""]);
   expect(() => planned([], [instance("a", { state: "maintenance" })])).toThrow("no instance of s is in use");
 });
 
-test("all instances of dister run prepare, the healthy ones with HTTP compare, and each service has its own stages", () => {
-  const web = (id: string, more = {}) => instance(id, more, { isSupervised: true, canCompare: true });
-  const worker = (id: string) => instance(id, { service: "mailer" }, { isSupervised: true });
+test("all instances prepare, the healthy ones with HTTP compare, and each service has its own stages", () => {
+  const web = (id: string, more = {}) => instance(id, more, { canCompare: true });
+  const worker = (id: string) => instance(id, { service: "mailer" });
   const instances = [web("a", { state: "critical" }), web("b"), web("c"), worker("x"), worker("y")];
   expect(planned([1], instances)).toEqual(["a,b,c,x,y", "b", "c", "a,x", "b,c,y"]);
 });
@@ -91,7 +91,7 @@ test.each<[string, RolloutInstance, object]>([
 });
 
 test("an instance that disappears fails the rollout only if it has reacted to the trial", () => {
-  const [dead, alive] = ["b", "a"].map((id) => instance(id, {}, { isSupervised: true }));
+  const [dead, alive] = ["b", "a"].map((id) => instance(id));
   const chosen = new Map<string, Choice>();
   addToStep([dead!, alive!], "fetch", "100%", chosen);
   updateChoices([dead!, comparing({}, "fetch")], TRIAL, chosen);

@@ -41,8 +41,6 @@ export interface RolloutInstance {
   readonly silentMs: number;
   /** The output of the critical check, if there is one. */
   readonly output?: string | undefined;
-  /** Milliseconds that the instance's health checks need to detect a failure. */
-  readonly detectionMs: number;
   /** What the instance reports about the rollout's key. Absent if it does not follow that key. */
   readonly report?: ConfigReport | undefined;
   /**
@@ -158,8 +156,7 @@ export function rolloutInstances(
       address: writtenAddress(instance.host ?? "", instance.port ?? null),
       local: instance.local,
       state: instance.state,
-      ...health(instance, resultsById.get(instance.id), report),
-      detectionMs: report?.detectionMs ?? detectionMs(instance),
+      ...health(instance, resultsById.get(instance.id)),
       report,
       isChanging: reports.some(({ trial, isChanging }) => trial !== undefined || isChanging),
     };
@@ -179,12 +176,12 @@ export function planRollout(change: PlannedChange, instances: readonly RolloutIn
     const how =
       value === undefined
         ? `cannot be restarted; start them with "dister run", and a token that can read ${key} and ${trialKey(key)}`
-        : `do not follow ${key}; start them with "dister run --env", or pass their registration to config(). Their token must be able to read that key`;
+        : `do not follow ${key}; start them with "dister run --env", and a token that can read that key`;
     throw refused(`${blocking.length} of ${serving.length} instances of ${service} ${how}: ${listText(blocking)}`);
   }
   const active = instances.filter(isActive);
   if (active.length === 0) throw refused(`no instance of ${service} is in use, so the change cannot be tested`);
-  const neededMs = Math.max(...active.map(({ detectionMs }) => detectionMs));
+  const neededMs = Math.max(...active.map(({ report }) => report!.detectionMs ?? 0));
   if (soakMs > 0 && soakMs < neededMs) {
     throw invalid(
       "soak",
@@ -197,7 +194,7 @@ export function planRollout(change: PlannedChange, instances: readonly RolloutIn
     throw refused(`a limit on requests or latency needs canaries, and this rollout of ${service} has none`);
   }
   const stages: RolloutStage[] = [
-    ...(active.some(({ report }) => report!.isSupervised) ? [{ step: "prepare", size: "100%" } as const] : []),
+    { step: "prepare", size: "100%" },
     ...(hasCanaries ? ["1", "100%"].map((size) => ({ step: "compare", size }) as const) : []),
     ...change.stages.map((size) => ({ size })),
   ];
@@ -240,7 +237,7 @@ export function addToStep(
 ): RolloutInstance[] {
   const stepOf = ({ report }: RolloutInstance) => chosen.get(report?.startId ?? "")?.step;
   const isEligible = {
-    fetch: (one: RolloutInstance) => isActive(one) && one.report!.isSupervised === true,
+    fetch: isActive,
     start: canRunCanary,
     compare: (one: RolloutInstance) => isActive(one) && stepOf(one) === "start",
     switch: isActive,
@@ -369,7 +366,7 @@ export function instanceWarnings(
   const warnings: string[] = [];
   if (skipped.length > 0)
     warnings.push(`skipped ${names}; a skipped instance switches to the stored value as soon as it can`);
-  if (soakMs > 0 && stages[0]!.step === "prepare" && stages[1]!.step !== "compare") {
+  if (soakMs > 0 && stages[1]!.step !== "compare") {
     warnings.push("this rollout had no canaries, so failed requests would not have undone it");
   }
   const isDeploy = [changes?.added, changes?.changed].flat().includes(RELEASE_VARIABLE);
@@ -399,12 +396,9 @@ export function passedAfter(passedMs: number, last: Sample, now: Sample): number
 function health(
   { state }: Instance,
   results: InstanceChecks | undefined,
-  report: ConfigReport | undefined,
 ): Pick<RolloutInstance, "health" | "output" | "silentMs"> {
   const checks = results?.checks ?? [];
-  // `dister run` reports every second during a trial. Any other program may stay silent for the TTL of its check.
-  const frequent = checks.filter(({ type }) => type !== "ttl" || report?.detectionMs !== undefined);
-  const silentMs = Math.max(0, ...frequent.map(majoritySilentMs));
+  const silentMs = Math.max(0, ...checks.map(majoritySilentMs));
   const critical = checks.find((check) => check.state === "critical");
   if (critical !== undefined || state === "critical") {
     const output = critical?.observers.find((one) => one.state === "critical")?.output;
@@ -419,12 +413,4 @@ function health(
 function majoritySilentMs({ observers }: Pick<CheckResults, "observers">): number {
   const passing = observers.filter(({ state }) => state === "passing" || state === "warning");
   return passing.map(({ silentMs = 0 }) => silentMs).sort((a, b) => a - b)[Math.floor(observers.length / 2)] ?? 0;
-}
-
-function detectionMs(instance: Instance): number {
-  const times = (instance.checks ?? []).map((check) => {
-    const { ttlMs, fall, intervalMs, timeoutMs } = { ...instance, ...check };
-    return check.type === "ttl" ? ttlMs! : fall! * intervalMs! + timeoutMs!;
-  });
-  return Math.max(0, ...times);
 }

@@ -1,4 +1,4 @@
-import { backoffMs, type ConfigReport, reportsMeta, sleep } from "@dister/model";
+import { backoffMs, sleep } from "@dister/model";
 import {
   DisterError,
   isDisterError,
@@ -50,20 +50,13 @@ export class LeasedRegistration implements Registration {
   readonly #checks: readonly CheckDefinition[];
   readonly #ttlMs: number;
   readonly #signalLimits: ReturnType<typeof checkedLimits> | undefined;
-  /** What each `config()` that takes part in rollouts reports about its version. */
-  readonly #reports = new Map<object, ConfigReport>();
   /** One scope for each call of `written` that is waiting for the cluster to store the instance. Ending a scope wakes that call. */
   readonly #waiting = new Set<Scope>();
   /**
    * The calls of `ready` that are waiting for the instance to pass its checks. They fail if the instance drains or leaves first.
    */
   readonly #awaitingUse = new Set<Scope>();
-  #startId: string | undefined;
-  #ownMeta: RegisterOptions["meta"];
-  /**
-   * The `meta` to register: the application's own entries, plus entries that say which version each `config()` uses. Each change
-   * creates a new object, so `!==` detects changes.
-   */
+  /** The `meta` to register. Each change creates a new object, so `!==` detects changes. */
   #meta: RegisterOptions["meta"];
   #task: Task | undefined;
   /**
@@ -92,7 +85,6 @@ export class LeasedRegistration implements Registration {
     this.#name = name;
     this.#server = server;
     this.#options = options;
-    this.#ownMeta = options.meta;
     this.#meta = options.meta;
     this.#checks = typeof check === "string" ? [httpCheck(check)] : [check].flat();
     this.#ttlMs = checkedTtl(ttlMs);
@@ -110,11 +102,6 @@ export class LeasedRegistration implements Registration {
 
   get isRegistered(): boolean {
     return this.#stored === "confirmed" && this.#lease?.signal.aborted === false;
-  }
-
-  get startId(): string {
-    this.#startId ??= this.#core.platform.uniqueId();
-    return this.#startId;
   }
 
   async start(signal: AbortSignal): Promise<void> {
@@ -203,18 +190,10 @@ export class LeasedRegistration implements Registration {
   }
 
   setMeta(meta: RegisterOptions["meta"]): void {
-    this.#ownMeta = meta;
-    const next = { ...meta, ...reportsMeta([...this.#reports.values()]) };
+    const next = { ...meta };
     if (JSON.stringify(next) === JSON.stringify(this.#meta)) return;
     this.#meta = next;
     this.#pause?.end();
-  }
-
-  /** Publishes in `meta` which version a `config()` uses or refuses. Undefined removes that report. */
-  report(config: object, report: Omit<ConfigReport, "startId"> | undefined): void {
-    if (report === undefined) this.#reports.delete(config);
-    else this.#reports.set(config, { ...report, startId: this.startId });
-    this.setMeta(this.#ownMeta);
   }
 
   async leave(): Promise<void> {

@@ -40,7 +40,7 @@ export async function register(
  * The result of `register` in a process that `dister run` has started. It represents the instance that `dister run` has already
  * registered. That instance outlasts the process, so the process cannot drain, change, or remove it.
  */
-export class SupervisedRegistration implements Registration {
+class SupervisedRegistration implements Registration {
   readonly instance: OwnInstance;
   readonly state = "registered";
   readonly isRegistered = true;

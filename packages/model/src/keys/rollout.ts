@@ -60,8 +60,8 @@ export interface CanaryRules {
 }
 
 /**
- * What an instance reports about a key from which it takes its configuration: which value it uses, and how far it is in a
- * rollout.
+ * What `dister run` reports about a key that it watches for the environment or for restarts: which value it uses, and how far it
+ * is in a rollout.
  */
 export interface ConfigReport {
   readonly key: string;
@@ -82,11 +82,6 @@ export interface ConfigReport {
    * and `step` is the last completed step. `step` is absent while the instance still fetches the release.
    */
   readonly prepared?: { readonly trial: LogId; readonly step?: TrialStep | undefined } | undefined;
-  /**
-   * True if the report comes from `dister run`, which watches the key for the program's environment or for restart requests.
-   * Absent if it comes from the client library's `config()`.
-   */
-  readonly isSupervised?: true | undefined;
   /** True if the path of the program's working directory contains the variable `RELEASE`. */
   readonly usesRelease?: true | undefined;
   /**
@@ -107,7 +102,7 @@ export interface ConfigReport {
   readonly detectionMs?: number | undefined;
 }
 
-export interface Refusal extends Pick<ConfigReport, "version" | "trial"> {
+interface Refusal extends Pick<ConfigReport, "version" | "trial"> {
   readonly reason: string;
 }
 
@@ -202,14 +197,12 @@ const TEXTS = list(text, ITEMS_MAX);
 const FLAG = optional(oneOf(true));
 const ORIGIN = { version: optional(integer()), trial: optional(integer()) };
 
-/** The fields of a {@link ConfigReport} that say which value is in use. */
-export const USE_FIELDS = { key: text, ...ORIGIN, refused: optional(object<Refusal>({ ...ORIGIN, reason: text })) };
-
 const CONFIG_REPORT = object<ConfigReport>({
-  ...USE_FIELDS,
+  key: text,
+  ...ORIGIN,
+  refused: optional(object<Refusal>({ ...ORIGIN, reason: text })),
   startId: text,
   prepared: optional(object({ trial: integer(), step: optional(oneOf(...TRIAL_STEPS)) })),
-  isSupervised: FLAG,
   usesRelease: FLAG,
   canCompare: FLAG,
   isChanging: FLAG,
@@ -304,16 +297,6 @@ export function parseTrial(json: unknown): Trial | undefined {
  */
 export function trialStep({ startIds, steps }: Trial, startId: string): TrialStep | undefined {
   return startIds.includes(startId) ? "switch" : TRIAL_STEPS.find((step) => step === steps?.[startId]);
-}
-
-/**
- * Parses the value that a rollout publishes in a {@link trialKey}. Returns the result only if the rollout asks the given instance
- * to use the new value now.
- * @param startId - the random id that the instance got when it started.
- */
-export function chosenTrial(text: unknown, startId: string): Trial | undefined {
-  const trial = parseTrial(text);
-  return trial?.startIds.includes(startId) ? trial : undefined;
 }
 
 /** Parses the record of a rollout. Returns undefined if it is invalid, or names a different service than it is stored under. */

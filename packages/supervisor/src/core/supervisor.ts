@@ -1,4 +1,4 @@
-import type { ProcessReport, RolloutFailure, TrialReport, TrialStep } from "@dister/model";
+import type { ProcessReport, TrialReport, TrialStep } from "@dister/model";
 import type { Timer } from "@dister/types";
 import { Child, type ChildParts, FAILED_CHECKS_MAX, type Failure, type Timing } from "./child.ts";
 import { CRASH_LOOP_FAILURES, isCrashLooping, processReports, routeOf, type Seat } from "./seats.ts";
@@ -8,8 +8,6 @@ import { covers, type Proposal, type SavedVersion, type Version, Versions, type 
 export interface SupervisorComponents extends Pick<ChildParts, "clock" | "launcher" | "traffic" | "log"> {
   /** Called after anything that can have changed {@link Supervisor.status}. */
   readonly onChange?: () => void;
-  /** Called when a process has ended by itself, hangs, or begins to fail its check. */
-  readonly onFailure?: (failure: RolloutFailure) => void;
   /**
    * Called when a new version has proved to work, and becomes the version to return to after a failure. The callback can save
    * that version to disk.
@@ -382,7 +380,6 @@ export class Supervisor {
     // database.
     const isBlamed = kind !== "check" || version.isTrial;
     const cause = { reason: `a process ${reason}`, output: child.process?.lastLines?.() };
-    this.#components.onFailure?.(cause);
     if (isBlamed && this.#versions.fail(version, cause, nowMs) && this.#versions.target(nowMs) !== version) {
       log(`giving up on ${version.proposal.label}${version.isTrial ? "" : " for now"}`);
     }

@@ -4,15 +4,11 @@ import { type ConfigReport, CRASH_LOOP_META, type InstanceReport, reportsMeta } 
 import type { SupervisorStatus } from "../core/supervisor.ts";
 import type { Proposal } from "../core/versions.ts";
 
-/**
- * Returns the `meta` to register for the instance. It reports which version is in use for each key that `dister run` watches, and
- * for each key that the program reads with `config()`.
- */
+/** Returns the `meta` to register for the instance. It reports which version is in use for each key that `dister run` watches. */
 export function metaOf(
   status: SupervisorStatus,
   keys: readonly string[],
   instance: Pick<ConfigReport, "startId" | "canCompare" | "usesRelease">,
-  configs: readonly Omit<ConfigReport, "startId">[] = [],
 ): Record<string, string> {
   const { running, refused, isChanging, isCrashLooping, detectionMs } = status;
   const reports = keys.map((key): ConfigReport => {
@@ -31,11 +27,8 @@ export function metaOf(
     const prepared =
       offered === undefined || offered === trial ? undefined : { trial: offered, step: status.trial!.step };
     const state = { version, trial, prepared, refused: refusal, isChanging: isChanging || undefined };
-    return { key, ...instance, ...state, isSupervised: true, detectionMs };
+    return { key, ...instance, ...state, detectionMs };
   });
-  for (const config of configs) {
-    if (!keys.includes(config.key)) reports.push({ ...config, startId: instance.startId, detectionMs });
-  }
   return { ...reportsMeta(reports), ...(isCrashLooping && { [CRASH_LOOP_META]: "true" }) };
 }
 

@@ -1,20 +1,10 @@
 import { setMaxListeners } from "node:events";
 import type { CheckDefinition, RegisterOptions, Registration } from "@dister/client";
-import {
-  backoffMs,
-  type ConfigUse,
-  type InstanceReport,
-  NO_RELEASE,
-  PROCESSES_CHECK,
-  reportKey,
-  retry,
-  sleep,
-} from "@dister/model";
+import { backoffMs, type InstanceReport, NO_RELEASE, PROCESSES_CHECK, reportKey, retry, sleep } from "@dister/model";
 import { DisterError, isDisterError, LIMITS, type LogId, type Timer } from "@dister/types";
 import { Supervisor, type SupervisorComponents, type SupervisorOptions } from "../core/supervisor.ts";
 import { holdTurn } from "./exclusive-turn.ts";
 import { type ClusterParts, FollowedKeys, type FollowOptions } from "./followed-keys.ts";
-import { ProgramConfigs } from "./program-configs.ts";
 import { healthOf, metaOf, reportOf } from "./reports.ts";
 
 /** The dependencies of an instance. The errors of the client's background work should go to the same log. */
@@ -97,7 +87,6 @@ export class SupervisedInstance {
   readonly #parts: InstanceComponents;
   #options: InstanceOptions;
   readonly #keys: FollowedKeys;
-  readonly #configs: ProgramConfigs;
   /** Aborts when the instance begins to shut down, which takes it out of use for good. */
   readonly #final = new AbortController();
   /** Aborts when all processes have stopped. */
@@ -131,9 +120,8 @@ export class SupervisedInstance {
     this.#parts = parts;
     this.#options = options;
     this.refused = new Promise((resolve) => (this.#refuse = resolve));
-    this.#configs = new ProgramConfigs(parts.clock);
     const hooks = { onChange: () => this.#change.abort(), takeTurn: (over: AbortSignal) => this.#takeTurn(over) };
-    this.supervisor = new Supervisor({ ...parts, ...hooks, onFailure: (cause) => this.#configs.fail(cause) }, options);
+    this.supervisor = new Supervisor({ ...parts, ...hooks }, options);
     let hasWanted = false;
     const refuseStart = (error: Error): void => void (hasWanted || options.saved || this.#refuse(error));
     this.#keys = new FollowedKeys(parts, {
@@ -163,15 +151,6 @@ export class SupervisedInstance {
     });
     if (parts.machine) void this.#watchAddress(parts.machine);
     this.#published = this.#publish().catch(() => undefined);
-  }
-
-  /**
-   * Records which value a `config()` call in one of the processes uses. Each such call reports over its own connection, and `use`
-   * is undefined when that connection has closed.
-   */
-  reportConfig(connection: object, use: ConfigUse | undefined): void {
-    this.#configs.update(connection, use);
-    this.#change.abort();
   }
 
   /**
@@ -231,7 +210,7 @@ export class SupervisedInstance {
       usesRelease: needsRelease || undefined,
       canCompare: this.#canCompare || undefined,
     } as const;
-    return metaOf({ ...status, isChanging }, this.#keys.keys, instance, this.#configs.reports);
+    return metaOf({ ...status, isChanging }, this.#keys.keys, instance);
   }
 
   /** Registers the instance, and then brings the cluster up to date after each change. Rejects when the instance ends. */
@@ -323,7 +302,7 @@ export class SupervisedInstance {
     const { service: name, id, ttlMs } = this.#options;
     const { signal } = this.#outdated;
     const [{ status }, meta] = [this.supervisor, this.#meta()];
-    const report = { trial: this.#configs.trial, ...reportOf(status) };
+    const report = reportOf(status);
     // The order matters to a rollout: the output in the report explains a refusal in `meta`, which in turn explains a failed check.
     // Each result of the check also confirms that the counts in the report are current.
     await this.#sendReport(report, await registration.written({ signal }), sent);

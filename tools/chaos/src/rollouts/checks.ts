@@ -52,14 +52,14 @@ function boundViolations(evidence: Evidence, source: string, changes: readonly C
 
 /** Returns the changes of the seats of `dister run`, by the logs of their processes. */
 function processChanges({ programs }: Evidence): Change[] {
-  const supervised = programs.filter(({ service }) => service !== "library");
-  const starts = new Map(supervised.filter(({ type }) => type === "value").map((event) => [event.id, event]));
-  return supervised.map(({ id, type, atMs }) => ({ place: seatName(id), id, type, atMs, start: starts.get(id)! }));
+  const bounded = programs.filter(({ service }) => service !== "sharing");
+  const starts = new Map(bounded.filter(({ type }) => type === "value").map((event) => [event.id, event]));
+  return bounded.map(({ id, type, atMs }) => ({ place: seatName(id), id, type, atMs, start: starts.get(id)! }));
 }
 
 /** Returns the changes of the instances, each with the last process that its member had started by then. */
 function instanceChanges({ programs, instances }: Evidence): Change[] {
-  const starts = programs.filter(({ type, service }) => type === "value" && service !== "library");
+  const starts = programs.filter(({ type, service }) => type === "value" && service !== "sharing");
   return instances.flatMap(({ member, type, atMs }) => {
     const start = starts.findLast((event) => event.member === member && event.atMs <= atMs);
     return start === undefined ? [] : [{ place: member, id: member, type, atMs, start }];

@@ -23,7 +23,7 @@ export interface Setting {
 /** A line that a program writes about itself. All times are from the wall clock of this machine. */
 export interface ProgramEvent {
   readonly atMs: number;
-  /** The `dister run` that has started it, or the program itself. */
+  /** The `dister run` that has started it. */
   readonly member: string;
   readonly service: string;
   /** The id of its instance in the cluster. */

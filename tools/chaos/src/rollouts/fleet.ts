@@ -1,4 +1,3 @@
-import { appendFileSync } from "node:fs";
 import { join } from "node:path";
 import { sleep } from "@dister/model";
 import { systemClock } from "@dister/types/system";
@@ -16,12 +15,12 @@ import {
   readProgramEvents,
 } from "./evidence.ts";
 
-/** The keys that the instances of each service follow. Two services share one. */
+/** The key that the instances of each service follow. Two services share one. */
 export const SERVICE_KEYS = {
-  free: ["free/env"],
-  fixed: ["fixed/env"],
-  released: ["released/env"],
-  library: ["library/flags", "free/env"],
+  free: "free/env",
+  fixed: "fixed/env",
+  released: "released/env",
+  sharing: "free/env",
 } as const;
 export type Service = keyof typeof SERVICE_KEYS;
 
@@ -49,7 +48,7 @@ const FETCH = 'mkdir "$RELEASE.first" && sleep 1 && test "$HARM" != broken-fetch
 const CATCH_UP_MS = 5_000;
 const STOP_MS = 60_000;
 
-/** The processes of `dister run`, and the programs that use the library. Each is started again when it ends, as by systemd. */
+/** The processes of `dister run`. Each is started again when it ends, as by systemd. */
 export class Fleet {
   readonly machines: readonly Machine[];
   readonly outages: Outage[] = [];
@@ -76,7 +75,7 @@ export class Fleet {
       ...[2, 1, 1].map((count) => ({ service: "free", count }) as const),
       ...fixedPorts.map((port) => ({ service: "fixed", count: 1, port }) as const),
       ...[true, false].map((usesAgent) => ({ service: "released", count: 1, usesAgent }) as const),
-      ...[1, 1].map((count) => ({ service: "library", count }) as const),
+      ...[1, 1].map((count) => ({ service: "sharing", count }) as const),
     ].map((machine, at) => ({ ...machine, name: `machine${at + 1}` }));
     this.#loops = this.machines.map((machine) => this.#supervise(machine));
   }
@@ -156,32 +155,21 @@ export class Fleet {
       const member = { name, child: this.#start(name, machine), isEnding: false };
       this.#members.set(machine, member);
       const code = await member.child.ended;
-      if (service === "library") {
-        // After SIGKILL, it cannot log its end.
-        const event: ProgramEvent = {
-          atMs: Date.now(),
-          member: name,
-          service,
-          instance: name,
-          id: name,
-          type: "ending",
-        };
-        appendFileSync(this.#log, `${JSON.stringify(event)}\n`);
-      } else if (!member.isEnding) this.violations.push(`${name} has ended by itself with code ${code}`);
+      if (!member.isEnding) this.violations.push(`${name} has ended by itself with code ${code}`);
       const left = () => this.running(this.events().filter((event) => event.member === name)).join(", ");
       if (!(await waitFor(() => left() === "", STOP_MS / 4))) this.violations.push(`${name} has left ${left()}`);
     }
   }
 
   #start(name: string, { service, name: machine, count, port, usesAgent }: Machine): Child {
-    const keys = SERVICE_KEYS[service];
-    const variables = { CHAOS_LOG: this.#log, CHAOS_MEMBER: name, CHAOS_SERVICE: service, CHAOS_HOST: this.#host };
-    if (service === "library") return this.#children.start(name, [PROGRAM, ...keys], variables);
+    const key = SERVICE_KEYS[service];
+    const variables = { CHAOS_LOG: this.#log, CHAOS_MEMBER: name, CHAOS_SERVICE: service };
     const options = [
-      ...[`--env=${keys[0]}`, `--host=${this.#host}`, port === undefined ? `--count=${count}` : `--port=${port}`],
+      ...[`--env=${key}`, `--host=${this.#host}`, port === undefined ? `--count=${count}` : `--port=${port}`],
       ...["--check=/", "--check-interval=400ms", "--check-timeout=1200ms", "--min-wait=200ms", `--ttl=${LEASE_MS}ms`],
       ...[`--name=${machine}`, `--tag=${name}`, `--state-dir=${join(this.#children.folder, "saved")}`],
     ];
+    if (service === "sharing") options.push("--protocol=tcp");
     if (service === "released") {
       options.push(
         `--cwd=${join(this.#children.folder, machine, "$RELEASE")}`,
@@ -192,7 +180,7 @@ export class Fleet {
     const args = [CLI, "run", service, ...options, "--", process.execPath, PROGRAM];
     return this.#children.start(name, args, {
       ...variables,
-      CHAOS_KEY: keys[0],
+      CHAOS_KEY: key,
       ...(usesAgent && { DISTER_URL: this.#agentUrl }),
     });
   }

@@ -49,7 +49,7 @@ export class Observer {
     }
     for (const { name, toMs } of this.trials) if (toMs === NEVER_MS) found.push(`the watch lacks the end of ${name}`);
     const events = fleet.events();
-    for (const [service, keys] of Object.entries(SERVICE_KEYS)) {
+    for (const [service, key] of Object.entries(SERVICE_KEYS)) {
       const ids = fleet.running(events.filter((event) => event.service === service));
       const count = fleet.machines.reduce((sum, machine) => sum + (machine.service === service ? machine.count : 0), 0);
       if (ids.length !== count) found.push(`${service} has ${ids.length} processes, expected ${count}`);
@@ -60,7 +60,7 @@ export class Observer {
       const running = new Set(events.filter(({ id }) => ids.includes(id)).map(({ instance }) => instance));
       const [got, expected] = [listed.sort().join(), [...running].sort().join()];
       if (got !== expected) found.push(`${service} has the instances ${got}, expected ${expected}`);
-      for (const [id, key] of ids.flatMap((one) => keys.map((name) => [one, name] as const))) {
+      for (const id of ids) {
         const used = events.findLast((event) => event.id === id && event.key === key)?.setting?.NAME;
         if (used !== names.get(key)) found.push(`${id} of ${service} uses ${used}, expected ${names.get(key)}`);
       }

@@ -23,12 +23,14 @@ import { type Fleet, SERVICE_KEYS, type Service } from "./fleet.ts";
 const [SOAK_MS, HARMFUL_SOAK_MS] = [1_600, FAILS_AFTER_MS + 1_600 + 1_000];
 /** A canary without requests would pass. This many requests include enough failures after the warm-up of all canaries. */
 const MIN_REQUESTS = 90;
+/** The service `sharing` has no operator, because it takes part in the rollouts of `free`. */
+export const OPERATED_SERVICES = ["free", "fixed", "released"] as const;
+type OperatedService = (typeof OPERATED_SERVICES)[number];
 /** The first round uses one of the first two harms of its list. */
-const SERVICE_HARMS: Readonly<Record<Service, readonly Harm[]>> = {
+const SERVICE_HARMS: Readonly<Record<OperatedService, readonly Harm[]>> = {
   free: [...REQUEST_HARMS, ...HARMS],
   fixed: HARMS,
   released: ["broken-fetch", "broken-fetch", ...REQUEST_HARMS, ...HARMS],
-  library: HARMS.toReversed(),
 };
 /** Each stage adds one instance, so the bound for fixed ports is one. */
 const FIXED_STAGES = "1,2,3";
@@ -56,12 +58,12 @@ export interface OperatorParts {
 /** Runs one rollout or restart after the other for a service, and disturbs most of them. */
 export class Operator {
   readonly finished: FinishedRollout[] = [];
-  readonly #service: Service;
+  readonly #service: OperatedService;
   readonly #chance: Chance;
   readonly #parts: OperatorParts;
   #changeCount = 0;
 
-  constructor(service: Service, chance: Chance, parts: OperatorParts) {
+  constructor(service: OperatedService, chance: Chance, parts: OperatorParts) {
     this.#service = service;
     this.#chance = chance;
     this.#parts = parts;
@@ -78,10 +80,10 @@ export class Operator {
     for (let round = 0; !signal.aborted; round++) {
       // A sequence for each round, so that its choices do not depend on how far earlier rounds have come.
       const chance = this.#chance.fork(`round ${round}`);
-      const key = chance.one<string>(SERVICE_KEYS[this.#service].slice(0, round + 1));
+      const key = SERVICE_KEYS[this.#service];
       // Even a short run is to have a harmful value with no fault of its rollout, and a good one.
       const isHarmful = round === 0 || (round > 1 && chance.is(0.5));
-      const isRestart = round > 1 && !isHarmful && this.#service !== "library" && chance.is(0.3);
+      const isRestart = round > 1 && !isHarmful && chance.is(0.3);
       const harm = isHarmful ? chance.one(round === 0 ? harms.slice(0, 2) : harms) : undefined;
       // A release is deployed again after a failure, so that its fetch meets whatever the last fetch has left.
       const release = harm === "broken-fetch" ? undefined : failedRelease;
@@ -139,7 +141,9 @@ export class Operator {
     else if (fault === "abort") await client.rollouts.abort(this.#service).catch(ignore);
     else if (fault === "plain write") await client.kv.setJson(key, this.#nextSetting(undefined)).catch(ignore);
     else if (fault === "second rollout") {
-      await this.#start(chance.one<string>(SERVICE_KEYS[this.#service]), this.#nextSetting(undefined)).child.ended;
+      // A rollout of the same key for another service takes another lock.
+      const service = chance.one<Service>(this.#service === "free" ? ["free", "sharing"] : [this.#service]);
+      await this.#start(key, this.#nextSetting(undefined), service).child.ended;
     } else {
       const pauseMs =
         fault === "long pause" ? LEASE_MS + chance.integer(0, 3_000) : chance.magnitude(300, LEASE_MS / 2);
@@ -155,25 +159,23 @@ export class Operator {
   }
 
   /** Returns the arguments of `dister` that make a change. */
-  #commandFor(key: string, setting: Setting | undefined): string[] {
-    if (setting === undefined) return ["service", "restart", this.#service];
+  #commandFor(key: string, setting: Setting | undefined, service: Service): string[] {
+    if (setting === undefined) return ["service", "restart", service];
     const { NAME, HARM, RELEASE } = setting;
-    if (RELEASE !== undefined)
-      return ["deploy", this.#service, RELEASE, `NAME=${NAME}`, ...(HARM ? [`HARM=${HARM}`] : [])];
+    if (RELEASE !== undefined) return ["deploy", service, RELEASE, `NAME=${NAME}`, ...(HARM ? [`HARM=${HARM}`] : [])];
     const file = join(this.#parts.children.folder, `${NAME}.json`);
     writeFileSync(file, JSON.stringify(setting));
-    return ["rollout", key, `--file=${file}`, `--service=${this.#service}`];
+    return ["rollout", key, `--file=${file}`, `--service=${service}`];
   }
 
   /** Without a setting, it starts a restart. */
-  #start(key: string, setting: Setting | undefined): Started {
+  #start(key: string, setting: Setting | undefined, service: Service = this.#service): Started {
     const { children } = this.#parts;
-    const service = this.#service;
     const name = setting?.NAME ?? `${service}-restart-${++this.#changeCount}`;
     const harm = setting?.HARM;
     const child = children.start(name, [
       ...[CLI, "--timeout=30s"],
-      ...this.#commandFor(key, setting),
+      ...this.#commandFor(key, setting, service),
       ...(isRequestHarm(harm) ? [`--min-requests=${MIN_REQUESTS}`] : []),
       ...[`--soak=${harm ? HARMFUL_SOAK_MS : SOAK_MS}ms`, "--stage-timeout=30s", `--message=${name}`],
       ...(service === "fixed" ? [`--stages=${FIXED_STAGES}`] : []),

@@ -12,9 +12,9 @@ import { waitFor } from "../wait-for.ts";
 import { rolloutViolations } from "./checks.ts";
 import { Children } from "./child.ts";
 import type { Evidence } from "./evidence.ts";
-import { Fleet, SERVICE_KEYS, type Service } from "./fleet.ts";
+import { Fleet, SERVICE_KEYS } from "./fleet.ts";
 import { Observer } from "./observer.ts";
-import { Operator } from "./operator.ts";
+import { OPERATED_SERVICES, Operator } from "./operator.ts";
 import { Traffic } from "./traffic.ts";
 
 /** Time limit until all instances use the stored values. It normally takes seconds, but more on a busy machine. */
@@ -39,7 +39,7 @@ interface Parts {
   readonly traffic: Traffic;
 }
 
-/** Changes four services again and again, while nodes, instances, and the rollouts have faults. Returns the violations. */
+/** Changes the services again and again, while nodes, instances, and the rollouts have faults. Returns the violations. */
 export async function runRollouts(options: RolloutRunOptions): Promise<string[]> {
   const cluster = await Cluster.start({ ...options, hasAgent: true, chance: new Chance(options.seed) });
   const urls = cluster.api.urlsFrom(0);
@@ -47,7 +47,7 @@ export async function runRollouts(options: RolloutRunOptions): Promise<string[]>
   const ending = new AbortController();
   let fleet: Fleet | undefined;
   try {
-    for (const key of new Set(Object.values(SERVICE_KEYS).flat()))
+    for (const key of new Set(Object.values(SERVICE_KEYS)))
       await client.kv.setJson(key, { NAME: key, RELEASE: key === "released/env" ? "initial" : undefined });
     const traffic = new Traffic(ending.signal);
     const [children, observer] = [new Children(options.folder, urls), new Observer(client, traffic)];
@@ -116,7 +116,7 @@ async function runFaults({ cluster, client, children, fleet }: Parts, options: R
     return done && `${nemesis.name} ${done}`;
   };
   const count = (act: string): void => void acts.push(`rollouts, ${act}`);
-  const operators = (Object.keys(SERVICE_KEYS) as Service[]).map(
+  const operators = OPERATED_SERVICES.map(
     (service) => new Operator(service, chance.fork(service), { children, client, fleet, signal, count }),
   );
   await Promise.all([

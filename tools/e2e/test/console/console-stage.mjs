@@ -10,7 +10,7 @@ import { connect } from "@dister/client";
 import { startTestCluster } from "@dister/daemon/testing";
 import { until } from "@dister/testing/system";
 import { chromium } from "playwright-core";
-import { z } from "zod";
+import { standIn } from "../../../../apps/daemon/test/stand-in.ts";
 import { EXAMPLES, ROOT, start } from "../programs.ts";
 
 /** Every page with its address, and a text that it has when the shop is loaded. */
@@ -83,8 +83,8 @@ export async function startShop() {
 }
 
 /**
- * Starts six instances of `cart` that follow `cart/settings`, and a caller. With 500 connections in all pools, the check of cart-3 fails.
- * `roll` resolves with the status of a rollout.
+ * Starts six stand-ins for `dister run` of `cart` that follow `cart/settings`, and a caller.
+ * With 500 connections in all pools, the check of cart-3 fails. `roll` resolves with the status of a rollout.
  */
 export async function startCart({ url, secret }) {
   const clients = [];
@@ -96,8 +96,8 @@ export async function startCart({ url, secret }) {
   const deployer = open("ada@ci");
   await deployer.kv.setJson(key, { poolSize: 10 });
   const servers = [];
-  const configs = [];
-  const isOverloaded = () => configs.reduce((sum, { value }) => sum + value.poolSize, 0) >= 500;
+  const poolSizes = [];
+  const isOverloaded = () => poolSizes.reduce((sum, size) => sum + size, 0) >= 500;
   for (let n = 1; n <= 6; n++) {
     const client = open("cart");
     const server = createServer((_, response) => response.writeHead(n === 3 && isOverloaded() ? 503 : 200).end());
@@ -105,11 +105,15 @@ export async function startCart({ url, secret }) {
     await once(server.listen(0, "127.0.0.1"), "listening");
     const check = { id: "ready", type: "http", url: "/up", intervalMs: 500, timeoutMs: 1_500, fall: 2 };
     const registration = await client.register("cart", server, { id: `cart-${n}`, check, tags: [n % 2 ? "eu" : "us"] });
-    configs.push(await client.config(key, z.object({ poolSize: z.number() }), { registration }));
+    const use = ({ poolSize }) => {
+      if (typeof poolSize !== "number") return "the size of the pool is not a number";
+      poolSizes[n - 1] = poolSize;
+      return undefined;
+    };
+    await standIn(client, registration, { key, detectionMs: 2_500, use });
     await registration.ready();
   }
   await open("storefront").balancer("cart");
-  await until(async () => (await deployer.services.get("cart")).instances.every(({ meta }) => meta));
   const roll = (poolSize, options) =>
     statusOf(
       deployer.rollouts.run(

@@ -290,14 +290,14 @@ describe.runIf(hasBrowser)("a rollout in the console", () => {
     await open(cluster.url(0), "", secret);
     await see("No problems");
     const ended = cart.roll(11, { message: "One more", soakMs: HOUR_MS });
-    await see("Stage 1 of 3 (switch): soaking");
+    await see("Stage 2 of 4 (switch): soaking");
     await follow("Services");
     await follow("cart: One more");
     await see("Started by ada@ci");
-    await stage(1, /soaking, [1-9]\d* s of 1 h.*cart-1on trial/);
-    await stage(2, "waiting");
+    await stage(2, /soaking, [1-9]\d* s of 1 h.*cart-1on trial/);
+    await stage(3, "waiting");
     await see("It is trying a new value of cart/settings");
-    expect(await page.locator(".others").getByText("version 1").count()).toBe(5);
+    expect(await page.getByLabel("Instances", { exact: true }).getByText("version 1").count()).toBe(5);
     expect(await page.locator("main").textContent()).not.toContain("dister.config");
     await page
       .getByLabel("Callers")
@@ -307,8 +307,8 @@ describe.runIf(hasBrowser)("a rollout in the console", () => {
     await expectAccessible();
     expect(await act("Abort")).toBe("dister rollout abort cart");
     expect(await ended).toBe("aborted");
-    await see("Aborted in stage 1 of 3");
-    await stage(1, "cart-1version 1");
+    await see("Aborted in stage 2 of 4");
+    await stage(2, "cart-1version 1");
   });
 
   test("shows why it was undone, also in a tab that is opened later", async () => {
@@ -316,9 +316,9 @@ describe.runIf(hasBrowser)("a rollout in the console", () => {
     await open(cluster.url(0), "", secret);
     await see("cart-3: critical");
     await follow("cart: Rollout of cart/settings");
-    await see("Undone in stage 2 of 3");
+    await see("Undone in stage 3 of 4");
     await see("cart-3: its check fails: status 503");
-    await Promise.all([stage(1, "passed"), stage(2, "failed"), stage(3, "not reached")]);
+    await Promise.all([stage(2, "passed"), stage(3, "failed"), stage(4, "not reached")]);
     await follow("cart-3");
     await page.locator(".detail .event", { hasText: /critical · status 503/ }).waitFor();
     await expectAccessible();
@@ -329,7 +329,7 @@ describe.runIf(hasBrowser)("a rollout in the console", () => {
   test("shows a refusal with its reason", async () => {
     await open(cluster.url(0), "#/services/cart", secret);
     expect(await cart.roll("many")).toBe("failed");
-    await see("Undone in stage 1 of 3");
+    await see("Undone in stage 2 of 4");
     await see(/has refused a new value of cart\/settings: ./);
   });
 
@@ -337,9 +337,13 @@ describe.runIf(hasBrowser)("a rollout in the console", () => {
     await open(cluster.url(0), "#/services/stuck", secret);
     const lock = await admin.lock("stuck/@rollout");
     const report = JSON.stringify({ key: "stuck/env", startId: "a", trial: lock.token });
+    const waiting = JSON.stringify({ key: "stuck/env", startId: "b", version: 1 });
     await admin.services.register({
       name: "stuck",
-      instances: [{ id: "s1", checks: [], meta: { "dister.config.1": report } }],
+      instances: [
+        { id: "s1", checks: [], meta: { "dister.config.1": report } },
+        { id: "s2", checks: [], meta: { "dister.config.1": waiting } },
+      ],
     });
     const time = new Date().toISOString();
     await admin.kv.setJson("stuck/@rollout", {
@@ -355,6 +359,7 @@ describe.runIf(hasBrowser)("a rollout in the console", () => {
       stages: [{ size: "100%", instances: ["s1"] }],
     });
     await stage(1, "verifying");
+    await page.locator(".others", { hasText: /Not chosen yet.*s2version 1/ }).waitFor();
     await lock.release();
     await see("Interrupted in stage 1 of 1");
     await see("still returning: 1 instance");

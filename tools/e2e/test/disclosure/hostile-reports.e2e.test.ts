@@ -37,7 +37,6 @@ const CONFIG: Required<ConfigReport> = {
   trial: 7,
   prepared: { trial: 7, step: "start" },
   detectionMs: 1,
-  isSupervised: true,
   usesRelease: true,
   canCompare: true,
   isChanging: true,

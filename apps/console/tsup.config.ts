@@ -17,7 +17,6 @@ export function page(outDir: string): Options {
   return {
     entry: {
       main: source("main.tsx"),
-      ticker: source("ticker.ts"),
       page: source("page.css"),
       icon: source("icon.svg"),
       index: source("page.html"),

@@ -9,7 +9,6 @@ import { KeysPage } from "./pages/keys.tsx";
 import { LocksPage } from "./pages/locks.tsx";
 import { MembersPage } from "./pages/members.tsx";
 import { OverviewPage } from "./pages/overview.tsx";
-import { OwnRollouts } from "./pages/rollout.tsx";
 import { ServicePage } from "./pages/service.tsx";
 import { ServicesPage } from "./pages/services.tsx";
 import { UsagePage } from "./pages/usage.tsx";
@@ -81,7 +80,6 @@ export function Shell({ isOffline }: { isOffline: boolean }) {
           level="warning"
           text={isStale && `This node is not ready (${health.value?.reason}). Its data may be stale, and changes fail.`}
         />
-        <OwnRollouts />
         <View key={name} {...cluster} />
         <ActionOutlet />
       </main>

@@ -24,8 +24,8 @@ test("consoleFolder returns the absolute path of the built page", () => {
 });
 
 describe("the built page", () => {
-  test("has six files, each with two compressed copies", () => {
-    const names = [...AT_START, "editor.js", "ticker.js"];
+  test("has five files, each with two compressed copies", () => {
+    const names = [...AT_START, "editor.js"];
     const copies = names.flatMap((name) => [name, `${name}.br`, `${name}.gz`]);
     expect(readdirSync(page.folder).toSorted()).toEqual([...copies, "LICENSES.txt"].toSorted());
     for (const name of names) {

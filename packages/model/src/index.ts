@@ -73,6 +73,7 @@ export {
   type RolloutStatus,
   reportsMeta,
   restartKey,
+  rollbackMessage,
   rolloutHistoryKey,
   rolloutKey,
   servicesFollowing,

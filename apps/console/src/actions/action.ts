@@ -22,8 +22,10 @@ export interface Action {
   readonly isDestructive?: boolean;
   readonly fields?: readonly Field[];
   readonly change?: Change;
-  /** The same change as a plain write, which the user can choose instead. Its fields are the first fields of this action. */
-  readonly withoutRollout?: Action;
+  /** The label of `command`, if that command does not do exactly the same as the action. */
+  readonly commandLabel?: string;
+  /** The command that makes the same change as a rollout, if the action is a plain write of a key that a service follows. */
+  readonly rolloutCommand?: string | undefined;
   warning?(values: readonly string[]): string | undefined;
   command(values: readonly string[]): string;
   /** Performs the action. Resolves to a message for the user, or to a secret that is shown only once. */

@@ -47,11 +47,14 @@ test("an edit of bytes has base64, and writes bytes", async () => {
 
 test("a rollback compares the key, and keeps its current lease, not the earlier one", async () => {
   await rollBack(earlier, shown, nobody).run([]);
-  expect(set.mock.calls).toEqual([["k", "old", { ifModifyIndex: 8, lease: 70_000 }]]);
+  expect(set.mock.calls).toEqual([["k", "old", { ifModifyIndex: 8, lease: 70_000, message: "rollback to index 3" }]]);
 });
 
 test("a new key and the rollback of a deleted key overwrite nothing", async () => {
   await save({ key: "k", text: "old", message: "", base: null });
   await rollBack(earlier, null, nobody).run([]);
-  expect(set.mock.calls).toEqual(Array(2).fill(["k", "old", { ifAbsent: true }]));
+  expect(set.mock.calls).toEqual([
+    ["k", "old", { ifAbsent: true }],
+    ["k", "old", { ifAbsent: true, message: "rollback to index 3" }],
+  ]);
 });

@@ -1,11 +1,10 @@
 import type { KvRecord } from "@dister/client";
-import { commandLine, isEnvironment, shellQuoted } from "@dister/model";
+import { commandLine, isEnvironment, rollbackMessage, shellQuoted } from "@dister/model";
 import type { Draft } from "../live/drafts.ts";
 import { client, denied } from "../live/session.ts";
 import type { Subscribers } from "../live/use-subscribers.ts";
 import { editedValue } from "../model/value.ts";
 import { type Action, MESSAGE_FIELD, messageOption } from "./action.ts";
-import { rollOut } from "./rollouts.ts";
 
 type Content = Pick<KvRecord, "key" | "value" | "flags">;
 
@@ -30,10 +29,33 @@ export function writeWarning({ text, trialWarning = "" }: Subscribers): string {
   return text ? `${text} ${effect} ${trialWarning}` : trialWarning;
 }
 
-/** Returns the action that restores an earlier value. If a service reads the key, the action uses a rollout by default. */
+/** Returns the command that rolls out a new value of a key, or undefined if no rollout is possible. */
+export function rolloutCommand(
+  content: Content,
+  current: KvRecord | null,
+  subscribers: Subscribers,
+): string | undefined {
+  const service = rolloutService(content, current, subscribers);
+  return service && commandLine(`rollout start --file FILE --service=${shellQuoted(service)}`, content.key);
+}
+
+/**
+ * Returns the service for a rollout of a value. Returns undefined if no service follows the key, or if the value is binary or the
+ * key has a lease, which rollouts do not support.
+ */
+function rolloutService({ key, value }: Content, current: KvRecord | null, { services }: Subscribers) {
+  if (typeof value !== "string" || current?.lease) return undefined;
+  return services.find((name) => key.startsWith(`${name}/`)) ?? services[0];
+}
+
+/** Returns the action that restores an earlier value. */
 export function rollBack(earlier: KvRecord, current: KvRecord | null, subscribers: Subscribers): Action {
   const { key, value, version, modifyIndex } = earlier;
-  const write: Action = {
+  const messageWith = (note?: string): string => rollbackMessage(`index ${modifyIndex}`, note);
+  // `dister rollback` finds a version by its number only since the key was last created.
+  const service =
+    earlier.createIndex === current?.createIndex ? rolloutService(earlier, current, subscribers) : undefined;
+  return {
     verb: "Roll back",
     title: `Roll ${key} back to version ${version}?`,
     effect: "Writes the earlier value as a new version, unless the key changes first.",
@@ -41,12 +63,13 @@ export function rollBack(earlier: KvRecord, current: KvRecord | null, subscriber
     fields: [MESSAGE_FIELD],
     change: { name: key, before: current?.value, after: value },
     warning: () => writeWarning(subscribers),
-    command: ([message]) => commandLine(`kv rollback${messageOption(message)}`, key, String(modifyIndex)),
-    run: ([message]) => compareAndSet(earlier, current, message).then(() => `Rolled back ${key}`),
+    command: ([note]) =>
+      commandLine(`kv rollback${messageOption(note && messageWith(note))}`, key, String(modifyIndex)),
+    rolloutCommand: service
+      ? commandLine(`rollback --key=${shellQuoted(key)}`, service, String(version))
+      : rolloutCommand(earlier, current, subscribers),
+    run: ([note]) => compareAndSet(earlier, current, messageWith(note)).then(() => `Rolled back ${key}`),
   };
-  const rollout = rollOut({ key, value, base: current }, subscribers.services);
-  const warning = () => subscribers.trialWarning;
-  return rollout ? { ...write, ...rollout, title: write.title, warning, withoutRollout: write } : write;
 }
 
 export function deleteKey({ key, modifyIndex }: KvRecord, { text, trialWarning = "" }: Subscribers): Action {
@@ -65,7 +88,7 @@ export function deleteKey({ key, modifyIndex }: KvRecord, { text, trialWarning =
 }
 
 /** Writes a key only if it is still the record `current`, or is still missing if `current` is null. The key keeps its lease. */
-function compareAndSet({ key, value, flags }: Content, current: KvRecord | null, message = "") {
+export function compareAndSet({ key, value, flags }: Content, current: KvRecord | null, message = "") {
   return client.kv.set(key, value, {
     ...(current ? { ifModifyIndex: current.modifyIndex } : { ifAbsent: true }),
     ...(current?.lease && { lease: current.lease }),

@@ -48,11 +48,6 @@ export function discardDraft(name: string): void {
   drafts.value = new Map([...drafts.value].filter(([other]) => other !== name));
 }
 
-/** Brings back an edit whose rollout has failed, unless the user has begun another edit of the key. */
-export function restoreDraft(name: string, draft: Draft): void {
-  drafts.value = new Map([[name, draft], ...drafts.value]);
-}
-
 export function isChanged({ text, initial = "" }: Draft): boolean {
   return text !== editableText(initial);
 }

@@ -3,7 +3,6 @@ import { grantedPrefixes } from "@dister/model";
 import { ANONYMOUS, isDisterError, RIGHTS, type Right, type Rule } from "@dister/types";
 import { signal } from "@preact/signals";
 import { missingRight } from "../model/rights.ts";
-import { clock } from "./clock.ts";
 
 const TOKEN_ITEM = "dister-token";
 let token = sessionStorage.getItem(TOKEN_ITEM) ?? "";
@@ -19,17 +18,14 @@ export const watchErrorCount = signal(0);
  * The client that the whole console uses. `insecure` is safe here: over plain HTTP from another machine, the token prompt appears
  * only if the node is configured with `Insecure`. `onError` only counts, because the pages show outages themselves.
  */
-export const client = connect(
-  {
-    urls: location.origin,
-    token: () => token,
-    retries: 2,
-    insecure: true,
-    name: CLIENT_NAME,
-    onError: () => watchErrorCount.value++,
-  },
-  { clock },
-);
+export const client = connect({
+  urls: location.origin,
+  token: () => token,
+  retries: 2,
+  insecure: true,
+  name: CLIENT_NAME,
+  onError: () => watchErrorCount.value++,
+});
 
 export const caller = signal<{ id: string | null; name: string; rules: readonly Rule[] }>();
 export const health = signal<HealthReport>();

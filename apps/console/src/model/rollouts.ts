@@ -2,6 +2,7 @@ import type { Instance, Service } from "@dister/client";
 import {
   type ConfigReport,
   configReports,
+  countText,
   currentStage,
   type EnvironmentChanges,
   type Rollout,
@@ -11,6 +12,8 @@ import {
 
 /** For how long after its end a rollout is still shown with its stages. */
 const RECENT_MS = 3_600_000;
+/** The most instances that are named as not running the current version. */
+const NAMES_MAX = 8;
 
 export interface Participant {
   /**
@@ -66,16 +69,36 @@ export function changesText({ added, changed, removed }: Partial<EnvironmentChan
 /** Returns the instances that read the key of a rollout: all of them, those of each stage, and those that are in no stage. */
 export function participants(rollout: Rollout, services: readonly Service[]) {
   const key = rollout.key ?? restartKey(rollout.service);
-  const all = services.flatMap(({ name: service, instances }) =>
-    instances.flatMap((instance): Participant[] => {
-      const report = configReports(instance.meta).find((one) => one.key === key);
-      const id = service === rollout.service ? instance.id : `${service}/${instance.id}`;
-      return report === undefined || instance.state === "absent" ? [] : [{ id, service, instance, report }];
-    }),
-  );
+  const all = subscribersOf(rollout.service, key, services);
   const chosen = rollout.stages.map(({ instances }) => new Set(instances));
   const stages = chosen.map((ids) => all.filter(({ id }) => ids.has(id)));
   return { all, stages, others: all.filter(({ id }) => !chosen.some((ids) => ids.has(id))) };
+}
+
+/** Says how many instances run a version of a key, and names the others. Returns undefined if no instance follows the key. */
+export function followingText(
+  { service, key, version }: { readonly service: string; readonly key: string; readonly version: number },
+  services: readonly Service[],
+): string | undefined {
+  const all = subscribersOf(service, key, services);
+  if (all.length === 0) return undefined;
+  const others = all
+    .filter(({ report }) => report.version !== version)
+    .map(({ id, report }) => (report.refused?.version === version ? `${id} (has refused it)` : id));
+  const summary = `Runs on ${all.length - others.length} of ${countText(all.length, "instance")}`;
+  if (others.length === 0) return summary;
+  return `${summary}, but not on ${others.slice(0, NAMES_MAX).join(", ")}${others.length > NAMES_MAX ? ", …" : ""}`;
+}
+
+/** Returns the instances that follow a key, except those that are absent. Their ids are relative to `ownService`. */
+function subscribersOf(ownService: string, key: string, services: readonly Service[]): Participant[] {
+  return services.flatMap(({ name: service, instances }) =>
+    instances.flatMap((instance): Participant[] => {
+      const report = configReports(instance.meta).find((one) => one.key === key);
+      const id = service === ownService ? instance.id : `${service}/${instance.id}`;
+      return report === undefined || instance.state === "absent" ? [] : [{ id, service, instance, report }];
+    }),
+  );
 }
 
 /** Returns true if an instance still uses the new value of a rollout that has ended without storing that value. */

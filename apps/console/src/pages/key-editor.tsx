@@ -1,16 +1,15 @@
 import type { Service } from "@dister/client";
 import { isDisterError, LIMITS } from "@dister/types";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import { save, saveCommand, writeWarning } from "../actions/keys.ts";
-import { rollOut, SOAK_FIELD } from "../actions/rollouts.ts";
-import { changeDraft, type Draft, discardDraft, drafts, isChanged, openDraft, restoreDraft } from "../live/drafts.ts";
+import { rolloutCommand, save, saveCommand, writeWarning } from "../actions/keys.ts";
+import { changeDraft, type Draft, discardDraft, drafts, isChanged, openDraft } from "../live/drafts.ts";
 import { setQuery } from "../live/route.ts";
 import { client } from "../live/session.ts";
 import { type Subscribers, useSubscribers } from "../live/use-subscribers.ts";
 import { visible } from "../model/format.ts";
 import { detectFormat, FORMATS, type Format } from "../model/formats.ts";
 import { displayText, editableText, editedValue, isJson } from "../model/value.ts";
-import { Input, reportDone, SkipRollout } from "../parts/action-dialog.tsx";
+import { RolloutCommand, reportDone } from "../parts/action-dialog.tsx";
 import { Copyable } from "../parts/code.tsx";
 import { Diff, Editor, type EditorLibrary, useEditorLibrary } from "../parts/editor.tsx";
 import { Loaded, Notice } from "../parts/layout.tsx";
@@ -189,24 +188,17 @@ function ReviewStep({
   const [{ isRunning, error }, setProgress] = useState<{ isRunning?: true; error?: string }>({});
   const fault = useMemo(() => library.findFault(text, formatOf(draft)), [text]);
   const value = useMemo(() => editedValue(text, initial), [text]);
-  const [isPlain, setPlain] = useState(false);
-  const [soak, setSoak] = useState(SOAK_FIELD.initial);
-  const offered = rollOut({ key, value, base }, subscribers.services, () => restoreDraft(name, draft));
-  const rollout = isPlain ? undefined : offered;
   const write = async (): Promise<void> => {
     try {
-      await (rollout?.run([message, soak]) ?? save(draft));
+      await save(draft);
     } catch (thrown) {
       if (!isDisterError(thrown, "DISTER_ERR_CONFLICT")) throw thrown;
       const { current } = await client.kv.history(key);
-      // If the key is unchanged, the conflict has another cause, such as another rollout of the key that is running.
-      if (current?.modifyIndex === base?.modifyIndex) throw thrown;
       changeDraft(name, { base: current, hasConflict: true });
       return setReview(false);
     }
     onClose();
     discardDraft(name);
-    if (rollout) return;
     reportDone(`Saved ${key}`);
     if (name === "") setQuery({ key });
   };
@@ -219,8 +211,7 @@ function ReviewStep({
   return (
     <form class="stack" onSubmit={submit}>
       <p class="muted">
-        Nothing is written if the key {base ? `has changed since version ${base.version}` : "exists"}.{" "}
-        {visible(rollout?.effect ?? "")}
+        Nothing is written if the key {base ? `has changed since version ${base.version}` : "exists"}.
       </p>
       <Diff name={key} before={base?.value} after={value} />
       <Notice text={fault?.message} />
@@ -231,17 +222,16 @@ function ReviewStep({
       )}
 
       <MessageInput value={message} onChange={(message) => changeDraft(name, { message })} />
-      {rollout && <Input field={SOAK_FIELD} value={soak} onChange={setSoak} />}
-      {offered && <SkipRollout onChange={setPlain} />}
-      <Notice level="warning" text={!rollout && writeWarning(subscribers)} />
-      <Copyable label="On the command line" text={rollout?.command([message, soak]) ?? saveCommand(draft)} />
+      <Notice level="warning" text={writeWarning(subscribers)} />
+      <RolloutCommand text={rolloutCommand({ key, value }, base, subscribers)} />
+      <Copyable label="On the command line" text={saveCommand(draft)} />
       <Notice text={error} />
       <div class="row end">
         <button type="button" onClick={() => setReview(false)}>
           Back
         </button>
         <button type="submit" aria-disabled={!!isRunning}>
-          {rollout?.verb ?? (hasConflict && base ? `Replace version ${base.version}` : "Save")}
+          {hasConflict && base ? `Replace version ${base.version}` : "Save"}
         </button>
       </div>
     </form>

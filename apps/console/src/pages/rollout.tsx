@@ -8,7 +8,6 @@ import {
   type RolloutStatus,
 } from "@dister/model";
 import { abortRollout } from "../actions/services.ts";
-import { dismissRollout, ownRollouts } from "../live/own-rollouts.ts";
 import { hrefOf } from "../model/address.ts";
 import { numberText, visible } from "../model/format.ts";
 import { versionText } from "../model/reports.ts";
@@ -23,7 +22,7 @@ import {
   rolloutTitle,
   statusText,
 } from "../model/rollouts.ts";
-import { ActionButton, GuardedButton } from "../parts/action-dialog.tsx";
+import { ActionButton } from "../parts/action-dialog.tsx";
 import { Code } from "../parts/code.tsx";
 import { Ago, Badge, nowMs } from "../parts/labels.tsx";
 import { Card, Notice } from "../parts/layout.tsx";
@@ -53,20 +52,6 @@ export function RolloutLines({ rollouts }: { rollouts: readonly Rollout[] }) {
       </ul>
     </Card>
   );
-}
-
-/** A notice on every page for each rollout that this tab runs, or that has failed in this tab. */
-export function OwnRollouts() {
-  return ownRollouts.value.map((own, at) => (
-    <div key={at} role="status" class={`notice ${own.error ? "critical" : "trial"}`}>
-      <div class="row between">
-        <a href={hrefOf(`services/${own.service}`)}>
-          {visible(own.error ?? `This tab runs a rollout of ${own.service}. Closing the tab undoes the change.`)}
-        </a>
-        {own.error && <GuardedButton label="Dismiss" disabledReason={undefined} onClick={() => dismissRollout(own)} />}
-      </div>
-    </div>
-  ));
 }
 
 export function Status({ rollout }: { rollout: Rollout }) {
@@ -128,12 +113,10 @@ function Outcome({ rollout, returningCount }: { rollout: Rollout; returningCount
   const [word, stage] = [statusText(rollout), currentStage(rollout) + 1];
   const place = status === "done" || stage === 0 ? "" : ` in stage ${stage} of ${stages.length}`;
   const instances =
-    returningCount === 0
-      ? "all listed instances run the stored version"
-      : `still returning: ${countText(returningCount, "instance")}`;
+    returningCount === 0 ? "no listed instance runs it" : `still returning: ${countText(returningCount, "instance")}`;
   const effect =
     status === "done"
-      ? `All stages have passed${key === undefined ? "" : `, and ${key} has the new value`}.`
+      ? `All stages have passed${key === undefined ? "" : `, and the new value was stored in ${key}`}.`
       : key === undefined
         ? "The instances return to their old folders."
         : `The change was not stored; ${instances}.`;

@@ -51,7 +51,12 @@ export function ServicePage({ services, rollouts, status }: Cluster) {
       <Loaded from={services} denial={denied("service:read", name)}>
         {() =>
           service ? (
-            <Instances service={service} status={status.data} rollout={rollout || undefined} />
+            <Instances
+              service={service}
+              services={services.data!}
+              status={status.data}
+              rollout={rollout || undefined}
+            />
           ) : (
             <p class="empty">This service does not exist.</p>
           )
@@ -63,11 +68,12 @@ export function ServicePage({ services, rollouts, status }: Cluster) {
 
 interface InstancesProps {
   service: Service;
+  services: readonly Service[];
   status: Status | undefined;
   rollout: Rollout | undefined;
 }
 
-function Instances({ service, status, rollout }: InstancesProps) {
+function Instances({ service, services, status, rollout }: InstancesProps) {
   const { name, instances } = service;
   const { query } = route.value;
   const checks = useChecks(service);
@@ -90,7 +96,7 @@ function Instances({ service, status, rollout }: InstancesProps) {
         <InstanceTable name={name} rows={rows} results={results} selectedId={selected?.id} />
       </div>
       <Processes service={service} />
-      <ServiceHistory service={service} latest={rollout} />
+      <ServiceHistory service={service} services={services} latest={rollout} />
       <div class="halves">
         {selected && (
           <Detail id={query["instance"]}>

@@ -70,7 +70,7 @@ export function ActionOutlet() {
   }, [toast.value]);
   return (
     <>
-      {pending.value && <Confirmation offered={pending.value} />}
+      {pending.value && <Confirmation action={pending.value} />}
       <div role="status">{toast.value && <p class="toast">{visible(toast.value)}</p>}</div>
     </>
   );
@@ -86,9 +86,7 @@ function close(): void {
   pending.value = undefined;
 }
 
-function Confirmation({ offered }: { offered: Action }) {
-  const [isPlain, setPlain] = useState(false);
-  const action = (isPlain && offered.withoutRollout) || offered;
+function Confirmation({ action }: { action: Action }) {
   const { fields = [] } = action;
   const dialog = useRef<HTMLDialogElement>(null);
   const [values, setValues] = useState(fields.map(({ initial = "" }) => initial));
@@ -133,9 +131,9 @@ function Confirmation({ offered }: { offered: Action }) {
                 <Diff {...action.change} />
               </Concealed>
             )}
-            {offered.withoutRollout && <SkipRollout onChange={setPlain} />}
             <Notice level="warning" text={action.warning?.(values)} />
-            <Copyable label="On the command line" text={action.command(values)} />
+            <RolloutCommand text={action.rolloutCommand} />
+            <Copyable label={action.commandLabel ?? "On the command line"} text={action.command(values)} />
           </>
         )}
         <Notice text={error} />
@@ -154,15 +152,12 @@ function Confirmation({ offered }: { offered: Action }) {
   );
 }
 
-export function SkipRollout({ onChange }: { onChange: (isSkipped: boolean) => void }) {
-  return (
-    <label class="row">
-      <input type="checkbox" onChange={({ currentTarget }) => onChange(currentTarget.checked)} /> Skip the rollout
-    </label>
-  );
+/** Offers the command for a rollout as an alternative to a plain write. */
+export function RolloutCommand({ text }: { text: string | undefined }) {
+  return text === undefined ? null : <Copyable label="To roll it out instead, run" text={text} />;
 }
 
-export function Input({ field, value, onChange }: { field: Field; value: string; onChange: (value: string) => void }) {
+function Input({ field, value, onChange }: { field: Field; value: string; onChange: (value: string) => void }) {
   const onInput = (event: Event): void => onChange((event.target as HTMLInputElement).value);
   const props = { id: useId(), value, onInput, required: !field.isOptional, spellcheck: false };
   return (

@@ -5,6 +5,7 @@ import {
   environmentKey,
   type Rollout,
   restartKey,
+  rollbackMessage,
   rolloutKey,
   servicesFollowing,
   sleep,
@@ -111,7 +112,7 @@ export async function rollBack(
     await core.leases.release(await lock(core, rolloutKey(service), { signal, waitMs: stageTimeoutMs }));
   }
   const { version, value } = target!;
-  const message = [`rollback to v${version}`, options.message].filter(Boolean).join(": ");
+  const message = rollbackMessage(`v${version}`, options.message);
   const all = await servicesClient(core.caller).listReadable({ signal, consistency: "linearizable" });
   const isRunning = all.find(({ name }) => name === service)?.instances.some(({ state }) => state !== "absent");
   const follower = isRunning ? service : servicesFollowing(key, all)[0];

@@ -305,6 +305,15 @@ export function parseRollout(json: unknown, service: string): Rollout | undefine
   return rollout?.service === service ? rollout : undefined;
 }
 
+/**
+ * Returns the message for the write of a rollback. A later rollback recognizes this message, and goes further back instead of
+ * undoing that write.
+ * @param restored - the version whose value is written again, by its number or by its `modifyIndex`.
+ */
+export function rollbackMessage(restored: `v${number}` | `index ${number}`, note?: string): string {
+  return note ? `rollback to ${restored}: ${note}` : `rollback to ${restored}`;
+}
+
 /** Returns the last stage that has begun, from 0; -1 before the first. */
 export function currentStage({ stages }: Rollout): number {
   return stages.findLastIndex(({ instances }) => instances !== undefined);

@@ -2,6 +2,7 @@
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "@dister/client";
+import { configReports } from "@dister/model";
 import { beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { DISTER, ROOT, start } from "../programs.ts";
 import { startCluster, startWeb } from "./console-stage.mjs";
@@ -19,7 +20,7 @@ beforeAll(async () => {
   url = cluster.url(0);
   ({ secret } = await connect({ urls: url }).tokens.bootstrap());
   client = connect({ urls: url, token: secret, timeoutMs: WAIT.timeout });
-  web = await startWeb({ ...cluster, secret }, ["vm1"]);
+  web = await startWeb({ ...cluster, secret }, ["vm1", "vm2"]);
   return () => web.end().then(cluster.end);
 });
 beforeEach(async () => expect(await web.deploy("v1", { soakMs: 0 })).toBe("done"));
@@ -28,8 +29,15 @@ const dialog = () => page.locator("dialog");
 const submit = () => dialog().locator("[type=submit]:visible");
 const closed = () => dialog().waitFor({ state: "detached" });
 const latest = () => client.rollouts.get("web");
-const tabIsIdle = () => page.getByText("This tab runs a rollout").waitFor({ state: "detached" });
-const warnsOfClosing = () => page.evaluate("!dispatchEvent(new Event('beforeunload', { cancelable: true }))");
+const historyShows = (hasText: RegExp) => page.locator(".history li", { hasText }).waitFor();
+
+/** Runs a line of the shell in which `dister` reaches the cluster, and returns its output. */
+async function shell(line: string, variables = {}): Promise<string> {
+  const env = { DISTER_URL: url, DISTER_TOKEN: secret, ...variables };
+  const started = start(["sh", "-c", `dister() { "${DISTER.join('" "')}" "$@"; }; ${line}`], { env });
+  expect((await started.ended).code, started.output).toBe(0);
+  return started.output;
+}
 
 /** Returns a row of the comparison: the numbers of the canary and of the old version. */
 async function figures(name: string): Promise<number[]> {
@@ -65,6 +73,7 @@ describe.runIf(hasBrowser)("a deploy in the console", () => {
     await page
       .getByLabel("Processes")
       .getByRole("row", { name: /canary v2 serving/ })
+      .first()
       .waitFor();
     const recorded = (await latest())!.comparison?.canary.requests ?? 0;
     await expect.poll(async () => (await figures("Requests"))[0]).toBeGreaterThan(recorded + 50);
@@ -75,103 +84,134 @@ describe.runIf(hasBrowser)("a deploy in the console", () => {
     expect(await ended).toBe("aborted");
   });
 
-  test("of a harmful edit is undone, shows the counts and the last lines, and keeps the edit", async () => {
-    await edit("v3");
-    await submit().click();
+  test("of a harmful release is undone, and shows the counts and the last lines", async () => {
+    await open(url, "#/services/web", secret);
+    expect(await web.deploy("v3")).toBe("failed");
     await see("Undone in stage 2 of 6");
     await see(/POST \/checkout: Cannot read/);
     const { canary, old } = (await latest())!.comparison!;
     expect(await figures("Requests")).toEqual([canary.requests, old.requests]);
     expect(await figures("Failed")).toEqual([canary.failures, 0]);
     await page.locator(".history li", { hasText: /undone.*release v3.*changes RELEASE.*requests failed/ }).waitFor();
-    await button("Dismiss").waitFor();
     expect(await page.content()).not.toContain("hunter2");
     expect(await client.kv.get(KEY)).toBe(web.environmentOf("v1"));
     await expectAccessible();
     await page.setViewportSize({ width: 360, height: 720 });
     expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(360);
-    await follow("Keys");
-    await button("Continue").click();
-    await dialog().getByText("RELEASE=v3").waitFor();
   });
 
-  test("continues on another page and without the timers of the tab, and warns before the tab closes", async () => {
-    await edit("v2");
-    await page.getByLabel("Soak").fill("1ms");
-    await submit().click();
-    await see("the time that a health check needs to detect a failure");
-    await page.getByLabel("Soak").fill("6s");
-    await submit().click();
-    await closed();
-    await follow("Members");
-    await see("This tab runs a rollout of web");
-    expect(await warnsOfClosing()).toBe(true);
-    // An automated browser never throttles a tab, so the test stops the timers itself.
-    await page.evaluate("void (window.setTimeout = () => 0)");
-    await expect.poll(async () => (await latest())!.status).not.toBe("running");
-    expect(await latest()).toMatchObject({ status: "done", startedBy: "console" });
-    expect(await web.price()).toBe("7.90 EUR");
-    await tabIsIdle();
-    expect(await warnsOfClosing()).toBe(false);
-    await expect.poll(() => page.workers()).toEqual([]);
-  });
-
-  test("is undone when its tab closes", async () => {
-    await edit("v2");
-    await submit().click();
-    await see(/soaking, /);
-    await page.close();
-    await expect.poll(async () => (await latest())!.status).toBe("interrupted");
-    expect(await client.kv.get(KEY)).toBe(web.environmentOf("v1"));
-  });
-
-  test("does not start if someone has written the key since the edit began", async () => {
-    await edit("v2");
-    await client.kv.set(KEY, `${web.environmentOf("v1")}THEIRS=1\n`);
-    await submit().click();
-    await see("Their change");
-  });
-
-  test("is rolled back after a confirmation that names the variables, and shows warnings", async () => {
-    const { version } = (await client.kv.record(KEY))!;
-    await client.rollouts.run({ service: "web", key: KEY, value: "RELEASE=v2\nCURRENCY=EUR\nTAX=1" }, { soakMs: 0 });
-    await client.services.registerInstances({
-      name: "web",
-      instances: [{ id: "spare", checks: [] }],
-    });
+  test("shows its warnings", async () => {
+    await client.services.registerInstances({ name: "web", instances: [{ id: "spare", checks: [] }] });
     await client.services.setMode({ name: "web", id: "spare", mode: "maintenance" });
     onTestFinished(async () => void (await client.services.removeInstances({ name: "web", id: "spare" })));
     await open(url, "#/services/web", secret);
-    await button("Roll back").click();
-    await see(`Roll web back to version ${version} (release v1)?`);
-    await see("The rollback changes RELEASE; adds DB_PASSWORD; removes TAX.");
-    expect(await page.content()).not.toContain("hunter2");
-    await submit().click();
-    await page.locator(".history li", { hasText: new RegExp(`done.*rollback to v${version}.*current`) }).waitFor();
-    expect(await web.price()).toBe("9.90 EUR");
+    expect(await web.deploy("v2", { soakMs: 0 })).toBe("done");
     await see("Warning: skipped spare (maintenance)");
-    await tabIsIdle();
   });
 
-  test("shows command lines that do the same as its buttons", async () => {
+  test("is started by the command lines that the dialogs show", async () => {
     const runShown = async () => {
-      const shown = await dialog().locator(".copyable pre").textContent();
+      const shown = await dialog().locator(".copyable pre").first().textContent();
       // The command line leaves out the environment, so the user has to supply it.
-      const line = `printf %s "$EDITED" | ${shown!.replace("--file FILE", "--file -")}`;
-      const env = { DISTER_URL: url, DISTER_TOKEN: secret, EDITED: web.environmentOf("v2") };
-      const shell = start(["sh", "-c", `dister() { "${DISTER.join('" "')}" "$@"; }; ${line}`], { env });
-      expect((await shell.ended).code, shell.output).toBe(0);
+      const line = `printf %s "$EDITED" | ${shown!.replace("--file FILE", "--soak 0 --file -")}`;
+      const before = await latest();
+      await shell(line, { EDITED: web.environmentOf("v2") });
+      expect((await latest())!.id).not.toBe(before!.id);
       await page.keyboard.press("Escape");
       return await web.price();
     };
     await edit("v2");
-    await page.getByLabel("Soak").fill("0");
     expect(await runShown()).toBe("7.90 EUR");
     await follow("Services");
     await follow("web");
     await button("Roll back").click();
     await page.getByLabel("Message").fill("it's too cheap");
     expect(await runShown()).toBe("9.90 EUR");
+    await follow(`Open ${KEY}`);
+    await button("Edit").waitFor();
+    await button("Roll back").click();
+    expect(await runShown()).toBe("7.90 EUR");
+  });
+});
+
+describe.runIf(hasBrowser)("a rollback in the console", () => {
+  /** Deploys a change on top of the release v1, and opens the service. Returns the version before the change. */
+  async function openAfterChange(): Promise<number> {
+    const { version } = (await client.kv.record(KEY))!;
+    await client.rollouts.run({ service: "web", key: KEY, value: "RELEASE=v2\nCURRENCY=EUR\nTAX=1" }, { soakMs: 0 });
+    await open(url, "#/services/web", secret);
+    await historyShows(/Runs on 2 of 2 instances.*current/);
+    return version;
+  }
+
+  /** Starts a rollout that does not end by itself, and waits until the page shows it. */
+  async function startLongDeploy() {
+    const ended = web.deploy("v3", { soakMs: 3_600_000, canary: false });
+    await see(/soaking, \d+ s of 1 h/);
+    return { ended };
+  }
+
+  test("names the variables, stores the version, and shows which instances have followed", async () => {
+    const version = await openAfterChange();
+    const before = await latest();
+    await button("Roll back").click();
+    await see(`Roll web back to version ${version} (release v1)?`);
+    await see("The rollback changes RELEASE; adds DB_PASSWORD; removes TAX.");
+    expect(await page.content()).not.toContain("hunter2");
+    await expectAccessible();
+    const resume = web.pause("vm2");
+    onTestFinished(resume);
+    await submit().click();
+    await see(`Stored version ${version} in web/env again`);
+    await historyShows(new RegExp(`written.*rollback to v${version}.*of 2 instances, but not on .*vm2.*current`));
+    resume();
+    await historyShows(new RegExp(`written.*rollback to v${version}.*Runs on 2 of 2 instances.*current`));
+    await expect.poll(() => web.price()).toBe("9.90 EUR");
+    expect([await client.kv.get(KEY), await latest()]).toEqual([web.environmentOf("v1"), before]);
+  });
+
+  test("aborts a running rollout, needs no open tab, and is a rollback for the command line", async () => {
+    await client.rollouts.run({ service: "web", key: KEY, value: "RELEASE=v1\nCURRENCY=USD" }, { soakMs: 0 });
+    const version = await openAfterChange();
+    const { ended } = await startLongDeploy();
+    await button("Roll back").click();
+    await see("The running rollout is aborted first.");
+    await page.getByLabel("Message").fill("too cheap");
+    await submit().click();
+    await closed();
+    await page.close();
+    expect(await ended).toBe("aborted");
+    const versions = async () =>
+      (await client.services.get("web"))!.instances.map(({ meta }) => configReports(meta)[0]?.version);
+    await expect.poll(versions).toEqual([version + 2, version + 2]);
+    await expect.poll(() => web.price()).toBe("9.90 USD");
+    expect(await shell("dister history web")).toMatch(
+      new RegExp(`v${version + 2} .* written +v1 .* rollback to v${version}: too cheap`),
+    );
+    expect(await shell("dister rollback web")).toContain(`rolling web/env back to v${version - 1}`);
+    expect(await web.price()).toBe("9.90 EUR");
+  });
+
+  test("does not overwrite a change that was stored after its dialog opened", async () => {
+    await openAfterChange();
+    await button("Roll back").click();
+    await submit().waitFor();
+    await client.kv.set(KEY, web.environmentOf("v2"));
+    await submit().click();
+    await see("web/env has changed in the meantime, so nothing was stored");
+    expect(await client.kv.get(KEY)).toBe(web.environmentOf("v2"));
+  });
+
+  test("does not abort a rollout that began after its dialog opened", async () => {
+    const version = await openAfterChange();
+    await button("Roll back").click();
+    await submit().waitFor();
+    const { ended } = await startLongDeploy();
+    await submit().click();
+    await see("Another rollout of web has begun, so nothing was stored");
+    expect((await client.kv.record(KEY))!.version).toBe(version + 1);
+    await client.rollouts.abort("web");
+    expect(await ended).toBe("aborted");
   });
 });
 
@@ -199,27 +239,36 @@ describe.runIf(hasBrowser)("a write of a key that a service follows", () => {
     const found = globSync("**/*.{ts,tsx}", { cwd, exclude: ["**/*.test.ts"] }).flatMap(
       (file) => readFileSync(join(cwd, file), "utf8").match(writes) ?? [],
     );
-    expect(found.toSorted()).toEqual(["compareAndSet(", "compareAndSet(", "kv.delete(", "kv.set(", "save("]);
+    expect(found.toSorted()).toEqual([
+      "compareAndSet(",
+      "compareAndSet(",
+      "compareAndSet(",
+      "kv.delete(",
+      "kv.set(",
+      "save(",
+    ]);
   });
 
-  test.each(Object.keys(WRITES))("is a rollout by default: %s", async (name) => {
-    await WRITES[name]!();
-    await page.getByLabel("Soak").fill("0");
-    await page.getByLabel("Message").fill(name);
-    await page.keyboard.press("Enter");
-    await closed();
-    await tabIsIdle();
-    expect(await latest()).toMatchObject({ status: "done", message: name, release: "v2" });
-  });
+  test.each(Object.keys(WRITES))(
+    "warns that it reaches all instances at once, and shows the command for a rollout: %s",
+    async (name) => {
+      await WRITES[name]!();
+      const before = await latest();
+      await see("This key is watched by web. All instances get the value at once");
+      await dialog()
+        .locator(".copyable", { hasText: /To roll it out instead.*dister (rollout start|rollback) .*web/ })
+        .waitFor();
+      await submit().click();
+      await closed();
+      expect([await client.kv.get(KEY), await latest()]).toEqual([web.environmentOf("v2"), before]);
+    },
+  );
 
-  test.each(Object.keys(WRITES))("says what happens if the rollout is skipped: %s", async (name) => {
-    await WRITES[name]!();
-    const before = await latest();
-    await page.getByLabel("Skip the rollout").check();
-    await see("This key is watched by web. All instances get the value at once");
+  test("does not happen if someone has written the key since the edit began", async () => {
+    await edit("v2");
+    await client.kv.set(KEY, `${web.environmentOf("v1")}THEIRS=1\n`);
     await submit().click();
-    await closed();
-    expect([await client.kv.get(KEY), await latest()]).toEqual([web.environmentOf("v2"), before]);
+    await see("Their change");
   });
 
   test("says what a deletion does", async () => {

@@ -55,7 +55,7 @@ async function saveRollouts() {
   await page.getByRole("button", { name: "Edit" }).click();
   await page.getByRole("textbox", { name: "Value" }).pressSequentially("POOL_SIZE=40\n");
   await page.getByRole("button", { name: "Review" }).click();
-  await save("roll-out-edit");
+  await save("edit-environment");
   await page.keyboard.press("Escape");
   await page.getByRole("button", { name: "Discard" }).click();
 }

@@ -141,8 +141,9 @@ export async function startWeb({ url, secret }, names) {
   // The picture script runs without the bundle that is built for the tests.
   const dister = [process.execPath, join(ROOT, "apps/cli/bin/dister.js")];
   const program = ["--cwd", join(EXAMPLES, "demo/releases/$RELEASE"), "--", process.execPath, "shop.cjs"];
+  // The long TTL keeps an instance registered while a test pauses it.
   const runs = names.map((name) =>
-    start([...dister, "run", "web", "--name", name, "--check", "/up", ...program], { env }),
+    start([...dister, "run", "web", "--name", name, "--check", "/up", "--ttl", "5m", ...program], { env }),
   );
   await Promise.all(runs.map((run) => run.prints(/process 1 .* passes/)));
   await until(async () => {
@@ -159,6 +160,12 @@ export async function startWeb({ url, secret }, names) {
   })();
   const deploy = (release, options) =>
     statusOf(client.rollouts.run({ service: "web", key: "web/env", value: environmentOf(release) }, options));
+  /** Pauses one `dister run`, and returns a function that lets it continue. */
+  const pause = (name) => {
+    const run = runs[names.indexOf(name)];
+    void run.signal("SIGSTOP");
+    return () => void run.signal("SIGCONT");
+  };
   const end = async () => {
     ending.abort();
     await load;
@@ -166,7 +173,7 @@ export async function startWeb({ url, secret }, names) {
     await Promise.all(runs.map((run) => run.signal("SIGTERM")));
     rmSync(folder, { recursive: true });
   };
-  return { environmentOf, deploy, price: () => ask("/price"), end };
+  return { environmentOf, deploy, pause, price: () => ask("/price"), end };
 }
 
 function statusOf(rollout) {

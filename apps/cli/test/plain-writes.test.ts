@@ -31,7 +31,7 @@ beforeEach(async () => {
 });
 
 function start(line: string, { input = "", isTTY = false, token = root } = {}) {
-  const io = new Capture({ DISTER_URL: node.url, DISTER_TOKEN: token, EDITOR: "/bin/echo 3 >" });
+  const io = new Capture({ DISTER_URL: node.url, DISTER_TOKEN: token, EDITOR: "/bin/echo {} >" });
   io.stdin = Object.assign(Readable.from([Buffer.from(input)]), { isTTY });
   Object.assign(io.stderr, { isTTY });
   return Object.assign(io, { ended: run(line.replace("CONSUL", consul.url).split(" "), io) });
@@ -39,8 +39,8 @@ function start(line: string, { input = "", isTTY = false, token = root } = {}) {
 
 /** Every command that writes or deletes keys of a running cluster without a rollout, and the file that sends its write. */
 const WRITERS = [
-  { line: `kv put ${KEY} 3`, file: "kv/kv.ts", isOneValue: true },
-  { line: `addkv ${KEY} 3`, file: "kv/kv.ts", isOneValue: true },
+  { line: `kv put ${KEY} N=3`, file: "kv/kv.ts", isOneValue: true },
+  { line: `addkv ${KEY} N=3`, file: "kv/kv.ts", isOneValue: true },
   { line: `kv edit ${KEY}`, file: "kv/edit.ts", isOneValue: true },
   { line: `kv rollback ${KEY}`, file: "kv/history.ts", isOneValue: true },
   { line: "kv import", file: "kv/import.ts", input: JSON.stringify({ key: KEY, value: "3" }) },
@@ -72,20 +72,22 @@ test.for(WRITERS)("in a script, $line writes, and says that the service changes 
 });
 
 test.for(WRITERS.filter(({ isOneValue }) => isOneValue))("on a terminal, $line offers a rollout", async ({ line }) => {
+  // Only an environment can be rolled out.
+  for (const value of ["N=1", "N=2"]) await writer.kv.set(KEY, value);
   const accepted = start(line, { isTTY: true, input: "\n" });
-  await accepted.seen(/switch \(1\): changing/);
+  await accepted.seen(/prepare/);
   accepted.signal();
   const cancelled = start(line, { isTTY: true, input: "c\n" });
-  expect([await accepted.ended, await cancelled.ended, await admin.kv.get(KEY)]).toEqual([11, 1, "2"]);
+  expect([await accepted.ended, await cancelled.ended, await admin.kv.get(KEY)]).toEqual([11, 1, "N=2"]);
   const kept = [accepted, cancelled].flatMap(({ err }) => /edit is kept.*--file (\S+)/s.exec(err)?.[1] ?? []);
   expect(kept).toHaveLength(line.includes("edit") ? 2 : 0);
   for (const file of kept) rmSync(dirname(file), { recursive: true });
   expect(await start(line, { isTTY: true, input: "w\n" }).ended).toBe(0);
-  expect(await admin.kv.get(KEY)).not.toBe("2");
+  expect(await admin.kv.get(KEY)).not.toBe("N=2");
 });
 
 test.for(["--yes", "--json", "--ttl 1h"])("with %s, a terminal is not asked", async (option) => {
-  expect(await start(`kv put ${KEY} 3 ${option}`, { isTTY: true, input: "c\n" }).ended).toBe(0);
+  expect(await start(`kv put ${KEY} N=3 ${option}`, { isTTY: true, input: "c\n" }).ended).toBe(0);
 });
 
 test("a restore says what happens to running services", async () => {

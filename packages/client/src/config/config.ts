@@ -72,6 +72,7 @@ export async function openConfig<Output, Input>(
   }
 }
 
+/** Implements {@link Config}, with the states that a {@link ConfigSource} yields. */
 class FollowedConfig<Output, Input> implements Config<Output, Input> {
   readonly #core: Core;
   readonly #source: ConfigSource<Output>;

@@ -168,7 +168,8 @@ test.runIf(hasBrowser)("the console shows plain values after a click, but never 
     await button("Edit").click();
     await see(PLAIN);
     await button("Review").click();
-    expectMarkers("On the command line", await page.locator(".copyable pre").innerHTML());
+    await see("On the command line");
+    expectMarkers("On the command line", (await page.locator(".copyable pre").allTextContents()).join("\n"));
     await page.keyboard.press("Escape");
   }
 });

@@ -21,11 +21,15 @@ const RAISE: LogEntry = {
   payload: encodeMembership(membershipOf(MEMBERS, 2)),
 };
 
-/** Writes the data folder of a cluster that was founded at state version 1. */
-async function writeFolder(folder: string, entries: { inLog: LogEntry[]; inDatabase: LogEntry[] }): Promise<void> {
+/** Writes the data folder of a cluster that was founded at this state version. */
+async function writeFolder(
+  folder: string,
+  entries: { inLog: LogEntry[]; inDatabase: LogEntry[] },
+  stateVersion = 1,
+): Promise<void> {
   const parts = offlineParts();
   mkdirSync(folder, { recursive: true });
-  const accepted = { clusterId, membership: membershipOf(MEMBERS, 1) };
+  const accepted = { clusterId, membership: membershipOf(MEMBERS, stateVersion) };
   IdentityFile.make({ fileSystem: parts.fileSystem, folder, identity: { ...SAVED_NODE, accepted, logMade: true } });
   const log = await openSavedLog(folder);
   await log.append({ entries: entries.inLog });
@@ -62,6 +66,15 @@ test("a node that was founded at state version 1 starts if its database contains
   const cluster = newCluster();
   await cluster.addSlot({ MinNode: 1 });
   await writeFolder(cluster.dataFolder(0), { inLog: [FIRST, RAISE], inDatabase: [FIRST, RAISE] });
+  cluster.run(0);
+  await cluster.ready();
+});
+
+test("a founder that has never received an entry starts after a recovery", async () => {
+  const cluster = newCluster();
+  await cluster.addSlot({ MinNode: 1 });
+  await writeFolder(cluster.dataFolder(0), { inLog: [], inDatabase: [] }, 2);
+  expect(await cluster.offline(0, "recover", "--yes")).toMatchObject({ code: 0 });
   cluster.run(0);
   await cluster.ready();
 });

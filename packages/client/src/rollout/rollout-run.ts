@@ -10,7 +10,7 @@ import {
   type TrialStep,
   trialKey,
 } from "@dister/model";
-import { DisterError, isDisterError } from "@dister/types";
+import { DisterError } from "@dister/types";
 import type { CallOptions } from "../connection/caller.ts";
 import type { Core } from "../connection/core.ts";
 import { type Scope, textOf } from "../connection/tasks.ts";
@@ -84,11 +84,6 @@ export class RolloutRun {
    * unknown whether the value was stored.
    */
   #isCommitting = false;
-  /**
-   * Whether the cluster can erase the values that this rollout tries from the key history afterwards. False in a cluster that is
-   * too old for that.
-   */
-  #canPurge = true;
 
   constructor(core: Core, request: RolloutRequest, lock: Lock, signal: AbortSignal) {
     const { service, key, value, message, soakMs } = request;
@@ -176,14 +171,7 @@ export class RolloutRun {
    * instance if the value or its `message` is too large, or if the token lacks a right.
    */
   async #writeEmptyTrial(operations: readonly Operation[]): Promise<void> {
-    try {
-      await this.#write({}, [this.#putTrial(), ...operations]);
-    } catch (error) {
-      // A cluster at state version 1 refuses `autoPurge`, and a node of that release does not know the field.
-      if (!isDisterError(error, "DISTER_ERR_STATE_VERSION") && !isDisterError(error, "DISTER_ERR_INVALID")) throw error;
-      this.#canPurge = false;
-      await this.#write({}, [this.#putTrial(), ...operations]);
-    }
+    await this.#write({}, [this.#putTrial(), ...operations]);
   }
 
   /**
@@ -370,10 +358,6 @@ export class RolloutRun {
     // Instances that have started during the last stage must run the change too before the rollout is done.
     await this.#advance(this.#rollout.stages.length - 1, "switch", "100%");
     const warnings = [...this.#counts.warnings, ...instanceWarnings(this.#rollout, this.#instances, this.#chosen)];
-    if (!this.#canPurge)
-      warnings.push(
-        'the values that this rollout tried stay in the key history until you run "dister upgrade finish" and then "dister kv purge"',
-      );
     if (harmed.length > 0)
       warnings.push(`${listText(harmed)} became critical during the rollout; the change may be the cause`);
     const put: Operation = {
@@ -473,8 +457,14 @@ export class RolloutRun {
       steps: Object.fromEntries(steps.filter(([, step]) => step !== "switch")),
       canary: this.#hasCanaries ? rules : undefined,
     };
-    const put = { op: "put", key: trialKey(key), value: JSON.stringify(trial), message, lease: this.#lock.id } as const;
-    return this.#canPurge ? { ...put, autoPurge: true } : put;
+    return {
+      op: "put",
+      key: trialKey(key),
+      value: JSON.stringify(trial),
+      message,
+      lease: this.#lock.id,
+      autoPurge: true,
+    };
   }
 
   async #write(change: Partial<Rollout>, operations: readonly Operation[] = []): Promise<void> {

@@ -42,8 +42,7 @@ export class Verification {
 /**
  * Returns an instance as it is passed to the `verify` option of a rollout. If the instance has opened a second port that reaches
  * only the new version, the returned address uses that port.
- * @throws Error if a command could mistake the instance's host for an option or for code. Older versions of dister accepted such
- * hosts.
+ * @throws Error if a command could mistake the instance's host for an option or for code.
  */
 export function forVerification(instance: RolloutInstance): RolloutInstance {
   const host = instance.address.replace(/:\d+$/, "");

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
 
-const MODULE = new URL("../src/connection/stop-signals.ts", import.meta.url).href;
+const MODULE = new URL("./stop-signals.ts", import.meta.url).href;
 
 /** Runs a program that sends SIGTERM to itself after its set-up. Returns the words that it prints, and how it ends. */
 async function outcome(setUp: string): Promise<string> {

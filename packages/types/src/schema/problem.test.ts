@@ -2,9 +2,9 @@ import { describe, expect, it } from "vitest";
 import * as z from "zod";
 import { isDisterError } from "../base/errors.ts";
 import { ConfigSchema } from "../config/config.ts";
-import { firstProblem, type Problem, parseOrThrow } from "../schema/problem.ts";
 import { InstancesSchema, ServicesSchema } from "../services/schemas.ts";
 import { parseServices } from "../services/service-problem.ts";
+import { firstProblem, type Problem, parseOrThrow } from "./problem.ts";
 
 function problemOf(schema: z.ZodType, input: unknown): Problem {
   const read = schema.safeParse(input);

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { MachineClock } from "../src/simulation/machine-clock.ts";
-import { Simulation } from "../src/simulation/simulation.ts";
-import { Trace } from "../src/simulation/trace.ts";
+import { MachineClock } from "./machine-clock.ts";
+import { Simulation } from "./simulation.ts";
+import { Trace } from "./trace.ts";
 
 test("a timer with a delay below the resolution of the simulated time does not repeat endlessly", async () => {
   const simulation = new Simulation(1, new Trace(false));

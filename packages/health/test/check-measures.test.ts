@@ -1,7 +1,7 @@
 import { STATUS } from "@dister/types";
 import { describe, expect, test } from "vitest";
-import { down, scene, targetOf, up } from "../../test/scheduler-scene.ts";
-import type { CheckTarget } from "./check-target.ts";
+import type { CheckTarget } from "../src/scheduler/check-target.ts";
+import { down, scene, targetOf, up } from "./scheduler-scene.ts";
 
 const { alive, dead } = STATUS;
 

@@ -1,11 +1,11 @@
 import type { NodeInfo, RaftMessage, TransportReceiver } from "@dister/types";
 import { expect, test } from "vitest";
-import { type PeerLab, type PeerNode, peerRpcConformance } from "../src/conformance/peer-rpc.ts";
-import type { Trial } from "../src/conformance/suite.ts";
-import { transportConformance } from "../src/conformance/transport.ts";
-import { ManualClock } from "../src/manual-clock.ts";
-import { MemoryNetwork } from "../src/memory-network.ts";
-import { SeededRng } from "../src/seeded-rng.ts";
+import { type PeerLab, type PeerNode, peerRpcConformance } from "./conformance/peer-rpc.ts";
+import type { Trial } from "./conformance/suite.ts";
+import { transportConformance } from "./conformance/transport.ts";
+import { ManualClock } from "./manual-clock.ts";
+import { MemoryNetwork } from "./memory-network.ts";
+import { SeededRng } from "./seeded-rng.ts";
 
 function lab(seed: number): PeerLab {
   const clock = new ManualClock();

@@ -4,15 +4,15 @@ import { commandLine, grantedPrefixes } from "@dister/model";
 import { byResource } from "@dister/types";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { hrefOf, parseAddress } from "./address.ts";
-import { clusterTimeline, instanceEvents } from "./events.ts";
-import { visible } from "./format.ts";
-import { ALL, mergeServices } from "./merge-services.ts";
-import { findProblems } from "./problems.ts";
-import { missingRight } from "./rights.ts";
-import { filterServices } from "./services.ts";
-import type { Status } from "./status.ts";
-import { displayText } from "./value.ts";
+import { hrefOf, parseAddress } from "../src/model/address.ts";
+import { clusterTimeline, instanceEvents } from "../src/model/events.ts";
+import { visible } from "../src/model/format.ts";
+import { ALL, mergeServices } from "../src/model/merge-services.ts";
+import { findProblems } from "../src/model/problems.ts";
+import { missingRight } from "../src/model/rights.ts";
+import { filterServices } from "../src/model/services.ts";
+import type { Status } from "../src/model/status.ts";
+import { displayText } from "../src/model/value.ts";
 
 const instance = (id: string, state = "passing") => ({ id, state, status: 1 }) as Instance;
 

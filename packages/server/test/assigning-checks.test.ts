@@ -2,10 +2,10 @@ import { sleep } from "@dister/model";
 import { ManualClock, SeededRng } from "@dister/testing";
 import { type Command, type Member, membershipOf, NO_LOGGER, type NodeId, ROLE, type Service } from "@dister/types";
 import { afterEach, describe, expect, it } from "vitest";
-import { OneService } from "../../../test/one-service.ts";
-import { peersOver } from "../../../test/peers-over.ts";
-import { serviceOf, withState } from "../../../test/service-of.ts";
-import { HealthMonitor, type HealthOptions } from "./health-monitor.ts";
+import { HealthMonitor, type HealthOptions } from "../src/features/health/health-monitor.ts";
+import { OneService } from "./one-service.ts";
+import { peersOver } from "./peers-over.ts";
+import { serviceOf, withState } from "./service-of.ts";
 
 let stop = (): void => {};
 afterEach(() => stop());

@@ -4,8 +4,8 @@ import { ManualClock } from "@dister/testing";
 import { type Command, ENTRY_KIND, NO_LOGGER } from "@dister/types";
 import { ServiceConfigSchema } from "@dister/types/schemas";
 import { expect, onTestFinished, test } from "vitest";
-import { Instances } from "./instances.ts";
-import { type Decision, StatusPublisher } from "./status-publisher.ts";
+import { Instances } from "../src/features/health/instances.ts";
+import { type Decision, StatusPublisher } from "../src/features/health/status-publisher.ts";
 
 const DAMPING_MS = 5_000;
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { down, scene, targetOf, up } from "../../test/scheduler-scene.ts";
-import type { CheckSchedulerOptions } from "./scheduler-options.ts";
+import type { CheckSchedulerOptions } from "../src/scheduler/scheduler-options.ts";
+import { down, scene, targetOf, up } from "./scheduler-scene.ts";
 
 /** Targets whose key starts with `hang-` never respond; the others do. */
 function hanging(count: number, options: CheckSchedulerOptions) {

@@ -2,9 +2,9 @@ import type { MemoryPeer } from "@dister/testing";
 import { until } from "@dister/testing/system";
 import { type ErrorCode, isDisterError, type NodeInfo, type PeerRpc, ROLE, ROUTES, type Role } from "@dister/types";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { PEER_CALLS, type PeerCall } from "../src/peers/peer-calls.ts";
-import { encodeForwarded } from "../src/transport/forwarded.ts";
-import { MemoryCluster, request, type TestNode } from "./memory-cluster.ts";
+import { MemoryCluster, request, type TestNode } from "../../test/memory-cluster.ts";
+import { encodeForwarded } from "../transport/forwarded.ts";
+import { PEER_CALLS, type PeerCall } from "./peer-calls.ts";
 
 let cluster: MemoryCluster;
 beforeEach(() => {

@@ -5,8 +5,8 @@ import { ManualClock } from "@dister/testing";
 import type { LogFields, Logger } from "@dister/types";
 import { CONFIG_DEFAULTS } from "@dister/types/schemas";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { TlsFiles } from "../src/config/tls-files.ts";
-import { writeCertificate } from "./certificates.ts";
+import { writeCertificate } from "../../test/certificates.ts";
+import { TlsFiles } from "./tls-files.ts";
 
 const DAY_MS = 86_400_000;
 const CHECK_MS = 10_000;

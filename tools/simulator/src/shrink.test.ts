@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { shrink } from "../src/shrink.ts";
+import { shrink } from "./shrink.ts";
 
 test.each([[[3]], [[0, 9]], [[2, 3, 11]], [[0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11]], [[]]])(
   "shrinking twelve faults returns those that cause the failure: %j",

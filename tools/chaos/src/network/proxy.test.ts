@@ -1,9 +1,9 @@
 import { once } from "node:events";
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { Chance } from "../src/chance.ts";
-import { between, Links } from "../src/network/link.ts";
-import { PeerProxy } from "../src/network/proxy.ts";
+import { Chance } from "../chance.ts";
+import { between, Links } from "./link.ts";
+import { PeerProxy } from "./proxy.ts";
 
 // The id of node 0, which connects; node 1 is an echo server.
 const ID = Buffer.from("5F1C0A77E3B2D964", "hex");

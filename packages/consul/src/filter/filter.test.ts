@@ -1,8 +1,8 @@
 import { LIMITS } from "@dister/types";
 import { expect, test } from "vitest";
-import { Filter } from "../src/filter/filter.ts";
-import { SELECTORS } from "../src/filter/selectors.ts";
-import { Agent } from "./agent.ts";
+import { Agent } from "../../test/agent.ts";
+import { Filter } from "./filter.ts";
+import { SELECTORS } from "./selectors.ts";
 
 const SERVICES = [
   { ID: "web", Port: 80, Tags: ["a", "b c"], Meta: { k: "v", "a-b": '"' } },

@@ -1,0 +1,22 @@
+// The rule of CONTRIBUTING.md: the quick test of one module lies beside that module and has its name. Every other test lies in `test`.
+import { existsSync, globSync, readFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { expect, it } from "vitest";
+
+const ROOT = join(import.meta.dirname, "../../..");
+
+const testsIn = (folder: string): string[] => globSync(`{packages,apps,tools}/*/${folder}/**/*.test.ts`, { cwd: ROOT });
+
+it("every test in src has the name of a module beside it", () => {
+  const hasModule = (test: string): boolean =>
+    [".ts", ".tsx"].some((ending) => existsSync(join(ROOT, test.replace(/\.test\.ts$/, ending))));
+  expect(testsIn("src").filter((test) => !hasModule(test))).toEqual([]);
+});
+
+it("no test in the folder test has the name of a module that it imports", () => {
+  const importsItsNamesake = (test: string): boolean => {
+    const namesake = new RegExp(`"(\\.\\./)+src/([^"]*/)?${basename(test, ".test.ts")}\\.ts"`);
+    return namesake.test(readFileSync(join(ROOT, test), "utf8"));
+  };
+  expect(testsIn("test").filter(importsItsNamesake)).toEqual([]);
+});

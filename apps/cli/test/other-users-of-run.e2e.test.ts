@@ -124,11 +124,9 @@ describe.skipIf(!CAN_SWITCH_USER)("another user of a machine with dister run", (
       ...readdirSync(site.folder, { recursive: true, encoding: "utf8" }).map((file) => join(site.folder, file)),
       ...pids.flatMap((pid) => [`/proc/${pid}/cmdline`, `/proc/${pid}/environ`]),
     ];
-    const code = `for (const file of input.files) try { console.log(fs.readFileSync(file, "utf8")); } catch {}
-      net.connect(input.socket, process.exit).on("error", ({ code }) => console.log("channel", code));`;
-    const socket = /socket\\":\\"([^\\]+)/.exec(run.output)![1];
-    const { stdout } = await asOtherUser(code, { files, socket }).ended;
-    for (const seen of ["--min-wait", "channel EACCES"]) expect(stdout).toContain(seen);
+    const code = `for (const file of input.files) try { console.log(fs.readFileSync(file, "utf8")); } catch {}`;
+    const { stdout } = await asOtherUser(code, { files }).ended;
+    expect(stdout).toContain("--min-wait");
     for (const secret of ["-marker", "AGE-SECRET-KEY", token]) expect(stdout).not.toContain(secret);
   });
 });

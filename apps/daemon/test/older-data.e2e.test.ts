@@ -21,15 +21,15 @@ const RAISE: LogEntry = {
   payload: encodeMembership(membershipOf(MEMBERS, 2)),
 };
 
-/** Writes the data folder of a cluster that was founded at this state version. */
+/** Writes the data folder of a cluster that was founded with this membership, by default at state version 1. */
 async function writeFolder(
   folder: string,
   entries: { inLog: LogEntry[]; inDatabase: LogEntry[] },
-  stateVersion = 1,
+  founding = membershipOf(MEMBERS, 1),
 ): Promise<void> {
   const parts = offlineParts();
   mkdirSync(folder, { recursive: true });
-  const accepted = { clusterId, membership: membershipOf(MEMBERS, stateVersion) };
+  const accepted = { clusterId, membership: founding };
   IdentityFile.make({ fileSystem: parts.fileSystem, folder, identity: { ...SAVED_NODE, accepted, logMade: true } });
   const log = await openSavedLog(folder);
   await log.append({ entries: entries.inLog });
@@ -73,7 +73,8 @@ test("a node that was founded at state version 1 starts if its database contains
 test("a founder that has never received an entry starts after a recovery", async () => {
   const cluster = newCluster();
   await cluster.addSlot({ MinNode: 1 });
-  await writeFolder(cluster.dataFolder(0), { inLog: [], inDatabase: [] }, 2);
+  const lost = { ...MEMBERS[0]!, id: "00000000000000B2", name: "node2" };
+  await writeFolder(cluster.dataFolder(0), { inLog: [], inDatabase: [] }, membershipOf([...MEMBERS, lost], 2));
   expect(await cluster.offline(0, "recover", "--yes")).toMatchObject({ code: 0 });
   cluster.run(0);
   await cluster.ready();

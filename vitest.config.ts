@@ -26,6 +26,9 @@ function project(folder: string, mode: keyof typeof TIERS): TestProjectConfigura
   const name = basename(folder);
   const { include, exclude, maxWorkers } = TIERS[mode];
   const isQuick = mode === "test";
+  const globalSetup = [];
+  if (STARTING_PROGRAMS.includes(name)) globalSetup.push(join(import.meta.dirname, "tools/ci/src/before-tests.ts"));
+  if (name === "release" && !isQuick) globalSetup.push("test/before-tests.ts");
   return {
     extends: true,
     root: folder,
@@ -33,7 +36,7 @@ function project(folder: string, mode: keyof typeof TIERS): TestProjectConfigura
       name,
       include: [`{src,test}/**/${include}`],
       exclude,
-      globalSetup: STARTING_PROGRAMS.includes(name) ? [join(import.meta.dirname, "tools/ci/src/before-tests.ts")] : [],
+      globalSetup,
       // Quick tests share the modules that they load. The modules of the console read the browser when they load, so they cannot.
       isolate: !isQuick || name === "console",
       ...(isQuick && COMPUTING.includes(name) ? { maxWorkers: 3 } : { maxWorkers, sequence: { groupOrder: 1 } }),

@@ -11,8 +11,17 @@ export const DISTER = [process.execPath, join(ROOT, "apps/cli/dist/dister.cjs")]
 /** Servers are often installed in folders that only root has in its path. */
 const PATH = [process.env["PATH"] ?? "", "/usr/sbin", "/usr/local/sbin"].join(delimiter);
 
+/** The path of the browser, if there is one. The headless shell is the same engine as Chromium, and needs much less CPU time. */
+export const BROWSER: string | undefined = pathOf("chromium-headless-shell") ?? pathOf("chromium");
+
 export function isInstalled(program: string): boolean {
-  return PATH.split(delimiter).some((folder) => existsSync(join(folder, program)));
+  return pathOf(program) !== undefined;
+}
+
+function pathOf(program: string): string | undefined {
+  return PATH.split(delimiter)
+    .map((folder) => join(folder, program))
+    .find((path) => existsSync(path));
 }
 
 export function start(command: readonly string[], options: ChildOptions = {}): Child {

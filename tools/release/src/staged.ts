@@ -129,8 +129,11 @@ async function copyTypes({ folder, source, entries }: Staged, declarations: stri
 
 /** Writes a tarball of each package into a folder, and returns their paths. */
 export async function pack(packages: readonly Staged[], into: string): Promise<string[]> {
-  const folders = packages.map((one) => (one.name === DAEMON ? withOurPackages(one, packages) : one.folder));
-  const names = await run("npm", ["pack", "--silent", ...folders], into);
+  const copy = mkdtempSync(join(into, "daemon-"));
+  const folders = packages.map((one) => (one.name === DAEMON ? withOurPackages(one, packages, copy) : one.folder));
+  const names = await run("npm", ["pack", "--silent", ...folders], into).finally(() =>
+    rmSync(copy, { recursive: true }),
+  );
   return names
     .trim()
     .split("\n")
@@ -138,12 +141,11 @@ export async function pack(packages: readonly Staged[], into: string): Promise<s
 }
 
 /**
- * Returns the folder of a copy of a package that contains those of our packages that it needs, as npm's `bundleDependencies`. Its
- * tarball can then be installed alone, without a registry that has our packages. npm does not install the dependencies of a bundled
+ * Copies a package together with those of our packages that it needs, as npm's `bundleDependencies`, and returns the folder `copy`.
+ * Its tarball can then be installed alone, without a registry that has our packages. npm does not install the dependencies of a bundled
  * package, so the copy declares them itself.
  */
-function withOurPackages(staged: Staged, packages: readonly Staged[]): string {
-  const copy = `${staged.folder}-alone`;
+function withOurPackages(staged: Staged, packages: readonly Staged[], copy: string): string {
   cpSync(staged.folder, copy, { recursive: true });
   const manifest = manifestOf(staged.folder);
   const dependencies = new Map(Object.entries(manifest.dependencies ?? {}));

@@ -3,10 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { build } from "esbuild";
-import { afterAll, describe, expect, it } from "vitest";
+import { afterAll, describe, expect, inject, it } from "vitest";
 import { reservePorts, startTestNode } from "../../../apps/daemon/src/testing/index.ts";
 import { pathWith, run } from "../src/run.ts";
-import { addTypes, pack, stage } from "../src/staged.ts";
 
 const TOOLS = [
   ...["jest@30.5.2", "jest-environment-jsdom@30.5.2", "vitest@5.1.2", "webpack@5.114.4"],
@@ -17,9 +16,7 @@ const PAGE_GZIP_BYTES_MAX = 54_900;
 
 const work = mkdtempSync(join(tmpdir(), "dister-application-"));
 afterAll(() => rmSync(work, { recursive: true, force: true, maxRetries: 5 }));
-const packages = await stage(work, "https://example.invalid/dister");
-await addTypes(packages);
-const tarballs = await pack(packages, work);
+const { tarballs } = inject("released");
 const [alone, project] = await Promise.all([
   install(
     "alone",

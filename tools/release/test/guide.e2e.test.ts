@@ -2,11 +2,11 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Child, until } from "@dister/testing/system";
-import { afterAll, expect, it, onTestFinished } from "vitest";
+import { afterAll, expect, inject, it, onTestFinished } from "vitest";
 import { reservePorts, startTestCluster, startTestNode } from "../../../apps/daemon/src/testing/index.ts";
 import { readmeExample } from "../src/readme-example.ts";
 import { run } from "../src/run.ts";
-import { pack, ROOT, stage } from "../src/staged.ts";
+import { ROOT } from "../src/staged.ts";
 
 const LIBRARIES = ["zod@4.6.7", "node-cron@4.6.0", "jest@30.5.2", "vitest@5.1.2"];
 
@@ -14,8 +14,7 @@ const work = mkdtempSync(join(tmpdir(), "dister-guide-"));
 afterAll(() => rmSync(work, { recursive: true, force: true, maxRetries: 5 }));
 const project = join(work, "project");
 mkdirSync(project);
-mkdirSync(join(work, "tarballs"));
-const tarballs = await pack(await stage(work, "https://example.invalid/dister"), join(work, "tarballs"));
+const { tarballs } = inject("released");
 await run("npm", ["init", "-y"], project);
 await run("npm", ["install", "--no-audit", "--no-fund", "--prefer-offline", ...tarballs, ...LIBRARIES], project);
 

@@ -4,24 +4,20 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { publint } from "publint";
 import { formatMessage } from "publint/utils";
-import { afterAll, describe, expect, it } from "vitest";
+import { afterAll, describe, expect, inject, it } from "vitest";
 import { freeBase } from "../../../apps/cli/test/free-base.ts";
 import { startRegistry } from "../src/local-registry.ts";
 import { readmeExample, readmePackages } from "../src/readme-example.ts";
 import { environment, pathWith, run } from "../src/run.ts";
-import { addTypes, deadLinks, publish, ROOT, type Staged, stage } from "../src/staged.ts";
+import { deadLinks, publish, ROOT, type Staged } from "../src/staged.ts";
 
-const REPOSITORY = "https://example.invalid/dister";
 const WITHOUT_ZOD = ["raft", "log", "wire", "balance", "health", "testing", "certificates", "dns", "model"].map(
   (name) => `@dister/${name}`,
 );
 const work = mkdtempSync(join(tmpdir(), "dister-packages-"));
 const projects = join(work, "projects");
 mkdirSync(projects);
-const workspace = join(work, "workspace");
-mkdirSync(workspace);
-const packages = await stage(workspace, REPOSITORY);
-await addTypes(packages);
+const { repository, workspace, packages } = inject("released");
 const registry = await startRegistry(work);
 afterAll(() => {
   registry.close();
@@ -66,7 +62,7 @@ describe.each(packages)("$name from a registry", (staged) => {
   it("has a valid manifest", async () => {
     const { messages, pkg } = await publint({ strict: true, pkgDir: folder, pack: false });
     expect(messages.map((message) => formatMessage(message, pkg))).toEqual([]);
-    expect(pkg).toMatchObject({ license: "MIT", repository: { url: `git+${REPOSITORY}.git` } });
+    expect(pkg).toMatchObject({ license: "MIT", repository: { url: `git+${repository}.git` } });
   });
 
   it("has source maps that lead to its sources and do not repeat them", () => {
@@ -83,7 +79,7 @@ describe.each(packages)("$name from a registry", (staged) => {
   it("has a README whose links lead to files of the repository", () => {
     const readme = readFileSync(join(folder, "README.md"), "utf8");
     expect(readme).not.toMatch(/\]\((?!https:|#)/);
-    expect(deadLinks(readme, REPOSITORY)).toEqual([]);
+    expect(deadLinks(readme, repository)).toEqual([]);
   });
 
   // The package dister contains only programs, so its README has no example to import.

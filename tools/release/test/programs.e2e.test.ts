@@ -1,13 +1,13 @@
 // The packages `dister` and `@dister/daemon` as a machine gets them: one tarball, installed by the line of the guide.
 
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Child, eventually, reservePorts, until } from "@dister/testing/system";
-import { afterAll, expect, it, onTestFinished } from "vitest";
+import { afterAll, expect, inject, it, onTestFinished } from "vitest";
 import { freeBase } from "../../../apps/cli/test/free-base.ts";
 import { run } from "../src/run.ts";
-import { pack, ROOT, stage } from "../src/staged.ts";
+import { ROOT } from "../src/staged.ts";
 
 const textOf = (path: string): string => readFileSync(join(ROOT, path), "utf8");
 const [installLine, daemonInstallLine] = textOf("docs/guides/install.md").match(/^npm install --global .*$/gm)!;
@@ -15,14 +15,12 @@ const { version } = JSON.parse(textOf("apps/cli/package.json")) as { version: st
 
 const work = mkdtempSync(join(tmpdir(), "dister-programs-"));
 afterAll(() => rmSync(work, { recursive: true, force: true, maxRetries: 5 }));
-const tarballs = join(work, "tarballs");
-mkdirSync(tarballs);
-await pack(await stage(work, "https://example.invalid/dister"), tarballs);
+const { tarballFolder } = inject("released");
 
 /** Installs the package below a new prefix, and returns that folder. */
 async function install(): Promise<string> {
   const prefix = mkdtempSync(join(work, "prefix-"));
-  await run("sh", ["-c", `${installLine} --prefix="${prefix}" --offline --cache="${prefix}/cache"`], tarballs);
+  await run("sh", ["-c", `${installLine} --prefix="${prefix}" --offline --cache="${prefix}/cache"`], tarballFolder);
   return prefix;
 }
 
@@ -47,7 +45,7 @@ it("the package names the libraries that it contains, and all of them have a per
 
 it("@dister/daemon starts a node by itself, from its tarball alone and in a clone", async () => {
   const daemonPrefix = mkdtempSync(join(work, "daemon-"));
-  await run("sh", ["-c", `${daemonInstallLine} --prefix="${daemonPrefix}" --prefer-offline --no-audit`], tarballs);
+  await run("sh", ["-c", `${daemonInstallLine} --prefix="${daemonPrefix}" --prefer-offline --no-audit`], tarballFolder);
   expect(readdirSync(join(daemonPrefix, "bin"))).toEqual(["disterd"]);
   for (const program of [join(daemonPrefix, "bin/disterd"), join(ROOT, "apps/daemon/bin/disterd.js")]) {
     const [raft, repl, api] = await reservePorts(3);

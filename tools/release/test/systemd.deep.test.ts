@@ -1,13 +1,12 @@
 // `dister run --install` from the packed packages, on three machines with a real systemd. All three are servers of the cluster.
 // vm1 has the root token, vm1 and vm2 run the shop, and vm3 runs nginx and the callers. Each test continues from the one before.
 
-import { cpSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { eventually, until } from "@dister/testing/system";
-import { afterAll, beforeAll, describe, expect, onTestFailed, onTestFinished, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, inject, onTestFailed, onTestFinished, test } from "vitest";
 import { run } from "../src/run.ts";
-import { pack, stage } from "../src/staged.ts";
 import { canBootMachines, Network, type SystemdMachine } from "./systemd-machines.ts";
 
 /** Answers each request with a description of its process. A POST takes a moment, so that a stop always meets open requests. */
@@ -379,11 +378,8 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
 
 /** Returns a folder with Node.js and the packed packages, which becomes the `/usr/local` of each machine. */
 async function installPackages(work: string): Promise<string> {
-  const tarballs = join(work, "tarballs");
   const local = join(work, "local");
-  mkdirSync(tarballs);
-  const files = await pack(await stage(work, "https://example.invalid/dister"), tarballs);
-  const needed = files.filter((file) => /dister-(client-)?\d[^/]*$/.test(file));
+  const needed = inject("released").tarballs.filter((file) => /dister-(client-)?\d[^/]*$/.test(file));
   await run("npm", ["install", "--global", `--prefix=${local}`, "--offline", ...needed], work);
   cpSync(process.execPath, join(local, "bin/node"), { dereference: true });
   return local;

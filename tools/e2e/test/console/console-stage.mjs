@@ -1,5 +1,4 @@
 // A staged cluster and a browser, for the pictures and the tests of the console.
-import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
@@ -11,7 +10,7 @@ import { startTestCluster } from "@dister/daemon/testing";
 import { until } from "@dister/testing/system";
 import { chromium } from "playwright-core";
 import { standIn } from "../../../../apps/daemon/test/stand-in.ts";
-import { EXAMPLES, ROOT, start } from "../programs.ts";
+import { BROWSER, EXAMPLES, ROOT, start } from "../programs.ts";
 
 /** Every page with its address, and a text that it has when the shop is loaded. */
 export const PAGES = [
@@ -26,14 +25,13 @@ export const PAGES = [
 ];
 
 export function launchBrowser() {
-  const executablePath = execFileSync("sh", ["-c", "command -v chromium"], { encoding: "utf8" }).trim();
   const args = [
     "--disable-background-networking",
     "--disable-gpu",
     "--no-proxy-server",
     "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
   ];
-  return chromium.launch({ executablePath, args });
+  return chromium.launch({ executablePath: BROWSER, args });
 }
 
 /** Starts servers, numbered from 0. `start(count)` adds a client node. */

@@ -2,12 +2,12 @@
 import axe from "axe-core";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, onTestFinished } from "vitest";
-import { isInstalled } from "../programs.ts";
+import { BROWSER } from "../programs.ts";
 import { launchBrowser } from "./console-stage.mjs";
 
 /** Shorter than the limit of a test, so that a failure names what the page does not show. */
 export const WAIT = { timeout: 240_000 };
-export const hasBrowser = isInstalled("chromium");
+export const hasBrowser = BROWSER !== undefined;
 let browser: Browser;
 export let page: Page;
 

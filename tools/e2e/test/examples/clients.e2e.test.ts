@@ -1,9 +1,8 @@
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { startTestNode, type TestNode } from "@dister/daemon/testing";
 import type { Child } from "@dister/testing/system";
@@ -11,9 +10,9 @@ import { until } from "@dister/testing/system";
 import { OpenFeature, ProviderEvents } from "@openfeature/server-sdk";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { disterProvider } from "../../../../examples/clients/openfeature.ts";
-import { EXAMPLES, isInstalled, start } from "../programs.ts";
+import { launchBrowser } from "../console/console-stage.mjs";
+import { BROWSER, EXAMPLES, start } from "../programs.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "dister-clients-"));
 const pageServer = createServer();
 const children: Child[] = [];
 let node: TestNode;
@@ -30,7 +29,6 @@ afterAll(async () => {
   pageServer.closeAllConnections();
   pageServer.close();
   await node.stop();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 /** Starts an example with the address of the test node. */
@@ -134,7 +132,7 @@ test("leader-election.ts has a new leader after a crash", async () => {
   await expect.poll(() => client.kv.get("last-leader")).toBe("b");
 });
 
-test.skipIf(!isInstalled("chromium"))("page.html shows its key, and changes of it", async () => {
+test.skipIf(BROWSER === undefined)("page.html shows its key, and changes of it", async () => {
   await client.kv.set("greeting", "hello");
   const seen: string[] = [];
   const changed = Promise.withResolvers<void>();
@@ -154,15 +152,12 @@ test.skipIf(!isInstalled("chromium"))("page.html shows its key, and changes of i
   };
   pageServer.on("request", (request, response) => void answer(request, response));
   const { port } = pageServer.address() as AddressInfo;
-  const quiet = ["--headless=new", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-sync"];
-  const still = ["--disable-background-networking", "--disable-component-update", `--user-data-dir=${folder}/browser`];
-  const sandbox = process.getuid?.() === 0 ? ["--no-sandbox"] : [];
-  const url = `http://127.0.0.1:${port}/?node=${encodeURIComponent(node.url)}`;
-  const browser = start(["chromium", ...quiet, ...still, ...sandbox, url]);
-  children.push(browser);
+  const browser = await launchBrowser();
+  onTestFinished(() => browser.close());
+  const page = await browser.newPage();
+  await page.goto(`http://127.0.0.1:${port}/?node=${encodeURIComponent(node.url)}`, { timeout: 0 });
   await changed.promise;
   expect(seen).toEqual(["hello", "hello again"]);
-  await browser.signal("SIGTERM");
 });
 
 test("each example is checked by the compiler, which refuses wrong types", () => {

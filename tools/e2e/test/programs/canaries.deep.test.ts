@@ -10,7 +10,7 @@ import { startTestCluster, type TestCluster } from "@dister/daemon/testing";
 import { until } from "@dister/testing/system";
 import { afterAll, beforeAll, describe, expect, onTestFinished, type TestContext, test, vi } from "vitest";
 import { launchBrowser } from "../console/console-stage.mjs";
-import { isInstalled, ROOT } from "../programs.ts";
+import { BROWSER, isInstalled, ROOT } from "../programs.ts";
 import { Site } from "./site.ts";
 
 const PER_SECOND = 50;
@@ -180,7 +180,7 @@ describe.skipIf(!isInstalled("nginx")).concurrent("at 50 requests a second", () 
   });
 });
 
-test.skipIf(!isInstalled("nginx") || !isInstalled("chromium"))(
+test.skipIf(!isInstalled("nginx") || BROWSER === undefined)(
   "a browser gets every page and hashed asset of Next.js while two instances change their release",
   async () => {
     const site = new Site(cluster, "next", "RELEASE=first");

@@ -3,9 +3,9 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { afterAll } from "vitest";
+import { afterAll, inject } from "vitest";
 import { run } from "../../src/run.ts";
-import { pack, ROOT, stage } from "../../src/staged.ts";
+import { ROOT } from "../../src/staged.ts";
 
 const guide = readFileSync(join(ROOT, "docs/guides/frameworks.md"), "utf8");
 
@@ -16,15 +16,9 @@ export const RECIPES: Readonly<Record<string, string>> = Object.fromEntries(
 
 /** Installs the client and these packages into a folder that lasts as long as the test file, and returns the folder. */
 export async function installProject(libraries: readonly string[]): Promise<string> {
-  const work = mkdtempSync(join(tmpdir(), "dister-hosts-"));
-  afterAll(() => rmSync(work, { recursive: true, force: true, maxRetries: 5 }));
-  // Next.js would take the staged workspace for its root if the project were inside it.
-  const staged = join(work, "staged");
-  const project = join(work, "project");
-  for (const folder of [staged, project]) mkdirSync(folder);
-  const packages = await stage(staged, "https://example.invalid/dister");
-  const client = packages.filter(({ name }) => name === "@dister/client");
-  const tarballs = await pack(client, staged);
+  const project = mkdtempSync(join(tmpdir(), "dister-hosts-"));
+  afterAll(() => rmSync(project, { recursive: true, force: true, maxRetries: 5 }));
+  const tarballs = inject("released").tarballs.filter((path) => path.includes("dister-client-"));
   writeFileSync(join(project, "package.json"), '{ "private": true }\n');
   await run("npm", ["install", "--no-audit", "--no-fund", "--prefer-offline", ...tarballs, ...libraries], project);
   return project;

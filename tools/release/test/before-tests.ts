@@ -1,0 +1,38 @@
+// Stages and packs all packages once for all tests that install them, because that takes most of a minute.
+
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { TestProject } from "vitest/node";
+import { addTypes, pack, type Staged, stage } from "../src/staged.ts";
+
+/** The packages as they are published. Tests must not change these files. */
+interface Released {
+  /** The web address of the repository, as the manifests and READMEs name it. */
+  readonly repository: string;
+  /** The workspace from which the packages are published. */
+  readonly workspace: string;
+  readonly packages: readonly Staged[];
+  readonly tarballFolder: string;
+  readonly tarballs: readonly string[];
+}
+
+declare module "vitest" {
+  interface ProvidedContext {
+    released: Released;
+  }
+}
+
+/** Vitest calls this before the end-to-end and deep tests of this package, and calls the returned function after them. */
+export default async function beforeTests(project: TestProject): Promise<() => void> {
+  const repository = "https://example.invalid/dister";
+  const work = mkdtempSync(join(tmpdir(), "dister-released-"));
+  const workspace = join(work, "workspace");
+  const tarballFolder = join(work, "tarballs");
+  for (const folder of [workspace, tarballFolder]) mkdirSync(folder);
+  const packages = await stage(workspace, repository);
+  await addTypes(packages);
+  const tarballs = await pack(packages, tarballFolder);
+  project.provide("released", { repository, workspace, packages, tarballFolder, tarballs });
+  return () => rmSync(work, { recursive: true, force: true });
+}

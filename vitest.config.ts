@@ -1,6 +1,7 @@
 import { globSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { defineConfig, type TestProjectConfiguration } from "vitest/config";
+import { parseCLI } from "vitest/node";
 
 /**
  * The three tiers of tests, which `--mode` selects; CONTRIBUTING.md says what belongs in each. A time limit only ends a test that
@@ -17,33 +18,51 @@ const COMPUTING = [
   ...["types", "model", "testing", "wire", "raft", "log", "store", "balance", "client", "consul", "dns"],
   ...["linearizability", "simulator"],
 ];
+const isComputing = (folder: string): boolean => COMPUTING.includes(basename(folder));
 
 /** Packages whose tests start `disterd` or `dister`. Only their tests depend on the sources of those programs. */
 const STARTING_PROGRAMS = ["daemon", "cli", "chaos", "bench", "release", "e2e"];
 
-/** Every package is a project with the name of its folder. */
-function project(folder: string, mode: keyof typeof TIERS): TestProjectConfiguration {
-  const name = basename(folder);
+/** A project with the tests of the packages in `folders`, which must need the same number of workers and the same isolation. */
+function project(name: string, folders: readonly string[], mode: keyof typeof TIERS): TestProjectConfiguration {
   const { include, exclude, maxWorkers } = TIERS[mode];
   const isQuick = mode === "test";
-  const globalSetup = [];
-  if (STARTING_PROGRAMS.includes(name)) globalSetup.push(join(import.meta.dirname, "tools/ci/src/before-tests.ts"));
+  const startsPrograms = folders.some((folder) => STARTING_PROGRAMS.includes(basename(folder)));
+  const globalSetup = startsPrograms ? [join(import.meta.dirname, "tools/ci/src/before-tests.ts")] : [];
   if (name === "release" && !isQuick) globalSetup.push("test/before-tests.ts");
+  const isAlone = folders.length === 1;
   return {
     extends: true,
-    root: folder,
+    root: isAlone ? folders[0]! : ".",
     test: {
       name,
-      include: [`{src,test}/**/${include}`],
+      include: (isAlone ? ["."] : folders).map((folder) => join(folder, `{src,test}/**/${include}`)),
       exclude,
       globalSetup,
       // Quick tests share the modules that they load. The modules of the console read the browser when they load, so they cannot.
       isolate: !isQuick || name === "console",
-      ...(isQuick && COMPUTING.includes(name) ? { maxWorkers: 3 } : { maxWorkers, sequence: { groupOrder: 1 } }),
+      ...(isQuick && folders.every(isComputing) ? { maxWorkers: 3 } : { maxWorkers, sequence: { groupOrder: 1 } }),
       // Node.js runs the sources itself. Vite would turn each use of an import into the call of a getter.
       experimental: { viteModuleRunner: false, nodeLoader: false },
     },
   };
+}
+
+/**
+ * Every package is a project with the name of its folder, except in a run of the whole quick tier. Vitest starts new workers for
+ * each project, and every worker loads and optimizes the same modules again, so that run has as few projects as possible.
+ */
+function projects(mode: keyof typeof TIERS): TestProjectConfiguration[] {
+  const folders = globSync("{packages,apps,tools}/*/package.json", { cwd: import.meta.dirname }).map(dirname);
+  const { filter, options } = parseCLI(["vitest", ...process.argv.slice(2)], { allowUnknownOptions: true });
+  const isWholeQuickTier = mode === "test" && filter.length === 0 && options.project === undefined;
+  if (!isWholeQuickTier) return folders.map((folder) => project(basename(folder), [folder], mode));
+  const waiting = folders.filter((folder) => !isComputing(folder) && folder !== "apps/console");
+  return [
+    project("computing", folders.filter(isComputing), mode),
+    project("console", ["apps/console"], mode),
+    project("waiting", waiting, mode),
+  ];
 }
 
 export default defineConfig(({ mode }) => {
@@ -52,9 +71,7 @@ export default defineConfig(({ mode }) => {
   return {
     ssr: { resolve: { conditions: ["@dister/source"] } },
     test: {
-      projects: globSync("{packages,apps,tools}/*/package.json", { cwd: import.meta.dirname }).map((manifest) =>
-        project(join(manifest, ".."), mode),
-      ),
+      projects: projects(mode),
       // Not threads: a process that one thread starts holds the sockets and file locks of all others until it runs its program.
       pool: "forks",
       execArgv: ["--conditions=@dister/source", "--disable-warning=ExperimentalWarning"],

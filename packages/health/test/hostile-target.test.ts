@@ -2,7 +2,7 @@ import type { Socket } from "node:net";
 import { SeededRng } from "@dister/testing";
 import { until } from "@dister/testing/system";
 import { ServiceConfigSchema } from "@dister/types/schemas";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { OUTPUT_CHARS_MAX, type ProbedType, type ProbeResult, probeFor, TARGET_BYTES_MAX } from "../src/index.ts";
 import { listen, type TestServer } from "./servers.ts";
 
@@ -14,10 +14,12 @@ function probe(type: ProbedType, { port, url }: TestServer, timeout: number): Pr
   return probeFor(type, ServiceConfigSchema.parse({ name: "s", type, node: [fields] }).node[0]!)();
 }
 
+/** Repeats `words` without an end. Each write has many of them, because filling a socket with short writes takes a second. */
 function endless(words: Buffer | string): (socket: Socket) => void {
+  const block = Buffer.alloc(words.length * Math.ceil(16_384 / words.length), words);
   return (socket) => {
     const more = (): void => {
-      while (!socket.destroyed && socket.write(words));
+      while (!socket.destroyed && socket.write(block));
     };
     socket.on("drain", more);
     more();
@@ -109,8 +111,7 @@ describe("X11 passwords", () => {
   });
 
   test("a missing password is not replaced by one from the environment of the checking node", async () => {
-    const before = { ...process.env };
-    Object.assign(process.env, {
+    const variables = {
       PGPASSWORD: "m4chine",
       PGUSER: "m4chine",
       PGOPTIONS: "-c m4chine=1",
@@ -118,7 +119,8 @@ describe("X11 passwords", () => {
       PGCLIENT_ENCODING: "m4chine",
       // With this variable alone, the driver would refuse to start.
       PGSSLNEGOTIATION: "direct",
-    });
+    };
+    for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value);
     try {
       // A request for the password in clear text.
       const server = await listen((socket) =>
@@ -130,7 +132,7 @@ describe("X11 passwords", () => {
       expect(server.received()).toContain("us3r");
       expect(server.received()).not.toContain("m4chine");
     } finally {
-      process.env = before;
+      vi.unstubAllEnvs();
     }
   });
 });

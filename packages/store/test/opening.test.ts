@@ -123,12 +123,21 @@ describe("P5: opening refuses", () => {
   const refused = (path: string, reason: RegExp, code = "DISTER_ERR_DAMAGED") =>
     expect(open(path)).rejects.toMatchObject({ code, message: expect.stringMatching(reason) });
 
-  /** A closed database of the store, modified by `change`. */
-  async function changed(change: (db: Database) => void): Promise<string> {
-    const path = folder.file("changed.db");
+  /** Returns the file of a closed store with some keys. */
+  async function soundFile(): Promise<Buffer> {
+    const path = folder.file("sound.db");
     const store = await open(path);
     await store.apply(Array.from({ length: 50 }, (_, at) => setEntry(at + 1, [`k${at}`, textOf(at, 500)])));
     await store.close();
+    return readFileSync(path);
+  }
+  let soundBytes: Buffer | undefined;
+
+  /** A closed database of the store, modified by `change`. */
+  async function changed(change: (db: Database) => void): Promise<string> {
+    const path = folder.file("changed.db");
+    soundBytes ??= await soundFile();
+    writeFileSync(path, soundBytes, { mode: 0o600 });
     const db = openForWriting(path);
     change(db);
     db.close();

@@ -146,7 +146,8 @@ async function send(rows: readonly Row[], url: string, isSocket: boolean, token?
     const socket = await Connection.open(url);
     if (token) socket.send({ id: "auth", method: "AUTH", token: token.secret });
     for (const call of calls) socket.send(call);
-    const replies = await Promise.all(calls.map(({ id }) => socket.of(id)));
+    const replies = [];
+    for (const { id } of calls) replies.push(await socket.of(id));
     socket.close();
     return replies.map(([reply]) => Number(reply!["status"] ?? 200));
   }

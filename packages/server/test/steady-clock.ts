@@ -6,24 +6,30 @@ const SAMPLE_MS = 10;
 /** Maximum time that passes between two samples. */
 const GAP_MS_MAX = 40;
 
+let seenMs = performance.now();
+let steadyMs = 0;
+
+/** Returns the time since this module was loaded, without stalls. */
+function sample(): number {
+  const realMs = performance.now();
+  steadyMs += Math.min(realMs - seenMs, GAP_MS_MAX);
+  seenMs = realMs;
+  return steadyMs;
+}
+
+// All clocks share one interval, because nothing ends a clock, and a worker runs many files.
+setInterval(sample, SAMPLE_MS).unref();
+
 /**
  * Real time without stalls of the process. On a busy machine, all nodes of a test would miss heartbeats at the same time,
  * unlike separate processes.
  */
 export class SteadyClock implements Clock {
   readonly #startWallMs = systemClock.wallMs();
-  #seenMs = performance.now();
-  #nowMs = 0;
-
-  constructor() {
-    setInterval(() => this.nowMs(), SAMPLE_MS).unref();
-  }
+  readonly #startMs = sample();
 
   nowMs(): number {
-    const realMs = performance.now();
-    this.#nowMs += Math.min(realMs - this.#seenMs, GAP_MS_MAX);
-    this.#seenMs = realMs;
-    return this.#nowMs;
+    return sample() - this.#startMs;
   }
 
   wallMs(): number {

@@ -38,7 +38,7 @@ export const UNREACHABLE_LIMITS = {
   cacheWatchesMax: cache("a token that reads many keys displaces only its own watches"),
   cacheIdleMs: cache("an idle watch is closed"),
   cacheStaleMsMax: cache("without a server, a watch answers until it is too old"),
-  checkSlotMs: testsIn("health/src/scheduler/hanging-targets")(
+  checkSlotMs: testsIn("health/test/hanging-targets")(
     "new targets that hang do not delay the checks of others",
   ),
   appendEntriesMax: testsIn("raft/test/write-limits")("are sent to a follower in several messages"),

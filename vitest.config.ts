@@ -13,6 +13,9 @@ const TIERS = {
   deep: { include: "*.deep.test.ts", exclude: [], limitMs: 1_800_000, maxWorkers: 3 },
 };
 
+/** The folders that contain the packages. */
+const PARENTS = "{packages,apps,tools}";
+
 /** Packages whose quick tests only compute. Those run first, with fewer workers than tests that wait for sockets and timers. */
 const COMPUTING = [
   ...["types", "model", "testing", "wire", "raft", "log", "store", "balance", "client", "consul", "dns"],
@@ -31,12 +34,13 @@ function project(name: string, folders: readonly string[], mode: keyof typeof TI
   const globalSetup = startsPrograms ? [join(import.meta.dirname, "tools/ci/src/before-tests.ts")] : [];
   if (name === "release" && !isQuick) globalSetup.push("test/before-tests.ts");
   const isAlone = folders.length === 1;
+  const files = `{src,test}/**/${include}`;
   return {
     extends: true,
     root: isAlone ? folders[0]! : ".",
     test: {
       name,
-      include: (isAlone ? ["."] : folders).map((folder) => join(folder, `{src,test}/**/${include}`)),
+      include: isAlone ? [files] : folders.map((folder) => `${PARENTS}/${basename(folder)}/${files}`),
       exclude,
       globalSetup,
       // Quick tests share the modules that they load. The modules of the console read the browser when they load, so they cannot.
@@ -53,11 +57,11 @@ function project(name: string, folders: readonly string[], mode: keyof typeof TI
  * each project, and every worker loads and optimizes the same modules again, so that run has as few projects as possible.
  */
 function projects(mode: keyof typeof TIERS): TestProjectConfiguration[] {
-  const folders = globSync("{packages,apps,tools}/*/package.json", { cwd: import.meta.dirname }).map(dirname);
+  const folders = globSync(`${PARENTS}/*/package.json`, { cwd: import.meta.dirname }).map(dirname);
   const { filter, options } = parseCLI(["vitest", ...process.argv.slice(2)], { allowUnknownOptions: true });
   const isWholeQuickTier = mode === "test" && filter.length === 0 && options.project === undefined;
   if (!isWholeQuickTier) return folders.map((folder) => project(basename(folder), [folder], mode));
-  const waiting = folders.filter((folder) => !isComputing(folder) && folder !== "apps/console");
+  const waiting = folders.filter((folder) => !isComputing(folder) && basename(folder) !== "console");
   return [
     project("computing", folders.filter(isComputing), mode),
     project("console", ["apps/console"], mode),

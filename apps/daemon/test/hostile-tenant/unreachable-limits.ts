@@ -38,9 +38,7 @@ export const UNREACHABLE_LIMITS = {
   cacheWatchesMax: cache("a token that reads many keys displaces only its own watches"),
   cacheIdleMs: cache("an idle watch is closed"),
   cacheStaleMsMax: cache("without a server, a watch answers until it is too old"),
-  checkSlotMs: testsIn("health/test/hanging-targets")(
-    "new targets that hang do not delay the checks of others",
-  ),
+  checkSlotMs: testsIn("health/test/hanging-targets")("new targets that hang do not delay the checks of others"),
   appendEntriesMax: testsIn("raft/test/write-limits")("are sent to a follower in several messages"),
   appendBytesMax: replication("an append is limited by bytes but has at least one entry"),
   inflightAppendsMax: replication("the window limits the appends in flight"),

@@ -287,10 +287,8 @@ describe("C2: the outcome of a failed write", () => {
     [{ code: "DISTER_ERR_TIMEOUT" }, "DISTER_ERR_TIMEOUT"],
   ] as const)("a transaction that only reads has no unknown outcome after %j", async (answer, code) => {
     const { client } = fastClient((await fakeNode(answer)).url, { retries: 2 });
-    const [get, remove] = [
-      { op: "get", key: "a" },
-      { op: "delete", key: "a" },
-    ] as const;
+    const get = { op: "get", key: "a" } as const;
+    const remove = { op: "delete", key: "a" } as const;
     expect((await errorOf(client.txn({ then: [get] }))).code).toBe(code);
     expect((await errorOf(client.txn({ then: [get], else: [remove] }))).code).toBe("DISTER_ERR_UNKNOWN_OUTCOME");
   });

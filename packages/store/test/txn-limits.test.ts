@@ -9,10 +9,8 @@ test("a transaction at the limit of deleted keys applies completely or not at al
   await store.apply([
     setEntry(1, ...Array.from({ length: LIMITS.keysPerWriteMax }, (_, at) => [`p/${at}`, ""] as const)),
   ]);
-  const [put, all] = [
-    { type: "put", key: "p/new", value: "" },
-    { type: "deletePrefix", prefix: "p/" },
-  ] as const;
+  const put = { type: "put", key: "p/new", value: "" } as const;
+  const all = { type: "deletePrefix", prefix: "p/" } as const;
   const [refused] = await store.apply([commandEntry(2, txn(put, all, all))]);
   expect([refused!.error?.code, store.kvCount()]).toEqual(["DISTER_ERR_INVALID", LIMITS.keysPerWriteMax]);
   const [applied] = await store.apply([commandEntry(3, txn(put, all))]);

@@ -2,14 +2,12 @@ import { describe, expect, test } from "vitest";
 import { checkWatches, type KeyChange, type WatchedEvent, type WatchStream } from "./watch-check.ts";
 
 const change = (logId: number, key: string, value: string | null): KeyChange => ({ logId, key, value });
-const [a1, b2, a3, c3, a4, b5] = [
-  change(10, "a", "1"),
-  change(20, "b", "2"),
-  change(30, "a", "3"),
-  change(30, "c", "3"),
-  change(40, "a", null),
-  change(50, "b", "5"),
-] as const;
+const a1 = change(10, "a", "1");
+const b2 = change(20, "b", "2");
+const a3 = change(30, "a", "3");
+const c3 = change(30, "c", "3");
+const a4 = change(40, "a", null);
+const b5 = change(50, "b", "5");
 const CHANGES = [a1, b2, a3, c3, a4, b5];
 
 const event = (one: KeyChange): WatchedEvent => ({ type: "change", ...one });

@@ -40,7 +40,9 @@ export function KeyCards({ name, services }: { name: string; services: readonly 
             {(current ? [current, ...versions] : versions).map((version, at) => (
               <Version
                 key={version.modifyIndex}
-                {...{ version, current, subscribers }}
+                version={version}
+                current={current}
+                subscribers={subscribers}
                 earlier={versions[current ? at : at + 1]}
                 isNewest={at === 0}
               />

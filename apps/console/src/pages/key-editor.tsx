@@ -22,7 +22,7 @@ type Services = readonly Service[] | undefined;
 export function Drafts({ services }: { services: Services }) {
   useEffect(() => close, []);
   return [...drafts.value].map(([name, draft]) => {
-    if (name === openDraft.value) return <DraftDialog key={name} {...{ name, draft, services }} />;
+    if (name === openDraft.value) return <DraftDialog key={name} name={name} draft={draft} services={services} />;
     const resume = (): void => {
       openDraft.value = name;
     };
@@ -142,7 +142,9 @@ function EditStep({ name, draft, library, setReview, onClose, isHidden }: StepPr
         </div>
       </div>
       <Editor
-        {...{ library, text, format }}
+        library={library}
+        text={text}
+        format={format}
         label="Value"
         theirs={hasConflict && base ? editableText(base.value) : undefined}
         hasFocus={!isHidden && name !== ""}

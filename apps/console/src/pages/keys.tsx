@@ -34,7 +34,7 @@ export function KeysPage({ status, services }: Cluster) {
           <div class="row">
             <Search label={prefix ? `Search names in ${visible(prefix)}` : "Search names"} />
           </div>
-          <Folder {...{ prefix, after, search }} />
+          <Folder prefix={prefix} after={after} search={search} />
         </div>
         {key && (
           <Detail id={key}>

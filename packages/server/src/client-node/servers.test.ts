@@ -5,7 +5,9 @@ import { peersOver } from "../../test/peers-over.ts";
 import type { KnownPeer } from "../cluster/discovery/peer-directory.ts";
 import { Servers } from "./servers.ts";
 
-const [OLD, NEW, THIRD] = ["000000000000000A", "000000000000000B", "000000000000000C"] as const;
+const OLD = "000000000000000A";
+const NEW = "000000000000000B";
+const THIRD = "000000000000000C";
 
 /** Connected servers, and the hosts to which the configured name resolves. */
 let connected: KnownPeer[];

@@ -22,7 +22,9 @@ function member(id: string, voter = true): Member {
     address: { host: "10.0.0.1", ports: { raft: 1, repl: 2, api: 3 } },
   };
 }
-const [A, B, C] = ["000000000000000A", "000000000000000B", "000000000000000C"] as const;
+const A = "000000000000000A";
+const B = "000000000000000B";
+const C = "000000000000000C";
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
 describe("a membership", () => {

@@ -2,7 +2,8 @@ import { describe, expect, it } from "vitest";
 import { LeaderHistory } from "./leader-history.ts";
 
 const at = (nowMs: number) => ({ nowMs, wallMs: 1_000_000 + nowMs });
-const [A, B] = ["A".repeat(16), "B".repeat(16)] as const;
+const A = "A".repeat(16);
+const B = "B".repeat(16);
 
 describe("the leader history", () => {
   it("reports an election only once for repeated statuses", () => {

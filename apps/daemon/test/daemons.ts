@@ -1,4 +1,6 @@
+import { type IncomingMessage, request } from "node:http";
 import { join } from "node:path";
+import { json } from "node:stream/consumers";
 import { Child, type Ended } from "@dister/testing/system";
 import type { ConfigInput } from "@dister/types/schemas";
 import { DaemonGroup } from "../src/testing/daemon-group.ts";
@@ -75,14 +77,16 @@ export async function api(
   body?: unknown,
   headers: Record<string, string> = {},
 ): Promise<ApiAnswer> {
+  // Not `fetch`, which costs several times as much CPU time.
+  const text = body === undefined ? "" : JSON.stringify(body);
+  const described = { "content-type": "application/json", "content-length": Buffer.byteLength(text) };
+  const all = body === undefined ? headers : { ...described, ...headers };
   try {
-    const init: RequestInit = { method, headers, signal: AbortSignal.timeout(10_000) };
-    if (body !== undefined) {
-      init.body = JSON.stringify(body);
-      init.headers = { "content-type": "application/json", ...headers };
-    }
-    const response = await fetch(`${url}${path}`, init);
-    return { status: response.status, ...((await response.json()) as Omit<ApiAnswer, "status">) };
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      const sent = request(`${url}${path}`, { method, headers: all, signal: AbortSignal.timeout(10_000) }, resolve);
+      sent.on("error", reject).end(text);
+    });
+    return { status: response.statusCode!, ...((await json(response)) as Omit<ApiAnswer, "status">) };
   } catch (error) {
     return { status: 0, result: 0, message: (error as Error).message, data: null };
   }

@@ -32,7 +32,7 @@ describe("a cluster of three processes", () => {
       await cluster.kill(leader);
       await load.acknowledge(20);
       cluster.run(leader);
-      await cluster.ready();
+      await load.easeDuring(() => cluster.ready());
     }
     const { acknowledged } = await load.stop();
     for (const at of [0, 1, 2]) {

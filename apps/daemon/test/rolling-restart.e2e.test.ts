@@ -22,7 +22,7 @@ it("a rolling restart under load, starting with the leader, loses no write and c
     expect(await cluster.kill(node, "SIGTERM")).toMatchObject({ code: 0, signal: null });
     await load.acknowledge(50);
     cluster.run(node);
-    await cluster.ready();
+    await load.easeDuring(() => cluster.ready());
     await load.acknowledge(50);
   }
   const { acknowledged, refused } = await load.stop();

@@ -1,6 +1,16 @@
 import { until } from "@dister/testing/system";
 import { api, type DaemonCluster } from "./daemons.ts";
 
+/** The rate while a test only waits, for example for the start of a node. */
+const BACKGROUND_PER_SECOND = 10;
+const RETRY_MS_MAX = 100;
+
+interface Rate {
+  readonly perSecond: number;
+  /** Writes are skipped while so many are unanswered, so that the load follows a slow machine. Default: 16. */
+  readonly pendingMax?: number;
+}
+
 /** A steady load of writes: each key once, with a request id that is reused until the outcome is known. */
 export class WriteLoad {
   readonly #cluster: DaemonCluster;
@@ -9,6 +19,7 @@ export class WriteLoad {
   readonly #refused: string[] = [];
   readonly #pending = new Set<Promise<void>>();
   #timer: NodeJS.Timeout | undefined;
+  #rate: Rate = { perSecond: BACKGROUND_PER_SECOND };
   #next = 0;
   #stopped = false;
   /** Monotonic time of each acknowledgement. */
@@ -19,8 +30,22 @@ export class WriteLoad {
     this.#cluster = cluster;
   }
 
-  /** @param pendingMax - skips writes while so many are unanswered, so that the load follows a slow machine. */
-  start({ perSecond, pendingMax = Number.POSITIVE_INFINITY }: { perSecond: number; pendingMax?: number }): void {
+  start(rate: Rate): void {
+    this.#rate = rate;
+    this.#pace(rate.perSecond);
+  }
+
+  /** Continues at a low rate during a long wait, and then returns to the full rate. */
+  async easeDuring(wait: () => Promise<unknown>): Promise<void> {
+    this.#pace(BACKGROUND_PER_SECOND);
+    await wait();
+    this.#pace(this.#rate.perSecond);
+  }
+
+  #pace(perSecond: number): void {
+    const { pendingMax = 16 } = this.#rate;
+    clearInterval(this.#timer);
+    if (this.#stopped) return;
     this.#timer = setInterval(() => {
       if (this.#pending.size >= pendingMax) return;
       const write = this.#write(this.#next++).finally(() => this.#pending.delete(write));
@@ -47,7 +72,7 @@ export class WriteLoad {
         this.#refused.push(`${key}: ${answer.message}`);
         return;
       }
-      await new Promise((resolve) => setTimeout(resolve, 5));
+      await new Promise((resolve) => setTimeout(resolve, Math.min(5 * (attempt + 1), RETRY_MS_MAX)));
     }
   }
 

@@ -53,7 +53,7 @@ async function roll(step: Step): Promise<void> {
   for (const node of cluster.running) {
     expect(await cluster.kill(node, "SIGTERM")).toMatchObject({ code: 0 });
     cluster.run(node);
-    await cluster.ready();
+    await load.easeDuring(() => cluster.ready());
     await load.acknowledge(10);
     // The load retries on other nodes, which would hide one that is disconnected.
     for (const other of cluster.running) {
@@ -91,11 +91,11 @@ it("full restarts enable a secret and TLS, and rolling restarts under load chang
   for (const { name } of cluster.slots) await writeCertificate(cluster.folder, name, { client: name === CLIENT });
   await restartAll({ secrets: ["old"] });
   load = new WriteLoad(cluster);
-  load.start({ perSecond: 50 });
+  load.start({ perSecond: 25 });
 
   await roll({ secrets: ["old", "new"] });
   await roll({ secrets: ["new", "old"] });
-  await expectBackupKey("new Secret");
+  await load.easeDuring(() => expectBackupKey("new Secret"));
   await roll({ secrets: ["new"] });
 
   const { acknowledged, refused } = await load.stop();

@@ -1,12 +1,12 @@
 // Programs whose local node is down use the servers. The scene of tools/chaos shows the same with `dister run` on several machines.
 
 import { once } from "node:events";
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:https";
 import { join } from "node:path";
 import { type ClientOptions, connect } from "@dister/client";
-import { until } from "@dister/testing/system";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { eventually, until } from "@dister/testing/system";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { Site, type TestMachine } from "./machines.ts";
 
 const secure = ({ url }: TestMachine): string => url.replace("http:", "https:");
@@ -15,29 +15,43 @@ function published(machine: TestMachine): { urls: string[]; ca?: string } {
   return machine.has("data/fallback") ? JSON.parse(machine.read("data/fallback").split("\n")[0]!) : { urls: [] };
 }
 
-/** Returns a server with the key `color`, and an agent. */
-async function newCluster() {
-  const site = new Site();
-  onTestFinished(() => site.close());
+/** Sets up a server and an agent. */
+async function found(site: Site) {
   const server = site.add("one");
   const agent = site.add("agent");
   const { out } = await server.setUp("init");
   expect(await agent.setUp("join", out.match(/dister_join_\S+/g)!.at(-1)!)).toMatchObject({ code: 0 });
-  await site.admin(server, "kv", "put", "color", "blue");
   await until(() => published(agent).urls.length === 1);
+  return { site, server, agent, serverInvitation: out.match(/dister_join_\S+/)![0] };
+}
+
+const sharedSite = new Site();
+let shared: Awaited<ReturnType<typeof found>>;
+beforeAll(async () => {
+  shared = await found(sharedSite);
+});
+afterAll(() => sharedSite.close());
+
+/** Returns the shared server and agent, with the key `color`. Both work, even if an earlier test has stopped or paused them. */
+async function workingCluster() {
+  const { site, server, agent } = shared;
+  for (const machine of [server, agent]) await machine.resume();
+  await until(async () => (await site.admin(server, "kv", "put", "color", "blue")).code === 0);
+  await using local = connect({ urls: agent.url, caFile: agent.env.DISTER_CA_FILE, token: server.read("root.token") });
+  await eventually(async () => expect(await local.kv.get("color")).toBe("blue"));
   const errors: string[] = [];
   const program = (options: ClientOptions = {}) => {
     const onError = ({ message }: Error) => errors.push(message);
     return connect({ token: server.read("root.token"), onError, ...options }, { env: agent.env });
   };
-  return { site, server, agent, program, errors, serverInvitation: out.match(/dister_join_\S+/)![0] };
+  return { site, server, agent, program, errors };
 }
 
 describe.each(["websocket", "http"] as const)("a program with the transport %s", (transport) => {
   test.each(["is down", "hangs"])(
     "uses a server while its node %s, also from its start, and returns",
     async (fault) => {
-      const { site, server, agent, program, errors } = await newCluster();
+      const { site, server, agent, program, errors } = await workingCluster();
       await using watcher = program({ transport });
       let seen = "";
       void (async () => {
@@ -63,7 +77,7 @@ describe.each(["websocket", "http"] as const)("a program with the transport %s",
 });
 
 test("commands say that they use a server, and those about the node itself fail", async () => {
-  const { site, server, agent, program } = await newCluster();
+  const { site, server, agent, program } = await workingCluster();
   await agent.stop();
   const note = expect.stringContaining(`Using the server ${secure(server)}`);
   expect(await site.admin(agent, "kv", "get", "color")).toEqual({ code: 0, out: "blue\n", err: note });
@@ -82,7 +96,7 @@ test("commands say that they use a server, and those about the node itself fail"
 });
 
 test("a program stays at a node that has lost its servers, and reads its cache", async () => {
-  const { server, agent, program } = await newCluster();
+  const { server, agent, program } = await workingCluster();
   await using client = program();
   const read = () => client.kv.get("color", { consistency: "local" });
   expect(await read()).toBe("blue");
@@ -93,7 +107,7 @@ test("a program stays at a node that has lost its servers, and reads its cache",
 });
 
 test("a registration from the time of a fallback goes to the agent when that is back", async () => {
-  const { agent, program } = await newCluster();
+  const { agent, program } = await workingCluster();
   await agent.stop();
   await using client = program();
   const agentOfWeb = async () => (await client.services.get("web"))!.instances[0]?.agent;
@@ -104,7 +118,7 @@ test("a registration from the time of a fallback goes to the agent when that is 
 });
 
 test("no server is used with a list of URLs, with the option caFile, or if the node has not signed the file", async () => {
-  const { agent, program } = await newCluster();
+  const { agent, program } = await workingCluster();
   await agent.stop();
   const expectNoFallback = async (options: ClientOptions): Promise<void> => {
     await using client = program({ retries: 3, ...options });
@@ -112,12 +126,15 @@ test("no server is used with a list of URLs, with the option caFile, or if the n
   };
   await expectNoFallback({ urls: [agent.url, agent.url] });
   await expectNoFallback({ caFile: agent.env.DISTER_CA_FILE });
-  writeFileSync(join(agent.dir, "data/fallback"), ` ${agent.read("data/fallback")}`);
+  const file = join(agent.dir, "data/fallback");
+  const signed = readFileSync(file);
+  onTestFinished(() => writeFileSync(file, signed));
+  writeFileSync(file, ` ${agent.read("data/fallback")}`);
   await expectNoFallback({});
 });
 
 test("a program on the port of a server gets a request only with the certificate of a server", async () => {
-  const { server, agent, program } = await newCluster();
+  const { server, agent, program } = await workingCluster();
   await Promise.all([server.stop(), agent.stop()]);
   const { hostname, port } = new URL(server.url);
   for (const owner of [agent, server]) {
@@ -137,7 +154,9 @@ test("a program on the port of a server gets a request only with the certificate
 });
 
 test("the servers and the CA of a fallback follow the cluster", async () => {
-  const { site, server, agent, serverInvitation } = await newCluster();
+  const site = new Site();
+  onTestFinished(() => site.close());
+  const { server, agent, serverInvitation } = await found(site);
   const two = site.add("two");
   expect(await two.setUp("join", serverInvitation)).toMatchObject({ code: 0 });
   await expect.poll(() => published(agent).urls).toEqual([secure(server), secure(two)]);

@@ -85,6 +85,12 @@ export class TestMachine {
     return this.setUp(command, formatJoinToken({ ...parseJoinToken(token), authority }));
   }
 
+  /** Lets a paused node continue, and starts a stopped one. */
+  async resume(): Promise<void> {
+    if (this.#pid === undefined) expect(await this.start(), this.name).toMatchObject({ code: 0 });
+    else this.signal("SIGCONT");
+  }
+
   /** Ends a node that was not started by {@link setUp}, by the process id in its log. */
   async killLogged(): Promise<void> {
     const started = this.read("disterd.log").match(/.*node started.*/g) ?? [];
@@ -114,7 +120,11 @@ interface Outcome {
 export class Site {
   readonly folder = mkdtempSync(join(tmpdir(), "dister-join-"));
   readonly machines: TestMachine[] = [];
-  readonly env: Record<string, string | undefined> = { PATH: process.env["PATH"] };
+  readonly env: Record<string, string | undefined> = {
+    PATH: process.env["PATH"],
+    // Nodes find their code compiled already, as all other processes of tests do.
+    NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"],
+  };
 
   add(name: string): TestMachine {
     const machine = new TestMachine(this, name, this.machines.length + 1);

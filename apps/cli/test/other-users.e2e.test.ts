@@ -41,14 +41,16 @@ function start(args: readonly string[], options?: ConstructorParameters<typeof C
 }
 
 describe.skipIf(!CAN_SWITCH_USER)("a node from dister init or dister join serves nobody without a token", () => {
-  /** Tries every entrance again and again. Prints `served` or `refused` with its name, for each answer. */
+  /**
+   * Tries every entrance again and again. Prints `served` or `refused` with its name, for each answer. It knocks fastest right after
+   * an entrance has opened, and waits for a closed port with plain connections, which are cheap.
+   */
   const KNOCK = `const { host, api } = input;
-    const http = (port, method, path, body) => async () => {
+    const http = (port, method, path, body) => () => new Promise((resolve, reject) => {
       const headers = { "content-type": "application/json" };
-      const reply = await fetch("http://" + host + ":" + port + path, { method, headers, body: JSON.stringify(body) });
-      await reply.text();
-      return reply.ok;
-    };
+      const onReply = (reply) => reply.on("error", reject).on("end", () => resolve(reply.statusCode < 300)).resume();
+      require("node:http").request({ host, port, method, path, headers }, onReply).on("error", reject).end(JSON.stringify(body));
+    });
     const resolver = new (require("node:dns").promises.Resolver)();
     resolver.setServers([host + ":" + (api + 9)]);
     const entrances = {
@@ -65,10 +67,31 @@ describe.skipIf(!CAN_SWITCH_USER)("a node from dister init or dister join serves
       }),
     };
     console.log("knocking");
+    const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
+    const isOpen = (port) => new Promise((resolve) => {
+      const socket = require("node:net").connect(port, host, () => (socket.destroy(), resolve(true)));
+      socket.on("error", () => resolve(false));
+    });
+    const waits = new Map();
+    const opening = (port) => {
+      const wait = async () => {
+        while (!(await isOpen(port))) await pause(5);
+        waits.delete(port);
+      };
+      if (!waits.has(port)) waits.set(port, wait());
+      return waits.get(port);
+    };
     Object.entries(entrances).map(async ([name, knock]) => {
+      let answerCount = 0;
       for (;;) {
-        await knock().then((isServed) => console.log(isServed ? "served" : "refused", name), () => {});
-        await new Promise((resolve) => setTimeout(resolve, 5));
+        try {
+          console.log((await knock()) ? "served" : "refused", name);
+          answerCount++;
+        } catch {
+          answerCount = 0;
+          if (name !== "dns") await opening(name === "consul" ? api + 8 : api);
+        }
+        await pause(Math.min(5 + answerCount, 50));
       }
     });`;
 

@@ -94,7 +94,10 @@ describe.concurrent("an exclusive program", () => {
     const { lines, port } = await startService("fixed", 1, "--port", String((await reservePorts(1))[0]));
     let isOver = false;
     const rollout = rollOut("fixed", "NAME=b\nFAILS=start").ended.finally(() => (isOver = true));
-    while (!isOver) expect((await ask(port, "/", { method: "POST" })).env["NAME"]).toBe("a");
+    await until(async () => {
+      expect((await ask(port, "/", { method: "POST" })).env["NAME"]).toBe("a");
+      return isOver;
+    });
     expect(await rollout).toBe(10);
     await settled("fixed", 1, "v1");
     expect(lines()).toEqual(["start a", "SIGTERM a", "start b", "start a"]);

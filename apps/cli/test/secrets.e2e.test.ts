@@ -2,6 +2,7 @@
 
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout } from "node:timers/promises";
 import { startTestNode } from "@dister/daemon/testing";
 import { isSealed, parseEnvironment } from "@dister/model";
 import { until } from "@dister/testing/system";
@@ -14,6 +15,7 @@ const { kv } = node.client;
 const QUICK = [...SOAK, "--stages", "100%"];
 const FIRST = "first-password";
 const SECOND = "second-password";
+const LOAD_PAUSE_MS = 25;
 
 function machine(name: string) {
   const keys = join(folder, `keys-${name}`);
@@ -45,7 +47,10 @@ function startLoad(ports: readonly number[]): () => Promise<string[]> {
   const seen = new Set<string>();
   let isRunning = true;
   const loops = ports.map(async (port) => {
-    while (isRunning) seen.add(await ask(port, "/", { method: "POST" }).then(({ env }) => env["DB"]!, String));
+    while (isRunning) {
+      seen.add(await ask(port, "/", { method: "POST" }).then(({ env }) => env["DB"]!, String));
+      await setTimeout(LOAD_PAUSE_MS);
+    }
   });
   return async () => {
     isRunning = false;

@@ -126,10 +126,8 @@ export async function supervisedServices() {
     await until(async () => {
       processes = await processesOf(service);
       const isServing = processes.every((one) => one.state === "serving" && one.version === version);
-      const isPassing = (await instancesOf(service)).every(
-        ({ state, report }) => state === "passing" && !report?.isChanging,
-      );
-      return isServing && isPassing && processes.length === count;
+      if (!isServing || processes.length !== count) return false;
+      return (await instancesOf(service)).every(({ state, report }) => state === "passing" && !report?.isChanging);
     });
     return processes;
   }

@@ -44,6 +44,7 @@ test("an operator founds, extends, repairs, and restores a cluster with the comm
   await operator.settled(monitor, servers, [monitor]);
   await operator.data(monitor, "kv", "set", "shape", "round");
   expect(await operator.data(monitor, "kv", "get", "shape")).toBe("round");
+  await cluster.ready([client]);
   await eventually(() => operator.data(client, "kv", "set", "size", "7"));
   expect(await operator.data(client, "kv", "get", "size")).toBe("7");
   await operator.settled(first, servers, [monitor]);
@@ -51,7 +52,7 @@ test("an operator founds, extends, repairs, and restores a cluster with the comm
   // A server that has lost its data joins again, in the place of its old id.
   const wiped = servers.find((node) => node !== leader)!;
   const { name, folder } = cluster.slots[wiped]!;
-  const idOfWiped = async () => (await operator.status(leader)).members.find((member) => member.name === name)?.id;
+  const idOfWiped = async () => (await operator.members(leader)).find((member) => member.name === name)?.id;
   const oldId = await until(idOfWiped);
   await cluster.kill(wiped);
   rmSync(folder, { recursive: true });

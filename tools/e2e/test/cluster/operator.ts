@@ -1,6 +1,6 @@
 import { until } from "@dister/testing/system";
 import type { NodeView } from "@dister/types";
-import type { DaemonCluster } from "../../../../apps/daemon/test/daemons.ts";
+import { api, type DaemonCluster } from "../../../../apps/daemon/test/daemons.ts";
 import { DISTER, start } from "../programs.ts";
 
 /** Types `dister` commands at the nodes of a cluster, as a person would. Nodes are named by their numbers. */
@@ -42,16 +42,26 @@ export class Operator {
     return code === 0 ? JSON.parse(output).data : { members: [] };
   }
 
+  /** The members as the API of a node lists them. None while the node has no answer. */
+  async members(node: number): Promise<NodeView[]> {
+    const { status, data } = await api(this.#cluster.url(node), "GET", "/node");
+    return status === 200 ? (data as NodeView[]) : [];
+  }
+
   /** Waits until a node sees exactly these voters and these members without a vote. Returns the leader. */
   async settled(node: number, voters: readonly number[], others: readonly number[] = []): Promise<number> {
     const numberOf = ({ name }: NodeView): number => this.#cluster.slots.findIndex((slot) => slot.name === name);
     const text = (numbers: readonly number[]): string => numbers.toSorted((a, b) => a - b).join();
+    const isSettled = (members: readonly NodeView[]): boolean => {
+      const having = (isVoter: boolean) => text(members.filter(({ voter }) => voter === isVoter).map(numberOf));
+      return having(true) === text(voters) && having(false) === text(others);
+    };
     const leader = await until(
       async () => {
+        // A request is much cheaper than the start of a command.
+        if (!isSettled(await this.members(node))) return false;
         const { members, raft } = await this.status(node);
-        const having = (isVoter: boolean) => text(members.filter(({ voter }) => voter === isVoter).map(numberOf));
-        const isSettled = having(true) === text(voters) && having(false) === text(others);
-        return isSettled && members.find(({ id }) => id === raft?.leader);
+        return isSettled(members) && members.find(({ id }) => id === raft?.leader);
       },
       `the voters ${text(voters)}, and the other members ${text(others)}`,
     );

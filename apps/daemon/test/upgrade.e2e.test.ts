@@ -66,7 +66,7 @@ async function underLoad(cluster: DaemonCluster, ...steps: (() => Promise<unknow
   onTestFinished(async () => void (await load.stop()));
   load.start({ perSecond: 50, pendingMax: 4 });
   for (const step of steps) {
-    await load.easeDuring(step);
+    await step();
     await load.acknowledge(30);
   }
   const { acknowledged, refused } = await load.stop();

@@ -1,6 +1,9 @@
 // Runs a cluster of three nodes on this machine: `npm start`. With `--demo`: `npm run demo`.
 import { install, run, toolEnvironment } from "./toolchain.mjs";
 
+/** The packages that the cluster and the demo run. They are bundled from the sources of the others. */
+const BUILT = ["dister", "@dister/daemon", "@dister/client"];
+
 /** Runs one step after the other, until one fails. */
 async function start() {
   console.log("installing Node.js, if necessary, and dependencies");
@@ -8,8 +11,8 @@ async function start() {
   const env = toolEnvironment();
   const installed = await installing;
   if (installed !== 0) return installed;
-  console.log("building the packages");
-  const built = await run("pnpm", ["--silent", "build"], env);
+  console.log("building the programs, the client, and the console");
+  const built = await run("pnpm", ["--silent", "build", ...BUILT.map((name) => `--filter=${name}`)], env);
   if (built !== 0) return built;
   if (process.argv[2] === "--demo") return run("node", ["examples/demo/demo.mjs"], env);
   // Nothing stands between the terminal and the cluster, so that Ctrl-C is its own to answer.

@@ -13,6 +13,7 @@ export function library(...entry: string[]): Options {
     sourcemap: true,
     esbuildOptions: (options) => {
       options.sourcesContent = false;
+      options.conditions = ["@dister/source"];
     },
   };
 }

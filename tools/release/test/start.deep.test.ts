@@ -1,4 +1,4 @@
-// `npm start` installs and builds by itself, so it can fail where every other test passes.
+// `npm start` builds only some of the packages, so it can fail where every other test passes.
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

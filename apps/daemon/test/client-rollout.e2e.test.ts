@@ -207,7 +207,9 @@ test("an instance that is out of use is skipped; one that follows no trial block
   await expect(roll("new", { ifModifyIndex: 1 })).rejects.toThrow(`${key} was changed in the meantime`);
   await expect(rollouts.run({ service })).rejects.toThrow("1 of 1 instances of shop");
   await using _plain = await node.client.register(service, { host: "127.0.0.1", port: 1 });
-  await expect(roll("new")).rejects.toThrow(/1 of 2 instances of .* do not follow .*: 127.0.0.1:1$/);
+  await expect(roll("new")).rejects.toThrow(
+    /1 of 2 instances of .* do not follow .*: 127.0.0.1:1\. .*config\(\).*kv put/,
+  );
   expect(await rollouts.get(service)).toBeUndefined();
 });
 

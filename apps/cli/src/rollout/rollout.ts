@@ -282,7 +282,7 @@ function participantsOf({ key, service: named, isEnvironment }: KeyChange, servi
   const message =
     following.length > 0
       ? `${following.join(" and ")} watch ${key}, and all of them take part in the rollout. Add --service to choose whose history records it`
-      : `no running service that this token can read watches ${key}. To write the key without a rollout, use "dister kv put"`;
+      : `no running service that this token can read follows ${key} with "dister run". To write a key that programs read in another way, such as with config(), use "dister kv put"`;
   throw refused(message);
 }
 

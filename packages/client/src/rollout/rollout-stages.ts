@@ -177,7 +177,11 @@ export function planRollout(change: PlannedChange, instances: readonly RolloutIn
       value === undefined
         ? `cannot be restarted; start them with "dister run", and a token that can read ${key} and ${trialKey(key)}`
         : `do not follow ${key}; start them with "dister run --env", and a token that can read that key`;
-    throw refused(`${blocking.length} of ${serving.length} instances of ${service} ${how}: ${listText(blocking)}`);
+    const hint =
+      value === undefined ? "" : '. If they read the key with config(), write it with "dister kv put" instead';
+    throw refused(
+      `${blocking.length} of ${serving.length} instances of ${service} ${how}: ${listText(blocking)}${hint}`,
+    );
   }
   const active = instances.filter(isActive);
   if (active.length === 0) throw refused(`no instance of ${service} is in use, so the change cannot be tested`);

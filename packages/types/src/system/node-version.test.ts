@@ -3,7 +3,7 @@ import { assertNodeVersion } from "./node-version.ts";
 
 it.each(["20.20.2", "22.18.9", "23.11.0", "24.10.0", "25.0.0"])("Node.js %s is rejected in one line", (version) => {
   expect(() => assertNodeVersion(version)).toThrow(
-    new RegExp(`^disterd needs Node\\.js 22\\.19, 24\\.11 or 26 and newer; this is v${version}$`),
+    new RegExp(`^a node needs Node\\.js 22\\.19, 24\\.11 or 26 and newer; this is v${version}$`),
   );
 });
 

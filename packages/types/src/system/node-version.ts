@@ -7,6 +7,6 @@ import { DisterError } from "../base/errors.ts";
 export function assertNodeVersion(version: string = process.versions.node): void {
   const [major = 0, minor = 0] = version.split(".").map(Number);
   if ((major === 22 && minor >= 19) || (major === 24 && minor >= 11) || major >= 26) return;
-  const message = `disterd needs Node.js 22.19, 24.11 or 26 and newer; this is v${version}`;
+  const message = `a node needs Node.js 22.19, 24.11 or 26 and newer; this is v${version}`;
   throw new DisterError("DISTER_ERR_CONFIG", {}, { message });
 }

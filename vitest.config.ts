@@ -8,7 +8,7 @@ import { parseCLI } from "vitest/node";
  * hangs. It is the only limit that a test has, and many times what a test needs, so that a slow machine fails no test.
  */
 const TIERS = {
-  test: { include: "*.test.ts", exclude: ["**/*.{e2e,deep}.test.ts"], limitMs: 300_000, maxWorkers: 4 },
+  test: { include: "*.test.ts", exclude: ["**/*.{e2e,deep}.test.ts"], limitMs: 300_000, maxWorkers: 6 },
   e2e: { include: "*.e2e.test.ts", exclude: [], limitMs: 600_000, maxWorkers: 4 },
   deep: { include: "*.deep.test.ts", exclude: [], limitMs: 1_800_000, maxWorkers: 3 },
 };
@@ -16,10 +16,17 @@ const TIERS = {
 /** The folders that contain the packages. */
 const PARENTS = "{packages,apps,tools}";
 
+/** Packages whose quick tests only compute. Those run first, with fewer workers than tests that wait for sockets and timers. */
+const COMPUTING = [
+  ...["types", "model", "testing", "wire", "raft", "log", "store", "balance", "client", "consul", "dns"],
+  ...["linearizability", "simulator"],
+];
+const isComputing = (folder: string): boolean => COMPUTING.includes(basename(folder));
+
 /** Packages whose tests start `disterd` or `dister`. Only their tests depend on the sources of those programs. */
 const STARTING_PROGRAMS = ["daemon", "cli", "chaos", "bench", "release", "e2e"];
 
-/** A project with the tests of the packages in `folders`, which must need the same isolation. */
+/** A project with the tests of the packages in `folders`, which must need the same number of workers and the same isolation. */
 function project(name: string, folders: readonly string[], mode: keyof typeof TIERS): TestProjectConfiguration {
   const { include, exclude, maxWorkers } = TIERS[mode];
   const isQuick = mode === "test";
@@ -38,7 +45,7 @@ function project(name: string, folders: readonly string[], mode: keyof typeof TI
       globalSetup,
       // Quick tests share the modules that they load. The modules of the console read the browser when they load, so they cannot.
       isolate: !isQuick || name === "console",
-      maxWorkers,
+      ...(isQuick && folders.every(isComputing) ? { maxWorkers: 3 } : { maxWorkers, sequence: { groupOrder: 1 } }),
       // Node.js runs the sources itself. Vite would turn each use of an import into the call of a getter.
       experimental: { viteModuleRunner: false, nodeLoader: false },
     },
@@ -54,8 +61,12 @@ function projects(mode: keyof typeof TIERS): TestProjectConfiguration[] {
   const { filter, options } = parseCLI(["vitest", ...process.argv.slice(2)], { allowUnknownOptions: true });
   const isWholeQuickTier = mode === "test" && filter.length === 0 && options.project === undefined;
   if (!isWholeQuickTier) return folders.map((folder) => project(basename(folder), [folder], mode));
-  const sharing = folders.filter((folder) => basename(folder) !== "console");
-  return [project("packages", sharing, mode), project("console", ["apps/console"], mode)];
+  const waiting = folders.filter((folder) => !isComputing(folder) && basename(folder) !== "console");
+  return [
+    project("computing", folders.filter(isComputing), mode),
+    project("console", ["apps/console"], mode),
+    project("waiting", waiting, mode),
+  ];
 }
 
 export default defineConfig(({ mode }) => {

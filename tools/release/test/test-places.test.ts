@@ -2,8 +2,7 @@
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { expect, it } from "vitest";
-
-const ROOT = join(import.meta.dirname, "../../..");
+import { ROOT } from "../src/staged.ts";
 
 const testsIn = (folder: string): string[] => globSync(`{packages,apps,tools}/*/${folder}/**/*.test.ts`, { cwd: ROOT });
 

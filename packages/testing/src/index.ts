@@ -8,3 +8,4 @@ export { MemoryLogStore } from "./memory-log-store.ts";
 export { type LinkBehavior, MemoryNetwork } from "./memory-network.ts";
 export { MemoryPeer } from "./memory-peer.ts";
 export { SeededRng } from "./seeded-rng.ts";
+export { drawWrongCall, WRONG_VALUES, type WrongCall, worksOrIsRefused, wrongCalls } from "./wrong-values.ts";

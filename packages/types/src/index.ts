@@ -28,6 +28,20 @@ export {
 export { newTokenSecret, tokenIdOf } from "./access/token-secret.ts";
 export type { AccountUse, ClientStatus, MemberStatus, NodeResource, NodeView } from "./admin/status.ts";
 export type { OperationBody, OperationInput, OperationQuery, OperationReply } from "./api/operations.ts";
+export {
+  checkArray,
+  checkBoolean,
+  checkBytes,
+  checkFields,
+  checkFunction,
+  checkInteger,
+  checkMethods,
+  checkNumber,
+  checkObject,
+  checkOneOf,
+  checkString,
+  invalidArgument,
+} from "./base/arguments.ts";
 export { diskError } from "./base/disk-error.ts";
 export {
   assertNotNewer,

@@ -135,7 +135,10 @@ export class RaftNode<R = unknown> {
     assertRecoverable(log, this.#status);
     transport.bind({
       message: (from, message) => this.#receive(from, message),
-      peerUp: (peer) => this.#observer.peerUp(peer),
+      peerUp: (peer) => {
+        this.#observer.peerUp(peer);
+        this.#input(() => this.#core.peerUp(this.#clock.nowMs()));
+      },
       peerDown: (peer) => {
         this.#observer.peerDown(peer);
         this.#input(() => this.#core.peerDown(peer, this.#clock.nowMs()));

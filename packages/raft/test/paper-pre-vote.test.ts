@@ -381,6 +381,33 @@ describe("E15 the comparison before an election", () => {
     expect(leader.status).toMatchObject({ role: "leader", term: 1 });
   });
 
+  it.each(["crashes", "falls silent"])(
+    "E15: the voter with the fastest connections takes over from a leader that %s",
+    (end) => {
+      const fast = nodeId(3);
+      let wins = 0;
+      let elections = 0;
+      for (let seed = 1; seed <= 25; seed++) {
+        const cluster = new CoreCluster(5, seed);
+        // The delay of a message is drawn right after the message has been watched.
+        cluster.watch = (from, to) => {
+          cluster.delayMs = () => (from === fast || to === fast ? 5 : 10);
+        };
+        const leader = cluster.elect();
+        if (leader.id === fast) continue;
+        for (const node of cluster.nodes.values()) node.core.peerUp(cluster.nowMs);
+        cluster.run(1_000);
+        if (end === "falls silent") cluster.isolate(leader.id);
+        cluster.crash(leader.id);
+        const next = cluster.elect();
+        elections++;
+        if (next.id === fast) wins++;
+      }
+      expect(elections).toBeGreaterThanOrEqual(10);
+      expect(wins / elections).toBeGreaterThanOrEqual(0.9);
+    },
+  );
+
   it("E15: a leader is elected within a few timeouts although the best scored node lags behind or has failed", () => {
     for (let seed = 1; seed <= 10; seed++) {
       const cluster = new CoreCluster(5, seed);

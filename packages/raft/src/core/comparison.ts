@@ -10,6 +10,9 @@ import type { ChangeReason, CoreState } from "./state.ts";
  * the round (scenario E15).
  */
 
+/** The delay of an early measurement, as a share of `measureMs`. By default, that is half a second, which outlasts an election. */
+const SOON_SHARE = 1 / 30;
+
 /**
  * Handles a suspected failure of the leader. Normally, this node first polls the other voters to find the best candidate. It
  * campaigns at once if it is the only voter, or if an earlier attempt has produced no leader.
@@ -45,6 +48,11 @@ function onLeaderConnectionLost(s: CoreState, reason: ChangeReason): void {
 export function measureScore(s: CoreState): void {
   s.measureDeadlineMs = s.nowMs + s.options.measureMs * (0.5 + s.rng.next());
   if (s.comparison === null && s.otherVoters.length > 0) startRound(s, false);
+}
+
+/** Brings the next measurement forward after a connection has opened or closed, because the score is then outdated. */
+export function measureSoon(s: CoreState): void {
+  s.measureDeadlineMs = Math.min(s.measureDeadlineMs, s.nowMs + s.options.measureMs * SOON_SHARE);
 }
 
 function startRound(s: CoreState, decides: boolean): void {
@@ -115,18 +123,22 @@ interface Score extends LogPosition {
 }
 
 /**
- * Selects the voter with the most up-to-date log, then the most reachable peers, the lowest response times, and the
- * lowest id.
+ * Selects the voter with the most up-to-date log, then the most reachable peers, the lowest mean response time, and the
+ * lowest id. This node has just measured its own score, but the others have measured theirs while the leader still answered.
+ * So if a voter is silent now, no score may count all voters.
  */
 function bestOf(s: CoreState, answers: ReadonlyMap<NodeId, Score>): NodeId {
+  const countMax = answers.size < s.otherVoters.length ? s.otherVoters.length - 1 : Number.POSITIVE_INFINITY;
+  const reached = ({ scoreCount }: Score): number => Math.min(scoreCount, countMax);
+  const meanUs = ({ score, scoreCount }: Score): number => score / Math.max(scoreCount, 1);
   let best = s.id;
   let bestScore: Score = { ...s.log.last, scoreCount: s.scoreCount, score: s.score };
   for (const [id, answer] of answers) {
     const order =
       answer.term - bestScore.term ||
       answer.index - bestScore.index ||
-      answer.scoreCount - bestScore.scoreCount ||
-      bestScore.score - answer.score ||
+      reached(answer) - reached(bestScore) ||
+      meanUs(bestScore) - meanUs(answer) ||
       (id < best ? 1 : -1);
     if (order > 0) {
       best = id;

@@ -10,7 +10,7 @@ import {
   type SnapshotHeader,
   type SnapshotReply,
 } from "@dister/types";
-import { campaignOnSilence, endRound, measureScore, onCompare, onCompareReply } from "./comparison.ts";
+import { campaignOnSilence, endRound, measureScore, measureSoon, onCompare, onCompareReply } from "./comparison.ts";
 import { Configurations } from "./configurations.ts";
 import { becomeCandidate, campaign, isVoteIgnored, onVoteReply, onVoteRequest } from "./election.ts";
 import { changeMembership, leaderTick, propose, transferLeadership } from "./leadership.ts";
@@ -202,10 +202,17 @@ export class RaftCore {
     if (Number.isFinite(s.commitWriteMs)) s.commitWriteWanted = true;
   }
 
+  /** Handles a new connection to a peer. */
+  peerUp(nowMs: number): void {
+    this.#s.nowMs = nowMs;
+    measureSoon(this.#s);
+  }
+
   /** Handles a closed connection. If the peer is the leader, the election starts early. */
   peerDown(peer: NodeId, nowMs: number): void {
     const s = this.#s;
     s.nowMs = nowMs;
+    measureSoon(s);
     if (s.role === "leader") return onPeerLost(s, peer);
     if (s.leader !== peer || s.leaderConnectionLost) return;
     s.leaderConnectionLost = true;

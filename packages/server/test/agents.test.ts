@@ -4,7 +4,7 @@ import { afterEach, expect, it } from "vitest";
 import type { AgentOptions } from "../src/features/agents/agent.ts";
 import { agentIdOf } from "../src/features/agents/agent-registry.ts";
 import { Backend } from "./backend.ts";
-import { MemoryCluster, ready, request, type TestClient } from "./memory-cluster.ts";
+import { MemoryCluster, ready, request, type TestClient, type TestNode } from "./memory-cluster.ts";
 import { bearer, securedCluster } from "./secured-cluster.ts";
 
 let cluster: MemoryCluster;
@@ -92,13 +92,36 @@ it("the name of an agent is taken during its lease, and then goes to a new one w
   expect(server!.state.service("web")).toBeUndefined();
 });
 
-it("a copy of the data folder under another name is another agent", async () => {
-  cluster = new MemoryCluster();
+it("a copy of the data folder on another machine and under another name is another agent", async () => {
+  let agentIp = "10.0.0.9";
+  cluster = new MemoryCluster({ ipOf: (number) => (number === 9 ? agentIp : "127.0.0.1") });
   await cluster.found(3);
   const original = await startAgent(9);
   const id = await original.node.agent.join();
   await original.stop();
+  agentIp = "10.0.0.10";
   expect(await (await startAgent(9, { name: "copy" })).node.agent.join()).not.toBe(id);
+});
+
+it.each([
+  ["a client node", 9],
+  ["a server", 3],
+])("a drained machine keeps its record and its drain when %s restarts under another name", async (_role, number) => {
+  cluster = new MemoryCluster();
+  const [server] = await cluster.found(3);
+  const machines = async () => (await request<{ name: string; mode: string }[]>(server!, "GET", "/machine")).body.data;
+  const old = number === 9 ? await startAgent(9, { name: "node9", leaseMs: 3_600_000 }) : cluster.nodes.get(3)!;
+  const join = ({ node }: TestClient | TestNode) => ("agent" in node ? node.agent : node.agents.own).join();
+  const id = await join(old);
+  await request(server!, "POST", "/machine/mode", { name: `node${number}`, mode: "draining" });
+  const before = await machines();
+  expect(before).toContainEqual(expect.objectContaining({ name: `node${number}`, mode: "draining" }));
+  await old.stop();
+  const options = { name: "renamed", minNode: 3, peers: [1, 2] };
+  const renamed = number === 9 ? await startAgent(9, { name: "renamed" }) : await cluster.start(3, options);
+  await ready(renamed);
+  expect(await join(renamed)).toBe(id);
+  await expect.poll(machines).toEqual(before);
 });
 
 it("a copy of the data folder can neither join nor make the original leave", async () => {

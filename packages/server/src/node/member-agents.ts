@@ -23,7 +23,10 @@ interface MemberParts {
 }
 
 type AgentHandlers = {
-  readonly [N in AgentCall]: (request: PeerRequest<N>, from: Pick<NodeInfo, "ip" | "role">) => Promise<PeerReply<N>>;
+  readonly [N in AgentCall]: (
+    request: PeerRequest<N>,
+    from: Pick<NodeInfo, "id" | "ip" | "role">,
+  ) => Promise<PeerReply<N>>;
 };
 
 /**
@@ -66,7 +69,7 @@ export class MemberAgents {
       call: async (name, request) => {
         const ip = this.#address();
         if (ip === undefined) throw new DisterError("DISTER_ERR_NOT_FORMED", { reason: "it has not joined yet" });
-        return this.handlers[name](request, { ip, role: self.role });
+        return this.handlers[name](request, { id: self.id, ip, role: self.role });
       },
     };
     this.own = new Agent(

@@ -6,7 +6,7 @@ import { type KnownCheck, knownChecks } from "../health/instances.ts";
 
 export type AgentState = Pick<
   StateReader,
-  "service" | "instance" | "instancesOfAgent" | "machine" | "lease" | "onChange" | "onReset"
+  "service" | "instance" | "instancesOfAgent" | "machine" | "machines" | "lease" | "onChange" | "onReset"
 >;
 
 interface AgentsChecks {

@@ -37,7 +37,7 @@ import { type AgentRegistry, type AgentState, agentIdOf, agentsIn } from "./agen
 const PART_CHECKS = 100;
 
 /** The node that calls. */
-type From = Pick<NodeInfo, "ip" | "role">;
+type From = Pick<NodeInfo, "id" | "ip" | "role">;
 
 interface AgentServerParts extends LeaderCaller {
   readonly state: AgentState;
@@ -81,13 +81,23 @@ export class AgentServer {
     return { id: claim.agent, name: claim.name, address: claim.address, conflict: this.#conflict(claim) };
   }
 
-  /** Handles `agent.join`. @returns the id of the agent. @throws DisterError `DISTER_ERR_CONFLICT`, `DISTER_ERR_FORBIDDEN`. */
+  /**
+   * Handles `agent.join`. @returns the id of the agent.
+   * @throws DisterError `DISTER_ERR_FORBIDDEN`, or `DISTER_ERR_CONFLICT`. The latter has `details.recordedName` if the agent's
+   * machine has a record under another name, with which the agent must join again.
+   */
   async join(request: AgentCredentials, from: From): Promise<string> {
     const { state, reads, writes, logger } = this.#parts;
     await reads.ready("linearizable");
-    const auth = await this.#authorize(request, from);
     const claim = this.#claim(request, from);
     const { agent, name, address } = claim;
+    // This comes before the token, which is made out to the recorded name. The key of the agent proves who is asking.
+    const recordedName = this.#recordedName(request, claim, from);
+    if (recordedName !== undefined) {
+      const reason = `this machine is known as ${recordedName}: set that Name again, or first run dister node rm ${recordedName}`;
+      throw new DisterError("DISTER_ERR_CONFLICT", { reason, recordedName });
+    }
+    const auth = await this.#authorize(request, from);
     // The state machine checks this too. Checking here avoids a log entry for each retry of a refused agent.
     const reason = this.#conflict(claim);
     if (reason !== undefined) throw new DisterError("DISTER_ERR_CONFLICT", { reason });
@@ -180,6 +190,21 @@ export class AgentServer {
     // Use the observed address as an alias only if the machine has it. Behind NAT, it belongs to another machine.
     const aliases = isOwn(seen) ? [seen] : [];
     return { agent: agentIdOf(request), name, address, aliases, place, isMember, isCopy, knownAddress };
+  }
+
+  /**
+   * Returns the name of the record of the agent's machine, if the agent now gives another name. Machines made from one image
+   * share their key and their folder, so a client node must also still have an address of that record.
+   */
+  #recordedName({ key }: AgentCredentials, claim: AgentClaim, from: From): string | undefined {
+    const { state, members } = this.#parts;
+    const isOwn = ({ name, agent, place, address, aliases }: Machine): boolean =>
+      place?.folder === claim.place.folder &&
+      (address === claim.address || aliases.some((alias) => claim.aliases.includes(alias))) &&
+      agent === agentIdOf({ key, name });
+    const member = claim.isMember ? members().find(({ id }) => id === from.id) : undefined;
+    const machine = member ? state.machine(member.name) : state.machines().find(isOwn);
+    return machine?.name.toLowerCase() === claim.name.toLowerCase() ? undefined : machine?.name;
   }
 
   #conflict(claim: AgentClaim): string | undefined {

@@ -103,6 +103,8 @@ export class Agent {
   #knownAddress: string | undefined;
   /** For how long the servers have refused this agent, since its last renewal, because its name is taken. */
   #refusedMs = 0;
+  /** The name of this machine's record in the cluster, if that is not the configured name. */
+  #recordedName: string | undefined;
 
   constructor(parts: AgentParts, options: AgentOptions & { readonly checks: CheckerOptions }) {
     const { link, write, clock, rng, logger } = parts;
@@ -169,7 +171,7 @@ export class Agent {
     const hasLostIp = this.#hasHadIp && !this.#addresses.includes(ip);
     return {
       key: identity.current.agentKey!,
-      name,
+      name: this.#recordedName ?? name,
       secret,
       place,
       leaseMs: this.#leaseMs,
@@ -198,12 +200,26 @@ export class Agent {
 
   #joinOnce(): Promise<string> {
     if (this.#joined !== undefined) return this.#joined;
-    const joined = this.credentials().then((credentials) => this.#parts.link.call("agent.join", credentials));
+    const joined = this.#joinAsRecorded();
     this.#joined = joined;
     joined.catch(() => {
       if (this.#joined === joined) this.#joined = undefined;
     });
     return joined;
+  }
+
+  /** Joins under the configured name, unless the machine has a record under another one. The record keeps its drain and instances. */
+  async #joinAsRecorded(): Promise<string> {
+    const { link, self, logger } = this.#parts;
+    try {
+      return await link.call("agent.join", await this.credentials());
+    } catch (error) {
+      const name = isDisterError(error, "DISTER_ERR_CONFLICT") ? error.details["recordedName"] : undefined;
+      if (typeof name !== "string") throw error;
+      this.#recordedName = name;
+      logger.warn("a node keeps the name of its machine", { name, configured: self.info().name });
+      return link.call("agent.join", await this.credentials());
+    }
   }
 
   async #run(): Promise<void> {

@@ -9,6 +9,19 @@ groups:
         annotations:
           summary: "Cluster {{ $labels.cluster }} has no leader: writes fail"
           description: "`dister status` at any node lists the unreachable voters."
+      - alert: DisterSecondCluster
+        expr: max by (cluster) (dister_cluster_problems{type="otherCluster"}) > 0
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "The group of cluster {{ $labels.cluster }} has a second cluster: each misses the writes of the other"
+          description: "`dister status` names its nodes, and says what to do."
+      - alert: DisterStateFull
+        expr: max by (cluster) (dister_cluster_problems{type="stateFull"}) > 0
+        labels: { severity: page }
+        annotations:
+          summary: "The state of cluster {{ $labels.cluster }} is full: keys can only be deleted"
+          description: "Delete keys, or raise State.bytesMax on all servers."
       - alert: DisterNodeDown
         expr: up{job="dister"} == 0
         for: 1m

@@ -155,20 +155,23 @@ describe("status", () => {
     expect(io.out).toMatch(/alpha .* alive .*\nbeta .* damaged .*\ngamma .* lost data /);
   });
 
+  const clusterProblems = [{ type: "otherCluster", title: "The group has a second cluster", advice: "Choose one." }];
+
+  test("with a leader and a problem of the cluster, shows the problem and exits with 13", async () => {
+    api.on("GET /cluster/status", { ...STATUS, clusterProblems });
+    expect(await dister("status")).toBe(13);
+    expect(io.out).toContain("\nproblem  The group has a second cluster. Choose one.");
+  });
+
   test("without a leader, shows the duration and the reason, and exits with 6", async () => {
     const raft = { ...STATUS.raft, role: "follower", leader: null };
     const leaderless = { since: "2026-11-22T10:00:00.000Z", forMs: 400_000, reason: "lost touch with a majority" };
-    const otherClusters = [
-      { cluster: "00000000000000DD", nodes: [{ name: "zeta", host: "10.0.0.9", raftPort: 4166 }] },
-    ];
     const waitingFor = "no leader: 1 of 3 voters reachable, 2 needed; unreachable: beta, gamma";
-    api.on("GET /cluster/status", { ...STATUS, raft, leadership: null, leaderless, waitingFor, otherClusters });
+    api.on("GET /cluster/status", { ...STATUS, raft, leadership: null, leaderless, waitingFor, clusterProblems });
     expect(await dister("status")).toBe(6);
     expect(io.out).toContain("\nleader   none since 2026-11-22T10:00:00.000Z (6 min): lost touch with a majority\n");
     expect(io.out).toContain(`\nwaiting  ${waitingFor}\n`);
-    expect(io.out).toContain(
-      "\nconflict cluster 00000000000000DD has the same group (zeta at 10.0.0.9:4166); clusters do not merge",
-    );
+    expect(io.out).toContain("\nproblem  The group has a second cluster. Choose one.");
     io.out = "";
     expect(await dister("status", "--json")).toBe(6);
     expect(document()).toMatchObject({ result: 1, data: { leaderless, waitingFor } });
@@ -181,7 +184,13 @@ describe("status", () => {
   });
 
   test("of a node without a cluster, shows the reason and exits with 6", async () => {
-    api.on("GET /cluster/status", { ...STATUS, raft: null, leadership: null, waitingFor: "2 more servers" });
+    api.on("GET /cluster/status", {
+      ...STATUS,
+      cluster: null,
+      raft: null,
+      leadership: null,
+      waitingFor: "2 more servers",
+    });
     expect(await dister("status")).toBe(6);
     expect(io.out).toBe("alpha (00000000000000AA) belongs to no cluster yet: 2 more servers\n");
   });

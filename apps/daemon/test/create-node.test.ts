@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { until } from "@dister/testing/system";
+import { type Logger, NO_LOGGER } from "@dister/types";
 import { afterEach, expect, it } from "vitest";
 import { type CreateNodeOptions, createNode, type RunningNode } from "../src/index.ts";
 import { api } from "./daemons.ts";
@@ -56,6 +57,33 @@ it.each(["server", "monitor", "client"] as const)("a %s with ports of 0 joins a 
 it("a node with a MinNode of its own waits for the others", async () => {
   const node = await start("waiting", { MinNode: 2 });
   expect(await api(node.url, "GET", "/kv")).toMatchObject({ code: "DISTER_ERR_NOT_FORMED" });
+});
+
+it("a node with a wrong Group says so, and joins with the same id after the correction", async () => {
+  const Secret = "a secret that is long enough for a test";
+  const first = await start("first", { Group: "shop", Secret });
+  const options = { Secret, MinNode: 1, Peers: [`127.0.0.1:${first.ports.raft}`] };
+  const mistaken = await start("second", { ...options, Group: "shpo" });
+  await expect.poll(() => mistaken.node.notReady).toMatch(/the handshake .* fails .* the same Group/);
+  await mistaken.stop();
+  const corrected = await start("second", { ...options, Group: "shop" });
+  await until(() => corrected.node.notReady === undefined);
+  expect(corrected.id).toBe(mistaken.id);
+  await corrected.stop();
+  await expect(start("second", { ...options, Group: "shpo" })).rejects.toThrow("it belongs to the group shop");
+});
+
+it("a full state is a problem in the status, and is logged once", async () => {
+  const errors: string[] = [];
+  const logger: Logger = { ...NO_LOGGER, error: (message) => errors.push(message), child: () => logger };
+  const { url } = await start("full", { State: { bytesMax: 1_048_576 }, logger });
+  const statuses = [];
+  for (const key of "abcde") statuses.push((await api(url, "POST", "/kv", { [key]: "x".repeat(400_000) })).status);
+  expect(statuses.slice(-2)).toEqual([507, 507]);
+  expect((await api(url, "GET", "/cluster/status")).data).toMatchObject({ clusterProblems: [{ type: "stateFull" }] });
+  expect(errors).toEqual(["the state is full: delete keys, or raise State.bytesMax"]);
+  await api(url, "DELETE", "/kv", ["a", "b", "c"]);
+  expect((await api(url, "GET", "/cluster/status")).data).toMatchObject({ clusterProblems: [] });
 });
 
 it("an unknown option is refused", async () => {

@@ -75,12 +75,17 @@ describe("founding", () => {
     expect(nodes.map(clusterOf)).toEqual(["", ""]);
   });
 
-  it("ignores nodes of other groups", async () => {
+  it("never includes nodes of other groups, and waits while one of them is in Peers", async () => {
     cluster = new MemoryCluster();
     const strangers = await Promise.all(
-      [1, 2].map((number) => cluster.start(number, { minNode: 3, peers: [1, 2, 3, 4], group: "strangers" })),
+      [1, 2].map((number) => cluster.start(number, { minNode: 3, peers: [1, 2], group: "strangers" })),
     );
-    const ours = await Promise.all([3, 4].map((number) => cluster.start(number, { minNode: 2, peers: [1, 2, 3, 4] })));
+    const start = (peers: number[]) =>
+      Promise.all([3, 4].map((number) => cluster.start(number, { minNode: 2, peers })));
+    const mistaken = await start([1, 3, 4]);
+    for (const node of mistaken) await waitsFor(node, /^the handshake with 127.0.0.1:10001 fails .* the same Group/);
+    await Promise.all(mistaken.map((node) => node.stop()));
+    const ours = await start([3, 4]);
     await expectOneCluster(...ours);
     for (const node of ours) expect(voters(node)).toEqual(ids(...ours));
     for (const node of strangers) await waitsFor(node, /^found 1 of the 2/);

@@ -40,6 +40,48 @@ describe("two clusters of one group that meet", () => {
   });
 });
 
+describe("a second cluster of the group", () => {
+  it("is a problem in the status and the metrics of every node, also of those that have not met it", async () => {
+    cluster = new MemoryCluster();
+    const nodes = await cluster.found(3);
+    const client = await cluster.startClient(9, { peers: [2] });
+    await ready(client, await cluster.start(4, { minNode: 1 }));
+    await request(nodes[0]!, "POST", "/node", ["127.0.0.1:10004"]);
+    for (const node of [...cluster.nodes.values(), client]) {
+      const status = () => request<{ clusterProblems: unknown[] }>(node, "GET", "/cluster/status");
+      await expect
+        .poll(async () => (await status()).body.data.clusterProblems)
+        .toMatchObject([{ type: "otherCluster" }]);
+      expect(await node.node.metrics.text()).toContain('dister_cluster_problems{type="otherCluster"} 1');
+    }
+  });
+});
+
+describe("adding a node by its address", () => {
+  const add = (number: number) => request(cluster.leader!, "POST", "/node", [`127.0.0.1:${10_000 + number}`]);
+
+  it("succeeds only when the node is a member, and names `node reset` for a node that was removed", async () => {
+    cluster = new MemoryCluster();
+    await cluster.found(3);
+    const added = await cluster.start(4, { minNode: 3 });
+    expect((await add(4)).status).toBe(200);
+    expect(cluster.leader!.node.status!.membership.members.map(({ id }) => id)).toContain(added.id);
+    await ready(added);
+    await request(cluster.leader!, "DELETE", "/node", [added.id]);
+    expect((await add(4)).body).toMatchObject({
+      code: "DISTER_ERR_MEMBERSHIP",
+      message: expect.stringMatching(/was removed from this cluster.*dister node reset/),
+    });
+  });
+
+  it("fails with the reason of a node that the cluster refuses", async () => {
+    cluster = new MemoryCluster();
+    await cluster.found(3);
+    await cluster.start(4, { minNode: 3, stateVersion: 1 });
+    expect((await add(4)).body.message).toMatch(/node4 .* has not joined yet.*supports state versions only up to 1/);
+  });
+});
+
 describe("a member that lost its disk (M9, R13)", () => {
   it.each([
     ["all servers have each other as peers", { others: [1, 2, 3], own: [1, 2, 3] }],

@@ -7,14 +7,18 @@ import { printable } from "../terminal/table.ts";
 import { machineLines } from "./machines.ts";
 import { clientText, problemsText, statusText } from "./status-text.ts";
 
-/** Shows the leader, the members, and problems. The exit code is `EXIT.noLeader` if the node is not ready. */
+/** Shows the leader, the members, and problems. The exit code tells whether the node is ready and the cluster sound. */
 export async function showStatus(client: Client): Promise<Reply> {
   const report = await client.status();
   const { node, raft, waitingFor } = report;
   const leader = "client" in report ? report.client.leader : (raft?.leader ?? null);
-  const exitCode = leader === null || waitingFor !== null ? EXIT.noLeader : EXIT.done;
+  // A node of release 0.2.0 reports no problems of the cluster.
+  const ofCluster = report.clusterProblems ?? [];
+  const whenReady = ofCluster.length > 0 ? EXIT.clusterProblem : EXIT.done;
+  const exitCode = leader === null || waitingFor !== null ? EXIT.noLeader : whenReady;
   if (!("client" in report) && raft === null) {
-    const text = printable(`${node.name} (${node.id}) belongs to no cluster yet: ${waitingFor ?? "starting"}`);
+    const state = report.cluster === null ? "belongs to no cluster yet" : "does not serve yet";
+    const text = printable(`${node.name} (${node.id}) ${state}: ${waitingFor ?? "starting"}`);
     return { data: report, text, exitCode };
   }
   const reply = {
@@ -23,8 +27,9 @@ export async function showStatus(client: Client): Promise<Reply> {
     hasStates: true,
     exitCode,
   };
+  if (ofCluster.length > 0) reply.text += `\n\n${problemsText(ofCluster)}`;
   // Skip machines and services if the node is not ready, because it would show outdated instances, or keep the command waiting.
-  if (exitCode !== EXIT.done) return reply;
+  if (exitCode === EXIT.noLeader) return reply;
   // Ignore errors, so that a caller who may not list machines still gets the status.
   const lines = machineLines(await client.nodes.machines().catch(() => []));
   if (lines.length > 0) reply.text += `\n\n${lines.join("\n")}`;

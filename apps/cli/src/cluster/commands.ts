@@ -65,7 +65,9 @@ export function addNode(program: Command, session: Session): Command {
 export function addCluster(program: Command, session: Session): void {
   program
     .command("status")
-    .description("Show the leader, the members, and problems; exits with 6 if there is no leader")
+    .description(
+      "Show the leader, the members, and problems; exits with 6 without a leader, and with 13 if the cluster has a problem",
+    )
     .addHelpText("after", examples("dister status --json"))
     .action(() => session.read(({ client }) => showStatus(client)));
   program

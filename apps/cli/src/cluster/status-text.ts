@@ -48,8 +48,8 @@ export function clientText(report: ClientStatus): string {
   return [factLines(facts), table, callersTable(report.callers)].filter(Boolean).join("\n\n");
 }
 
-/** Formats the problems of instances, each with what to do about it. */
-export function problemsText(problems: readonly InstanceProblem[]): string {
+/** Formats problems, each with what to do about it. */
+export function problemsText(problems: readonly Pick<InstanceProblem, "title" | "advice">[]): string {
   const texts = problems.slice(0, PROBLEMS_SHOWN).map(({ title, advice }) => `${title}. ${advice}`);
   if (problems.length > PROBLEMS_SHOWN) texts.push(`${problems.length - PROBLEMS_SHOWN} more; --json lists all`);
   return factLines(texts.map((text) => ["problem", text]));
@@ -88,11 +88,6 @@ function factsText(report: MemberStatus): string {
   facts.push(...upgradeFacts(report));
   facts.push(...certificateFact(report));
   if (report.waitingFor !== null) facts.push(["waiting", report.waitingFor]);
-  for (const { cluster: other, nodes } of report.otherClusters ?? []) {
-    const addresses = nodes.map(({ name, host, raftPort }) => `${name} at ${host}:${raftPort}`).join(", ");
-    const help = "clusters do not merge: keep one, and run `dister node reset` on the nodes of the other";
-    facts.push(["conflict", `cluster ${other} has the same group (${addresses}); ${help}`]);
-  }
   return factLines(facts);
 }
 

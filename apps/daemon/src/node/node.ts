@@ -27,6 +27,7 @@ import { assertFinished, dataFolders, LOCK_NAME } from "../offline/data-folders.
 import { VERSION } from "../version.ts";
 import { daemonOf, openClientAdapters } from "./adapters.ts";
 import { CertificateRenewal, type RenewedNode } from "./certificate-renewal.ts";
+import { followChangedGroup } from "./changed-group.ts";
 import { Handshakes } from "./handshakes.ts";
 import type { KnownServer } from "./known-servers.ts";
 
@@ -134,6 +135,7 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
   const Peers = [...new Set([...config.Peers, ...(renewal?.servers.peers ?? [])])];
   const { Role: role, Ports: ports } = config;
   const ip = advertisedIp(config);
+  followChangedGroup(fileSystem, folder, config.Group);
   const identity = IdentityFile.open({ fileSystem, rng, folder, group: config.Group });
   const { nodeId, clusterId } = identity.current;
   if (config.Role === ROLE.client) assertNotMember(identity, fileSystem, folder);

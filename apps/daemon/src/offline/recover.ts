@@ -244,7 +244,9 @@ async function build(
   await copyFile(fileSystem, { from: join(place.folder, "state.db"), to: join(folder, "state.db") });
   const after = await completeState(parts, join(folder, "state.db"), work);
   const membership = onlyVoter(nodeId, config, { membership: plan.membership, host: plan.self.address.host });
-  const newIdentity = { nodeId, group, clusterId, accepted: { clusterId, membership }, logMade: true };
+  const addresses = plan.removedMembers.map(({ address }) => ({ host: address.host, raftPort: address.ports.raft }));
+  const origin = { cluster: identity.clusterId, addresses };
+  const newIdentity = { nodeId, group, clusterId, accepted: { clusterId, membership }, logMade: true, origin };
   IdentityFile.make({ fileSystem, folder, identity: newIdentity });
   const log = await parts.openLog(join(folder, "log"), { group, nodeId, clusterId });
   try {

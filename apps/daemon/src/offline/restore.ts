@@ -33,7 +33,10 @@ export interface RestoreOptions {
   readonly withoutPasswords?: boolean;
   /** A log id that the new cluster must start above. */
   readonly above?: LogId | undefined;
-  /** Verifies that the cluster of the backup no longer runs. It rejects if that cluster, or another one, still answers. */
+  /**
+   * Verifies that the cluster of the backup no longer runs. It rejects if that cluster, or another one, still answers. If it is
+   * given, the restored node checks that again at its first start.
+   */
   readonly assertAlone?: ((head: BackupHead) => Promise<void>) | undefined;
 }
 
@@ -142,7 +145,8 @@ async function build(parts: OfflineParts, folder: string, restored: Restored, op
   const { services, inState } = await fillState(parts, { path: join(folder, "state.db"), index }, options);
   const membership = onlyVoter(nodeId, config, { membership: inState, host: ownHostIn(restored.head) });
   const identity = { nodeId, group, clusterId, accepted: { clusterId, membership }, logMade: true };
-  IdentityFile.make({ fileSystem, folder, identity });
+  const origin = options.assertAlone && { cluster: restored.head.cluster, addresses: restored.head.addresses ?? [] };
+  IdentityFile.make({ fileSystem, folder, identity: { ...identity, ...(origin && { origin }) } });
   const log = await parts.openLog(join(folder, "log"), { group, nodeId, clusterId });
   try {
     await log.reset({ index, term });

@@ -36,6 +36,7 @@ export function restoredLines({ head, cluster, node, group, folder, passwords, s
       ? ["The passwords and headers of checks are omitted: register the services that need them again."]
       : []),
     "Start disterd with the same configuration, then the other nodes with empty data folders and this node in their Peers.",
+    "Do not restore the backup on the other servers: they copy the data from this node.",
   ];
 }
 

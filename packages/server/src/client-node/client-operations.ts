@@ -10,7 +10,7 @@ import type { WatchCache } from "./watch-cache.ts";
 interface ClientParts {
   readonly self: Pick<Self, "info">;
   readonly servers: Pick<Servers, "connected" | "unavailableReason" | "cluster">;
-  readonly heartbeat: Pick<Heartbeat, "following" | "leader" | "ageMs" | "logId">;
+  readonly heartbeat: Pick<Heartbeat, "following" | "leader" | "ageMs" | "logId" | "problems">;
   readonly cache: Pick<WatchCache, "keyCount" | "serviceCount" | "watchCount" | "bytes" | "bytesMax">;
   readonly accounts: Pick<Accounts, "report">;
   readonly host?: HostStats | undefined;
@@ -48,6 +48,7 @@ export class ClientOperations {
       node: self.info(),
       cluster: servers.cluster || null,
       waitingFor: this.health().reason,
+      clusterProblems: heartbeat.problems,
       raft: null,
       up: connected.map(({ id }) => id),
       appliedLogId: heartbeat.logId,

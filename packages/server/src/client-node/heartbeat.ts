@@ -1,5 +1,5 @@
 import { sleep } from "@dister/model";
-import type { Clock, Logger, LogId, NodeId } from "@dister/types";
+import type { Clock, ClusterProblem, Logger, LogId, NodeId } from "@dister/types";
 import { HEARTBEAT_SILENT_MS_MAX, type HeartbeatReply } from "../peers/client-messages.ts";
 import type { Servers } from "./servers.ts";
 
@@ -74,6 +74,11 @@ export class Heartbeat {
   /** The log id of the last change of tokens or roles. Undefined while no server is followed. */
   get rulesLogId(): LogId | undefined {
     return this.#following === null ? undefined : this.#last!.rulesLogId;
+  }
+
+  /** The problems of the cluster, as the followed server last reported them. */
+  get problems(): readonly ClusterProblem[] {
+    return this.#following === null ? [] : (this.#last!.problems ?? []);
   }
 
   get hasTokens(): boolean {

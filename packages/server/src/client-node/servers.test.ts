@@ -27,6 +27,7 @@ beforeEach(() => {
   replaced = 0;
   const directory = { formed: () => connected };
   const discovery = {
+    refusal: null,
     aliasesOf: ({ host }: { host: string }) => [host, ...(resolved.includes(host) ? ["dister.invalid"] : [])],
   };
   const parts = { directory, discovery, peers: peersOver({}), clock: new ManualClock(), logger: NO_LOGGER };

@@ -27,7 +27,7 @@ const AVOID_MS = 2_000;
  */
 export class Servers {
   readonly #directory: Pick<PeerDirectory, "formed">;
-  readonly #discovery: Pick<Discovery, "aliasesOf">;
+  readonly #discovery: Pick<Discovery, "aliasesOf" | "refusal">;
   readonly #peers: Peers;
   readonly #clock: Clock;
   readonly #logger: Logger;
@@ -44,7 +44,7 @@ export class Servers {
   constructor(
     parts: {
       directory: Pick<PeerDirectory, "formed">;
-      discovery: Pick<Discovery, "aliasesOf">;
+      discovery: Pick<Discovery, "aliasesOf" | "refusal">;
       peers: Peers;
       clock: Clock;
       logger: Logger;
@@ -120,7 +120,7 @@ export class Servers {
     if (clusters.size > 0 && !clusters.has(this.#cluster)) {
       return `the servers found belong to cluster ${[...clusters].join(", ")}, but this node follows ${this.#cluster}: restart it to change the cluster`;
     }
-    return clusters.size > 0 ? "no server answers" : "no server of the group is reachable";
+    return clusters.size > 0 ? "no server answers" : (this.#discovery.refusal ?? "no server of the group is reachable");
   }
 
   /**

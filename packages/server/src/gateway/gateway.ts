@@ -9,7 +9,9 @@ import {
   DisterError,
   isDisterError,
   LIMITS,
+  type Logger,
   logIdIndex,
+  NO_LOGGER,
   type NodeId,
   type StampedCommand,
   type StateReader,
@@ -86,6 +88,9 @@ export class Gateway {
   readonly #clock: Clock;
   readonly #isUp: (peer: NodeId) => boolean;
   readonly #self: NodeId;
+  readonly #logger: Logger;
+  /** True if a write was refused because the state is full, and the state has not been below its limit since. */
+  #isFull = false;
   readonly #requests: RequestNumbers;
   readonly #deadlines: Deadlines;
   readonly #options: GatewayOptions;
@@ -114,6 +119,7 @@ export class Gateway {
       isUp: (peer: NodeId) => boolean;
       self: NodeId;
       session: string;
+      logger?: Logger;
       /** Runs a function after the input of this turn of the event loop; by default `setImmediate`. */
       defer?: (run: () => void) => void;
     },
@@ -124,6 +130,7 @@ export class Gateway {
     this.#clock = parts.clock;
     this.#isUp = parts.isUp;
     this.#self = parts.self;
+    this.#logger = parts.logger ?? NO_LOGGER;
     this.#requests = new RequestNumbers(parts.session);
     this.logClock = new LogClock(parts);
     this.#deadlines = new Deadlines(parts.clock);
@@ -362,9 +369,13 @@ export class Gateway {
     const bytes = this.#state.stateBytes();
     const allowed = this.#options.stateBytesMax;
     const growth = commandGrowth(command);
+    if (bytes <= allowed) this.#isFull = false;
     if (growth === "nothing" || bytes <= (growth === "services" ? allowed * SERVICES_SHARE : allowed)) return;
     // Let a retry of an applied write pass, so that it gets its first outcome.
     if (this.#state.outcome(storedRequestId(requestId, authorization)) !== undefined) return;
+    if (!this.#isFull)
+      this.#logger.error("the state is full: delete keys, or raise State.bytesMax", { bytes, allowed });
+    this.#isFull = true;
     throw new DisterError("DISTER_ERR_STATE_FULL", { bytes, allowed });
   }
 

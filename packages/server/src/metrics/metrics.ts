@@ -2,7 +2,15 @@ import { createHistogram } from "node:perf_hooks";
 import type { ChangeReason, CoreStatus, SnapshotTransfer } from "@dister/raft";
 import type { Scheduler } from "@dister/types";
 import { Counter, Gauge, Registry } from "prom-client";
-import { accountMetrics, hostGauges, type MetricsSource, ownerGauges, peerGauges, raftGauges } from "./gauges.ts";
+import {
+  accountMetrics,
+  hostGauges,
+  type MetricsSource,
+  ownerGauges,
+  peerGauges,
+  problemGauge,
+  raftGauges,
+} from "./gauges.ts";
 import { Histogram, type Series } from "./histogram.ts";
 import { checkMetrics, latencyGauges, type ServiceMetricsSource, serviceGauges } from "./service-gauges.ts";
 
@@ -57,6 +65,7 @@ export class Metrics {
     this.#counters = countersOf(this.registry);
     raftGauges(this.registry, source);
     peerGauges(this.registry, source);
+    problemGauge(this.registry, source);
     ownerGauges(this.registry, source);
     hostGauges(this.registry, source);
     accountMetrics(this.registry, source);

@@ -101,6 +101,7 @@ export class ClientNode {
         status: () => null,
         notReady: () => this.notReady,
         ageMs: () => heartbeat.ageMs ?? Number.POSITIVE_INFINITY,
+        problems: () => heartbeat.problems,
         keyCount: () => cache.keyCount,
         stateBytes: () => cache.bytes,
         peersUp: () => this.#servers.connected.length,

@@ -3,10 +3,12 @@ import { COMPACTION_DEFAULTS, type CoreStatus, RaftNode } from "@dister/raft";
 import { decodeCommand, olderStateError } from "@dister/store";
 import {
   type Backend,
+  type ClusterProblem,
   type Command,
   type CommandOutcome,
   DisterError,
   hexIdOf,
+  type Member,
   type NodeInfo,
   type ObservedAddress,
   RAFT_ROLE,
@@ -15,8 +17,10 @@ import {
 } from "@dister/types";
 import { Discovery } from "../cluster/discovery/discovery.ts";
 import { OtherClusters } from "../cluster/discovery/other-clusters.ts";
+import { helloAddressOf } from "../cluster/discovery/peer-address.ts";
 import { PeerDirectory } from "../cluster/discovery/peer-directory.ts";
 import { Formation } from "../cluster/founding/formation.ts";
+import { TwinSearch } from "../cluster/founding/twin-search.ts";
 import { MemberState } from "../cluster/member-state.ts";
 import { DuplicateIdentityCheck } from "../cluster/membership/duplicate-identity-check.ts";
 import { MemberCheck } from "../cluster/membership/member-check.ts";
@@ -26,6 +30,7 @@ import { StateComparison } from "../cluster/membership/state-comparison.ts";
 import { TransferTarget } from "../cluster/membership/transfer-target.ts";
 import { Accounts } from "../dispatch/accounts.ts";
 import { ClusterEventReporter } from "../features/admin/cluster-event-reporter.ts";
+import { clusterProblems } from "../features/admin/cluster-problems.ts";
 import { leaderView } from "../features/admin/members-report.ts";
 import { HealthMonitor } from "../features/health/health-monitor.ts";
 import { LeaseKeeper } from "../features/leases/lease-keeper.ts";
@@ -72,11 +77,13 @@ export class MemberNode {
   readonly #transferTarget = new TransferTarget();
   readonly #discovery: Discovery;
   readonly #formation: Formation;
+  readonly #otherClusters: OtherClusters;
+  readonly #twins: TwinSearch;
   readonly #api: MemberApi;
   readonly #events: ClusterEventReporter;
   readonly #slowness: SlownessMonitor;
   readonly #log: InstrumentedLog;
-  readonly #member = new MemberState<MemberServices>(() => this.#formation.waitingFor);
+  readonly #member = new MemberState<MemberServices>(() => this.#twins.waitingFor ?? this.#formation.waitingFor);
   /** The start of Raft and of the background tasks. Null until the node belongs to a cluster. */
   #starting: Promise<void> | null = null;
   /** True once `start()` has completed. Later failures go to `onFatal`. */
@@ -94,12 +101,16 @@ export class MemberNode {
       member: () => member.services,
       onEnded: (method, outcome) => metrics.call(method, outcome),
     });
-    const otherClusters = new OtherClusters({ self, clock, logger });
+    const otherClusters = new OtherClusters({ self, clock, logger, share: (nodes) => this.#shareOthers(nodes) });
     const directory = new PeerDirectory({ self: self.id, transport, others: otherClusters, clock });
-    const members = () => (member.isRemoved ? [] : (member.current?.raft.membership.members ?? []));
+    const asMember = {
+      members: () => this.#members(),
+      isLeader: () => member.current?.raft.leader === self.id,
+      watched: () => [...otherClusters.nodes.map(helloAddressOf), ...(identity.current.origin?.addresses ?? [])],
+    };
     const discovery = new Discovery(
-      { self, directory, peers, network, clock, logger, members },
-      { peers: options.peers, scan: options.scan ?? false },
+      { self, directory, peers, network, clock, logger, member: asMember },
+      { peers: options.peers, scan: options.scan ?? false, hasCluster: () => this.#starting !== null },
     );
     this.components = components;
     this.metrics = metrics;
@@ -107,6 +118,8 @@ export class MemberNode {
     this.#peers = peers;
     this.#directory = directory;
     this.#discovery = discovery;
+    this.#otherClusters = otherClusters;
+    this.#twins = new TwinSearch({ identity, discovery, others: otherClusters, directory, clock, logger });
     this.#duplicates = new DuplicateIdentityCheck({ self, directory, peers }, (error) => options.onFatal(error));
     this.#formation = new Formation(
       { identity, self, directory, discovery, peers, clock, rng, logger },
@@ -119,9 +132,10 @@ export class MemberNode {
     });
     this.#events = new ClusterEventReporter({ self: self.id, clock, logger, peers, metrics });
     const { history } = this.#events;
+    const problems = () => this.problems;
     this.#api = memberApi(
       components,
-      { member, peers, metrics, accounts: this.accounts, history, directory, discovery, otherClusters },
+      { member, peers, metrics, accounts: this.accounts, history, directory, discovery, otherClusters, problems },
       options,
     );
     peers.serve({ ...this.#peerHandlers(), ...this.#api.peerHandlers });
@@ -170,6 +184,7 @@ export class MemberNode {
       "cluster.leader": () => leaderView(member.services.raft.status(), clock),
       "cluster.transfer": ({ to }) => member.services.raft.transferLeadership(to ?? undefined),
       "cluster.upgrade": () => member.services.membership.raiseStateVersion(),
+      "cluster.others": (nodes) => this.#otherClusters.takeShared(nodes),
       "members.add": (info) => member.services.membership.add(info),
       // A removed node answers, too, because it may have the newest membership that the caller can reach.
       "members.view": () => (member.current ?? member.services).membership.view(),
@@ -192,12 +207,34 @@ export class MemberNode {
     };
   }
 
+  /** Empty before the node belongs to a cluster, and after its removal. */
+  #members(): readonly Member[] {
+    return this.#member.isRemoved ? [] : (this.#member.current?.raft.membership.members ?? []);
+  }
+
+  #shareOthers(nodes: readonly NodeInfo[]): void {
+    const { self, transport } = this.components;
+    const reachable = this.#members().filter(({ id }) => id !== self.id && transport.isUp(id));
+    // A call that fails is repeated with the next report.
+    for (const { id } of reachable) this.#peers.call(id, "cluster.others", [...nodes]).catch(() => undefined);
+  }
+
+  /** What is wrong with the whole cluster, such as a second cluster of its group. */
+  get problems(): ClusterProblem[] {
+    return clusterProblems({
+      others: this.#otherClusters.all,
+      stateBytes: this.components.state.stateBytes(),
+      stateBytesMax: this.#options.gateway?.stateBytesMax ?? Number.POSITIVE_INFINITY,
+    });
+  }
+
   #makeMetrics(parts: NodeComponents): Metrics {
     return new Metrics(
       {
         status: () => this.#member.status,
         notReady: () => this.notReady,
         ageMs: () => this.#member.freshness.ageMs,
+        problems: () => this.problems,
         keyCount: () => parts.state.kvCount(),
         stateBytes: () => parts.state.stateBytes(),
         owners: () => fullestOwners(parts.state),
@@ -222,7 +259,9 @@ export class MemberNode {
     this.components.self.setPorts({ api: port });
     this.#discovery.start();
     this.#formation.start();
-    if (this.components.identity.current.clusterId !== "") this.#enterCluster();
+    const { clusterId, origin } = this.components.identity.current;
+    if (origin !== undefined) this.#twins.passed().then(() => this.#enterCluster(), this.#options.onFatal);
+    else if (clusterId !== "") this.#enterCluster();
     const freshness = () => (this.#member.current?.raft.leader ? this.#member.freshness : undefined);
     this.#slowness.start({ log: this.#log, freshness });
     await this.#starting;
@@ -287,12 +326,11 @@ export class MemberNode {
     const session = hexIdOf(rng.bytes(8));
     const isUp = (peer: string): boolean => transport.isUp(peer);
     const gateway = new Gateway(
-      { raft, state, peers, clock, isUp, self: self.id, session, defer },
+      { raft, state, peers, clock, isUp, self: self.id, session, defer, logger },
       this.#options.gateway,
     );
-    const access = () => state.access();
     const membership = new MembershipManager(
-      { raft, self, directory: this.#directory, transport, peers, duplicates: this.#duplicates, access, clock, logger },
+      { raft, self, directory: this.#directory, transport, peers, duplicates: this.#duplicates, state, clock, logger },
       { cleanup: this.#options.cleanup ?? NO_CLEANUP },
     );
     const health = new HealthMonitor(
@@ -352,6 +390,7 @@ export class MemberNode {
     await this.#api.close();
     this.#discovery.stop();
     this.#formation.stop();
+    this.#twins.stop();
     await this.#starting?.catch(() => undefined); // Wait for a Raft node that is still starting, so that it is stopped too.
     const services = this.#member.current;
     for (const task of services?.tasks ?? []) task.stop();

@@ -18,7 +18,7 @@ export interface NodeOptions {
   readonly isInvited?: boolean;
   /** Seed addresses for discovery. */
   readonly peers: readonly HelloAddress[];
-  /** Searches the local network while the node belongs to no cluster. Default: false. */
+  /** Searches the local network for nodes of the group. Default: false. */
   readonly scan?: boolean;
   readonly api: ApiOptions;
   readonly raft?: Partial<RaftOptions>;

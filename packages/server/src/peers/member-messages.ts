@@ -10,6 +10,8 @@ export interface FounderState {
   readonly clusterId: ClusterId;
   /** The id of the proposed new cluster that this node has agreed to create; empty if it has accepted no proposal. */
   readonly accepted: ClusterId;
+  /** Why the node has no cluster yet, as text for operators. Release 0.2.0 does not send it. */
+  readonly waitingFor?: string;
 }
 
 /** The committed membership as known by a node. */
@@ -17,6 +19,8 @@ export interface MembersView {
   readonly ids: readonly NodeId[];
   /** The log index of the membership; 0 if it is not known to be committed. */
   readonly index: number;
+  /** The members to which the node is connected. Release 0.2.0 does not send them. */
+  readonly connected?: readonly NodeId[];
 }
 
 /** What the leader reports about its own term, and about how far each member has replicated the log. */

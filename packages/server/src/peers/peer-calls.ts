@@ -124,6 +124,8 @@ export const PEER_CALLS = Object.freeze({
    * Forwards a batch of writes to the leader; on a follower, Raft rejects them. The gateway applies its own, shorter time limit.
    */
   propose: { from: "member", request: "bytes", reply: reply<Uint8Array>(), timeoutMs: 5_000 },
+  /** Tells a member about nodes that belong to another cluster of the group. */
+  "cluster.others": { from: "member", request: z.array(NodeInfoSchema), reply: reply<void>(), timeoutMs: 1_000 },
   "state.digests": { from: "member", request: z.null(), reply: reply<readonly StateDigest[]>(), timeoutMs: 1_000 },
   /** Returns which subscribers of some services have acknowledged a log id. The member first waits up to `waitMs` to apply it. */
   "followers.acknowledged": {

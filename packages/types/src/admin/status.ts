@@ -2,6 +2,7 @@ import * as z from "zod";
 import { OwnerUsageSchema } from "../access/share-schemas.ts";
 import { NodeInfoSchema } from "../cluster/schemas.ts";
 import { count, listOf } from "../schema/reply.ts";
+import { CLUSTER_PROBLEMS } from "./cluster-problems.ts";
 
 const id = z.string();
 const time = z.string().describe("ISO 8601 in UTC.");
@@ -82,10 +83,19 @@ const AccountUseSchema = z.object({
 export type AccountUse = z.output<typeof AccountUseSchema>;
 export type NodeResource = AccountUse["resource"];
 
+const ClusterProblemSchema = z.object({
+  type: z.enum(CLUSTER_PROBLEMS),
+  title: z.string().describe("What is wrong, without a final period."),
+  advice: z.string().describe("What the operator should do, in whole sentences."),
+});
+/** Something that is wrong with the whole cluster, although it may have a leader. */
+export type ClusterProblem = Readonly<z.output<typeof ClusterProblemSchema>>;
+
 const ofEveryNode = {
   node: NodeInfoSchema,
   cluster: id.nullable(),
   waitingFor: z.string().nullable().describe("Why the node is not ready."),
+  clusterProblems: listOf(ClusterProblemSchema).describe("What is wrong with the whole cluster."),
   members: listOf(NodeViewSchema),
   up: listOf(id).describe("Connected members."),
   appliedLogId: count,

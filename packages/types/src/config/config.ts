@@ -259,10 +259,7 @@ export const ConfigSchema = z.strictObject({
     .max(LIMITS.membersMax)
     .default(2)
     .describe("Number of servers required to form a cluster; 1: standalone."),
-  Scan: z
-    .boolean()
-    .default(false)
-    .describe("Search for nodes of the group on the local network (IPv4) until the node has a cluster."),
+  Scan: z.boolean().default(false).describe("Search for nodes of the group on the local network (IPv4)."),
   Peers: z
     .array(z.string().min(1).max(255))
     .default([])

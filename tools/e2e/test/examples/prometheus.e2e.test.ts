@@ -106,6 +106,8 @@ const TROUBLES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   DisterStaleState: { [`dister_state_age_seconds{${NODE}}`]: "0+15x120" },
   DisterNodeNotReady: { [`dister_ready{${NODE}}`]: "0x120" },
   DisterDamagedLog: { [`dister_raft_peers_damaged{${NODE}}`]: "1x120" },
+  DisterSecondCluster: { [`dister_cluster_problems{${NODE},type="otherCluster"}`]: "1x120" },
+  DisterStateFull: { [`dister_cluster_problems{${NODE},type="stateFull"}`]: "1x120" },
   DisterLag: { [`dister_raft_peer_silent_seconds{${NODE},peer="A"}`]: "0+15x120" },
   DisterUnsteadyLeader: { [`dister_raft_terms_total{${NODE}}`]: "1+1x120" },
   DisterSlowDisk: { [fast]: "0+12x120" },

@@ -1,15 +1,22 @@
 import { ManualClock } from "@dister/testing";
-import { DisterError, NO_LOGGER, type PeerAddress, type PeerRpc, type Transport } from "@dister/types";
+import { DisterError, NO_LOGGER, type PeerAddress, type PeerRpc, ROLE, type Transport } from "@dister/types";
 import { beforeEach, describe, expect, it } from "vitest";
 import { nodeInfo } from "../../../test/node-info.ts";
 import { peersOver } from "../../../test/peers-over.ts";
 import type { Self } from "../identity/self.ts";
-import { Discovery } from "./discovery.ts";
+import { Discovery, type DiscoveryParts } from "./discovery.ts";
 import type { HelloAddress } from "./peer-address.ts";
 import { PeerDirectory } from "./peer-directory.ts";
 
 const SELF = "00000000000000AA";
 const PORTS = { raft: 5_166, repl: 5_167, api: 5_168 };
+const MISSING = {
+  id: "00000000000000BB",
+  name: "b",
+  role: ROLE.server,
+  voter: true,
+  address: { host: "10.9.0.1", ports: PORTS },
+};
 
 let clock: ManualClock;
 let directory: PeerDirectory;
@@ -27,7 +34,10 @@ beforeEach(() => {
   names = new Map();
 });
 
-function discover(options: { peers?: HelloAddress[]; scan?: boolean; hasCluster?: () => boolean }): Discovery {
+function discover(
+  options: { peers?: HelloAddress[]; scan?: boolean; hasCluster?: () => boolean },
+  member?: DiscoveryParts["member"],
+): Discovery {
   const set = new Map<string, PeerAddress>();
   const transport = {
     setPeer: (id: string, address: PeerAddress) => void set.set(id, address),
@@ -39,6 +49,8 @@ function discover(options: { peers?: HelloAddress[]; scan?: boolean; hasCluster?
     hello: ({ host, raftPort }) => {
       asked.push(`${host}:${raftPort}`);
       const id = answering.get(`${host}:${raftPort}`);
+      if (id === "refuses")
+        return Promise.reject(new DisterError("DISTER_ERR_HANDSHAKE", { peer: host, reason: "no" }));
       if (id === undefined) return Promise.reject(new DisterError("DISTER_ERR_PEER_UNREACHABLE", { peer: host }));
       return Promise.resolve(nodeInfo({ id, ip: host, ports: PORTS }));
     },
@@ -56,7 +68,15 @@ function discover(options: { peers?: HelloAddress[]; scan?: boolean; hasCluster?
     interfaces: () => [{ address: "10.0.0.1", prefixLength: 28, internal: false }],
   };
   directory = new PeerDirectory({ self: SELF, transport, others: { take: () => false }, clock });
-  const parts = { self, directory, peers: peersOver(rpc), network, clock, logger: NO_LOGGER };
+  const parts = {
+    self,
+    directory,
+    peers: peersOver(rpc),
+    network,
+    clock,
+    logger: NO_LOGGER,
+    ...(member && { member }),
+  };
   return new Discovery(parts, { peers: [], scan: false, ...options });
 }
 
@@ -67,10 +87,10 @@ describe("Discovery", () => {
     names.set("nodes", ["10.1.0.1", "10.1.0.2"]);
     answering.set("10.1.0.2:4166", "B");
     const discovery = discover({ peers: [{ host: "nodes", raftPort: 4166 }] });
-    expect(discovery.searchedOnce).toBe(false);
+    expect(discovery.searching).toBe("searching for other servers");
     discovery.start();
     await wait(400);
-    expect(discovery.searchedOnce).toBe(true);
+    expect(discovery.searching).toBeNull();
     expect(new Set(asked)).toEqual(new Set(["10.1.0.1:4166", "10.1.0.2:4166"]));
     expect(directory.all().map(({ info }) => info.id)).toEqual(["B"]);
     discovery.stop();
@@ -82,7 +102,7 @@ describe("Discovery", () => {
     const discovery = discover({});
     discovery.start();
     await wait(10_000);
-    expect(discovery.searchedOnce).toBe(true);
+    expect(discovery.searching).toBeNull();
     expect(asked).toEqual([]);
     discovery.stop();
   });
@@ -91,9 +111,9 @@ describe("Discovery", () => {
     answering.set("10.0.0.9:5166", "B");
     const discovery = discover({ scan: true });
     discovery.start();
-    expect(discovery.searchedOnce).toBe(false);
+    expect(discovery.searching).toBe("searching for other servers");
     await wait(1_500);
-    expect(discovery.searchedOnce).toBe(true);
+    expect(discovery.searching).toBeNull();
     expect(asked).toHaveLength(13);
     expect(asked.every((address) => /^10\.0\.0\.\d+:5166$/.test(address))).toBe(true);
     expect(directory.all().map(({ info }) => info.id)).toEqual(["B"]);
@@ -113,7 +133,7 @@ describe("Discovery", () => {
     discovery.stop();
   });
 
-  it("a scan ends when the node joins a cluster, and a member starts none", async () => {
+  it("a scan ends when the node becomes a follower that reaches all members", async () => {
     const discovery = discover({ scan: true });
     discovery.start();
     await wait(100);
@@ -129,5 +149,52 @@ describe("Discovery", () => {
     await wait(10_000);
     expect(asked).toHaveLength(before);
     again.stop();
+  });
+
+  it.each([
+    ["the leader", { isLeader: () => true, members: () => [] }],
+    ["a member that misses another member", { isLeader: () => false, members: () => [MISSING] }],
+  ])("%s goes on scanning, at five addresses a second with a minute between the rounds", async (_who, member) => {
+    cluster = "C1";
+    const discovery = discover({ scan: true }, { ...member, watched: () => [] });
+    discovery.start();
+    await wait(200_000);
+    expect(asked.filter((address) => address === "10.0.0.9:5166")).toHaveLength(4);
+    discovery.stop();
+  });
+
+  it("a repeated search tries the names and addresses that had failed, without their backoff", async () => {
+    const discovery = discover({
+      peers: [
+        { host: "nodes", raftPort: 4166 },
+        { host: "10.1.0.3", raftPort: 4166 },
+      ],
+    });
+    discovery.start();
+    await wait(20_000);
+    names.set("nodes", ["10.1.0.2"]);
+    answering.set("10.1.0.2:4166", "B");
+    answering.set("10.1.0.3:4166", "C");
+    discovery.searchAgain();
+    while (discovery.searching !== null) await wait(20);
+    expect(
+      directory
+        .all()
+        .map(({ info }) => info.id)
+        .sort(),
+    ).toEqual(["B", "C"]);
+    discovery.stop();
+  });
+
+  it("a configured peer that refuses the handshake is reported until it accepts", async () => {
+    answering.set("10.1.0.2:4166", "refuses");
+    const discovery = discover({ peers: [{ host: "10.1.0.2", raftPort: 4166 }] });
+    discovery.start();
+    await wait(200);
+    expect(discovery.refusal).toMatch(/^the handshake with 10.1.0.2:4166 fails .* the same Group, Secret/);
+    answering.set("10.1.0.2:4166", "B");
+    await wait(2_000);
+    expect(discovery.refusal).toBeNull();
+    discovery.stop();
   });
 });

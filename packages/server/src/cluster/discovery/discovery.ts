@@ -20,8 +20,14 @@ export interface DiscoveryParts {
   readonly network: HostNetwork;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** The current membership; absent on a client node. */
-  readonly members?: () => readonly Member[];
+  /** Absent on a client node. */
+  readonly member?: {
+    /** The members of this node's cluster; empty while it has none, and after its removal. */
+    members(): readonly Member[];
+    isLeader(): boolean;
+    /** Further addresses that need a hello, such as the nodes of another cluster. */
+    watched(): readonly HelloAddress[];
+  };
 }
 
 /**
@@ -29,6 +35,9 @@ export interface DiscoveryParts {
  * and asks known nodes for their peers. Once this node is in a cluster, it contacts only configured addresses that are not
  * connected, and the addresses of unreachable members. A member that has lost its data answers at its old address with a new id,
  * and may know no running peer through which it could find the cluster itself.
+ *
+ * A member goes on scanning while another member is unreachable, because that member may have a new address. The leader always
+ * goes on, because servers that could not reach the cluster may have founded a second one at any time.
  */
 export class Discovery {
   readonly #parts: DiscoveryParts;
@@ -40,8 +49,8 @@ export class Discovery {
   #stopped = false;
 
   /**
-   * @param options - `peers` are the configured addresses. `scan` enables the scan of the local network. The scan stops when
-   * `hasCluster` returns true, which by default means that this node is a member of a cluster.
+   * @param options - `peers` are the configured addresses. `scan` enables the scan of the local network. `hasCluster` tells
+   * whether the node has found its cluster, which by default means that it is a member of one.
    */
   constructor(
     parts: DiscoveryParts,
@@ -66,9 +75,31 @@ export class Discovery {
     this.#timer?.cancel();
   }
 
-  /** True after every source of addresses was tried once. */
-  get searchedOnce(): boolean {
-    return this.#names.lookedUp && this.#hellos.isTried && (this.#scan?.finishedOnce ?? true);
+  /** Null once every source of addresses has been tried. Until then, what the search waits for, as text for operators. */
+  get searching(): string | null {
+    const scan = this.#scan?.progress ?? "done";
+    if (scan === "no network") {
+      return "waiting for a private IPv4 address to scan from. If this machine will get none, turn Scan off and list the servers in Peers";
+    }
+    const isDone = scan === "done" && this.#names.lookedUp && this.#wanted().every((one) => this.#hellos.isTried(one));
+    return isDone ? null : "searching for other servers";
+  }
+
+  /** Describes the first address in `Peers` at which something answers, but does not accept this node. Null if there is none. */
+  get refusal(): string | null {
+    for (const address of this.#names.addresses()) {
+      const reason = this.#hellos.refusalAt(address);
+      if (reason === null) continue;
+      return `the handshake with ${addressKey(address)} fails (${reason}): give both nodes the same Group, Secret, and Tls, or remove that address from Peers`;
+    }
+    return null;
+  }
+
+  /** Tries all configured addresses again that have not answered, because the network may have been down at the last attempt. */
+  searchAgain(): void {
+    this.#names.tryAgain();
+    this.#hellos.tryAgain();
+    this.#sendHellos();
   }
 
   /** Returns the address together with the configured names that resolve to it. These aliases outlast a replacement of the node. */
@@ -107,19 +138,28 @@ export class Discovery {
   #search(): void {
     if (this.#stopped) return;
     const isFormed = this.#hasCluster();
-    if (isFormed) this.#scan?.stop();
-    else this.#scan?.start();
-    this.#names.refresh((address) => isFormed && this.#hellos.isSettled(address));
-    this.#hellos.setAddresses([...this.#names.addresses(), ...this.#unreachableMembers()]);
-    this.#hellos.run();
+    const isScanNeeded = !isFormed || this.#parts.member?.isLeader() || this.#unreachableMembers().length > 0;
+    if (isScanNeeded) this.#scan?.start();
+    else this.#scan?.stop();
+    this.#sendHellos();
     this.#parts.directory.refresh();
     const { clock } = this.#parts;
     this.#timer = clock.setTimer(isFormed ? untilTick(clock, SEARCH_MS_FORMED) : SEARCH_MS, () => this.#search());
   }
 
+  #sendHellos(): void {
+    this.#names.refresh((address) => this.#hasCluster() && this.#hellos.isSettled(address));
+    this.#hellos.setAddresses(this.#wanted());
+    this.#hellos.run();
+  }
+
+  #wanted(): HelloAddress[] {
+    return [...this.#names.addresses(), ...this.#unreachableMembers(), ...(this.#parts.member?.watched() ?? [])];
+  }
+
   #unreachableMembers(): HelloAddress[] {
-    const { directory, self, members } = this.#parts;
-    return (members?.() ?? [])
+    const { directory, self, member } = this.#parts;
+    return (member?.members() ?? [])
       .filter(({ id }) => id !== self.id && !directory.isUp(id))
       .map(({ address }) => ({ host: address.host, raftPort: address.ports.raft }));
   }

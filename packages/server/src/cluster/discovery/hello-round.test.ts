@@ -71,13 +71,13 @@ describe("HelloRound", () => {
 
   it("an address counts as tried after its first hello has succeeded or failed", async () => {
     answering.set("me", "itself").set("a", "A");
-    expect(round.isTried).toBe(true);
+    const tried = (...hosts: string[]): boolean[] => hosts.map((host) => round.isTried(at(host)));
     round.setAddresses([at("me"), at("a"), at("gone")]);
-    expect(round.isTried).toBe(false);
+    expect(tried("me", "a", "gone")).toEqual([false, false, false]);
     await wait(100);
-    expect(round.isTried).toBe(true);
+    expect(tried("me", "a", "gone")).toEqual([true, true, true]);
     round.setAddresses([at("me"), at("new")]);
-    expect(round.isTried).toBe(false);
+    expect(tried("me", "new")).toEqual([true, false]);
   });
 
   it("setting the same addresses again keeps their backoff", async () => {

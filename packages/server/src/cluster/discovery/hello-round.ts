@@ -10,6 +10,8 @@ interface Target extends HelloAddress {
   waitMs: number;
   underWay: boolean;
   isTried: boolean;
+  /** Why the node at this address refused the last hello; null if it did not refuse. */
+  refusal: string | null;
   /** The address belongs to this node. */
   isItself: boolean;
   /** The id of the node that last answered at this address. */
@@ -42,13 +44,23 @@ export class HelloRound {
     for (const key of this.#targets.keys()) if (!wanted.has(key)) this.#targets.delete(key);
     for (const [key, address] of wanted) {
       if (this.#targets.has(key)) continue;
-      const state = { nextMs: 0, waitMs: HELLO_MS_MIN, underWay: false, isTried: false, isItself: false, node: null };
-      this.#targets.set(key, { ...address, ...state });
+      this.#targets.set(key, untried(address));
     }
   }
 
-  get isTried(): boolean {
-    return [...this.#targets.values()].every(({ isTried }) => isTried);
+  /** Forgets the attempts that have led to no connection, so that their addresses are tried again at once. */
+  tryAgain(): void {
+    for (const [key, target] of this.#targets) if (!this.isSettled(target)) this.#targets.set(key, untried(target));
+  }
+
+  /** Returns the reason if something answers at the address, but the handshake with it has failed. */
+  refusalAt(address: HelloAddress): string | null {
+    return this.#targets.get(addressKey(address))?.refusal ?? null;
+  }
+
+  /** True once a hello to the address has been answered or has failed. */
+  isTried(address: HelloAddress): boolean {
+    return this.#targets.get(addressKey(address))?.isTried ?? false;
   }
 
   /** True if an address needs no more contact attempts, because the node there is already connected, or is this node itself. */
@@ -72,10 +84,13 @@ export class HelloRound {
     try {
       const { id } = await this.#hello({ host: target.host, raftPort: target.raftPort });
       target.node = id;
+      target.refusal = null;
       target.waitMs = HELLO_MS_MAX;
     } catch (error) {
       // `Peers` can contain the node's own address. That address gets no more hellos.
       target.isItself = isDisterError(error, "DISTER_ERR_HANDSHAKE") && error.details["itself"] === true;
+      const isRefused = isDisterError(error, "DISTER_ERR_HANDSHAKE") && !target.isItself;
+      target.refusal = isRefused ? String(error.details["reason"]) : null;
       target.waitMs = Math.min(HELLO_MS_MAX, target.waitMs * 2);
     } finally {
       target.underWay = false;
@@ -83,4 +98,18 @@ export class HelloRound {
       target.nextMs = this.#clock.nowMs() + target.waitMs;
     }
   }
+}
+
+function untried({ host, raftPort }: HelloAddress): Target {
+  return {
+    host,
+    raftPort,
+    nextMs: 0,
+    waitMs: HELLO_MS_MIN,
+    underWay: false,
+    isTried: false,
+    refusal: null,
+    isItself: false,
+    node: null,
+  };
 }

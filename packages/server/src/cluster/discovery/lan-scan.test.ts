@@ -47,9 +47,9 @@ describe("LanScan", () => {
   it("the first round contacts every address once within seconds", async () => {
     scan.start();
     await wait(4_000);
-    expect(scan.finishedOnce).toBe(false);
+    expect(scan.progress).toBe("scanning");
     await wait(4_000);
-    expect(scan.finishedOnce).toBe(true);
+    expect(scan.progress).toBe("done");
     expect(asked).toHaveLength(253);
     expect(new Set(asked.map(({ host }) => host)).size).toBe(253);
     expect(messages).toEqual(['scanning the local network {"networks":"10.0.0.0/24"}']);
@@ -91,15 +91,36 @@ describe("LanScan", () => {
     expect(asked.map(({ host }) => host)).not.toContain("10.0.0.7");
   });
 
-  it("a missing network is logged once, and a later one is scanned", async () => {
+  it("a machine without an address has not finished its scan, and scans fast as soon as it gets one", async () => {
     interfaces = [{ address: "127.0.0.1", prefixLength: 8, internal: true }];
     scan.start();
-    await wait(130_000);
-    expect(scan.finishedOnce).toBe(true);
+    await wait(4_000);
+    expect(scan.progress).toBe("no network");
     expect(messages).toEqual(["no private IPv4 network to scan: list other nodes in Peers"]);
-    interfaces = [{ address: "10.0.0.1", prefixLength: 30, internal: false }];
-    await wait(62_000);
-    expect(asked.map(({ host }) => host)).toEqual(["10.0.0.2"]);
+    interfaces = [{ address: "10.0.0.1", prefixLength: 24, internal: false }];
+    expect(scan.progress).toBe("scanning");
+    await wait(8_000);
+    expect([scan.progress, asked.length]).toEqual(["done", 253]);
+  });
+
+  it("a round in the network of containers does not count for a network that comes later", async () => {
+    const containers = { address: "172.17.0.1", prefixLength: 30, internal: false };
+    interfaces = [containers];
+    scan.start();
+    await wait(4_000);
+    interfaces = [containers, { address: "10.0.0.1", prefixLength: 30, internal: false }];
+    expect(scan.progress).toBe("scanning");
+    await wait(4_000);
+    expect(asked.map(({ host }) => host)).toEqual(["172.17.0.2", "10.0.0.2"]);
+  });
+
+  it("a scan that is stopped and started keeps its rest", async () => {
+    scan.start();
+    await wait(8_000);
+    scan.stop();
+    scan.start();
+    await wait(50_000);
+    expect(asked).toHaveLength(253);
   });
 
   it("a scan covers at most sixteen networks and logs that it skips others", async () => {

@@ -2,11 +2,13 @@ import type { Clock, Logger, Timer } from "@dister/types";
 import type { HostNetwork } from "./host-network.ts";
 import { type ScanNetwork, scanNetworks, scanTargets } from "./scan-targets.ts";
 
-/** Milliseconds between two addresses in the first round: a /24 takes five seconds. */
+/** Milliseconds between two addresses in the first round of a network: a /24 takes five seconds. */
 const FIRST_EVERY_MS = 20;
 /** Milliseconds between two addresses in later rounds. */
 const LATER_EVERY_MS = 200;
 const ROUND_REST_MS = 60_000;
+/** Milliseconds between two looks for a new network of this machine, while the scan rests. */
+const LOOK_MS = 1_000;
 /** Time limit for an answer; in the local network, it takes less than a millisecond. */
 const ANSWER_MS = 1_000;
 /** Maximum number of concurrent attempts. */
@@ -24,19 +26,31 @@ export interface LanScanParts {
   readonly isConnected: (host: string) => boolean;
 }
 
+interface Round {
+  readonly networks: readonly ScanNetwork[];
+  readonly targets: Iterator<string>;
+  /** True if its networks have never been scanned. */
+  readonly isFirst: boolean;
+}
+
 /**
- * Scans the local networks for nodes of the group: the first round fast, later ones slowly, until it is stopped. Each
- * address gets one connection attempt per round.
+ * Scans the local networks for nodes of the group. Each address gets one connection attempt per round. A network gets one fast
+ * round as soon as this machine has an address in it. All later rounds are slow, with a rest between them.
+ *
+ * The scan is *stopped*, *in a round* (`#round` is set), or *resting*. A stop and a new start continue the round or the rest, so
+ * they never make the scan faster.
  */
 export class LanScan {
   readonly #parts: LanScanParts;
   #timer: Timer | null = null;
   #stopped = true;
-  #finishedOnce = false;
   #underWay = 0;
   /** The list of networks that was last logged, so that it is logged again only when it changes. */
   #loggedNetworks: string | undefined;
-  #targets: Iterator<string> | null = null;
+  /** The names of the networks whose first round has ended. */
+  readonly #scanned = new Set<string>();
+  #round: Round | null = null;
+  #restUntilMs = 0;
 
   constructor(parts: LanScanParts) {
     this.#parts = parts;
@@ -54,32 +68,46 @@ export class LanScan {
     this.#timer?.cancel();
   }
 
-  /** True once the scan has tried every address of the local networks at least once. */
-  get finishedOnce(): boolean {
-    return this.#finishedOnce;
+  /** `done` once every address has been tried in each network that the machine has right now. */
+  get progress(): "no network" | "scanning" | "done" {
+    const networks = this.#networks();
+    if (networks.length === 0) return "no network";
+    return networks.every(({ name }) => this.#scanned.has(name)) ? "done" : "scanning";
   }
 
   #next(): void {
     if (this.#stopped) return;
-    this.#targets ??= this.#round();
-    let restMs = this.#finishedOnce ? LATER_EVERY_MS : FIRST_EVERY_MS;
-    if (this.#underWay < UNDER_WAY_MAX) {
-      const host = this.#nextHost(this.#targets);
+    this.#round ??= this.#dueRound();
+    const round = this.#round;
+    if (round !== null && this.#underWay < UNDER_WAY_MAX) {
+      const host = this.#nextHost(round.targets);
       if (host !== undefined) this.#ask(host);
-      else if (this.#underWay === 0) {
-        this.#finishedOnce = true;
-        this.#targets = null;
-        restMs = ROUND_REST_MS;
-      }
+      else if (this.#underWay === 0) this.#endRound(round);
     }
-    this.#timer = this.#parts.clock.setTimer(restMs, () => this.#next());
+    const everyMs = round?.isFirst ? FIRST_EVERY_MS : LATER_EVERY_MS;
+    this.#timer = this.#parts.clock.setTimer(round === null ? LOOK_MS : everyMs, () => this.#next());
   }
 
-  #round(): Iterator<string> {
-    const interfaces = this.#parts.network.interfaces();
-    const networks = scanNetworks(interfaces);
+  #dueRound(): Round | null {
+    const { network, clock } = this.#parts;
+    const all = this.#networks();
+    const unscanned = all.filter(({ name }) => !this.#scanned.has(name));
+    const isFirst = unscanned.length > 0;
+    if (!isFirst && (all.length === 0 || clock.nowMs() < this.#restUntilMs)) return null;
+    const networks = isFirst ? unscanned : all;
+    return { networks, targets: scanTargets(networks, network.interfaces()), isFirst };
+  }
+
+  #endRound({ networks }: Round): void {
+    for (const { name } of networks) this.#scanned.add(name);
+    this.#round = null;
+    this.#restUntilMs = this.#parts.clock.nowMs() + ROUND_REST_MS;
+  }
+
+  #networks(): ScanNetwork[] {
+    const networks = scanNetworks(this.#parts.network.interfaces());
     this.#logNetworks(networks);
-    return scanTargets(networks.slice(0, NETWORKS_MAX), interfaces);
+    return networks.slice(0, NETWORKS_MAX);
   }
 
   #logNetworks(networks: readonly ScanNetwork[]): void {

@@ -1,5 +1,5 @@
 import { isIPv6 } from "node:net";
-import { DEFAULT_PORTS, DisterError, type NodeInfo, type PeerAddress } from "@dister/types";
+import { DEFAULT_PORTS, DisterError, type NodeInfo, type PeerAddress, writtenAddress } from "@dister/types";
 
 /** The address to which a node sends a hello, the first message by which two nodes introduce themselves. */
 export interface HelloAddress {
@@ -9,7 +9,7 @@ export interface HelloAddress {
 
 /** Returns a text that identifies an address, for use as the key of a map. */
 export function addressKey({ host, raftPort }: HelloAddress): string {
-  return `${host} ${raftPort}`;
+  return writtenAddress(host, raftPort);
 }
 
 /** Configured or observed address of a node. */
@@ -40,4 +40,9 @@ export function parsePeerAddress(text: string, field: string): HelloAddress {
     });
   }
   return { host: bracketed ?? match[2]!, raftPort };
+}
+
+/** Returns the address at which a node answers a hello. */
+export function helloAddressOf({ ip, ports }: Pick<NodeInfo, "ip" | "ports">): HelloAddress {
+  return { host: ip, raftPort: ports.raft };
 }

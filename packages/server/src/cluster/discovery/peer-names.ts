@@ -51,6 +51,15 @@ export class PeerNames {
     return this.#peers.every((peer) => peer.lookedUp);
   }
 
+  /** Makes the names without addresses count as never looked up, so that they are looked up again at once. */
+  tryAgain(): void {
+    for (const peer of this.#peers) {
+      if (peer.hosts.length > 0) continue;
+      peer.lookedUp = false;
+      peer.nextMs = 0;
+    }
+  }
+
   addresses(): HelloAddress[] {
     const all = new Map<string, HelloAddress>();
     for (const { hosts, configured } of this.#peers) {

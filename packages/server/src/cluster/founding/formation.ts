@@ -2,6 +2,7 @@ import {
   type Clock,
   DisterError,
   hexIdOf,
+  isDisterError,
   type Logger,
   type Member,
   membershipOf,
@@ -27,6 +28,8 @@ import { decideFounding, foundersLost, isFounded, missingFounders } from "./foun
  */
 const FIRST_STEP_MS = 10;
 const STEP_MS = 100;
+/** The delay after the leader has refused this node. Such a refusal lasts until an operator acts. */
+const REFUSED_MS = 2_000;
 
 export function memberOf(info: NodeInfo, voter: boolean): Member {
   const { id, name, role } = info;
@@ -55,6 +58,8 @@ export class Formation {
   #timer: Timer | null = null;
   #stopped = false;
   #waitingFor = "starting";
+  /** True once the search has been repeated after another server came into reach. */
+  #hasSearchedAgain = false;
 
   /** @param formed - called once, after the membership in a cluster is durable in the identity file. */
   constructor(
@@ -99,7 +104,7 @@ export class Formation {
 
   get state(): FounderState {
     const { clusterId, accepted } = this.#identity.current;
-    return { clusterId, accepted: accepted?.clusterId ?? "" };
+    return { clusterId, accepted: accepted?.clusterId ?? "", waitingFor: this.#waitingFor };
   }
 
   /** Accepts the proposal of another founder, unless this node has accepted one or belongs to a cluster. */
@@ -117,8 +122,21 @@ export class Formation {
     if (clusterId !== "" || accepted !== null || this.#self.role !== ROLE.server) return false;
     // A node that has found a cluster is about to join it, or has joined already.
     if (this.#directory.formed().length > 0) return false;
+    // This node may know addresses that the proposer does not know.
+    if (this.#searching() !== null || this.#discovery.refusal !== null) return false;
     const known = [this.#self.id, ...this.#directory.freeServers().map(({ info }) => info.id)].sort();
     return known[0]! >= lowest;
+  }
+
+  /**
+   * What the search for an existing cluster still waits for. A search that has reached nobody proves nothing, because the
+   * machine may have had no network yet. It is therefore repeated when the first server answers.
+   */
+  #searching(): string | null {
+    const hasCompany = this.#directory.freeServers().length > 0;
+    if (hasCompany && !this.#hasSearchedAgain) this.#discovery.searchAgain();
+    this.#hasSearchedAgain = hasCompany;
+    return this.#discovery.searching;
   }
 
   async #accept(proposal: FoundingProposal): Promise<void> {
@@ -131,13 +149,15 @@ export class Formation {
 
   async #tick(delayMs = FIRST_STEP_MS): Promise<void> {
     if (this.#stopped || this.#identity.current.clusterId !== "") return;
+    let nextMs = delayMs;
     try {
       await this.#step();
     } catch (error) {
+      if (isRefusal(error)) nextMs = REFUSED_MS;
       this.#logger.debug("founding step failed, retrying", { error });
     }
     if (this.#stopped) return;
-    this.#timer = this.#clock.setTimer(delayMs, () => void this.#tick(Math.min(2 * delayMs, STEP_MS)));
+    this.#timer = this.#clock.setTimer(nextMs, () => void this.#tick(Math.min(2 * delayMs, STEP_MS)));
   }
 
   async #step(): Promise<void> {
@@ -147,15 +167,16 @@ export class Formation {
     if (this.#self.role !== ROLE.server) {
       const [known] = this.#directory.formed();
       if (known !== undefined) return this.#join(known.info.cluster);
-      return this.#wait("waiting for a cluster to join, because only servers can found one");
+      return this.#wait(this.#discovery.refusal ?? "waiting for a cluster to join, because only servers can found one");
     }
     const step = decideFounding({
-      self: this.#self.id,
+      self: this.#self.info(),
       minNode: this.#minNode,
       isInvited: this.#isInvited,
       free: this.#directory.freeServers().map(({ info }) => info),
       formed: this.#directory.formed().map(({ info }) => info),
-      searchedOnce: this.#discovery.searchedOnce,
+      searching: this.#searching(),
+      refusal: this.#discovery.refusal,
     });
     if (step.do === "wait") return this.#wait(step.reason);
     if (step.do === "join") return this.#join(step.cluster);
@@ -173,7 +194,8 @@ export class Formation {
     const others = founders.filter((id) => id !== this.#self.id);
     const lowest = this.#self.id;
     const ready = await Promise.all(others.map((id) => this.#peers.call(id, "founding.ready", { lowest })));
-    if (!ready.every(Boolean)) return this.#wait("another server is not ready to found a cluster");
+    if (!ready.every(Boolean))
+      return this.#wait("another server is not ready to found a cluster: `dister status` on that server shows why");
     const members = others.map((id) => this.#directory.get(id)!.info);
     const own = { ...this.#self.info(), ip: await this.#ownAddress(others) };
     const founding = [own, ...members];
@@ -241,6 +263,7 @@ export class Formation {
         return await this.#enter(cluster, "joined the cluster");
       } catch (error) {
         this.#wait(`cannot join cluster ${cluster} yet: ${(error as Error).message}`);
+        if (isRefusal(error)) throw error;
       }
     }
   }
@@ -251,4 +274,8 @@ export class Formation {
     this.#logger.info(message, { cluster });
     this.#formed();
   }
+}
+
+function isRefusal(error: unknown): boolean {
+  return isDisterError(error, "DISTER_ERR_MEMBERSHIP") || isDisterError(error, "DISTER_ERR_STATE_VERSION");
 }

@@ -8,7 +8,7 @@ const ID = { a: "000000000000000A", b: "000000000000000B", c: "000000000000000C"
 const OURS = "1111111111111111";
 const OTHER = "2222222222222222";
 
-const info = (id: string, cluster = ""): NodeInfo => nodeInfo({ name: id, id, cluster, boot: id });
+const info = (id: string, cluster = ""): NodeInfo => nodeInfo({ name: id, id, cluster, boot: id, ip: `host-${id}` });
 
 function decide(
   minNode: number,
@@ -16,7 +16,15 @@ function decide(
   more: { self?: string; formed?: NodeInfo[]; searched?: boolean } = {},
 ) {
   const { self = ID.a, formed = [], searched = true } = more;
-  return decideFounding({ self, minNode, free: free.map((id) => info(id)), formed, searchedOnce: searched });
+  const searching = searched ? null : "searching for other servers";
+  return decideFounding({
+    self: info(self),
+    minNode,
+    free: free.map((id) => info(id)),
+    formed,
+    searching,
+    refusal: null,
+  });
 }
 
 describe("decideFounding", () => {
@@ -52,11 +60,37 @@ describe("decideFounding", () => {
   });
 
   it("an invited server that finds no cluster does not advise starting other founders", () => {
-    const parts = { self: ID.a, minNode: 3, isInvited: true, free: [], formed: [], searchedOnce: true };
+    const parts = {
+      self: info(ID.a),
+      minNode: 3,
+      isInvited: true,
+      free: [],
+      formed: [],
+      searching: null,
+      refusal: null,
+    };
     expect(decideFounding(parts)).toEqual({
       do: "wait",
       reason: "no server of its cluster has answered yet: check that the servers in Peers are running and reachable",
     });
+  });
+
+  it("a server founds no cluster while a configured peer refuses it, because that peer may be in the right cluster", () => {
+    const parts = { self: info(ID.a), minNode: 1, free: [], formed: [], searching: null, refusal: "wrong secret" };
+    expect(decideFounding(parts)).toEqual({ do: "wait", reason: "wrong secret" });
+  });
+
+  it("servers with the same Ip found no cluster", () => {
+    const self = info(ID.a);
+    const parts = {
+      self,
+      minNode: 2,
+      free: [{ ...info(ID.b), ip: self.ip }],
+      formed: [],
+      searching: null,
+      refusal: null,
+    };
+    expect(decideFounding(parts)).toEqual({ do: "wait", reason: expect.stringContaining("give each its own Ip") });
   });
 
   it("a server without the lowest id does not propose", () => {

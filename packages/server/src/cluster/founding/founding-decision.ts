@@ -1,5 +1,6 @@
 import type { ClusterId, NodeId, NodeInfo } from "@dister/types";
 import type { FounderState } from "../../peers/member-messages.ts";
+import { addressKey, helloAddressOf } from "../discovery/peer-address.ts";
 import type { FoundingProposal } from "../identity/identity.ts";
 
 export type FoundingStep =
@@ -13,13 +14,16 @@ export type FoundingStep =
  * founders.
  */
 export function decideFounding(parts: {
-  self: NodeId;
+  self: NodeInfo;
   minNode: number;
   /** True if the server got its certificate from an existing cluster, so that no other founders will come. */
   isInvited?: boolean;
   free: readonly NodeInfo[];
   formed: readonly NodeInfo[];
-  searchedOnce: boolean;
+  /** What the search for an existing cluster still waits for; null if it has ended. */
+  searching: string | null;
+  /** Describes a configured peer that does not accept this node. That peer may belong to the cluster that this node should join. */
+  refusal: string | null;
 }): FoundingStep {
   const clusters = new Set(parts.formed.map((info) => info.cluster));
   if (clusters.size > 1) {
@@ -30,7 +34,8 @@ export function decideFounding(parts: {
   }
   const [cluster] = clusters;
   if (cluster !== undefined) return { do: "join", cluster };
-  const founders = [parts.self, ...parts.free.map((info) => info.id)].sort();
+  if (parts.refusal !== null) return { do: "wait", reason: parts.refusal };
+  const founders = [parts.self, ...parts.free].map(({ id }) => id).sort();
   if (founders.length < parts.minNode) {
     if (parts.isInvited) {
       const reason =
@@ -41,9 +46,19 @@ export function decideFounding(parts: {
     const reason = `found ${found} of the ${parts.minNode - 1} other servers that MinNode requires: start the other servers, and list a running one in Peers`;
     return { do: "wait", reason };
   }
-  if (!parts.searchedOnce) return { do: "wait", reason: "searching for other servers" };
-  if (founders[0] !== parts.self) return { do: "wait", reason: `waiting for ${founders[0]} to propose the cluster` };
+  const reason = parts.searching ?? sharedAddress([parts.self, ...parts.free]);
+  if (reason !== undefined) return { do: "wait", reason };
+  if (founders[0] !== parts.self.id) return { do: "wait", reason: `waiting for ${founders[0]} to propose the cluster` };
   return { do: "propose", founders };
+}
+
+/** Describes servers that claim the same address, as happens when a configuration is copied with its `Ip`. */
+function sharedAddress(servers: readonly NodeInfo[]): string | undefined {
+  const byAddress = Map.groupBy(servers, (info) => addressKey(helloAddressOf(info)));
+  const [address, same] = [...byAddress].find(([, nodes]) => nodes.length > 1) ?? [];
+  if (same === undefined) return undefined;
+  const names = same.map(({ id, name }) => `${name} (${id})`).join(" and ");
+  return `the servers ${names} have the same address, ${address}: give each its own Ip, and restart it`;
 }
 
 /**

@@ -13,6 +13,7 @@ import {
   type NodeId,
   type Rng,
 } from "@dister/types";
+import type { HelloAddress } from "../discovery/peer-address.ts";
 
 /** A proposal to create a new cluster, with its id and its initial members. */
 export interface FoundingProposal {
@@ -35,6 +36,11 @@ export interface Identity {
   readonly logMade: boolean;
   /** The secret with which the node proves its identity as an agent. It is absent until it is first needed. */
   readonly agentKey?: string;
+  /**
+   * The cluster whose data `restore` or `recover` has put into this folder, with the addresses of its members. It is present only
+   * until the node has made sure that no other cluster of the group runs.
+   */
+  readonly origin?: { readonly cluster: ClusterId; readonly addresses: readonly HelloAddress[] };
 }
 
 const FORMAT = 1;
@@ -60,7 +66,7 @@ export class IdentityFile {
     if (fileSystem.exists(path)) {
       const identity = readIdentity(fileSystem, path);
       if (identity.group !== group) {
-        const reason = `it belongs to the group ${identity.group}, the configured group is ${group}`;
+        const reason = `it belongs to the group ${identity.group}, the configured group is ${group}. Correct Group, or run \`dister node reset\` to leave the group ${identity.group}`;
         throw new DisterError("DISTER_ERR_IDENTITY", { reason });
       }
       return new IdentityFile(fileSystem, folder, identity);
@@ -126,6 +132,10 @@ export class IdentityFile {
     return this.#update((identity) => (identity.agentKey === undefined ? { ...identity, agentKey } : identity));
   }
 
+  forgetOrigin(): Promise<void> {
+    return this.#update(({ origin: _origin, ...identity }) => identity);
+  }
+
   /** Records that the log exists. It blocks until the file is durable, so it is only for the start of the node. */
   setLogMade(): void {
     if (!this.#identity.logMade) this.#save({ ...this.#identity, logMade: true });
@@ -177,10 +187,9 @@ function encodeIdentity(identity: Identity): Uint8Array {
 }
 
 /** CRC-32 of the fields in a fixed order, eight hexadecimal digits. */
-function checkOf({ nodeId, group, clusterId, accepted, logMade, agentKey }: Identity): string {
-  return crc32(
-    JSON.stringify([nodeId, group, clusterId, accepted, logMade, ...(agentKey === undefined ? [] : [agentKey])]),
-  )
+function checkOf({ nodeId, group, clusterId, accepted, logMade, agentKey, origin }: Identity): string {
+  const optional = [agentKey, origin].filter((field) => field !== undefined);
+  return crc32(JSON.stringify([nodeId, group, clusterId, accepted, logMade, ...optional]))
     .toString(16)
     .padStart(8, "0");
 }
@@ -196,7 +205,7 @@ function readIdentity(fileSystem: FileSystem, path: string): Identity {
   try {
     const text = new TextDecoder("utf-8", { fatal: true }).decode(bytes);
     const read = JSON.parse(text) as Identity & { format: number; check: string };
-    const { nodeId, group, clusterId, accepted, logMade, agentKey } = read;
+    const { nodeId, group, clusterId, accepted, logMade, agentKey, origin } = read;
     assertNotNewer(`the format of ${path}`, { got: read.format, supported: FORMAT });
     if (read.format !== FORMAT) throw new Error(`format ${read.format}, this version reads ${FORMAT}`);
     if (!isHexId(nodeId) || typeof group !== "string" || typeof logMade !== "boolean")
@@ -209,6 +218,7 @@ function readIdentity(fileSystem: FileSystem, path: string): Identity {
       accepted: accepted ?? null,
       logMade,
       ...(agentKey !== undefined && { agentKey }),
+      ...(origin !== undefined && { origin }),
     };
     // An id with a wrong digit is still valid, so only the checksum detects it.
     if (read.check !== checkOf(identity)) throw new Error("damaged file: wrong checksum");

@@ -1,17 +1,21 @@
 import { tokenOfNode } from "@dister/model";
-import { type Access, type Logger, type Member, type NodeId, type NodeInfo, ROLE, roleName } from "@dister/types";
+import { type Logger, type Member, type NodeId, type NodeInfo, ROLE, roleName, type StateReader } from "@dister/types";
+
+/** The records that refer to a node by its name. */
+export type NameRecords = Pick<StateReader, "access" | "machine">;
 
 /**
  * Makes a node keep the name and the role that an operator chose when inviting it to the cluster. The node cannot gain a vote or
- * another name by editing its own configuration.
+ * another name by editing its own configuration. A member whose machine has a record keeps its name too, because that record
+ * contains the machine's drain and ties its instances to it.
  */
 export class InvitedMembers {
-  readonly #access: () => Access;
+  readonly #state: NameRecords;
   readonly #logger: Logger;
   readonly #logged = new Set<NodeId>();
 
-  constructor(parts: { access: () => Access; logger: Logger }) {
-    this.#access = parts.access;
+  constructor(parts: { state: NameRecords; logger: Logger }) {
+    this.#state = parts.state;
     this.#logger = parts.logger;
   }
 
@@ -23,8 +27,9 @@ export class InvitedMembers {
     const member = members.find(({ id }) => id === info.id);
     const { name } = member ?? info;
     const isUnchanged = member?.role === info.role && name === info.name;
-    const invited = isUnchanged ? undefined : tokenOfNode(name, this.#access())?.node?.role;
-    if (invited === undefined) return info;
+    const invited = isUnchanged ? undefined : tokenOfNode(name, this.#state.access())?.node?.role;
+    if (invited === undefined)
+      return name !== info.name && this.#state.machine(name) ? this.#keepName(info, name) : info;
     // A node that was invited as a server, or is a server now, can choose its role. Any other node keeps the invited role.
     const role = invited === ROLE.server || member?.role === ROLE.server ? info.role : invited;
     if ((role !== info.role || name !== info.name) && !this.#logged.has(info.id)) {
@@ -36,5 +41,12 @@ export class InvitedMembers {
       });
     }
     return { ...info, name, role };
+  }
+
+  #keepName(info: NodeInfo, name: string): NodeInfo {
+    if (!this.#logged.has(info.id))
+      this.#logger.warn("a node keeps the name of its machine", { name, configured: info.name });
+    this.#logged.add(info.id);
+    return { ...info, name };
   }
 }

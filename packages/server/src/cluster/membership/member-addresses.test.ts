@@ -1,6 +1,14 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { ManualClock } from "@dister/testing";
-import { DEFAULT_PORTS, DisterError, type Member, type PeerAddress, type PeerRpc, type Transport } from "@dister/types";
+import {
+  DEFAULT_PORTS,
+  DisterError,
+  type Member,
+  NO_LOGGER,
+  type PeerAddress,
+  type PeerRpc,
+  type Transport,
+} from "@dister/types";
 import { beforeEach, describe, expect, it } from "vitest";
 import { nodeInfo } from "../../../test/node-info.ts";
 import { peersOver } from "../../../test/peers-over.ts";
@@ -56,20 +64,30 @@ beforeEach(() => {
     others: { take: () => false },
     clock,
   });
-  addresses = new MemberAddresses({ self, directory, peers: peersOver(rpc), clock });
+  addresses = new MemberAddresses({ self, directory, peers: peersOver(rpc), clock, logger: NO_LOGGER });
 });
 
 /** The correction after the check has ended. */
-async function settled(member: Member): Promise<PeerAddress | null> {
-  addresses.correction(member);
+async function settled(member: Member, ...others: Member[]): Promise<PeerAddress | null> {
+  const membership = { members: [member, ...others] };
+  addresses.correction(member, membership);
   for (let i = 0; i < 5; i++) await turn();
-  return addresses.correction(member);
+  return addresses.correction(member, membership);
 }
 
 const observeAt = (id: string, host: string): void =>
   directory.observe(nodeInfo({ id, ip: host }), { host, named: false });
 
 describe("MemberAddresses", () => {
+  it("a member with the Ip of another live member keeps its address, but two members can swap addresses", async () => {
+    answering.set("10.0.0.2", B);
+    directory.observe(nodeInfo({ id: B, ip: "10.0.0.2" }));
+    ownIp = "10.0.0.2";
+    expect(await settled(memberAt(SELF, "10.0.0.1"), memberAt(B, "10.0.0.2"))).toBeNull();
+    directory.observe(nodeInfo({ id: B, ip: "10.0.0.1" }));
+    expect(await settled(memberAt(SELF, "10.0.0.1"), memberAt(B, "10.0.0.2"))).toMatchObject({ host: "10.0.0.2" });
+  });
+
   it("the address of a disconnected member stays, wherever the member was observed", async () => {
     observeAt(B, "10.0.0.9");
     expect(await settled(memberAt(B, "10.0.0.2"))).toBeNull();

@@ -1,7 +1,8 @@
-import type { Clock, Member, NodeId, PeerAddress, Ports } from "@dister/types";
+import type { Clock, Logger, Member, Membership, NodeId, PeerAddress, Ports } from "@dister/types";
 import type { Peers } from "../../peers/peers.ts";
 import type { PeerDirectory } from "../discovery/peer-directory.ts";
 import type { Self } from "../identity/self.ts";
+import { isSameAddress } from "./replacement.ts";
 
 /** Time for which an address check is valid, in milliseconds. */
 const ANSWER_HOLDS_MS = 60_000;
@@ -17,8 +18,8 @@ interface Check {
 }
 
 /**
- * Lets the leader find member addresses in the log that are wrong. An address that the member has configured is always right. Any
- * other address counts as wrong only if the member is connected at another address and does not answer at the address in the log.
+ * Lets the leader find member addresses in the log that are wrong. An address that the member has configured is right, unless
+ * another live member has it. Any other address counts as wrong only if the member is connected at another address and does not answer at the address in the log.
  * The log therefore never alternates between two working addresses, whichever node leads.
  */
 export class MemberAddresses {
@@ -26,20 +27,41 @@ export class MemberAddresses {
   readonly #directory: PeerDirectory;
   readonly #peers: Peers;
   readonly #clock: Clock;
+  readonly #logger: Logger;
+  /** The members for which a copied address has been logged. */
+  readonly #logged = new Set<NodeId>();
   readonly #checks = new Map<NodeId, Check>();
 
-  constructor(parts: { self: Self; directory: PeerDirectory; peers: Peers; clock: Clock }) {
+  constructor(parts: { self: Self; directory: PeerDirectory; peers: Peers; clock: Clock; logger: Logger }) {
     this.#self = parts.self;
     this.#directory = parts.directory;
     this.#peers = parts.peers;
     this.#clock = parts.clock;
+    this.#logger = parts.logger;
   }
 
   /**
    * Returns the address that should replace the member's address in the log. Returns null if the address in the log is right, or
    * is not yet known to be wrong.
    */
-  correction(member: Member): PeerAddress | null {
+  correction(member: Member, { members }: Membership): PeerAddress | null {
+    const address = this.#newAddress(member);
+    const owner = address && members.find((other) => other.id !== member.id && this.#isAt(other, address));
+    if (!owner) return address;
+    const fields = { node: member.id, host: address.host, owner: owner.id };
+    if (!this.#logged.has(member.id))
+      this.#logger.error("a member has the Ip of another member: give it its own", fields);
+    this.#logged.add(member.id);
+    return null;
+  }
+
+  /** True if a live member has an address, both in the log and by its own word. Two members can therefore swap addresses. */
+  #isAt(member: Member, address: PeerAddress): boolean {
+    const isLive = member.id === this.#self.id || this.#directory.isUp(member.id);
+    return isLive && isSameAddress(member.address, address) && this.#newAddress(member) === null;
+  }
+
+  #newAddress(member: Member): PeerAddress | null {
     const seen = member.id === this.#self.id ? this.#own() : this.#other(member.id);
     if (seen === null) return null;
     const { named, host, ports } = seen;

@@ -1,18 +1,15 @@
 import { sleep } from "@dister/model";
 import type { CoreStatus, RaftNode } from "@dister/raft";
 import {
-  type Access,
   type Clock,
   type CommandOutcome,
   DisterError,
   isDisterError,
-  LIMITS,
   type Logger,
   type Member,
   type Membership,
   type NodeId,
   type NodeInfo,
-  ROLE,
   stateVersionOf,
   type Timer,
   type Transport,
@@ -26,9 +23,10 @@ import type { PeerDirectory } from "../discovery/peer-directory.ts";
 import { memberOf } from "../founding/formation.ts";
 import type { Self } from "../identity/self.ts";
 import type { DuplicateIdentityCheck } from "./duplicate-identity-check.ts";
-import { InvitedMembers } from "./invited-members.ts";
+import { InvitedMembers, type NameRecords } from "./invited-members.ts";
 import { MemberAddresses } from "./member-addresses.ts";
-import { type CleanupPolicy, formerMember, nextMembershipUpdate, withNewestVersion } from "./membership-update.ts";
+import { type CleanupPolicy, nextMembershipUpdate, withNewestVersion } from "./membership-update.ts";
+import { Newcomers } from "./newcomers.ts";
 import { answering, assertQuorum } from "./quorum.ts";
 import { RoleReconciler } from "./role-reconciler.ts";
 
@@ -61,6 +59,7 @@ export class MembershipManager {
   readonly #cleanup: CleanupPolicy;
   readonly #roles: RoleReconciler;
   readonly #invited: InvitedMembers;
+  readonly #newcomers: Newcomers;
   readonly #clock: Clock;
   readonly #logger: Logger;
   #timer: Timer | null = null;
@@ -85,7 +84,7 @@ export class MembershipManager {
       transport: Transport;
       peers: Peers;
       duplicates: DuplicateIdentityCheck;
-      access: () => Access;
+      state: NameRecords;
       clock: Clock;
       logger: Logger;
     },
@@ -101,6 +100,7 @@ export class MembershipManager {
     this.#cleanup = options.cleanup;
     this.#roles = new RoleReconciler(parts);
     this.#invited = new InvitedMembers(parts);
+    this.#newcomers = new Newcomers(parts);
     this.#clock = parts.clock;
     this.#logger = parts.logger;
   }
@@ -131,9 +131,10 @@ export class MembershipManager {
   }
 
   view(): MembersView {
-    const { membership, membershipIndex, commitIndex } = this.#raft.status();
+    const status = this.#raft.status();
+    const { membership, membershipIndex, commitIndex } = status;
     const ids = membership.members.map(({ id }) => id);
-    return { ids, index: commitIndex >= membershipIndex ? membershipIndex : 0 };
+    return { ids, index: commitIndex >= membershipIndex ? membershipIndex : 0, connected: this.#connected(status) };
   }
 
   /**
@@ -148,13 +149,11 @@ export class MembershipManager {
   /** On the leader, adds a node as a learner, unless it is a member. */
   async add(given: NodeInfo): Promise<Membership> {
     const info = this.#invited.accepted(given, this.#raft.membership.members);
-    if (info.role === ROLE.client) {
-      throw new DisterError("DISTER_ERR_MEMBERSHIP", { reason: "a client node cannot be a member" });
-    }
+    await this.#newcomers.assertOwnAddress(info, this.#raft.membership);
     this.#directory.observeIndirectly(given);
     await this.#change((membership) => {
       if (membership.members.some((member) => member.id === info.id)) return membership;
-      this.#assertRoomFor(info, membership);
+      this.#newcomers.assertRoomFor(info, membership);
       this.#logger.info("adding a learner", { node: info.id, name: info.name });
       return withMembers(membership, [...membership.members, memberOf(info, false)]);
     });
@@ -326,12 +325,14 @@ export class MembershipManager {
       const peer = this.#transport.isUp(id) ? this.#directory.get(id) : undefined;
       return peer && { info: accepted(peer.info) };
     };
+    const liveness = await this.#newcomers.liveness(status);
     const self = accepted(this.#self.info());
     const known = { self, connectedPeer, answers: this.#answering(status) };
     if (this.#roles.reconcile(status, known)) return;
     const update = nextMembershipUpdate(status, {
       ...known,
-      corrected: (member) => this.#addresses.correction(member),
+      liveness,
+      corrected: (member) => this.#addresses.correction(member, status.membership),
       cleanup: this.#cleanup,
     });
     if (update === null) return;
@@ -340,32 +341,6 @@ export class MembershipManager {
       this.#logger.info(update.message, update.fields);
       return update.to;
     });
-  }
-
-  /**
-   * Throws if a node cannot be added: its software is too old, a connected member uses its address, or the cluster is full.
-   *
-   * A node that has lost its data returns with a new id at its old address. It is added, but gets no vote until its old identity
-   * is removed, because the old identity would count toward the majority forever.
-   */
-  #assertRoomFor(info: NodeInfo, membership: Membership): void {
-    const required = stateVersionOf(membership);
-    if (info.stateVersion < required) {
-      const reason = `this node supports state versions only up to ${info.stateVersion}, so it cannot join: install the version that the members run (${this.#self.info().version})`;
-      throw new DisterError("DISTER_ERR_STATE_VERSION", { required, reason });
-    }
-    const same = formerMember(memberOf(info, false), membership, (id) => this.#transport.isUp(id));
-    if (same !== undefined && this.#transport.isUp(same.id)) {
-      const { host, ports } = same.address;
-      const reason = `member ${same.id} is already connected at this node's address, ${host}:${ports.raft}`;
-      throw new DisterError("DISTER_ERR_MEMBERSHIP", { reason });
-    }
-    if (membership.members.length >= LIMITS.membersMax) {
-      throw new DisterError("DISTER_ERR_MEMBERSHIP", { reason: `a cluster has at most ${LIMITS.membersMax} members` });
-    }
-    if (same !== undefined) {
-      this.#logger.warn("a member came back without its data", { node: info.id, former: same.id });
-    }
   }
 }
 

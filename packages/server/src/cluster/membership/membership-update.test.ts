@@ -24,6 +24,8 @@ class Scene {
   readonly peers = new Map<string, Partial<Progress>>();
   readonly away = new Set<string>();
   readonly addresses = new Map<string, Member["address"]>();
+  /** Where the leader reaches a member, if that is not the address that the member claims. */
+  readonly connectedHosts = new Map<string, string>();
   cleanup = NO_CLEANUP;
 
   constructor(...members: Member[]) {
@@ -48,6 +50,12 @@ class Scene {
       corrected: ({ id, address }) => {
         const right = this.addresses.get(id);
         return right === undefined || right.host === address.host ? null : right;
+      },
+      liveness: {
+        isLive: (id) => !this.away.has(id),
+        connectedHost: (id) =>
+          this.connectedHosts.get(id) ?? this.membership.members.find((one) => one.id === id)!.address.host,
+        silentMs: (id) => this.peers.get(id)?.silentMs ?? 10,
       },
       cleanup: this.cleanup,
     };
@@ -80,7 +88,7 @@ describe("promotion of learners", () => {
   });
 
   it.each<[string, Partial<Member>, number]>([
-    ["with its address, at once", { address: member(3).address }, 10],
+    ["with its name and its address, at once", { name: "n3", address: member(3).address }, 10],
     ["with its name at another address, after a minute", { name: "n3" }, 60_000],
   ])("a learner replaces a disconnected member %s", (_how, same, silentMs) => {
     const scene = new Scene(member(1), member(2, { voter: false, ...same }), member(3), member(4));
@@ -94,10 +102,34 @@ describe("promotion of learners", () => {
     expect(voters(scene.next()?.to)).toEqual([1, 2, 4]);
   });
 
+  it("a learner that has only got the address of a dead member, as with DHCP, does not replace it", () => {
+    const scene = new Scene(member(1), member(2, { voter: false, address: member(3).address }), member(3), member(4));
+    scene.away.add(idOf(3));
+    scene.peers.set(idOf(3), { silentMs: 600_000 });
+    expect(voters(scene.next()?.to)).toEqual([1, 2, 3, 4]);
+  });
+
+  it("a learner that only claims the address of a restarting member does not replace it", () => {
+    const scene = new Scene(
+      member(1),
+      member(2, { voter: false, name: "n3", address: member(3).address }),
+      member(3),
+      member(4),
+    );
+    scene.away.add(idOf(3));
+    scene.connectedHosts.set(idOf(2), "10.0.0.2");
+    expect(scene.next()).toBeNull();
+  });
+
   it("a learner replaces neither a connected member with its name nor one that the majority needs", () => {
     const namesake = new Scene(member(1), member(2, { voter: false, name: "n3" }), member(3));
     expect(voters(namesake.next()?.to)).toEqual([1, 2, 3]);
-    const alone = new Scene(member(1), member(2, { voter: false, address: member(3).address }), member(3), member(4));
+    const alone = new Scene(
+      member(1),
+      member(2, { voter: false, name: "n3", address: member(3).address }),
+      member(3),
+      member(4),
+    );
     for (const id of [3, 4]) alone.away.add(idOf(id));
     expect(alone.next()).toBeNull();
   });

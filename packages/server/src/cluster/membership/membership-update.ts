@@ -13,6 +13,7 @@ import {
 } from "@dister/types";
 import { hasCaughtUp } from "./caught-up.ts";
 import { ACTIVE_WITHIN_MS, quorumOf } from "./quorum.ts";
+import { formerMember, type Liveness, replacedMember } from "./replacement.ts";
 import { roleChanges } from "./role-change.ts";
 
 /** When the leader removes dead members automatically. Off by default. */
@@ -34,6 +35,7 @@ export interface MembershipFacts {
   readonly answers: (id: NodeId) => boolean;
   /** Returns the address that should replace the member's address in the log, or null if that address is right. */
   readonly corrected: (member: Member) => PeerAddress | null;
+  readonly liveness: Liveness;
   readonly cleanup: CleanupPolicy;
 }
 
@@ -59,33 +61,14 @@ export function nextMembershipUpdate(status: RaftView, facts: MembershipFacts): 
   );
 }
 
-/** How long a member must be silent before a new node with the same name but another address replaces it, in milliseconds. */
-const SAME_NAME_MS = 60_000;
-
 /**
- * Returns the member that a learner used to be, before its machine lost its data. That member has the learner's address, or it
- * has the learner's name and is not connected. If it stayed a voter, it would count toward the majority forever.
+ * Removes the former identity of a learner that has caught up. A server is promoted in the next change.
  */
-export function formerMember(
-  learner: Member,
-  { members }: Membership,
-  isConnected: (id: NodeId) => boolean,
-): Member | undefined {
-  const others = members.filter(({ id }) => id !== learner.id);
-  return (
-    others.find(({ address }) => isSameAddress(address, learner.address)) ??
-    others.find(({ id, name }) => name === learner.name && !isConnected(id))
-  );
-}
-
-/** Removes the former identity of a learner that has caught up. The learner is promoted in the next change. */
-function superseded(status: RaftView, { connectedPeer, answers }: MembershipFacts): MembershipUpdate | null {
-  const { membership, progress } = status;
+function superseded(status: RaftView, { liveness, answers }: MembershipFacts): MembershipUpdate | null {
+  const { membership } = status;
   for (const learner of learnersCaughtUp(status)) {
-    const former = formerMember(learner, membership, (id) => connectedPeer(id) !== undefined);
-    if (former === undefined || connectedPeer(former.id) !== undefined) continue;
-    const silentMs = progress.find(({ id }) => id === former.id)?.silentMs ?? 0;
-    if (!isSameAddress(former.address, learner.address) && silentMs < SAME_NAME_MS) continue;
+    const former = replacedMember(learner, membership, liveness);
+    if (former === undefined) continue;
     const left = membership.members.filter(({ id }) => id !== former.id);
     const voters = left.filter(({ voter }) => voter).map(({ id }) => id);
     if (former.voter && !quorumOf(voters, answers).isMajority) continue;
@@ -103,10 +86,6 @@ function learnersCaughtUp({ membership, progress, lastIndex }: RaftView): Member
   });
 }
 
-function isSameAddress(a: PeerAddress, b: PeerAddress): boolean {
-  return a.host === b.host && a.ports.raft === b.ports.raft;
-}
-
 /** Updates the role of a member that was restarted with another role. This runs first, so that a new monitor is not promoted. */
 function otherRole({ membership }: RaftView, facts: MembershipFacts): MembershipUpdate | null {
   const { next } = roleChanges(membership, facts);
@@ -119,11 +98,9 @@ function otherRole({ membership }: RaftView, facts: MembershipFacts): Membership
 }
 
 /** Promotes a server that has caught up (Raft dissertation §4.2.1). */
-function promoted(status: RaftView, { connectedPeer }: MembershipFacts): MembershipUpdate | null {
+function promoted(status: RaftView, { liveness }: MembershipFacts): MembershipUpdate | null {
   const { membership } = status;
-  const learner = learnersCaughtUp(status).find(
-    (one) => formerMember(one, membership, (id) => connectedPeer(id) !== undefined) === undefined,
-  );
+  const learner = learnersCaughtUp(status).find((one) => formerMember(one, membership, liveness.isLive) === undefined);
   return learner === undefined
     ? null
     : replaced(membership, { ...learner, voter: true }, "promoting a learner to voter");

@@ -1,4 +1,5 @@
-import { DisterError, logIdIndex } from "@dister/types";
+import { sleep } from "@dister/model";
+import { DisterError, logIdIndex, type NodeInfo, ROLE } from "@dister/types";
 import type { Discovery } from "../../cluster/discovery/discovery.ts";
 import { parsePeerAddress } from "../../cluster/discovery/peer-address.ts";
 import type { MemberState } from "../../cluster/member-state.ts";
@@ -13,10 +14,14 @@ import { type StatusReportParts, statusReport } from "./status-report.ts";
 /** How long the reply to a member's removal waits for this node to apply the removal, in milliseconds. */
 const REMOVAL_APPLIED_MS = 500;
 
+/** How long the reply to `member.add` waits for a node to join, and how often it looks, in milliseconds. */
+const JOIN_MS = 3_000;
+const JOIN_LOOK_MS = 50;
+
 interface AdminParts extends StatusReportParts {
   readonly discovery: Pick<Discovery, "hello">;
   readonly watches: Pick<MemberWatches, "beforeRead">;
-  readonly reads: Pick<Reads, "answer">;
+  readonly reads: Pick<Reads, "answer" | "ready">;
   readonly backups: Backups;
   readonly member: MemberState<{ readonly gateway: Pick<Gateway, "applied"> }>;
 }
@@ -48,15 +53,41 @@ export function adminHandlers(parts: AdminParts): Handlers<"member" | "cluster">
   };
 }
 
-/** Sends a hello to each address. The nodes there then join by themselves. Throws if one belongs to another cluster. */
-async function addMembers(texts: readonly string[], { discovery, otherClusters, identity }: AdminParts): Promise<void> {
+/**
+ * Sends a hello to each address. The nodes there then join by themselves. If this node has a cluster, waits until they have.
+ * @throws DisterError `DISTER_ERR_MEMBERSHIP` with what keeps a node out.
+ */
+async function addMembers(texts: readonly string[], parts: AdminParts): Promise<void> {
   const addresses = texts.map((text, position) => parsePeerAddress(text, String(position)));
-  for (const info of await Promise.all(addresses.map((address) => discovery.hello(address)))) {
-    if (!otherClusters.isOther(info)) continue;
-    const { clusterId } = identity.current;
-    const reason =
-      `${info.name} (${info.id}) belongs to cluster ${info.cluster} of this group, but this node belongs to ${clusterId}: ` +
-      "run `dister node reset` there first";
-    throw new DisterError("DISTER_ERR_MEMBERSHIP", { reason });
+  const nodes = await Promise.all(addresses.map((address) => parts.discovery.hello(address)));
+  if (parts.member.status === null) return;
+  const obstacles = await Promise.all(nodes.map((info) => obstacleOf(info, parts)));
+  const reason = obstacles.find((obstacle) => obstacle !== undefined);
+  if (reason !== undefined) throw new DisterError("DISTER_ERR_MEMBERSHIP", { reason });
+}
+
+/** Waits for a node to become a member. Returns the reason if it does not. A client node never needs to. */
+async function obstacleOf(
+  info: NodeInfo,
+  { self, member, reads, peers, clock }: AdminParts,
+): Promise<string | undefined> {
+  const node = `${info.name} (${info.id})`;
+  const isMember = (): boolean => member.services.raft.membership.members.some(({ id }) => id === info.id);
+  if (info.role === ROLE.client || isMember()) return undefined;
+  if (info.cluster !== "" && info.cluster !== self.cluster) {
+    return `${node} belongs to cluster ${info.cluster} of this group, but this node belongs to ${self.cluster}: run \`dister node reset\` there first`;
   }
+  if (info.cluster !== "") {
+    // The node may have joined a moment ago, at a leader that is ahead of this node.
+    await reads.ready("linearizable");
+    return isMember()
+      ? undefined
+      : `${node} was removed from this cluster: stop it, run \`dister node reset\` there, and start it again`;
+  }
+  const endMs = clock.nowMs() + JOIN_MS;
+  while (!isMember() && clock.nowMs() < endMs) await sleep(clock, JOIN_LOOK_MS);
+  const state = await peers.call(info.id, "founding.state", null).catch(() => undefined);
+  return isMember()
+    ? undefined
+    : `${node} has not joined yet, and keeps trying: ${state?.waitingFor || "its log has the reason"}`;
 }

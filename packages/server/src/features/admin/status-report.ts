@@ -1,6 +1,13 @@
 import { fullestOwners } from "@dister/model";
 import type { CoreStatus } from "@dister/raft";
-import { type Clock, type MemberStatus, type StateMachine, type StateReader, stateVersionOf } from "@dister/types";
+import {
+  type Clock,
+  type ClusterProblem,
+  type MemberStatus,
+  type StateMachine,
+  type StateReader,
+  stateVersionOf,
+} from "@dister/types";
 import type { OtherClusters } from "../../cluster/discovery/other-clusters.ts";
 import type { MemberState } from "../../cluster/member-state.ts";
 import type { Accounts } from "../../dispatch/accounts.ts";
@@ -18,6 +25,7 @@ export interface StatusReportParts extends MembersReportParts {
   readonly host?: HostStats | undefined;
   readonly clock: Clock;
   readonly otherClusters: OtherClusters;
+  readonly problems: () => readonly ClusterProblem[];
   readonly history: LeaderHistory;
   readonly clients: Pick<ClientNodes, "connected">;
   readonly accounts: Pick<Accounts, "report">;
@@ -37,6 +45,7 @@ export async function statusReport(parts: StatusReportParts): Promise<MemberStat
     node: self.info(),
     cluster: identity.current.clusterId || null,
     waitingFor: waitingFor(member, isUp),
+    clusterProblems: parts.problems(),
     otherClusters: parts.otherClusters.all,
     raft: status === null ? null : raftReport(status, clock.nowMs()),
     ...leaderReport(parts),

@@ -1,0 +1,19 @@
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { IdentityFile } from "@dister/server/any-role";
+import type { FileSystem } from "@dister/types";
+
+/**
+ * Moves the data folder of a node that has never belonged to a cluster to the configured group, so that an operator can correct
+ * a wrong `Group`. The node keeps its id. Its log is deleted, because the log's files name the group; without a cluster, they
+ * contain no entry.
+ */
+export function followChangedGroup(fileSystem: FileSystem, folder: string, group: string): void {
+  if (!fileSystem.exists(join(folder, "identity.json"))) return;
+  const old = IdentityFile.read(fileSystem, folder);
+  if (old.group === group || old.clusterId !== "" || old.accepted !== null) return;
+  // A log that this identity has not made may be that of a member whose identity file was lost.
+  if (old.logMade) rmSync(join(folder, "log"), { recursive: true, force: true });
+  fileSystem.syncDirectory(folder);
+  IdentityFile.make({ fileSystem, folder, identity: { ...old, logMade: false, group } });
+}

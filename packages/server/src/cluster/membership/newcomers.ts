@@ -1,0 +1,88 @@
+import type { CoreStatus } from "@dister/raft";
+import {
+  DisterError,
+  LIMITS,
+  type Logger,
+  type Membership,
+  type NodeId,
+  type NodeInfo,
+  ROLE,
+  stateVersionOf,
+} from "@dister/types";
+import type { Peers } from "../../peers/peers.ts";
+import { addressKey, addressOf, helloAddressOf } from "../discovery/peer-address.ts";
+import type { PeerDirectory } from "../discovery/peer-directory.ts";
+import { memberOf } from "../founding/formation.ts";
+import type { Self } from "../identity/self.ts";
+import { formerMember, isSameAddress, type Liveness } from "./replacement.ts";
+
+/** Time limit for the hello that verifies an address, in milliseconds. It is shorter than that of the request to join. */
+const HELLO_MS = 2_000;
+
+interface NewcomerParts {
+  readonly self: Self;
+  readonly directory: Pick<PeerDirectory, "isUp" | "connectedHost">;
+  readonly peers: Peers;
+  readonly logger: Logger;
+}
+
+/** On the leader, checks the nodes that ask to join, and gathers the facts by which a newcomer may replace a member. */
+export class Newcomers {
+  readonly #parts: NewcomerParts;
+
+  constructor(parts: NewcomerParts) {
+    this.#parts = parts;
+  }
+
+  /**
+   * Throws if a node claims the address of a member, but does not answer there. It usually has a copy of that member's
+   * configuration.
+   * @throws DisterError `DISTER_ERR_MEMBERSHIP`.
+   */
+  async assertOwnAddress(info: NodeInfo, { members }: Membership): Promise<void> {
+    const owner = members.find(({ address }) => isSameAddress(address, addressOf(info)));
+    if (owner === undefined || members.some(({ id }) => id === info.id)) return;
+    const address = helloAddressOf(info);
+    const answer = await this.#parts.peers.hello(address, { timeoutMs: HELLO_MS }).catch(() => undefined);
+    if (answer?.id === info.id) return;
+    const reason =
+      `this node's address, ${addressKey(address)}, is that of the member ${owner.name} (${owner.id}), and this node does not answer there. ` +
+      "If its configuration is a copy, give it its own Ip and Name";
+    throw new DisterError("DISTER_ERR_MEMBERSHIP", { reason });
+  }
+
+  /** Throws if a node cannot be added: it is a client node, its software is too old, or the cluster is full. */
+  assertRoomFor(info: NodeInfo, membership: Membership): void {
+    const { self, logger } = this.#parts;
+    if (info.role === ROLE.client) {
+      throw new DisterError("DISTER_ERR_MEMBERSHIP", { reason: "a client node cannot be a member" });
+    }
+    const required = stateVersionOf(membership);
+    if (info.stateVersion < required) {
+      const reason = `this node supports state versions only up to ${info.stateVersion}, so it cannot join: install the version that the members run (${self.info().version})`;
+      throw new DisterError("DISTER_ERR_STATE_VERSION", { required, reason });
+    }
+    if (membership.members.length >= LIMITS.membersMax) {
+      throw new DisterError("DISTER_ERR_MEMBERSHIP", { reason: `a cluster has at most ${LIMITS.membersMax} members` });
+    }
+    const former = formerMember(memberOf(info, false), membership, this.#isLive);
+    if (former !== undefined) logger.warn("a member came back without its data", { node: info.id, former: former.id });
+  }
+
+  /** While a learner may replace a member, this asks the other members too, because only the leader may have lost that member. */
+  async liveness({ membership, progress }: CoreStatus): Promise<Liveness> {
+    const { self, directory, peers } = this.#parts;
+    const { members } = membership;
+    const isInDoubt = members.some((one) => !one.voter && formerMember(one, membership, this.#isLive) !== undefined);
+    const asked = isInDoubt ? members.filter(({ id }) => id !== self.id && directory.isUp(id)) : [];
+    const views = await Promise.all(asked.map(({ id }) => peers.call(id, "members.view", null).catch(() => undefined)));
+    const isConnectedToOthers = (id: NodeId): boolean => views.some((view) => view?.connected?.includes(id));
+    return {
+      isLive: this.#isLive,
+      connectedHost: (id) => directory.connectedHost(id),
+      silentMs: (id) => (isConnectedToOthers(id) ? 0 : (progress.find((peer) => peer.id === id)?.silentMs ?? 0)),
+    };
+  }
+
+  readonly #isLive = (id: NodeId): boolean => id === this.#parts.self.id || this.#parts.directory.isUp(id);
+}

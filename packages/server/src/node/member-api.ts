@@ -169,12 +169,14 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
 }
 
 function memberControl(
-  { log, state, clock }: NodeComponents,
+  { identity, log, state, clock }: NodeComponents,
   { member, reads, recentAudit }: { member: MemberState; reads: Reads; recentAudit: RecentAudit },
   { api }: NodeOptions,
 ): AccessControl {
   const unappliedRules = new UnappliedRules({ log, state });
   const hasUnapplied = (): boolean => log.lastIndex() > state.applied().index;
+  // A restored node can wait long before it starts Raft, and its operator needs its status meanwhile.
+  const isStarting = (): boolean => member.current === null && identity.current.origin === undefined;
   return {
     authorizer: new MemberAuthorizer({
       state,
@@ -182,7 +184,7 @@ function memberControl(
       readBarrier: async () => reads.ready("linearizable"),
       requiresTokens: api.requiresTokens,
       hasOldRules: () =>
-        hasUnapplied() && (member.current === null || (member.freshness.isStale && unappliedRules.exist())),
+        hasUnapplied() && (isStarting() || (member.freshness.isStale && unappliedRules.exist())),
     }),
     clock,
     insecure: api.insecure,

@@ -1,6 +1,7 @@
 import { parseArgs } from "node:util";
 import { runClients } from "./applications/client-run.ts";
 import { parseWorkload } from "./cli/options.ts";
+import { runGroup } from "./founding/group-run.ts";
 import { runRestores } from "./restores/restore-run.ts";
 import { runSeed } from "./run.ts";
 import { Coverage } from "./simulation/coverage.ts";
@@ -32,6 +33,7 @@ async function main(): Promise<void> {
       violationsMax: { type: "string", default: "1" },
       services: { type: "boolean", default: false },
       restores: { type: "boolean", default: false },
+      groups: { type: "boolean", default: false },
       workload: { type: "string" },
     },
   });
@@ -39,6 +41,7 @@ async function main(): Promise<void> {
   const workload = parseWorkload(values.workload);
   const run = (seed: number) => {
     if (workload !== undefined) return runClients(seed, { workload });
+    if (values.groups) return runGroup(seed);
     return values.restores ? runRestores(seed) : runSeed(seed, { services });
   };
   const from = Number(values.from);

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { runFounding } from "../src/founding/founding-run.ts";
+import { runGroup } from "../src/founding/group-run.ts";
 
 it("120 foundings with power losses and partitions violate no invariant", async () => {
   let clusters = 0;
@@ -14,4 +15,16 @@ it("120 foundings with power losses and partitions violate no invariant", async 
   }
   console.log(`120 foundings, ${powerLosses} power losses, ${clusters} clusters, ${members} members`);
   expect(Math.min(clusters, members, powerLosses)).toBeGreaterThan(80);
+});
+
+it("100 groups with changing addresses, copied configurations, and a partition violate no invariant", async () => {
+  let splitGroups = 0;
+  let replaced = 0;
+  for (let seed = 1; seed <= 100; seed++) {
+    const result = await runGroup(seed);
+    expect([seed, result.violation]).toEqual([seed, null]);
+    if (result.clusters > 1) splitGroups++;
+    replaced += result.replaced;
+  }
+  expect(Math.min(splitGroups, replaced)).toBeGreaterThan(10);
 });

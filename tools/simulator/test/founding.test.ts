@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { FoundingRun, type FoundingSettings } from "../src/founding/founding-run.ts";
+import { runGroup } from "../src/founding/group-run.ts";
 
 /** All nodes start at the same time, with all addresses in their peer lists. */
 function settingsWithoutFaults(nodes: number, minNode: number): FoundingSettings {
@@ -74,4 +75,8 @@ describe("founding", () => {
       expect(reason).toMatch(/^waiting for the founder n\d .*: restart it or, if .*dister node reset/);
     stop(run);
   });
+});
+
+it.each([1, 4, 7, 8])("the life of a group with the seed %d violates no invariant", async (seed) => {
+  expect((await runGroup(seed)).violation).toBeNull();
 });

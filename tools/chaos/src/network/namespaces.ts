@@ -95,6 +95,18 @@ export class NamespaceNetwork implements PeerNetwork {
     }
   }
 
+  /** Takes the address of a node away, as before its first DHCP lease, until the returned function is called. */
+  withholdAddress(position: number): () => void {
+    const address = `${this.real(position)}/24 dev eth0`;
+    this.#ipOf(position, [`addr del ${address}`]);
+    const others = [...this.#keepers.keys()].filter((other) => other !== position);
+    return () =>
+      this.#ipOf(position, [
+        `addr add ${address}`,
+        ...others.map((other) => neighbour(this.real(other), hardwareOf(other))),
+      ]);
+  }
+
   commandBefore(position: number): readonly string[] {
     return ["nsenter", `--net=/proc/${this.#keepers[position]!.pid}/ns/net`, "--"];
   }

@@ -1,16 +1,24 @@
 import { type FoundingResult, runFounding } from "../founding/founding-run.ts";
+import { runGroup } from "../founding/group-run.ts";
 
-/** Simulates foundings and prints the results. Returns true if there is no violation. */
+/** Simulates a founding and the life of a group for each seed, and prints the results. Returns true if there is no violation. */
 export async function runFoundings({ from, seeds }: { from: number; seeds: number }): Promise<boolean> {
   const startedMs = performance.now();
   const results: FoundingResult[] = [];
-  const violations: FoundingResult[] = [];
+  const violations: string[] = [];
+  let splitGroups = 0;
+  let replaced = 0;
   for (let seed = from; seed < from + seeds; seed++) {
     const result = await runFounding(seed);
     results.push(result);
-    if (result.violation === null) continue;
-    violations.push(result);
-    console.log(`seed ${seed}: ${result.violation}`);
+    const group = await runGroup(seed);
+    if (group.clusters > 1) splitGroups++;
+    replaced += group.replaced;
+    for (const violation of [result.violation, group.violation?.message]) {
+      if (!violation) continue;
+      violations.push(violation);
+      console.log(`seed ${seed}: ${violation}`);
+    }
   }
   const sum = (of: (result: FoundingResult) => number): number => results.reduce((total, one) => total + of(one), 0);
   const minutes = ((performance.now() - startedMs) / 60_000).toFixed(1);
@@ -21,6 +29,9 @@ export async function runFoundings({ from, seeds }: { from: number; seeds: numbe
   const members = sum((one) => one.members);
   const nodes = sum((one) => one.nodes);
   console.log(`${clusters} clusters; ${members} of ${nodes} nodes are members`);
+  console.log(
+    `${results.length} groups: ${splitGroups} had several clusters, and newcomers replaced ${replaced} members`,
+  );
   console.log(violations.length === 0 ? "no violations" : `${violations.length} violations`);
   return violations.length === 0;
 }

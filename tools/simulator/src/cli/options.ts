@@ -19,7 +19,7 @@ export const USAGE = `pnpm sim [--seeds 1000] [--from 1] [--jobs 2]   run seeds,
 pnpm sim --seed N [--faults 1,4] [--trace]      run one seed, with all faults or only some
          … --services                           also register services with health checks, with any of the above
 pnpm sim --mutations [NAME ...]                 check that each planted bug is detected
-pnpm sim --founding [--seeds 1000] [--from 1]   simulate the founding of clusters, with power losses at any step
+pnpm sim --founding [--seeds 1000] [--from 1]   simulate the founding of clusters, with power losses and mistakes of operators
 pnpm sim --restores [--seeds 1000] [--from 1]   simulate restores and recoveries under running programs
 pnpm sim --clients [--seeds 1000] [--from 1]    simulate applications with the real client and real nodes
          … --seed N [--faults 1,4] [--trace]    one seed of those

@@ -1,6 +1,7 @@
 import { CLIENT_MUTATIONS } from "./client-mutations.ts";
 import { CORE_MUTATIONS } from "./core-mutations.ts";
 import { DEPLOYMENT_MUTATIONS } from "./deployment-mutations.ts";
+import { GROUP_MUTATIONS } from "./group-mutations.ts";
 import { LOG_MUTATIONS } from "./log-mutations.ts";
 import { MACHINE_MUTATIONS } from "./machine-mutations.ts";
 import type { Mutation } from "./mutation.ts";
@@ -18,6 +19,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...LEASE_MUTATIONS,
   ...TOKEN_MUTATIONS,
   ...RESTORE_MUTATIONS,
+  ...GROUP_MUTATIONS,
   ...CLIENT_MUTATIONS,
   ...DEPLOYMENT_MUTATIONS,
   ...MACHINE_MUTATIONS,

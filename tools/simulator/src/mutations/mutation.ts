@@ -19,6 +19,8 @@ export interface Mutation {
   readonly hasServices?: boolean;
   /** Whether the runs are those of `--restores`. */
   readonly hasRestores?: boolean;
+  /** Whether the runs are the groups of `--founding`. */
+  readonly hasGroups?: boolean;
   /** The runs are those of `--clients`, with this workload. */
   readonly workload?: WorkloadName;
 }

@@ -1,3 +1,4 @@
+export { isLoopback } from "@dister/types";
 export { isExpired, nodeOfToken, rulesOf, storedRequestId, tokenOfNode } from "./access/access.ts";
 export { grantedPrefixes } from "./access/granted-prefixes.ts";
 export { type OpenRequest, parseRequestId, type RequestIdParts, RequestNumbers } from "./access/request-id.ts";
@@ -6,7 +7,7 @@ export { fromBase64, toBase64 } from "./basics/base64.ts";
 export { commandLine, shellQuoted } from "./basics/command-line.ts";
 export { compareText } from "./basics/compare-text.ts";
 export { parseDuration, UNITS_MS } from "./basics/duration.ts";
-export { isLoopback, localNodeKeyPath } from "./basics/loopback.ts";
+export { localNodeKeyPath } from "./basics/loopback.ts";
 export { mapLazily } from "./basics/map-lazily.ts";
 export { type Backoff, backoffMs, retry, withJitter } from "./basics/retry.ts";
 export { sleep } from "./basics/sleep.ts";

@@ -7,5 +7,6 @@ export { type CrashChoice, type NameChange, SECTOR_BYTES } from "./memory-inode.
 export { MemoryLogStore } from "./memory-log-store.ts";
 export { type LinkBehavior, MemoryNetwork } from "./memory-network.ts";
 export { MemoryPeer } from "./memory-peer.ts";
+export { type EdgeCall, faultsOfEdge, publicFunctions } from "./public-edge.ts";
 export { SeededRng } from "./seeded-rng.ts";
 export { drawWrongCall, WRONG_VALUES, type WrongCall, worksOrIsRefused, wrongCalls } from "./wrong-values.ts";

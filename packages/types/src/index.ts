@@ -80,6 +80,16 @@ export {
   type Route,
   SOCKET_PROTOCOL,
 } from "./base/routes.ts";
+export { type ArgumentCheck, accepts, type Optional, TIMER_MS_MAX, withDefaults } from "./base/shapes.ts";
+export {
+  CONTRACT_CHECKS,
+  checkHexId,
+  checkMembership,
+  checkNodeInfo,
+  checkPort,
+  checkPorts,
+  drawHexId,
+} from "./cluster/argument-checks.ts";
 export { BACKUP } from "./cluster/backup.ts";
 export type { BackupHead } from "./cluster/backup-schema.ts";
 export type { Freshness } from "./cluster/freshness.ts";
@@ -95,6 +105,7 @@ export {
   type LogPosition,
   readEntry,
 } from "./cluster/log-entry.ts";
+export { isLoopback } from "./cluster/loopback.ts";
 export {
   decodeMembership,
   encodeMembership,

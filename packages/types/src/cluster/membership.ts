@@ -4,7 +4,7 @@ import { LIMITS } from "../base/limits.ts";
 import { type Ports, ROLE, type Role } from "./node-info.ts";
 
 /** Length of the longest DNS name, which is longer than any IP address. */
-const HOST_CHARS_MAX = 255;
+export const HOST_CHARS_MAX = 255;
 
 /** Address and ports of a peer. */
 export interface PeerAddress {

@@ -25,7 +25,8 @@ export interface PeerRpc {
    * Calls a peer whose address was set with `Transport.setPeer`.
    * @param method - 1 to 64 ASCII characters.
    * @throws DisterError the error of the peer, `DISTER_ERR_PEER_UNREACHABLE`, `DISTER_ERR_PEER_METHOD`, `DISTER_ERR_TIMEOUT`
-   * (possibly executed), `DISTER_ERR_BUSY` (not executed).
+   * (possibly executed), `DISTER_ERR_BUSY` (not executed). An answer that does not fit the peer's send queue is reported as
+   * `DISTER_ERR_PEER_UNREACHABLE`, with `details.sent` true.
    */
   call(to: NodeId, method: string, body: Uint8Array, options: { timeoutMs: number }): Promise<Uint8Array>;
   /**

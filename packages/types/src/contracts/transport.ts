@@ -32,7 +32,7 @@ export interface TransportReceiver {
  * Carries Raft messages. Can lose them; never changes them or delivers those of another group or cluster.
  *
  * Duties:
- * 1. `send` never blocks and never throws; it drops messages beyond `LIMITS.sendQueueBytesMax`.
+ * 1. `send` never blocks, and throws only for an invalid argument; it drops messages beyond `LIMITS.sendQueueBytesMax`.
  * 2. Heartbeats, votes, and comparisons never queue after log entries or snapshots.
  * 3. The transport connects to every set peer and reconnects with backoff.
  * 4. Nothing is delivered inside `send` or before `bind`.

@@ -9,7 +9,7 @@ export {
   type FrameKind,
 } from "./codec/frame.ts";
 export { FrameDecoder } from "./codec/frame-decoder.ts";
-export { decodeMsg, encodeMsg } from "./codec/msg-codec.ts";
+export { decodeMsg, encodeMsg, type OutgoingMsg } from "./codec/msg-codec.ts";
 export { decodeRaftMessage, encodeRaftFrame, encodeRaftMessage } from "./codec/raft-codec.ts";
 export {
   decodeSnapshotEnd,
@@ -23,6 +23,13 @@ export {
   type SnapshotEnd,
 } from "./codec/snapshot-codec.ts";
 export { type ReceiveOptions, receive, type SendOptions, send } from "./connection/one-shot.ts";
-export { TcpPeers, type TcpPeersComponents, type TcpPeersOptions } from "./peers/tcp-peers.ts";
+export type {
+  SelfInfo,
+  TcpPeersComponents,
+  TcpPeersConfig,
+  TcpPeersOptions,
+  WireAddress,
+} from "./peers/peers-config.ts";
+export { TcpPeers } from "./peers/tcp-peers.ts";
 export type { PeerTls } from "./tls/peer-tls.ts";
 export { TlsCredentials, type TlsPem, type TlsUse } from "./tls/tls-credentials.ts";

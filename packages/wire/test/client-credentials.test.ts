@@ -1,7 +1,7 @@
 import { until } from "@dister/testing/system";
 import { groupUri, ROLE } from "@dister/types";
 import { afterEach, describe, expect, test } from "vitest";
-import type { TcpPeers, TcpPeersOptions } from "../src/peers/tcp-peers.ts";
+import type { TcpPeers, TcpPeersOptions } from "../src/index.ts";
 import { authority, nodePem } from "./certificates.ts";
 import { A, at, B, infoOf, Lines, open, refusal, tlsOf } from "./lab.ts";
 

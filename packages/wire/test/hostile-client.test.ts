@@ -8,7 +8,7 @@ import { encodeFrame, FRAME_KIND } from "../src/codec/frame.ts";
 import { type Purpose, Secret } from "../src/codec/preface.ts";
 import type { Connection } from "../src/connection/connection.ts";
 import { dial } from "../src/connection/dial.ts";
-import type { TcpPeers, TcpPeersOptions } from "../src/peers/tcp-peers.ts";
+import type { TcpPeers, TcpPeersOptions } from "../src/index.ts";
 import { A, B, C, infoOf, open } from "./lab.ts";
 
 const NONE = new Uint8Array(0);

@@ -1,19 +1,19 @@
-import { DisterError, ERRORS, type ErrorCode, type ErrorDetails, isDisterError } from "@dister/types";
+import { DisterError, ERRORS, type ErrorCode, type ErrorDetails, invalidArgument, isDisterError } from "@dister/types";
 import { allocateFrame, encodeFrame, FRAME_HEADER_BYTES, FRAME_KIND, sealFrame } from "./frame.ts";
 import { badMessage, MessageWriter } from "./message-writer.ts";
 
 const METHOD = /^[\x20-\x7e]{1,64}$/;
 const MESSAGE_CHARS_MAX = 4_096;
 
+/** @throws DisterError `DISTER_ERR_INVALID` unless `method` can be the name of a method. */
+export function checkMethod(method: unknown): void {
+  if (typeof method !== "string" || !METHOD.test(method))
+    throw invalidArgument("method", method, "1 to 64 ASCII characters");
+}
+
 /** Encodes a call frame: length of the method (1 byte), method in ASCII, body. */
 export function encodeCall(correlation: number, method: string, body: Uint8Array): Uint8Array {
-  if (!METHOD.test(method)) {
-    throw new DisterError("DISTER_ERR_INVALID", {
-      field: "method",
-      got: method,
-      allowed: "1 to 64 ASCII characters",
-    });
-  }
+  checkMethod(method);
   const frame = allocateFrame(1 + method.length + body.length);
   const out = new MessageWriter(frame, FRAME_HEADER_BYTES);
   out.u8(method.length);
@@ -33,7 +33,9 @@ export function decodeCall(bytes: Uint8Array): { readonly method: string; readon
 /** Encodes the error of a failed call. Errors without a dister code are sent as `DISTER_ERR_INTERNAL`. */
 export function encodeFailureFrame(correlation: number, error: unknown): Uint8Array {
   const reported = isDisterError(error) ? error : new DisterError("DISTER_ERR_INTERNAL");
-  const { code, details } = reported;
+  const { code } = reported;
+  // A handler in JavaScript can put anything into the details, and the caller accepts only plain values.
+  const details = Object.fromEntries(Object.entries(reported.details ?? {}).filter(isPlainDetail));
   const message = reported.message.slice(0, MESSAGE_CHARS_MAX);
   const body = Buffer.from(JSON.stringify({ code, message, details }), "utf8");
   return encodeFrame({ kind: FRAME_KIND.failure, correlation }, body);
@@ -66,11 +68,12 @@ function parse(bytes: Uint8Array): unknown {
 
 function plainDetails(details: unknown): ErrorDetails {
   if (typeof details !== "object" || details === null) throw badMessage("a failure has no details");
-  const plain: Record<string, string | number | boolean | null> = {};
-  for (const [name, value] of Object.entries(details) as [string, unknown][]) {
-    const fits = value === null || typeof value === "string" || typeof value === "number" || typeof value === "boolean";
-    if (!fits || name === "__proto__") throw badMessage("a detail of a failure is not a plain value");
-    plain[name] = value;
-  }
-  return plain;
+  if (!Object.entries(details).every(isPlainDetail)) throw badMessage("a detail of a failure is not a plain value");
+  return { ...details } as ErrorDetails;
+}
+
+function isPlainDetail([name, value]: [string, unknown]): boolean {
+  const isPlain =
+    value === null || typeof value === "string" || typeof value === "number" || typeof value === "boolean";
+  return isPlain && name !== "__proto__";
 }

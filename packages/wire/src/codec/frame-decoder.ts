@@ -1,4 +1,12 @@
-import { type DisterError, invariant, isDisterError, LIMITS } from "@dister/types";
+import {
+  checkBytes,
+  checkFields,
+  checkInteger,
+  type DisterError,
+  invariant,
+  isDisterError,
+  LIMITS,
+} from "@dister/types";
 import {
   badFrame,
   CRC_OFFSET,
@@ -29,7 +37,10 @@ export class FrameDecoder {
   #failure: DisterError | undefined;
 
   constructor(options: { readonly bodyBytesMax?: number } = {}) {
-    this.bodyBytesMax = options.bodyBytesMax ?? LIMITS.frameBytesMax;
+    checkFields("options", options, ["bodyBytesMax"]);
+    const { bodyBytesMax = LIMITS.frameBytesMax } = options;
+    checkInteger("options.bodyBytesMax", bodyBytesMax);
+    this.bodyBytesMax = bodyBytesMax;
   }
 
   /**
@@ -45,6 +56,7 @@ export class FrameDecoder {
 
   /** Adds a chunk without decoding it; {@link next} returns its frames one by one. */
   feed(chunk: Uint8Array): void {
+    checkBytes("chunk", chunk);
     if (this.#failure !== undefined) throw this.#failure;
     this.#chunk = this.#offset === this.#chunk.length ? chunk : Buffer.concat([this.rest, chunk]);
     this.#offset = 0;

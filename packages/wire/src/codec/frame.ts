@@ -1,5 +1,5 @@
 import { crc32 } from "node:zlib";
-import { DisterError, LIMITS } from "@dister/types";
+import { checkBytes, checkInteger, checkObject, DisterError, LIMITS } from "@dister/types";
 
 /*
  * Layout of a frame. Each row has 32 bits, most significant bit first; numbers are big-endian.
@@ -25,6 +25,7 @@ export const FRAME_VERSION = 1;
 export const FRAME_HEADER_BYTES = 20;
 /** Position of the checksum in the header. The checksum covers the header bytes before it, and the body. */
 export const CRC_OFFSET = 16;
+export const CORRELATION_MAX = 0xffff_ffff;
 
 /** Kinds of frames. Numbers are never reused. */
 export const FRAME_KIND = Object.freeze({
@@ -79,12 +80,23 @@ export interface FrameHeader extends Required<FrameHead> {
 
 /**
  * Encodes a frame; the body is copied once.
- * @throws DisterError `DISTER_ERR_TOO_LARGE` above `LIMITS.frameBytesMax`.
+ * @throws DisterError `DISTER_ERR_TOO_LARGE` above `LIMITS.frameBytesMax`, `DISTER_ERR_INVALID` for what a decoder would reject.
  */
 export function encodeFrame(head: FrameHead, body: Uint8Array): Uint8Array {
+  checkHead(head);
+  checkBytes("body", body);
   const frame = allocateFrame(body.length);
   frame.set(body, FRAME_HEADER_BYTES);
   return sealFrame(frame, head);
+}
+
+function checkHead(head: FrameHead): void {
+  checkObject("head", head);
+  const { kind, flags = 0, correlation = 0 } = head;
+  checkInteger("head.kind", kind, 1, KIND_MAX);
+  checkInteger("head.flags", flags, 0, allowedFlags(kind));
+  if (isNumbered(kind)) checkInteger("head.correlation", correlation, 1, CORRELATION_MAX);
+  else checkInteger("head.correlation", correlation, 0, 0);
 }
 
 /**
@@ -122,13 +134,12 @@ export function readFrameHeader(source: Uint8Array, offset: number, bodyBytesMax
   const kind = source[offset + 5]!;
   if (!isKind(kind)) throw badFrame(`kind ${kind} is unknown`);
   const flags = source[offset + 6]! * 256 + source[offset + 7]!;
-  const allowed = kind === FRAME_KIND.msg ? FRAME_FLAG.deflated : 0;
-  if ((flags & ~allowed) !== 0) throw badFrame(`flags ${flags} are not allowed for kind ${kind}`);
+  if ((flags & ~allowedFlags(kind)) !== 0) throw badFrame(`flags ${flags} are not allowed for kind ${kind}`);
   const length = readU32(source, offset + 8);
   if (length > bodyBytesMax) throw badFrame(`the body of ${length} bytes is above the limit of ${bodyBytesMax}`);
   const correlation = readU32(source, offset + 12);
-  const numbered = kind >= FRAME_KIND.call && kind <= FRAME_KIND.failure;
-  if ((correlation !== 0) !== numbered) throw badFrame(`correlation ${correlation} is not allowed for kind ${kind}`);
+  if ((correlation !== 0) !== isNumbered(kind))
+    throw badFrame(`correlation ${correlation} is not allowed for kind ${kind}`);
   return { kind, flags, length, correlation, crc: readU32(source, offset + CRC_OFFSET) };
 }
 
@@ -139,6 +150,15 @@ export function frameCrc(head: Uint8Array, body: Uint8Array): number {
 
 export function badFrame(reason: string): DisterError {
   return new DisterError("DISTER_ERR_FRAME", { reason });
+}
+
+function allowedFlags(kind: FrameKind): number {
+  return kind === FRAME_KIND.msg ? FRAME_FLAG.deflated : 0;
+}
+
+/** True for the kinds whose frames carry the number of a call. */
+function isNumbered(kind: FrameKind): boolean {
+  return kind >= FRAME_KIND.call && kind <= FRAME_KIND.failure;
 }
 
 function isKind(kind: number): kind is FrameKind {

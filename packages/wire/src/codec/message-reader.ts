@@ -1,4 +1,4 @@
-import { LIMITS } from "@dister/types";
+import { checkBytes, LIMITS } from "@dister/types";
 import { badMessage } from "./message-writer.ts";
 
 const U32_SIZE = 0x1_0000_0000;
@@ -11,6 +11,7 @@ export class MessageReader {
   #offset = 0;
 
   constructor(bytes: Uint8Array) {
+    checkBytes("bytes", bytes);
     this.#bytes = bytes;
   }
 

@@ -2,7 +2,7 @@ import { DisterError } from "@dister/types";
 
 const U32_SIZE = 0x1_0000_0000;
 
-/** Writes consecutive big-endian values into a buffer of the right size. */
+/** Writes consecutive big-endian values into a buffer of the right size. The caller has checked the range of each value. */
 export class MessageWriter {
   readonly bytes: Uint8Array;
   offset: number;
@@ -33,7 +33,6 @@ export class MessageWriter {
 
   /** An integer from 0 to 2^53-1, as 8 bytes: the high 32 bits, then the low 32 bits. */
   u53(value: number): void {
-    if (!Number.isSafeInteger(value) || value < 0) throw badMessage(`${value} is not an integer from 0 to 2^53-1`);
     this.u32(Math.floor(value / U32_SIZE));
     this.u32(value % U32_SIZE);
   }

@@ -81,7 +81,7 @@ describe("invalid messages", () => {
     ["a negative log id", { info: { ...INFO, logid: -1 } }],
   ];
   test.each(refused)("encoding a message is refused: %s", (_name, change) => {
-    expect(() => encodeMsg({ ...MSG, ...change })).toThrow(expect.objectContaining({ code: "DISTER_ERR_MESSAGE" }));
+    expect(() => encodeMsg({ ...MSG, ...change })).toThrow(expect.objectContaining({ code: "DISTER_ERR_INVALID" }));
   });
 });
 

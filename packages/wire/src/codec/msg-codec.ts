@@ -1,17 +1,23 @@
-import type { Msg } from "@dister/types";
+import { checkBytes, checkFields, checkInteger, type Msg, type NodeInfo, type Optional } from "@dister/types";
 import { MessageReader } from "./message-reader.ts";
-import { badMessage, MessageWriter } from "./message-writer.ts";
-import { packNodeInfo, readNodeInfo, writeNodeInfo } from "./node-info-codec.ts";
+import { MessageWriter } from "./message-writer.ts";
+import { completeNodeInfo, packNodeInfo, readNodeInfo, writeNodeInfo } from "./node-info-codec.ts";
+
+/** A `Msg` to send. What it does not say about its sender is sent as empty or zero. */
+export interface OutgoingMsg extends Omit<Msg, "info"> {
+  readonly info?: Optional<NodeInfo> | undefined;
+}
 
 /**
  * Encodes a `Msg` as its head, the node info, the length of the body, and the body.
- * @throws DisterError `DISTER_ERR_MESSAGE` if a field is out of range.
+ * @throws DisterError `DISTER_ERR_INVALID`.
  */
-export function encodeMsg(msg: Msg): Uint8Array {
-  if (!Number.isInteger(msg.head) || msg.head < 0 || msg.head > 65_535) {
-    throw badMessage(`${msg.head} is not a head from 0 to 65535`);
-  }
-  const packed = packNodeInfo(msg.info);
+export function encodeMsg(msg: OutgoingMsg): Uint8Array {
+  checkFields("msg", msg, ["head", "body", "info"]);
+  checkInteger("msg.head", msg.head, 0, 65_535);
+  checkBytes("msg.body", msg.body);
+  const { info = {} } = msg;
+  const packed = packNodeInfo(completeNodeInfo("msg.info", info));
   const out = new MessageWriter(Buffer.allocUnsafe(2 + packed.bytes + 4 + msg.body.length), 0);
   out.u16(msg.head);
   writeNodeInfo(out, packed);

@@ -1,4 +1,17 @@
-import { isHexId, type NodeInfo, type RaftRole, type Role, type Status } from "@dister/types";
+import {
+  checkNodeInfo,
+  checkObject,
+  invalidArgument,
+  type NodeInfo,
+  type Optional,
+  RAFT_ROLE,
+  type RaftRole,
+  ROLE,
+  type Role,
+  STATUS,
+  type Status,
+  withDefaults,
+} from "@dister/types";
 import type { MessageReader } from "./message-reader.ts";
 import { badMessage, type MessageWriter } from "./message-writer.ts";
 
@@ -6,6 +19,25 @@ const ID_BYTES = 8;
 /** Longest text in a node info, in bytes of UTF-8: 128 characters of 4 bytes. */
 const TEXT_BYTES_MAX = 512;
 const FIXED_BYTES = 4 * 2 + ID_BYTES + 3 + 2 * 8 + 3 * 2 + 1 + 1 + ID_BYTES;
+const TEXT_FIELDS = ["name", "group", "ip", "version"] as const;
+const NO_ID = "0000000000000000";
+
+const INFO_DEFAULTS: NodeInfo = Object.freeze({
+  name: "",
+  group: "",
+  id: NO_ID,
+  ip: "",
+  status: STATUS.alive,
+  role: ROLE.server,
+  raft: RAFT_ROLE.follower,
+  logid: 0,
+  serviceid: 0,
+  version: "",
+  ports: { raft: 0, repl: 0, api: 0 },
+  cluster: "",
+  stateVersion: 1,
+  boot: NO_ID,
+});
 
 /** A `NodeInfo` that is prepared for writing into a message: `texts` has its encoded strings, and `bytes` is its encoded size. */
 export interface PackedNodeInfo {
@@ -15,18 +47,25 @@ export interface PackedNodeInfo {
 }
 
 /**
- * Encodes the texts of a node info and measures its size.
- * @throws DisterError `DISTER_ERR_MESSAGE` if a field is invalid.
+ * Adds the defaults to what a caller says about a node, and checks the result.
+ * @throws DisterError `DISTER_ERR_INVALID`.
  */
-export function packNodeInfo(info: NodeInfo): PackedNodeInfo {
-  const texts = [info.name, info.group, info.ip, info.version].map((text) => Buffer.from(text, "utf8"));
-  let bytes = FIXED_BYTES + (info.cluster === "" ? 0 : ID_BYTES);
-  for (const text of texts) {
-    if (text.length > TEXT_BYTES_MAX) throw badMessage(`a text of ${text.length} bytes is too long for a node info`);
-    bytes += text.length;
+export function completeNodeInfo(field: string, given: Optional<NodeInfo>, more?: Partial<NodeInfo>): NodeInfo {
+  checkObject(field, given);
+  const info = withDefaults({ ...INFO_DEFAULTS, ...more }, given);
+  checkNodeInfo(field, info);
+  for (const name of TEXT_FIELDS) {
+    if (Buffer.byteLength(info[name]) <= TEXT_BYTES_MAX) continue;
+    throw invalidArgument(`${field}.${name}`, info[name], `at most ${TEXT_BYTES_MAX} bytes`);
   }
-  const ids = info.cluster === "" ? [info.id, info.boot] : [info.id, info.boot, info.cluster];
-  if (!ids.every(isHexId)) throw badMessage("an id is malformed");
+  return info;
+}
+
+/** Encodes the texts of a checked node info, and measures its size. */
+export function packNodeInfo(info: NodeInfo): PackedNodeInfo {
+  const texts = TEXT_FIELDS.map((name) => Buffer.from(info[name], "utf8"));
+  let bytes = FIXED_BYTES + (info.cluster === "" ? 0 : ID_BYTES);
+  for (const text of texts) bytes += text.length;
   return { info, texts, bytes };
 }
 
@@ -42,15 +81,9 @@ export function writeNodeInfo(out: MessageWriter, { info, texts }: PackedNodeInf
   out.u8(info.raft);
   out.u53(info.logid);
   out.u53(info.serviceid);
-  for (const port of [info.ports.raft, info.ports.repl, info.ports.api]) {
-    if (!Number.isInteger(port) || port < 0 || port > 65_535) throw badMessage(`${port} is not a port`);
-    out.u16(port);
-  }
+  for (const port of [info.ports.raft, info.ports.repl, info.ports.api]) out.u16(port);
   out.u8(info.cluster === "" ? 0 : 1);
   if (info.cluster !== "") out.raw(Buffer.from(info.cluster, "hex"));
-  if (!Number.isInteger(info.stateVersion) || info.stateVersion < 1 || info.stateVersion > 255) {
-    throw badMessage(`${info.stateVersion} is not a state version`);
-  }
   out.u8(info.stateVersion);
   out.raw(Buffer.from(info.boot, "hex"));
 }

@@ -141,14 +141,14 @@ describe("invalid messages", () => {
 
   test.each([-1, 0.5, Number.NaN, 2 ** 53, Number.POSITIVE_INFINITY])("encoding the term %d is refused", (term) => {
     expect(() => encodeRaftMessage({ type: "stand", term })).toThrow(
-      expect.objectContaining({ code: "DISTER_ERR_MESSAGE" }),
+      expect.objectContaining({ code: "DISTER_ERR_INVALID" }),
     );
   });
 
-  test("encoding entries with a gap violates an invariant", () => {
+  test("encoding entries with a gap is refused", () => {
     const entries = [{ index: 3, term: 1, r: 0, kind: 0, payload: new Uint8Array(0) } as const];
     const message: RaftMessage = { type: "append", term: 1, prev: { index: 1, term: 1 }, entries, commit: 0 };
-    expect(() => encodeRaftMessage(message)).toThrow("invariant");
+    expect(() => encodeRaftMessage(message)).toThrow("invalid entry.index");
   });
 });
 

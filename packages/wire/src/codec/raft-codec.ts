@@ -1,7 +1,6 @@
 import {
   type AppendRequest,
   type EntryKind,
-  invariant,
   LIMITS,
   LOG_ID_RANDOM_SIZE,
   type LogEntry,
@@ -12,6 +11,7 @@ import {
 import { allocateFrame, FRAME_HEADER_BYTES, FRAME_KIND, sealFrame } from "./frame.ts";
 import { MessageReader } from "./message-reader.ts";
 import { badMessage, MessageWriter } from "./message-writer.ts";
+import { checkRaftMessage } from "./raft-message-check.ts";
 
 /*
  * Layout of a Raft message: TYPE (1 byte), BITS (1 byte, unused bits 0), TERM (8 bytes), then the fields listed in
@@ -57,9 +57,10 @@ const NUMBERS: Record<Exclude<RaftMessageType, "append">, number> = {
 
 /**
  * Encodes one message; payloads are copied once.
- * @throws DisterError `DISTER_ERR_MESSAGE` if a number is not an integer from 0 to 2^53-1.
+ * @throws DisterError `DISTER_ERR_INVALID`.
  */
 export function encodeRaftMessage(message: RaftMessage): Uint8Array {
+  checkRaftMessage(message);
   const bytes = Buffer.allocUnsafe(raftMessageBytes(message));
   writeRaftMessage(new MessageWriter(bytes, 0), message);
   return bytes;
@@ -67,9 +68,10 @@ export function encodeRaftMessage(message: RaftMessage): Uint8Array {
 
 /**
  * Encodes one message directly into its frame.
- * @throws DisterError `DISTER_ERR_MESSAGE`, `DISTER_ERR_TOO_LARGE`.
+ * @throws DisterError `DISTER_ERR_INVALID`, `DISTER_ERR_TOO_LARGE`.
  */
 export function encodeRaftFrame(message: RaftMessage): Uint8Array {
+  checkRaftMessage(message);
   const frame = allocateFrame(raftMessageBytes(message));
   writeRaftMessage(new MessageWriter(frame, FRAME_HEADER_BYTES), message);
   return sealFrame(frame, { kind: FRAME_KIND.raft });
@@ -157,10 +159,7 @@ function writeAppend(out: MessageWriter, message: AppendRequest): void {
   writePosition(out, message.prev);
   out.u53(message.commit);
   out.u32(message.entries.length);
-  let index = message.prev.index;
   for (const entry of message.entries) {
-    // The index of an entry is not sent: it follows from its position.
-    invariant(entry.index === ++index, "the entries of an append follow its prev without a gap");
     out.u53(entry.term);
     out.u16(entry.r);
     out.u8(entry.kind);

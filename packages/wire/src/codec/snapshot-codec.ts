@@ -1,19 +1,44 @@
 import {
+  accepts,
+  checkBoolean,
+  checkInteger,
+  checkObject,
   decodeMembership,
   encodeMembership,
+  invalidArgument,
   LIMITS,
   type Membership,
+  parseMembership,
+  type SnapshotContent,
   type SnapshotOffer,
   type SnapshotReply,
 } from "@dister/types";
 import { MessageReader } from "./message-reader.ts";
 import { badMessage, MessageWriter } from "./message-writer.ts";
+import { checkPosition } from "./raft-message-check.ts";
 
 const DIGEST_BYTES = 32;
 const HEADER_FIXED_BYTES = 28 + DIGEST_BYTES + 12;
 const FROM_BYTES = 4;
 const END_BYTES = 12;
 const REPLY_BYTES = 17;
+
+const checkU32 = accepts.integer(0, 0xffff_ffff);
+const checkEnd = accepts.fields<SnapshotEnd>({ bytes: checkInteger, crc: checkU32 });
+const checkReply = accepts.fields<SnapshotReply>({ term: checkInteger, ok: checkBoolean, index: checkInteger });
+const checkOfferFields = accepts.fields<SnapshotOffer>({
+  term: checkInteger,
+  position: checkPosition,
+  membership: checkObject,
+  content: accepts.fields<SnapshotContent>({
+    digest: (field, value) => {
+      if (typeof value === "string" && /^[0-9a-f]{64}$/.test(value)) return;
+      throw invalidArgument(field, value, "64 hexadecimal digits in lower case");
+    },
+    chunkCount: checkU32,
+    byteCount: checkInteger,
+  }),
+});
 
 /** Last message of a snapshot, after the chunks. */
 export interface SnapshotEnd {
@@ -23,11 +48,21 @@ export interface SnapshotEnd {
   readonly crc: number;
 }
 
-/** Encodes the message before the chunks. @throws DisterError `DISTER_ERR_MESSAGE`. */
+/** @throws DisterError `DISTER_ERR_INVALID` for an offer that cannot be encoded, or that its receiver could not decode. */
+export function checkOffer(offer: SnapshotOffer): void {
+  checkOfferFields("offer", offer);
+  try {
+    parseMembership(offer.membership);
+  } catch {
+    throw invalidArgument("offer.membership", offer.membership, "distinct members with all their fields");
+  }
+}
+
+/** Encodes the message before the chunks. @throws DisterError `DISTER_ERR_INVALID`. */
 export function encodeSnapshotHeader(offer: SnapshotOffer): Uint8Array {
+  checkOffer(offer);
   const membership = encodeMembership(offer.membership);
   const { digest, chunkCount, byteCount } = offer.content;
-  if (!/^[0-9a-f]{64}$/.test(digest)) throw badMessage("a digest is invalid");
   const out = new MessageWriter(Buffer.allocUnsafe(HEADER_FIXED_BYTES + membership.length), 0);
   out.u53(offer.term);
   out.u53(offer.position.index);
@@ -55,6 +90,7 @@ export function decodeSnapshotHeader(bytes: Uint8Array): SnapshotOffer {
 
 /** Encodes the number of the first chunk that the receiver requests. */
 export function encodeSnapshotFrom(first: number): Uint8Array {
+  checkU32("first", first);
   const out = new MessageWriter(Buffer.allocUnsafe(FROM_BYTES), 0);
   out.u32(first);
   return out.bytes;
@@ -80,10 +116,11 @@ function readMembership(bytes: Uint8Array): Membership {
 }
 
 /** Encodes the message after the chunks. */
-export function encodeSnapshotEnd({ bytes, crc }: SnapshotEnd): Uint8Array {
+export function encodeSnapshotEnd(end: SnapshotEnd): Uint8Array {
+  checkEnd("end", end);
   const out = new MessageWriter(Buffer.allocUnsafe(END_BYTES), 0);
-  out.u53(bytes);
-  out.u32(crc);
+  out.u53(end.bytes);
+  out.u32(end.crc);
   return out.bytes;
 }
 
@@ -95,8 +132,9 @@ export function decodeSnapshotEnd(bytes: Uint8Array): SnapshotEnd {
   return end;
 }
 
-/** Encodes the reply of the receiver. @throws DisterError `DISTER_ERR_MESSAGE`. */
+/** Encodes the reply of the receiver. @throws DisterError `DISTER_ERR_INVALID`. */
 export function encodeSnapshotReply(reply: SnapshotReply): Uint8Array {
+  checkReply("reply", reply);
   const out = new MessageWriter(Buffer.allocUnsafe(REPLY_BYTES), 0);
   out.u8(reply.ok ? 1 : 0);
   out.u53(reply.term);

@@ -1,5 +1,13 @@
 import { setMaxListeners } from "node:events";
-import { DisterError, isDisterError, LIMITS, type Logger, type NodeInfo, type RpcHandler } from "@dister/types";
+import {
+  DisterError,
+  invalidArgument,
+  isDisterError,
+  LIMITS,
+  type Logger,
+  type NodeInfo,
+  type RpcHandler,
+} from "@dister/types";
 import { decodeCall, encodeFailureFrame } from "../codec/call-codec.ts";
 import { encodeFrame, FRAME_KIND, type Frame } from "../codec/frame.ts";
 import type { Connection } from "./connection.ts";
@@ -43,7 +51,7 @@ export class CallServer {
     } else {
       const bytes = CALL_BYTES + body.length;
       caller.running++;
-      void this.#run({ connection, frame, method }, () => handler(from, body, caller.closed)).then(() => {
+      void this.#run({ connection, frame, method, ownId }, () => handler(from, body, caller.closed)).then(() => {
         caller.running--;
         connection.addCallBytes(-bytes);
       });
@@ -61,12 +69,25 @@ export class CallServer {
   }
 
   async #run(
-    { connection, frame, method }: { connection: Connection; frame: Frame; method: string },
+    { connection, frame, method, ownId }: { connection: Connection; frame: Frame; method: string; ownId: () => string },
     run: () => Promise<Uint8Array>,
   ): Promise<void> {
     try {
       const answer = await run();
-      connection.send(encodeFrame({ kind: FRAME_KIND.answer, correlation: frame.correlation }, answer));
+      if (!(answer instanceof Uint8Array)) {
+        const error = invalidArgument(`answer of the handler of ${method}`, answer, "a Uint8Array or a Buffer");
+        this.#logger.error("call handler failed", { method, reason: error.message });
+        throw error;
+      }
+      const isQueued = connection.trySend(
+        encodeFrame({ kind: FRAME_KIND.answer, correlation: frame.correlation }, answer),
+      );
+      // If the connection is closed, the caller has already rejected the call.
+      if (isQueued || connection.closed !== undefined) return;
+      this.#logger.warn("answer dropped because the send queue is full", { method, address: connection.remoteAddress });
+      // The error is not `DISTER_ERR_BUSY`, which would promise that the call was not executed.
+      const reason = `it has executed ${method}, but its send queue has no room for the answer. Make fewer calls at once`;
+      throw new DisterError("DISTER_ERR_PEER_UNREACHABLE", { peer: ownId(), reason, sent: true });
     } catch (error) {
       if (!isDisterError(error)) {
         const reason = error instanceof Error ? (error.stack ?? error.message) : "not an error";

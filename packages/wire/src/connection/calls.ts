@@ -1,9 +1,7 @@
 import { type Clock, DisterError, LIMITS, type NodeId, type Timer } from "@dister/types";
 import { decodeFailure, encodeCall } from "../codec/call-codec.ts";
-import { FRAME_KIND, type Frame } from "../codec/frame.ts";
+import { CORRELATION_MAX, FRAME_KIND, type Frame } from "../codec/frame.ts";
 import type { Connection } from "./connection.ts";
-
-const CORRELATION_MAX = 0xffff_ffff;
 
 interface OpenCall {
   readonly timer: Timer;
@@ -34,7 +32,7 @@ export class Calls {
       if (this.#open.size >= limit) throw busy(`open calls to peer ${this.#peer}`, limit);
       const correlation = this.#free();
       const frame = encodeCall(correlation, call.method, call.body);
-      if (!connection.send(frame)) throw busy(`the send queue to peer ${this.#peer}`, LIMITS.sendQueueBytesMax);
+      if (!connection.trySend(frame)) throw busy(`the send queue to peer ${this.#peer}`, LIMITS.sendQueueBytesMax);
       const timer = this.#clock.setTimer(time.leftMs, () => {
         this.#open.delete(correlation);
         const what = `call ${call.method} to peer ${this.#peer}`;
@@ -48,10 +46,12 @@ export class Calls {
   settle(frame: Frame): void {
     const call = this.#open.get(frame.correlation);
     if (call === undefined) return;
+    // Decode first. A malformed failure closes the connection, which rejects only the calls that are still open.
+    const failure = frame.kind === FRAME_KIND.answer ? undefined : decodeFailure(frame.body);
     this.#open.delete(frame.correlation);
     call.timer.cancel();
-    if (frame.kind === FRAME_KIND.answer) call.resolve(frame.body);
-    else call.reject(decodeFailure(frame.body));
+    if (failure === undefined) call.resolve(frame.body);
+    else call.reject(failure);
   }
 
   /** Rejects all open calls after the connection closed. */

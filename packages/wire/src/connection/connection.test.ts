@@ -37,7 +37,7 @@ test("a connection sends the frames of one event loop turn in one write, in orde
   receiver.allowLargeFrames();
   const sizes: number[] = [];
   receiver.listen(({ body }) => sizes.push(body.length));
-  for (let size = 0; size < 100; size++) expect(sender.send(frame(size))).toBe(true);
+  for (let size = 0; size < 100; size++) expect(sender.trySend(frame(size))).toBe(true);
   expect(write).not.toHaveBeenCalled();
   await until(() => sizes.length === 100, "all arrive");
   expect(write).toHaveBeenCalledTimes(1);
@@ -91,9 +91,14 @@ test("X2: a connection drops frames beyond the limit of its send queue, so its m
   const sender = new Connection(one);
   const mebibyte = frame(1024 * 1024);
   let taken = 0;
-  while (sender.send(mebibyte)) taken++;
+  while (sender.trySend(mebibyte)) taken++;
   expect(taken).toBe(Math.floor(LIMITS.sendQueueBytesMax / mebibyte.length));
   expect(sender.queuedBytes).toBeLessThanOrEqual(LIMITS.sendQueueBytesMax);
+  // A frame that must not be lost uses the reserve, and closes the connection when that is used up.
+  sender.send(mebibyte);
+  expect(sender.closed).toBeUndefined();
+  for (let count = 0; count < 4; count++) sender.send(mebibyte);
+  expect(sender.closed).toContain("the send queue is full");
 });
 
 test("a connection without a reader slows down the sender", async () => {
@@ -124,7 +129,7 @@ test("a closed connection rejects its reader, calls its listeners once, and refu
   await expect(reading).rejects.toMatchObject({ code: "DISTER_ERR_PEER_UNREACHABLE" });
   connection.onClose((reason) => reasons.push(reason));
   expect(reasons).toEqual(["the peer closed the connection", "the peer closed the connection"]);
-  expect(connection.send(frame(1))).toBe(false);
+  expect(connection.trySend(frame(1))).toBe(false);
   await expect(connection.read()).rejects.toMatchObject({ code: "DISTER_ERR_PEER_UNREACHABLE" });
   await expect(connection.write(frame(1))).rejects.toMatchObject({ code: "DISTER_ERR_PEER_UNREACHABLE" });
 });

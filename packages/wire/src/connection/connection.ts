@@ -16,6 +16,19 @@ const JOIN_BYTES_MAX = 64 * 1024;
  */
 const TURN_BYTES = 32 * 1024;
 
+/**
+ * How far frames that must not be lost may exceed `LIMITS.sendQueueBytesMax`, in bytes. It is enough to tell each of
+ * `LIMITS.peerCallsMax` calls that its answer did not fit.
+ */
+const RESERVE_BYTES = 4 * 1024 * 1024;
+const CLOSED_BY_PEER = "the peer closed the connection";
+
+/** Why a connection was closed: the peer closed or reset it, the peer sent invalid input, or anything else. */
+export type CloseCode = "byPeer" | "invalidInput" | "other";
+
+/** `reason` is a text for people. Logic reads only `code`. */
+type CloseListener = (reason: string, code: CloseCode) => void;
+
 interface Reader {
   resolve(frame: Frame): void;
   reject(error: Error): void;
@@ -31,7 +44,7 @@ interface Reader {
 export class Connection {
   readonly #socket: Socket;
   readonly #decoder = new FrameDecoder({ bodyBytesMax: HANDSHAKE_FRAME_BYTES_MAX });
-  readonly #closeListeners = new Set<(reason: string) => void>();
+  readonly #closeListeners = new Set<CloseListener>();
   #queue: Uint8Array[] = [];
   #queueBytes = 0;
   #flushing: NodeJS.Immediate | undefined;
@@ -47,6 +60,7 @@ export class Connection {
   /** Bytes passed to the handler since the connection last yielded to the event loop. */
   #handledBytes = 0;
   #closed: string | undefined;
+  #closeCode: CloseCode = "other";
   #finishing = false;
 
   /** Takes ownership of a connected or connecting socket, plain or TLS. */
@@ -59,15 +73,20 @@ export class Connection {
     });
     socket.on("data", (chunk: Uint8Array) => this.#received(chunk));
     socket.on("error", (error: NodeJS.ErrnoException) => {
-      this.close(tlsReason(error) ?? error.code ?? error.message);
+      this.close(tlsReason(error) ?? error.code ?? error.message, error.code === "ECONNRESET" ? "byPeer" : "other");
     });
-    socket.on("end", () => this.close("the peer closed the connection"));
-    socket.on("close", () => this.close("the peer closed the connection"));
+    socket.on("end", () => this.close(CLOSED_BY_PEER, "byPeer"));
+    socket.on("close", () => this.close(CLOSED_BY_PEER, "byPeer"));
   }
 
   /** Why the connection was closed; undefined while it is open. */
   get closed(): string | undefined {
     return this.#closed;
+  }
+
+  /** True if the peer has closed or reset the connection. */
+  get isClosedByPeer(): boolean {
+    return this.#closeCode === "byPeer";
   }
 
   /** True after {@link finish}: the connection closes when its queue is sent. */
@@ -109,9 +128,9 @@ export class Connection {
   }
 
   /** Calls the listener once when the connection closes, immediately if it is closed. */
-  onClose(listener: (reason: string) => void): void {
+  onClose(listener: CloseListener): void {
     if (this.#closed === undefined) this.#closeListeners.add(listener);
-    else listener(this.#closed);
+    else listener(this.#closed, this.#closeCode);
   }
 
   /** Calls the listener whenever bytes arrive that do not complete their frame, with the number of that frame. */
@@ -143,11 +162,24 @@ export class Connection {
   }
 
   /**
-   * Queues a frame.
+   * Queues a frame that must not be lost. If even the reserve of the queue is used up, the connection is closed. So the frame is
+   * either sent, or both sides see the connection close.
+   */
+  send(frame: Uint8Array): void {
+    if (this.#enqueue(frame, LIMITS.sendQueueBytesMax + RESERVE_BYTES)) return;
+    this.close("the send queue is full, because the peer does not read");
+  }
+
+  /**
+   * Queues a frame if there is room for it.
    * @returns false if the frame is dropped: the connection is closed or `LIMITS.sendQueueBytesMax` is reached.
    */
-  send(frame: Uint8Array): boolean {
-    if (this.#closed !== undefined || this.queuedBytes + frame.length > LIMITS.sendQueueBytesMax) return false;
+  trySend(frame: Uint8Array): boolean {
+    return this.#enqueue(frame, LIMITS.sendQueueBytesMax);
+  }
+
+  #enqueue(frame: Uint8Array, bytesMax: number): boolean {
+    if (this.#closed !== undefined || this.queuedBytes + frame.length > bytesMax) return false;
     this.#queue.push(frame);
     this.#queueBytes += frame.length;
     this.#flushing ??= setImmediate(() => this.flush());
@@ -196,15 +228,16 @@ export class Connection {
   }
 
   /** Closes immediately and drops the queue; does nothing if already closed. */
-  close(reason: string): void {
+  close(reason: string, code: CloseCode = "other"): void {
     if (this.#closed !== undefined) return;
     this.#closed = reason;
+    this.#closeCode = code;
     this.#socket.destroy();
     this.#queue = [];
     this.#queueBytes = 0;
     this.#reader?.reject(closedError(reason));
     this.#reader = undefined;
-    for (const listener of this.#closeListeners) listener(reason);
+    for (const listener of this.#closeListeners) listener(reason, code);
     this.#closeListeners.clear();
   }
 
@@ -279,7 +312,7 @@ export class Connection {
       return run();
     } catch (error) {
       if (!isDisterError(error, "DISTER_ERR_FRAME") && !isDisterError(error, "DISTER_ERR_MESSAGE")) throw error;
-      this.close(error.message);
+      this.close(error.message, "invalidInput");
       return undefined;
     }
   }

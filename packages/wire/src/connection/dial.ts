@@ -6,6 +6,8 @@ import { connectTls } from "../tls/peer-tls.ts";
 import { Connection } from "./connection.ts";
 import { dialHandshake, type HandshakeResult, type HandshakeSide } from "./handshake.ts";
 
+const CLOSED_DURING_TLS = "it closed the connection during the TLS handshake: is Tls set on that node?";
+
 /** Address and purpose of an outgoing connection. */
 export interface DialTarget {
   readonly host: string;
@@ -69,16 +71,11 @@ function connected(
       reached = true;
     });
     socket.once(encrypted ? "secureConnect" : "connect", resolve);
-    connection.onClose((reason) => {
+    connection.onClose((reason, code) => {
+      const tlsFailure = code === "byPeer" ? CLOSED_DURING_TLS : reason;
       // If TCP had connected, the TLS handshake has failed. Report that as a handshake error, which is logged as a warning.
-      if (reached && encrypted) reject(new DisterError("DISTER_ERR_HANDSHAKE", { peer, reason: withoutTls(reason) }));
+      if (reached && encrypted) reject(new DisterError("DISTER_ERR_HANDSHAKE", { peer, reason: tlsFailure }));
       else reject(new DisterError("DISTER_ERR_PEER_UNREACHABLE", { peer, reason, sent: false }));
     });
   });
-}
-
-/** Explains a failed TLS handshake on the dialing side. */
-function withoutTls(reason: string): string {
-  const closed = reason === "ECONNRESET" || reason.startsWith("the peer closed");
-  return closed ? "it closed the connection during the TLS handshake: is Tls set on that node?" : reason;
 }

@@ -67,19 +67,26 @@ export interface HandshakeResult {
   readonly observedAddress: ObservedAddress;
 }
 
-const OTHER_GROUP = "it belongs to another group";
-const ITSELF = "this is the node itself";
+/** The refusals that logic tells apart. The error of such a refusal has the key as `details.refusal`, and the text as `details.reason`. */
+const REFUSALS = {
+  otherGroup: "it belongs to another group",
+  otherCluster: "it belongs to another cluster",
+  itself: "this is the node itself",
+  closed: "it closed the connection: different group or secret, TLS or certificate not accepted, or not a node",
+} as const;
+type RefusalCode = keyof typeof REFUSALS;
 
-/** Reason for a connection that the peer closed without a reply. */
-export const CLOSED =
-  "it closed the connection: different group or secret, TLS or certificate not accepted, or not a node";
+/** True if `error` is a refused handshake with this code. */
+export function isRefusal(error: unknown, code: RefusalCode): boolean {
+  return isDisterError(error, "DISTER_ERR_HANDSHAKE") && error.details["refusal"] === code;
+}
 
 /**
  * Returns true for refusals that need no warning: the peer belongs to another group on the same network, or it is this node
  * itself, as happens when all nodes use the same list of peers.
  */
-export function isOrdinary(reason: string): boolean {
-  return reason === OTHER_GROUP || reason === ITSELF;
+export function isOrdinary(error: unknown): boolean {
+  return isRefusal(error, "otherGroup") || isRefusal(error, "itself");
 }
 
 const NEWEST: Pick<Preface, "versionMin" | "versionMax"> = {
@@ -113,8 +120,8 @@ export function dialHandshake(
     const { info, observedAddress, body } = await readHello(parties, "listener");
     if (body.length > 0) throw badHello("a body");
     const own = side.self();
-    const reason = info.group === side.group ? refusalOf(own, info, options.purpose) : OTHER_GROUP;
-    if (reason !== undefined) throw refused(peer, reason);
+    const code = info.group === side.group ? refusalOf(own, info, options.purpose) : "otherGroup";
+    if (code !== undefined) throw refusedAs(peer, code);
     if (options.expected !== undefined && info.id !== options.expected) {
       throw refused(peer, `another node answers there: ${info.id}`);
     }
@@ -144,7 +151,7 @@ export function acceptHandshake(
     }
     const parties = { connection, side, peer, transcript, secret };
     const { info, observedAddress, body } = await readHello(parties, "dialer");
-    if (info.group !== side.group) throw refused(peer, OTHER_GROUP);
+    if (info.group !== side.group) throw refusedAs(peer, "otherGroup");
     if (info.role !== ROLE.client && hasClientCredentials(connection, side, credential)) {
       throw refused(peer, "it has the credentials of a client node but another role");
     }
@@ -152,14 +159,12 @@ export function acceptHandshake(
     // The peer belongs to the group, so it gets a reply that lets it report the reason for a refusal.
     sendHello(parties, "listener", new Uint8Array(0));
     const own = side.self();
-    const reason =
-      refusalOf(own, info, purpose) ??
-      (expectedId === undefined || expectedId === own.id ? undefined : `it expects another node: ${expectedId}`);
-    if (reason !== undefined) {
-      connection.finish(reason);
-      throw refused(peer, reason);
-    }
-    return { purpose, info, observedAddress };
+    const code = refusalOf(own, info, purpose);
+    const isExpected = expectedId === undefined || expectedId === own.id;
+    if (code === undefined && isExpected) return { purpose, info, observedAddress };
+    const error = code === undefined ? refused(peer, `it expects another node: ${expectedId}`) : refusedAs(peer, code);
+    connection.finish(String(error.details["reason"]));
+    throw error;
   });
 }
 
@@ -232,10 +237,10 @@ function secretReason(theirs: Credential): string {
   return `it has a ${theirs === "server" ? "Secret" : "ClientSecret"} and this node has none`;
 }
 
-function refusalOf(own: NodeInfo, theirs: NodeInfo, purpose: Purpose): string | undefined {
-  if (theirs.id === own.id) return ITSELF;
+function refusalOf(own: NodeInfo, theirs: NodeInfo, purpose: Purpose): RefusalCode | undefined {
+  if (theirs.id === own.id) return "itself";
   const otherCluster = own.cluster !== "" && theirs.cluster !== "" && own.cluster !== theirs.cluster;
-  return purpose !== "hello" && otherCluster ? "it belongs to another cluster" : undefined;
+  return purpose !== "hello" && otherCluster ? "otherCluster" : undefined;
 }
 
 interface Parties {
@@ -312,22 +317,26 @@ async function bounded(bounds: Bounds, run: () => Promise<HandshakeResult>): Pro
     return result;
   } catch (error) {
     connection.onClose(() => timer.cancel());
-    const failure = asHandshakeError(error, peer, connection.closed);
+    const failure = asHandshakeError(error, peer, connection);
     if (!connection.finishing) connection.close(String(failure.details["reason"]));
     throw failure;
   }
 }
 
-function asHandshakeError(error: unknown, peer: string, closed: string | undefined): DisterError {
+function asHandshakeError(error: unknown, peer: string, { closed, isClosedByPeer }: Connection): DisterError {
   if (isDisterError(error, "DISTER_ERR_HANDSHAKE")) return error;
   if (isDisterError(error, "DISTER_ERR_PEER_UNREACHABLE")) {
-    const byOther = closed === undefined || closed.startsWith("the peer closed") || closed === "ECONNRESET";
-    return refused(peer, byOther ? CLOSED : closed);
+    return closed === undefined || isClosedByPeer ? refusedAs(peer, "closed") : refused(peer, closed);
   }
   if (isDisterError(error)) return refused(peer, error.message);
   throw error;
 }
 
 function refused(peer: string, reason: string): DisterError {
-  return new DisterError("DISTER_ERR_HANDSHAKE", reason === ITSELF ? { peer, reason, itself: true } : { peer, reason });
+  return new DisterError("DISTER_ERR_HANDSHAKE", { peer, reason });
+}
+
+function refusedAs(peer: string, refusal: RefusalCode): DisterError {
+  const details = { peer, reason: REFUSALS[refusal], refusal };
+  return new DisterError("DISTER_ERR_HANDSHAKE", refusal === "itself" ? { ...details, itself: true } : details);
 }

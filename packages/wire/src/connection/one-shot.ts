@@ -1,11 +1,23 @@
-import { connect, type Socket } from "node:net";
+import { connect, Socket } from "node:net";
 import { promisify } from "node:util";
 import { deflateRaw, inflateRaw } from "node:zlib";
-import { type Clock, DisterError, LIMITS, type Msg } from "@dister/types";
+import {
+  accepts,
+  type Clock,
+  CONTRACT_CHECKS,
+  checkBoolean,
+  checkPort,
+  checkString,
+  DisterError,
+  invalidArgument,
+  LIMITS,
+  type Msg,
+  TIMER_MS_MAX,
+} from "@dister/types";
 import { systemClock } from "@dister/types/system";
 import { badFrame, encodeFrame, FRAME_FLAG, FRAME_KIND, type Frame } from "../codec/frame.ts";
 import { FrameDecoder } from "../codec/frame-decoder.ts";
-import { decodeMsg, encodeMsg } from "../codec/msg-codec.ts";
+import { decodeMsg, encodeMsg, type OutgoingMsg } from "../codec/msg-codec.ts";
 
 const deflate = promisify(deflateRaw);
 const inflate = promisify(inflateRaw);
@@ -18,26 +30,36 @@ export interface SendOptions {
 
 /** Options of {@link receive}. */
 export interface ReceiveOptions {
-  /** Timeout for the complete message, in milliseconds. */
-  readonly timeoutMs: number;
+  /** Timeout for the complete message, in milliseconds; default: none. */
+  readonly timeoutMs?: number;
   /** Largest frame body, also after decompression, in bytes; default: `LIMITS.frameBytesMax`. */
   readonly frameBytesMax?: number;
   /** Default: the system clock. */
   readonly clock?: Clock;
 }
 
+const checkAddress = accepts.fields({ host: checkString, port: checkPort });
+const checkSendOptions = accepts.fields<SendOptions>({ compress: accepts.optional(checkBoolean) });
+const checkReceiveOptions = accepts.fields<ReceiveOptions>({
+  timeoutMs: accepts.optional(accepts.number(0, TIMER_MS_MAX)),
+  frameBytesMax: accepts.optional(accepts.integer(1, LIMITS.frameBytesMax)),
+  clock: accepts.optional(CONTRACT_CHECKS.clock),
+});
+
 /**
  * Sends one message in one frame; resolves when the kernel has accepted it. For an address, it connects, sends, and
  * closes. There is no handshake, authentication, or encryption.
- * @throws DisterError `DISTER_ERR_MESSAGE`, `DISTER_ERR_TOO_LARGE`, `DISTER_ERR_PEER_UNREACHABLE`.
+ * @throws DisterError `DISTER_ERR_INVALID`, `DISTER_ERR_TOO_LARGE`, `DISTER_ERR_PEER_UNREACHABLE`.
  */
 export async function send(
   target: Socket | { readonly host: string; readonly port: number },
-  msg: Msg,
+  msg: OutgoingMsg,
   options: SendOptions = {},
 ): Promise<void> {
+  const own = !(target instanceof Socket);
+  if (own) checkAddress("target", target);
+  checkSendOptions("options", options);
   const frame = await frameOf(msg, options);
-  const own = !("write" in target);
   const socket = own ? connect(target) : target;
   await new Promise<void>((resolve, reject) => {
     const failed = (error: Error): void => reject(unreachable(socket, error.message));
@@ -50,12 +72,12 @@ export async function send(
     if (own) {
       // The peer may reset the connection after everything is sent; that error has no effect.
       socket.on("error", () => {});
-      socket.end(frame, () => done());
+      socket.end(frame, done);
     } else socket.write(frame, done);
   });
 }
 
-async function frameOf(msg: Msg, { compress = false }: SendOptions): Promise<Uint8Array> {
+async function frameOf(msg: OutgoingMsg, { compress = false }: SendOptions): Promise<Uint8Array> {
   const body = encodeMsg(msg);
   if (compress) {
     const packed = await deflate(body);
@@ -69,9 +91,13 @@ async function frameOf(msg: Msg, { compress = false }: SendOptions): Promise<Uin
 /**
  * Receives one message and pauses the socket. Data after the message stays in the socket for the next call.
  * @throws DisterError `DISTER_ERR_TIMEOUT`, `DISTER_ERR_FRAME`, `DISTER_ERR_MESSAGE`, or `DISTER_ERR_PEER_UNREACHABLE`
- *   if the socket ends first. The socket is destroyed after any error.
+ *   if the socket ends first. The socket is destroyed after any of these errors, but not after `DISTER_ERR_INVALID`.
  */
-export async function receive(socket: Socket, options: ReceiveOptions): Promise<Msg> {
+export async function receive(socket: Socket, options: ReceiveOptions = {}): Promise<Msg> {
+  if (!(socket instanceof Socket) || socket.readableEncoding !== null) {
+    throw invalidArgument("socket", socket, "a Socket of node:net on which setEncoding was not called");
+  }
+  checkReceiveOptions("options", options);
   const { frameBytesMax = LIMITS.frameBytesMax } = options;
   try {
     const frame = await oneFrame(socket, options, frameBytesMax);
@@ -89,11 +115,14 @@ function oneFrame(
 ): Promise<Frame> {
   const decoder = new FrameDecoder({ bodyBytesMax });
   return new Promise((resolve, reject) => {
-    const timer = clock.setTimer(timeoutMs, () => {
-      finish(() => reject(new DisterError("DISTER_ERR_TIMEOUT", { what: "receiving a message", timeoutMs })));
-    });
+    const timer =
+      timeoutMs === undefined
+        ? undefined
+        : clock.setTimer(timeoutMs, () => {
+            finish(() => reject(new DisterError("DISTER_ERR_TIMEOUT", { what: "receiving a message", timeoutMs })));
+          });
     const finish = (settle: () => void): void => {
-      timer.cancel();
+      timer?.cancel();
       socket.off("data", received).off("end", ended).off("close", ended).off("error", failed);
       settle();
     };
@@ -112,7 +141,7 @@ function oneFrame(
       }
     };
     socket.on("data", received).on("end", ended).on("close", ended).on("error", failed);
-    if (socket.destroyed) ended();
+    if (socket.destroyed || socket.readableEnded) ended();
     else socket.resume();
   });
 }

@@ -3,8 +3,10 @@ import { crc32 } from "node:zlib";
 import {
   type ChunksFrom,
   type Clock,
+  checkBytes,
+  checkInteger,
   DisterError,
-  invariant,
+  invalidArgument,
   LIMITS,
   type NodeId,
   type SnapshotOffer,
@@ -61,8 +63,12 @@ export async function sendSnapshotOver(
   answer.catch(() => {});
   let bytes = 0;
   let crc = 0;
-  for await (const chunk of chunksFrom(first)) {
-    invariant(chunk.length <= LIMITS.snapshotChunkBytes, `a chunk of ${chunk.length} bytes`);
+  const source = chunksFrom(first);
+  if (typeof source?.[Symbol.asyncIterator] !== "function")
+    throw invalidArgument("result of chunksFrom", source, "an async iterable");
+  for await (const chunk of source) {
+    checkBytes("chunk of chunksFrom", chunk);
+    checkInteger("length of a chunk of chunksFrom", chunk.length, 0, LIMITS.snapshotChunkBytes);
     bytes += chunk.length;
     crc = crc32(chunk, crc);
     await send(FRAME_KIND.snapshotChunk, chunk);

@@ -55,6 +55,8 @@ export class PeerLink {
   #earlyBytes = 0;
   #backOffMs = BACK_OFF_MS_MIN;
   #upSince = 0;
+  /** True if a frame was dropped because the queue of the current connection was full. */
+  #hasDropped = false;
   /** Number of pings sent since the last received frame. */
   #unanswered = 0;
   /** The timer of the next ping while up, or of the next attempt while waiting. */
@@ -76,13 +78,20 @@ export class PeerLink {
     return this.#state === "up" ? this.#connection : undefined;
   }
 
-  /** Sends a frame, or queues it while connecting. Returns false if the frame is dropped. */
-  send(frame: Uint8Array): boolean {
-    if (this.#state === "up") return this.#connection!.send(frame);
-    if (this.#state !== "dialing" || this.#earlyBytes + frame.length > EARLY_BYTES_MAX) return false;
-    this.#early.push(frame);
-    this.#earlyBytes += frame.length;
-    return true;
+  /**
+   * Sends the frame of a Raft message, or queues it while connecting. The frame is dropped if the peer is down or the queue is
+   * full, because Raft repeats what gets no reply. A full queue is logged once for each connection.
+   */
+  send(frame: Uint8Array): void {
+    if (this.#state === "up") {
+      if (this.#connection!.trySend(frame) || this.#hasDropped) return;
+      this.#hasDropped = true;
+      const { side, peer, target } = this.#options;
+      side.logger.warn("Raft messages dropped because the send queue is full", { peer, purpose: target.purpose });
+    } else if (this.#state === "dialing" && this.#earlyBytes + frame.length <= EARLY_BYTES_MAX) {
+      this.#early.push(frame);
+      this.#earlyBytes += frame.length;
+    }
   }
 
   /** Sends a ping; the reply is a frame of kind `pong`. */
@@ -146,6 +155,7 @@ export class PeerLink {
     this.#state = "up";
     this.#upSince = this.#options.side.clock.nowMs();
     this.#lastRefusal = undefined;
+    this.#hasDropped = false;
     this.#unanswered = 0;
     for (const frame of this.#early.splice(0)) connection.send(frame);
     this.#earlyBytes = 0;

@@ -129,7 +129,7 @@ export class PeerServer {
       },
       (error: Error) => {
         const reason = isDisterError(error) ? String(error.details["reason"]) : error.message;
-        this.#note(arrival, "incoming connection refused", reason);
+        this.#note(arrival, "incoming connection refused", reason, isOrdinary(error));
       },
     );
   }
@@ -174,9 +174,9 @@ export class PeerServer {
   }
 
   /** Logs repeated refusals as warnings only once in a while, so that errors and attacks do not fill the log. */
-  #note({ address }: IncomingConnection, message: string, reason: string): void {
+  #note({ address }: IncomingConnection, message: string, reason: string, isHarmless = false): void {
     const { logger, clock } = this.#side;
-    const isNew = !isOrdinary(reason) && this.#refusals.isNew(sourceOf(address), reason, clock.nowMs());
+    const isNew = !isHarmless && this.#refusals.isNew(sourceOf(address), reason, clock.nowMs());
     logger[isNew ? "warn" : "debug"](message, { port: this.#options.name, address, reason });
   }
 }

@@ -1,9 +1,10 @@
-import { type NodeId, type PeerAddress, ROLE } from "@dister/types";
+import { type NodeId, ROLE } from "@dister/types";
 import { FRAME_KIND, type Frame } from "../codec/frame.ts";
 import { badMessage } from "../codec/message-writer.ts";
 import { Calls } from "../connection/calls.ts";
 import type { HandshakeResult, HandshakeSide } from "../connection/handshake.ts";
 import { PeerLink } from "./peer-link.ts";
+import type { WireAddress } from "./peers-config.ts";
 
 /** Unanswered pings, one per second, before a connection is closed. On the repl port, bulk data can delay replies. */
 const RAFT_UNANSWERED_MAX = 5;
@@ -36,12 +37,12 @@ export class Peer {
   readonly raft: PeerLink;
   readonly repl: PeerLink;
   readonly calls: Calls;
-  readonly #address: PeerAddress;
+  readonly #address: WireAddress;
   readonly #events: PeerEvents;
   #up = false;
   #announced = false;
 
-  constructor(id: NodeId, address: PeerAddress, side: HandshakeSide, events: PeerEvents) {
+  constructor(id: NodeId, address: WireAddress, side: HandshakeSide, events: PeerEvents) {
     this.id = id;
     this.calls = new Calls(id, side.clock);
     this.#address = address;
@@ -85,7 +86,7 @@ export class Peer {
     return this.#announced;
   }
 
-  isAt(address: PeerAddress): boolean {
+  isAt(address: WireAddress): boolean {
     const { host, ports } = this.#address;
     return host === address.host && ports.raft === address.ports.raft && ports.repl === address.ports.repl;
   }

@@ -249,7 +249,7 @@ describe("snapshots", () => {
     const once = async function* () {
       yield new Uint8Array(256 * 1024 + 1);
     };
-    await expect(a.sendSnapshot(B, OFFER, once)).rejects.toThrow(/a chunk of 262145 bytes/);
+    await expect(a.sendSnapshot(B, OFFER, once)).rejects.toThrow("invalid length of a chunk of chunksFrom: got 262145");
     await until(() => recorder.snapshotError !== undefined, "the receiver gets an error");
   });
 
@@ -401,17 +401,23 @@ describe("connections of a peer", () => {
     expect(lines.lines.join()).toContain("its own peer");
   });
 
-  test("a message that cannot be encoded is dropped and logged, and the next one arrives", async () => {
+  test("an invalid message is refused with all others of its call, and the next one arrives", async () => {
     const recorder = new Recorder();
-    const lines = new Lines();
-    const a = await started(A, {}, { logger: lines });
+    const a = await started(A);
     const b = await started(B);
     b.bind(recorder);
     a.setPeer(B, addressOf(b));
     await until(() => a.isUp(B), "connected");
-    a.send(B, [{ type: "stand", term: -1 }, STAND]);
-    await until(() => recorder.messages.length === 1, "the valid message arrives");
-    expect(lines.lines.join()).toContain("error encoding a Raft message failed");
+    expect(() =>
+      a.send(B, [
+        { type: "stand", term: 77 },
+        { type: "stand", term: -1 },
+      ]),
+    ).toThrow("invalid term");
+    a.send(B, [STAND]);
+    await until(() => recorder.messages.length > 0, "the valid message arrives");
+    expect(recorder.messages).toHaveLength(1);
+    expect(JSON.stringify(recorder.messages)).not.toContain("77");
   });
 
   test("closing a node rejects its open calls and all later ones", async () => {

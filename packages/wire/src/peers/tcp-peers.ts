@@ -1,76 +1,48 @@
 import {
   type ChunksFrom,
-  type Clock,
+  checkArray,
+  checkBytes,
+  checkFunction,
+  checkHexId,
+  checkMethods,
+  checkNumber,
+  checkObject,
+  checkPort,
+  checkString,
   DisterError,
   isDisterError,
   LIMITS,
-  type Logger,
   messagePort,
   type NodeId,
   type NodeInfo,
   type ObservedAddress,
-  type PeerAddress,
   type PeerRpc,
   type Ports,
   type RaftMessage,
-  type Rng,
   ROLE,
   type RpcHandler,
   type SnapshotOffer,
   type SnapshotReply,
+  TIMER_MS_MAX,
   type Transport,
   type TransportReceiver,
 } from "@dister/types";
+import { checkMethod } from "../codec/call-codec.ts";
 import { encodeFrame, FRAME_KIND, type Frame } from "../codec/frame.ts";
 import { badMessage } from "../codec/message-writer.ts";
-import { type Purpose, Secret } from "../codec/preface.ts";
+import type { Purpose } from "../codec/preface.ts";
 import { decodeRaftMessage, encodeRaftFrame } from "../codec/raft-codec.ts";
+import { checkOffer } from "../codec/snapshot-codec.ts";
 import { CallServer } from "../connection/call-server.ts";
 import type { Connection } from "../connection/connection.ts";
 import { dial } from "../connection/dial.ts";
-import { CLOSED, type HandshakeResult, type HandshakeSide, isOrdinary } from "../connection/handshake.ts";
+import { type HandshakeResult, type HandshakeSide, isOrdinary, isRefusal } from "../connection/handshake.ts";
 import { receiveSnapshotFrom, sendSnapshotOver } from "../connection/snapshot-stream.ts";
-import type { PeerTls } from "../tls/peer-tls.ts";
 import { ClientConnections } from "./client-connections.ts";
 import { Peer } from "./peer.ts";
 import { PeerServer } from "./peer-server.ts";
+import { checkAddress, type PeersSettings, settingsOf, type TcpPeersConfig, type WireAddress } from "./peers-config.ts";
 import { Refusals } from "./refusals.ts";
-
-/** Runtime dependencies of {@link TcpPeers}. */
-export interface TcpPeersComponents {
-  readonly clock: Clock;
-  /** The source of the nonces for handshakes. In production, its `bytes` must be unpredictable. */
-  readonly rng: Rng;
-  readonly logger: Logger;
-}
-
-/** Configuration of {@link TcpPeers}. */
-export interface TcpPeersOptions {
-  /** Address to listen on, for example "0.0.0.0". */
-  readonly host: string;
-  /** Ports to listen on; 0 for any free port. */
-  readonly ports: Pick<Ports, "raft" | "repl">;
-  /** Nodes of other groups are rejected. */
-  readonly group: string;
-  /**
-   * Shared secret of the servers and monitors in the group. With it, nothing is read from a peer that has not proven
-   * the secret. It must be long and random. With a list, the node dials with the first and accepts all.
-   */
-  readonly secret?: string | Uint8Array | readonly string[] | undefined;
-  /**
-   * Shared secret of the client nodes, which have no other secret. A peer that proves it gets only the rights of a client node;
-   * see {@link HandshakeResult}. A server with a `secret` accepts client nodes only if it also has `clientSecret`.
-   */
-  readonly clientSecret?: TcpPeersOptions["secret"];
-  /** Certificates for both ports. With them, all connections use TLS, and plain ones are rejected. */
-  readonly tls?: PeerTls | undefined;
-  /** Node info of this node; called for every handshake. Ports of 0 are replaced by the bound ones. */
-  readonly self: () => NodeInfo;
-  /** Called after every handshake, except an incoming one of a client node, with the info and the address of the peer. */
-  readonly onInfo?: ((info: NodeInfo, observedAddress: ObservedAddress) => void) | undefined;
-  /** Limit of incoming connections per port; default: `LIMITS.peerConnectionsMax`. */
-  readonly connectionsMax?: number;
-}
 
 /**
  * Time that a call waits for a connection, in milliseconds: longer than a reconnect, but short enough for
@@ -79,11 +51,13 @@ export interface TcpPeersOptions {
 const CONNECT_WAIT_MS = 500;
 /** While a large frame is arriving, progress is reported at this interval, in milliseconds. */
 const PROGRESS_MS = 200;
+/** The default timeout of a call, in milliseconds. */
+const CALL_MS = 10_000;
 
 /**
  * Manages the TCP connections to all peers, and implements both the Raft transport and the calls between nodes. This node sends
  * its messages and calls over connections that it dials, and receives those of its peers over connections that it accepts. After
- * `close`, no peers can be added.
+ * `close`, no peers can be added. Every method throws `DISTER_ERR_INVALID` for a wrong argument, before it has any effect.
  */
 export class TcpPeers implements Transport, PeerRpc {
   readonly #side: HandshakeSide;
@@ -100,28 +74,25 @@ export class TcpPeers implements Transport, PeerRpc {
   #receiver: TransportReceiver | undefined;
   #closed = false;
 
-  private constructor({ clock, rng, logger }: TcpPeersComponents, options: TcpPeersOptions) {
-    const { group, tls } = options;
-    const secretsOf = (keys: TcpPeersOptions["secret"] = []) => [keys].flat().map((key) => new Secret(key));
-    const secrets = { server: secretsOf(options.secret), client: secretsOf(options.clientSecret) };
-    const self = (): NodeInfo => this.#selfWithPorts(options.self());
-    this.#side = { clock, rng, logger, group, secrets, tls, self };
-    this.#onInfo = options.onInfo ?? (() => {});
-    this.#calls = new CallServer(logger);
-    this.#clients = new ClientConnections(logger);
+  private constructor({ side, onInfo }: PeersSettings) {
+    this.#side = { ...side, self: () => this.#selfWithPorts(side.self()) };
+    this.#onInfo = onInfo;
+    this.#calls = new CallServer(side.logger);
+    this.#clients = new ClientConnections(side.logger);
   }
 
   /**
    * Starts listening for other nodes on two ports: `raft` for small and urgent messages, and `repl` for log entries and calls.
    * @throws DisterError `DISTER_ERR_CONFIG` if a port cannot be bound; no port stays open then.
    */
-  static async listen(config: { components: TcpPeersComponents; options: TcpPeersOptions }): Promise<TcpPeers> {
-    const peers = new TcpPeers(config.components, config.options);
-    await peers.#listen(config.options);
+  static async listen(config: TcpPeersConfig): Promise<TcpPeers> {
+    const settings = settingsOf(config);
+    const peers = new TcpPeers(settings);
+    await peers.#listen(settings);
     return peers;
   }
 
-  async #listen({ host, ports, connectionsMax = LIMITS.peerConnectionsMax }: TcpPeersOptions): Promise<void> {
+  async #listen({ host, ports, connectionsMax }: PeersSettings): Promise<void> {
     const open = (name: "raft" | "repl", purposes: readonly Purpose[]): Promise<PeerServer> =>
       PeerServer.listen(this.#side, {
         name,
@@ -141,11 +112,14 @@ export class TcpPeers implements Transport, PeerRpc {
   }
 
   bind(receiver: TransportReceiver): void {
+    checkMethods("receiver", receiver, ["message", "peerUp", "peerDown", "peerProgress", "snapshot"]);
     this.#receiver = receiver;
     for (const peer of this.#peers.values()) setImmediate(() => peer.announce());
   }
 
-  setPeer(id: NodeId, address: PeerAddress): void {
+  setPeer(id: NodeId, address: WireAddress): void {
+    checkHexId("id", id);
+    checkAddress("address", address);
     const known = this.#peers.get(id);
     if (this.#closed || known?.isAt(address) === true) return;
     if (id === this.#side.self().id) {
@@ -165,36 +139,34 @@ export class TcpPeers implements Transport, PeerRpc {
   }
 
   removePeer(id: NodeId): void {
+    checkString("id", id);
     this.#peers.get(id)?.close("the peer was removed");
     this.#peers.delete(id);
     for (const [connection, peer] of this.#snapshots) if (peer === id) connection.close("the peer was removed");
   }
 
   isUp(peer: NodeId): boolean {
+    checkString("peer", peer, 0);
     return this.#peers.get(peer)?.up ?? false;
   }
 
   send(to: NodeId, messages: readonly RaftMessage[]): void {
+    checkString("to", to);
+    checkArray("messages", messages);
+    // Encode all messages first, so that none is sent if one of them is invalid.
+    const frames = Array.from(messages, encodeRaftFrame);
     const peer = this.#peers.get(to);
     if (peer === undefined) return;
-    for (const message of messages) {
-      try {
-        peer[messagePort(message)].send(encodeRaftFrame(message));
-      } catch (error) {
-        // A message that cannot be encoded is a bug of the sender. It is lost like any other, but logged as an error.
-        this.#side.logger.error("encoding a Raft message failed", {
-          peer: to,
-          type: message.type,
-          reason: text(error),
-        });
-      }
-    }
+    for (let at = 0; at < frames.length; at++) peer[messagePort(messages[at]!)].send(frames[at]!);
     // Flush now. Raft has already batched the messages, and the peers should get them before this node writes its own log.
     peer.raft.connection?.flush();
     peer.repl.connection?.flush();
   }
 
   async sendSnapshot(to: NodeId, offer: SnapshotOffer, chunksFrom: ChunksFrom): Promise<SnapshotReply> {
+    checkString("to", to);
+    checkOffer(offer);
+    checkFunction("chunksFrom", chunksFrom);
     const peer = this.#peers.get(to);
     if (peer === undefined || this.#closed) throw unreachable(to, "it is not configured as a peer", false);
     const { host, port } = peer.repl.target;
@@ -204,6 +176,7 @@ export class TcpPeers implements Transport, PeerRpc {
       await done;
       return await sendSnapshotOver(connection, this.#side.clock, offer, chunksFrom);
     } catch (cause) {
+      if (isDisterError(cause, "DISTER_ERR_INVALID")) throw cause;
       throw unreachable(to, `the snapshot transfer failed: ${text(cause)}`, true, cause);
     } finally {
       this.#snapshots.delete(connection);
@@ -212,11 +185,16 @@ export class TcpPeers implements Transport, PeerRpc {
   }
 
   serve(method: string, handler: RpcHandler): void {
+    checkMethod(method);
+    checkFunction("handler", handler);
     this.#calls.serve(method, handler);
   }
 
-  async call(to: NodeId, method: string, body: Uint8Array, options: { timeoutMs: number }): Promise<Uint8Array> {
-    const { timeoutMs } = options;
+  async call(to: NodeId, method: string, body: Uint8Array, options?: { timeoutMs: number }): Promise<Uint8Array> {
+    checkString("to", to, 0);
+    checkMethod(method);
+    checkBytes("body", body);
+    const timeoutMs = timeoutOf(options) ?? CALL_MS;
     const { clock } = this.#side;
     const start = clock.nowMs();
     const peer = this.#peers.get(to);
@@ -231,8 +209,11 @@ export class TcpPeers implements Transport, PeerRpc {
   }
 
   async hello(address: { host: string; raftPort: number }, options?: { timeoutMs: number }): Promise<NodeInfo> {
+    checkObject("address", address);
     const { host, raftPort: port } = address;
-    const { connection, done } = dial({ host, port, purpose: "hello", withinMs: options?.timeoutMs }, this.#side);
+    checkString("address.host", host);
+    checkPort("address.raftPort", port);
+    const { connection, done } = dial({ host, port, purpose: "hello", withinMs: timeoutOf(options) }, this.#side);
     try {
       const { info, observedAddress } = await done;
       this.#onInfo(info, observedAddress);
@@ -268,11 +249,12 @@ export class TcpPeers implements Transport, PeerRpc {
    * Logs that a handshake with a peer was refused. The same refusal is logged as a warning only once in a while, because the
    * search for peers keeps retrying.
    */
-  #noteRefusal({ details: { peer, reason } }: DisterError): void {
+  #noteRefusal(error: DisterError): void {
+    const { peer, reason } = error.details;
     const { logger, clock } = this.#side;
-    const isNew = !isOrdinary(String(reason)) && this.#refusals.isNew(String(peer), String(reason), clock.nowMs());
+    const isNew = !isOrdinary(error) && this.#refusals.isNew(String(peer), String(reason), clock.nowMs());
     // If the peer closed the connection without a reply, the cause may be harmless.
-    const level = !isNew ? "debug" : reason === CLOSED ? "info" : "warn";
+    const level = !isNew ? "debug" : isRefusal(error, "closed") ? "info" : "warn";
     logger[level]("hello refused", { peer, reason });
   }
 
@@ -293,8 +275,8 @@ export class TcpPeers implements Transport, PeerRpc {
       connection.onClose(() => timer.cancel());
       return;
     }
-    connection.onClose((reason) => {
-      if (!reason.startsWith("bad ") || purpose === "snapshot") return;
+    connection.onClose((reason, code) => {
+      if (code !== "invalidInput" || purpose === "snapshot") return;
       this.#side.logger.warn("connection closed after invalid input", { peer: info.id, purpose, reason });
     });
     // A client node can claim any id, so its connection must not affect anything that is tracked by node id.
@@ -363,6 +345,13 @@ export class TcpPeers implements Transport, PeerRpc {
       connection.close(reason);
     }
   }
+}
+
+function timeoutOf(options: { timeoutMs: number } | undefined): number | undefined {
+  if (options === undefined) return undefined;
+  checkObject("options", options);
+  checkNumber("options.timeoutMs", options.timeoutMs, 0, TIMER_MS_MAX);
+  return options.timeoutMs;
 }
 
 function text(error: unknown): string {

@@ -9,8 +9,8 @@ export interface PeerTls {
    * Returns this node's current certificate, key, and CA. It is called for every connection, so new certificates need no restart.
    */
   readonly credentials: () => TlsCredentials;
-  /** If true, the peer's certificate must name the dialed host, and not only the group. */
-  readonly strictHosts: boolean;
+  /** If true, the peer's certificate must name the dialed host, and not only the group. Default: false. */
+  readonly strictHosts?: boolean;
 }
 
 /** TLS configuration and the group whose certificates are accepted. */

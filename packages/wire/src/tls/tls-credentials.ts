@@ -1,6 +1,7 @@
 import { constants, createPrivateKey, X509Certificate } from "node:crypto";
 import { createSecureContext, type SecureContext, type SecureContextOptions } from "node:tls";
-import { DisterError, groupUri } from "@dister/types";
+import { accepts, checkBoolean, checkNumber, checkString, DisterError, groupUri } from "@dister/types";
+import { systemClock } from "@dister/types/system";
 import { groupProblem, isClientCertificate } from "./peer-certificate.ts";
 
 /** PEM texts of a node's certificate, its key, and the CA of the group. */
@@ -16,11 +17,18 @@ export interface TlsPem {
 /** Intended use of credentials. */
 export interface TlsUse {
   readonly group: string;
-  /** Current time, in milliseconds since 1970. */
-  readonly wallMs: number;
+  /** Current time, in milliseconds since 1970; default: the system clock. */
+  readonly wallMs?: number;
   /** True for a client node, which has its own kind of certificate; default: a server or monitor. */
   readonly client?: boolean;
 }
+
+const checkPem = accepts.having({ cert: accepts.string(0), key: accepts.string(0), ca: accepts.string(0) });
+const checkUse = accepts.fields<TlsUse>({
+  group: checkString,
+  wallMs: accepts.optional(checkNumber),
+  client: accepts.optional(checkBoolean),
+});
 
 const BLOCKS = /-----BEGIN CERTIFICATE-----[\s\S]+?-----END CERTIFICATE-----/g;
 const CHAIN_MAX = 8;
@@ -47,14 +55,16 @@ export class TlsCredentials {
 
   /**
    * Verifies that key, certificate, and CA match each other, the group, and the time.
-   * @throws DisterError `DISTER_ERR_CONFIG` that names `Tls.cert`, `Tls.key` or `Tls.ca`.
+   * @throws DisterError `DISTER_ERR_CONFIG` that names `Tls.cert`, `Tls.key` or `Tls.ca`; `DISTER_ERR_INVALID` for a wrong type.
    */
   static of(pem: TlsPem, use: TlsUse): TlsCredentials {
+    checkPem("pem", pem);
+    checkUse("use", use);
     const cas = certificatesOf(pem.ca, "Tls.ca");
     const [own, ...between] = certificatesOf(pem.cert, "Tls.cert");
     const certificate = own!;
     checkKey(certificate, pem.key);
-    checkTime(certificate, use.wallMs);
+    checkTime(certificate, use.wallMs ?? systemClock.wallMs());
     checkChain(certificate, between, cas);
     checkPurpose(certificate);
     const { client = false } = use;

@@ -1,0 +1,174 @@
+// The argument of `TcpPeers.listen`, with its checks and defaults.
+import {
+  accepts,
+  type Clock,
+  CONTRACT_CHECKS,
+  checkBoolean,
+  checkFields,
+  checkFunction,
+  checkHexId,
+  checkObject,
+  checkOneOf,
+  checkPort,
+  checkPorts,
+  checkString,
+  DisterError,
+  drawHexId,
+  invalidArgument,
+  isLoopback,
+  LIMITS,
+  type Logger,
+  NO_LOGGER,
+  type NodeInfo,
+  type ObservedAddress,
+  type Optional,
+  type Ports,
+  type Rng,
+  withDefaults,
+} from "@dister/types";
+import { systemClock, systemRng } from "@dister/types/system";
+import { completeNodeInfo } from "../codec/node-info-codec.ts";
+import { Secret } from "../codec/preface.ts";
+import type { HandshakeSide } from "../connection/handshake.ts";
+import type { PeerTls } from "../tls/peer-tls.ts";
+import { TlsCredentials } from "../tls/tls-credentials.ts";
+
+/** The address of a peer. The port of its API is not needed. */
+export interface WireAddress {
+  readonly host: string;
+  readonly ports: Pick<Ports, "raft" | "repl"> & { readonly api?: number };
+}
+
+/** What a node says about itself in a handshake. Only `id` is required, and `name` defaults to the id. */
+export type SelfInfo = Pick<NodeInfo, "id"> & Optional<NodeInfo>;
+
+export interface TcpPeersConfig {
+  /** By default, the clock and the random numbers of the system, and no log. */
+  readonly components?: Optional<TcpPeersComponents> | undefined;
+  readonly options: TcpPeersOptions;
+}
+
+/** Runtime dependencies of {@link TcpPeers}. */
+export interface TcpPeersComponents {
+  readonly clock: Clock;
+  /** The source of the nonces for handshakes. In production, its `bytes` must be unpredictable. */
+  readonly rng: Rng;
+  readonly logger: Logger;
+}
+
+/** Configuration of {@link TcpPeers}. */
+export interface TcpPeersOptions {
+  /** Address to listen on, for example "0.0.0.0"; default: "127.0.0.1". */
+  readonly host?: string | undefined;
+  /** Ports to listen on; 0, the default, for any free port. */
+  readonly ports?: Pick<Ports, "raft" | "repl"> | undefined;
+  /** Nodes of other groups are rejected. Default: the group in `self`, or else "default.group.dister". */
+  readonly group?: string | undefined;
+  /**
+   * Shared secret of the servers and monitors in the group. With it, nothing is read from a peer that has not proven
+   * the secret. It must be long and random. With a list, the node dials with the first and accepts all.
+   */
+  readonly secret?: string | Uint8Array | readonly string[] | undefined;
+  /**
+   * Shared secret of the client nodes, which have no other secret. A peer that proves it gets only the rights of a client node;
+   * see {@link HandshakeResult}. A server with a `secret` accepts client nodes only if it also has `clientSecret`.
+   */
+  readonly clientSecret?: TcpPeersOptions["secret"];
+  /** Certificates for both ports. With them, all connections use TLS, and plain ones are rejected. */
+  readonly tls?: PeerTls | undefined;
+  /** Set this to listen on another address than loopback with neither a secret nor `tls`. Anyone who can connect is then served. */
+  readonly insecure?: boolean | undefined;
+  /** The info of this node, or a function that returns it for every handshake. Ports of 0 are replaced by the bound ones. */
+  readonly self: SelfInfo | (() => SelfInfo);
+  /** Called after every handshake, except an incoming one of a client node, with the info and the address of the peer. */
+  readonly onInfo?: ((info: NodeInfo, observedAddress: ObservedAddress) => void) | undefined;
+  /** Limit of incoming connections per port; default: `LIMITS.peerConnectionsMax`. */
+  readonly connectionsMax?: number;
+}
+
+const { optional } = accepts;
+
+const checkComponents = accepts.fields<TcpPeersComponents>({
+  clock: optional(CONTRACT_CHECKS.clock),
+  rng: optional(CONTRACT_CHECKS.rng),
+  logger: optional(CONTRACT_CHECKS.logger),
+});
+
+const checkOptions = accepts.fields<TcpPeersOptions>({
+  host: optional(checkString),
+  ports: optional(checkPorts),
+  group: optional(checkString),
+  secret: optional(checkSecret),
+  clientSecret: optional(checkSecret),
+  tls: optional(accepts.fields<PeerTls>({ credentials: checkCredentials, strictHosts: optional(checkBoolean) })),
+  insecure: optional(checkBoolean),
+  self: (field, value) => checkObject(field, infoOf(value as TcpPeersOptions["self"])),
+  onInfo: optional(checkFunction),
+  connectionsMax: optional(accepts.integer(1)),
+});
+
+/** Accepts any text as host, because an address can come from a peer, and a wrong one only fails to connect. */
+export const checkAddress = accepts.having({
+  host: accepts.string(0),
+  ports: accepts.having({ raft: checkPort, repl: checkPort }),
+});
+
+const GROUP_DEFAULT = "default.group.dister";
+const COMPONENT_DEFAULTS: TcpPeersComponents = { clock: systemClock, rng: systemRng, logger: NO_LOGGER };
+const OPTION_DEFAULTS = {
+  host: "127.0.0.1",
+  ports: { raft: 0, repl: 0 },
+  onInfo: (_info: NodeInfo, _observedAddress: ObservedAddress): void => {},
+  connectionsMax: LIMITS.peerConnectionsMax as number,
+};
+
+/** The checked configuration of {@link TcpPeers}, with all defaults. */
+export type PeersSettings = typeof OPTION_DEFAULTS & { readonly side: HandshakeSide };
+
+/** @throws DisterError `DISTER_ERR_INVALID`, also if the ports would be open to other machines without a request for that. */
+export function settingsOf(config: TcpPeersConfig): PeersSettings {
+  checkFields("config", config, ["components", "options"]);
+  optional(checkComponents)("components", config.components);
+  checkOptions("options", config.options);
+  const components = withDefaults(COMPONENT_DEFAULTS, config.components);
+  const options = withDefaults(OPTION_DEFAULTS, config.options);
+  const { host, tls } = options;
+  const secrets = { server: secretsOf(options.secret), client: secretsOf(options.clientSecret) };
+  const isGuarded = secrets.server.length > 0 || secrets.client.length > 0 || tls !== undefined;
+  if (!isGuarded && !isLoopback(host) && options.insecure !== true) {
+    const details = { field: "options.secret", got: "none", allowed: "a secret, tls, or insecure: true" };
+    const message = `options.secret is not set, so any machine could connect to ${host}. Set secret or tls, listen on a loopback address, or set insecure: true`;
+    throw new DisterError("DISTER_ERR_INVALID", details, { message });
+  }
+  const group = options.group ?? infoOf(options.self).group ?? GROUP_DEFAULT;
+  const boot = drawHexId(components.rng);
+  const self = (): NodeInfo => {
+    const given = infoOf(options.self);
+    checkHexId("options.self.id", given?.id);
+    return completeNodeInfo("options.self", given, { name: given.id, group, boot });
+  };
+  // Check the info now, and not only in the first handshake.
+  checkOneOf("options.self.group", self().group, [group]);
+  return { ...options, side: { ...components, group, secrets, tls, self } };
+}
+
+function infoOf(self: TcpPeersOptions["self"]): SelfInfo {
+  return typeof self === "function" ? self() : self;
+}
+
+function secretsOf(keys: TcpPeersOptions["secret"] = []): Secret[] {
+  return [keys].flat().map((key) => new Secret(key));
+}
+
+function checkSecret(field: string, value: unknown): void {
+  if (Array.isArray(value)) return accepts.arrayOf(checkString)(field, value);
+  if ((typeof value === "string" || value instanceof Uint8Array) && value.length > 0) return;
+  throw invalidArgument(field, value, "a string or bytes that are not empty, or an array of such strings");
+}
+
+function checkCredentials(field: string, value: unknown): void {
+  checkFunction(field, value);
+  const result = (value as () => unknown)();
+  if (!(result instanceof TlsCredentials))
+    throw invalidArgument(`result of ${field}`, result, "the result of TlsCredentials.of");
+}

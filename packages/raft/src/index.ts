@@ -1,12 +1,9 @@
 export { COMPACTION_DEFAULTS, type CompactionOptions } from "./compactor.ts";
 export type { ComparisonResult, PeerScore } from "./core/comparison-result.ts";
-export { type CoreStart, RaftCore } from "./core/core.ts";
 export { RAFT_DEFAULTS, type RaftOptions, raftOptions } from "./core/options.ts";
-export type { LogReader } from "./core/raft-log.ts";
-export type { ReadState, Ready, Write } from "./core/ready.ts";
 export type { ChangeReason, CoreRole } from "./core/state.ts";
 export type { CoreStatus, PeerProgress } from "./core/status.ts";
-export type { RaftComponents, RaftNodeOptions } from "./node-options.ts";
+export type { GivenMember, GivenMembership, RaftComponents, RaftNodeOptions } from "./node-options.ts";
 export { NO_OBSERVER, type RaftObserver, type SnapshotTransfer } from "./observer.ts";
 export type { Applied } from "./proposals.ts";
 export { RaftNode } from "./raft-node.ts";

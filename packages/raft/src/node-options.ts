@@ -4,8 +4,10 @@ import type {
   Logger,
   LogPosition,
   LogStore,
+  Member,
   Membership,
   NodeId,
+  Ports,
   Rng,
   StateMachine,
   Transport,
@@ -21,17 +23,30 @@ export interface RaftComponents<R> {
   readonly log: LogStore;
   readonly stateMachine: StateMachine<R>;
   readonly transport: Transport;
-  readonly clock: Clock;
-  readonly rng: Rng;
-  readonly logger: Logger;
+  /** Default: the clock of the system. */
+  readonly clock?: Clock;
+  /** Default: the random numbers of the system. */
+  readonly rng?: Rng;
+  /** Default: no log. */
+  readonly logger?: Logger;
   /** Runs a function after pending input is handled; by default `setImmediate`. */
   readonly defer?: (run: () => void) => void;
+}
+
+/** A member as a caller describes it. By default, it is a server that votes, and its name is its id. */
+export interface GivenMember extends Pick<Member, "id">, Partial<Pick<Member, "name" | "role" | "voter">> {
+  readonly address: { readonly host: string; readonly ports: Pick<Ports, "raft" | "repl"> & { readonly api?: number } };
+}
+
+/** A membership as a caller describes it, with the members in any order. */
+export interface GivenMembership extends Pick<Membership, "stateVersion"> {
+  readonly members: readonly GivenMember[];
 }
 
 export interface RaftNodeOptions<R> {
   readonly id: NodeId;
   /** Initial membership of a new cluster; empty on a node that joins. */
-  readonly foundingMembership: Membership;
+  readonly foundingMembership: GivenMembership;
   /**
    * By default, the node tells the transport the address of every member. Set this to false if you find the addresses in
    * another way, and call `transport.setPeer` yourself.
@@ -45,7 +60,7 @@ export interface RaftNodeOptions<R> {
    * node, or a member that joined while this node was offline. By default, all are accepted.
    */
   readonly acceptsUnknown?: (from: NodeId, membership: Membership) => boolean;
-  /** Throws for an invalid command, so that it never gets into the log. */
+  /** Throws for an invalid command, so that it never gets into the log. `proposeAll` leaves this check to its `prepare`. */
   readonly checkCommand?: (payload: Uint8Array) => void;
   /** Called with applied entries and their results, in order. Must not throw. */
   readonly onApplied?: (entries: readonly LogEntry[], results: readonly (R | undefined)[]) => void;
@@ -53,7 +68,7 @@ export interface RaftNodeOptions<R> {
   readonly onStatus?: (status: CoreStatus) => void;
   /** Called when a snapshot has replaced the state. */
   readonly onRestored?: (position: LogPosition) => void;
-  /** Called once when the node has stopped after a failed disk, database, or assertion. */
+  /** Called once when the node has stopped after a failed disk, database, or assertion. Default: a warning of the process. */
   readonly onFatal?: (error: unknown) => void;
   /** Receives events for metrics. */
   readonly observer?: RaftObserver;

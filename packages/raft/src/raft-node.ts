@@ -1,7 +1,9 @@
 import {
   type ChunksFrom,
+  checkHexId,
   DisterError,
   type Freshness,
+  invalidArgument,
   isDisterError,
   type LogEntry,
   type LogPosition,
@@ -14,20 +16,29 @@ import {
   type SnapshotReply,
 } from "@dister/types";
 import { AppliedWaiters } from "./applied-waiters.ts";
-import { COMPACTION_DEFAULTS, Compactor } from "./compactor.ts";
+import { Compactor } from "./compactor.ts";
 import { RaftCore } from "./core/core.ts";
 import { assertCommands } from "./core/message-check.ts";
-import { raftOptions } from "./core/options.ts";
 import { byPeer, type Ready } from "./core/ready.ts";
 import type { CoreStatus } from "./core/status.ts";
 import { MemberPeers } from "./member-peers.ts";
-import type { RaftComponents, RaftNodeOptions } from "./node-options.ts";
+import {
+  checkedCommand,
+  checkResults,
+  completeMembership,
+  type NodeParts,
+  type NodeSettings,
+  partsOf,
+  prepareAll,
+  settingsOf,
+} from "./node-arguments.ts";
+import type { GivenMembership, RaftComponents, RaftNodeOptions } from "./node-options.ts";
 import { CountedChunks, logTransfer, NO_OBSERVER, type RaftObserver, type SnapshotTransfer } from "./observer.ts";
 import { PendingWork } from "./pending-work.ts";
 import { type Applied, Proposals, unknownOutcome } from "./proposals.ts";
 import { ReadBatches } from "./read-batches.ts";
 import { RunningClock } from "./running-clock.ts";
-import { SCRUB_DEFAULTS, Scrubber } from "./scrubber.ts";
+import { Scrubber } from "./scrubber.ts";
 import { SnapshotSender } from "./snapshot-sender.ts";
 import { assertRecoverable, effectiveMembership, reconcileLogAndState } from "./start-state.ts";
 import { StateAge } from "./state-age.ts";
@@ -40,14 +51,15 @@ const SMALL_BATCH_BYTES = 32 * 1024;
  * to the log, sends messages, applies entries, and answers callers.
  *
  * A node runs until `stop` is called or a fatal error occurs. It then rejects all pending and new calls, and cannot be restarted.
- * At most one batch of entries is being applied at a time, and only a leader has waiting proposals.
+ * At most one batch of entries is being applied at a time, and only a leader has waiting proposals. Every method refuses a wrong
+ * argument with `DISTER_ERR_INVALID`, before it has any effect.
  */
 export class RaftNode<R = unknown> {
   readonly id: NodeId;
   /** Age above which the state is stale, in milliseconds. */
   readonly staleMs: number;
-  readonly #components: RaftComponents<R>;
-  readonly #options: RaftNodeOptions<R>;
+  readonly #components: NodeParts<R>;
+  readonly #options: NodeSettings<R>;
   readonly #core: RaftCore;
   /** The clock that the core uses. It stands still while this process is stalled. */
   readonly #clock: RunningClock;
@@ -79,18 +91,20 @@ export class RaftNode<R = unknown> {
    *   if the log lost acknowledged entries and no other voter can have them.
    */
   static async start<R>(components: RaftComponents<R>, options: RaftNodeOptions<R>): Promise<RaftNode<R>> {
-    await reconcileLogAndState(components.log, components.stateMachine, components.logger);
-    return new RaftNode(components, options);
+    const parts = partsOf(components);
+    const settings = settingsOf(options);
+    await reconcileLogAndState(parts.log, parts.stateMachine, parts.logger);
+    return new RaftNode(parts, settings);
   }
 
-  private constructor(components: RaftComponents<R>, options: RaftNodeOptions<R>) {
+  private constructor(components: NodeParts<R>, options: NodeSettings<R>) {
     const { log, stateMachine, clock, rng, logger, transport } = components;
     this.#components = components;
     this.#options = options;
     this.id = options.id;
     this.#observer = options.observer ?? NO_OBSERVER;
-    this.#defer = components.defer ?? ((run) => void setImmediate(run));
-    const raft = raftOptions(options.raft ?? {});
+    this.#defer = components.defer;
+    const { raft, compaction, scrub } = options;
     this.#clock = new RunningClock(clock, 2 * raft.heartbeatMs);
     this.#reads = new ReadBatches({
       clock,
@@ -100,7 +114,6 @@ export class RaftNode<R = unknown> {
     });
     this.#age = new StateAge({ clock, options: raft, barrier: () => this.readBarrier() });
     this.staleMs = this.#age.staleMs;
-    const compaction = { ...COMPACTION_DEFAULTS, ...options.compaction };
     this.#snapshotSender = new SnapshotSender({
       log,
       stateMachine,
@@ -117,7 +130,6 @@ export class RaftNode<R = unknown> {
       options: compaction,
       heldFrom: () => this.#snapshotSender.heldFrom,
     });
-    const scrub = { ...SCRUB_DEFAULTS, ...options.scrub };
     const fail = (error: unknown): void => this.#fail(error);
     this.#scrubber = new Scrubber({ log, stateMachine, clock, logger, options: scrub, fail });
     this.#core = new RaftCore({
@@ -185,7 +197,7 @@ export class RaftNode<R = unknown> {
    *   committed: `DISTER_ERR_UNKNOWN_OUTCOME`.
    */
   propose(payload: Uint8Array): Promise<Applied<R>> {
-    return this.#propose(() => this.#core.propose(payload));
+    return this.#propose(() => this.#core.propose(checkedCommand(payload, this.#options.checkCommand)));
   }
 
   /**
@@ -199,9 +211,10 @@ export class RaftNode<R = unknown> {
     prepare: (payload: Payload) => Uint8Array,
   ): Promise<(number | DisterError)[]> {
     let last: LogPosition | undefined;
-    const results = payloads.map((payload) => {
+    const results = prepareAll(payloads, prepare).map((payload) => {
+      if (!(payload instanceof Uint8Array)) return payload;
       try {
-        last = this.#append(() => this.#core.propose(prepare(payload)));
+        last = this.#append(() => this.#core.propose(payload));
         return last.index;
       } catch (error) {
         if (!isDisterError(error)) throw error;
@@ -217,8 +230,8 @@ export class RaftNode<R = unknown> {
    * Changes the membership by at most one voter; resolves when the change is applied on this node.
    * @throws DisterError as {@link RaftNode.propose}, and `DISTER_ERR_MEMBERSHIP`, `DISTER_ERR_MEMBERSHIP_PENDING`.
    */
-  async changeMembership(membership: Membership): Promise<LogPosition> {
-    return this.#propose(() => this.#core.changeMembership(membership));
+  async changeMembership(membership: GivenMembership): Promise<LogPosition> {
+    return this.#propose(() => this.#core.changeMembership(completeMembership("membership", membership)));
   }
 
   #propose(append: () => LogPosition): Promise<Applied<R>> {
@@ -253,6 +266,8 @@ export class RaftNode<R = unknown> {
 
   /** Resolves when `index` is applied on this node. */
   whenApplied(index: number): Promise<void> {
+    if (!Number.isInteger(index) || index < 0)
+      return Promise.reject(invalidArgument("index", index, "an integer of at least 0"));
     if (this.#core.appliedIndex >= index) return Promise.resolve();
     if (this.#stopped) return Promise.reject(new DisterError("DISTER_ERR_STOPPED", { what: "the node" }));
     return this.#appliedWaiters.wait(index);
@@ -260,6 +275,7 @@ export class RaftNode<R = unknown> {
 
   /** Starts a leadership transfer and returns its target, without waiting. Use `status` to see whether the transfer succeeded. */
   transferLeadership(to?: NodeId): NodeId {
+    if (to !== undefined) checkHexId("to", to);
     this.#assertRunning();
     const target = this.#core.transferLeadership(to, this.#clock.nowMs());
     this.#schedule();
@@ -316,7 +332,11 @@ export class RaftNode<R = unknown> {
 
   #isAccepted(from: NodeId): boolean {
     const { acceptsUnknown } = this.#options;
-    return acceptsUnknown === undefined || this.#core.isKnown(from) || acceptsUnknown(from, this.#core.membership);
+    if (acceptsUnknown === undefined || this.#core.isKnown(from)) return true;
+    const answer: unknown = acceptsUnknown(from, this.#core.membership);
+    // The promise of an asynchronous function would otherwise let every node in.
+    if (typeof answer !== "boolean") this.#fail(invalidArgument("result of acceptsUnknown", answer, "true or false"));
+    return answer === true;
   }
 
   /**
@@ -406,6 +426,7 @@ export class RaftNode<R = unknown> {
     if (this.#stopped) return;
     const sinceMs = clock.nowMs();
     const results = await stateMachine.apply(entries);
+    checkResults(results, entries);
     this.#observer.applied(entries.length, clock.nowMs() - sinceMs);
     const last = entries.at(-1)!.index;
     this.#core.applied(last);
@@ -433,7 +454,7 @@ export class RaftNode<R = unknown> {
     if (this.#stopped) return;
     this.#components.logger.error("the node stops itself", { error });
     this.#halt();
-    this.#options.onFatal?.(error);
+    this.#options.onFatal(error);
   }
 
   // ---- snapshots -----------------------------------------------------------------------------------------------------

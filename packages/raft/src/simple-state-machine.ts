@@ -1,5 +1,10 @@
 /** Turns three functions of an application into the full `StateMachine` contract, for a state that fits in memory. */
 import {
+  accepts,
+  CONTRACT_CHECKS,
+  checkBytes,
+  checkMethods,
+  checkString,
   DisterError,
   decodeMembership,
   ENTRY_KIND,
@@ -36,6 +41,8 @@ export interface StateFunctions<R> {
   restore(snapshot: Uint8Array): void | Promise<void>;
 }
 
+const checkStorage = accepts.fields({ fileSystem: CONTRACT_CHECKS.fileSystem, directory: checkString });
+
 /**
  * Returns a state machine for `RaftNode.start`, after it has restored the snapshot in the folder, if there is one.
  * @param storage - `directory` is created if it is missing, and belongs to this node alone.
@@ -47,10 +54,8 @@ export async function openStateMachine<R>(
   storage: { readonly fileSystem: FileSystem; readonly directory: string },
 ): Promise<StateMachine<R>> {
   // A missing `restore` would otherwise be noticed only at the first restart.
-  for (const field of ["apply", "snapshot", "restore"] as const) {
-    const got = typeof functions[field];
-    if (got !== "function") throw new DisterError("DISTER_ERR_INVALID", { field, got, allowed: "a function" });
-  }
+  checkMethods("functions", functions, ["apply", "snapshot", "restore"]);
+  checkStorage("storage", storage);
   const file = new SnapshotFile(storage.fileSystem, storage.directory);
   const stateMachine = new SimpleStateMachine(functions, file);
   const saved = file.load();
@@ -184,8 +189,10 @@ class SimpleStateMachine<R> implements StateMachine<R> {
 
   #takeSnapshot(onTaken?: () => void): Promise<Snapshot> {
     return this.#call(async () => {
+      const bytes = await this.#functions.snapshot();
+      checkBytes("result of snapshot", bytes);
       // The bytes are copied, because the application may change them with its next command.
-      const state = Buffer.from(await this.#functions.snapshot());
+      const state = Buffer.from(bytes);
       onTaken?.();
       return { position: this.#applied, membership: this.#membership, restoredFrom: this.#restoredFrom, state };
     });

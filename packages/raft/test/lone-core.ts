@@ -10,7 +10,8 @@ import {
   type Rng,
   voterIds,
 } from "@dister/types";
-import { type CoreStatus, RaftCore, type RaftOptions, type ReadState, type Ready, raftOptions } from "../src/index.ts";
+import { RaftCore, type ReadState, type Ready } from "../src/core.ts";
+import { type CoreStatus, type RaftOptions, raftOptions } from "../src/index.ts";
 import { members, nodeId, TEST_TIMES } from "./core-cluster.ts";
 import { voteReply } from "./messages.ts";
 

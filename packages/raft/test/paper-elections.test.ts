@@ -1,7 +1,8 @@
 import { MemoryLogStore, SeededRng } from "@dister/testing";
 import { membershipOf, NO_MEMBERSHIP, type RaftMessage, voterIds } from "@dister/types";
 import { describe, expect, it } from "vitest";
-import { RaftCore, raftOptions } from "../src/index.ts";
+import { RaftCore } from "../src/core.ts";
+import { raftOptions } from "../src/index.ts";
 import { CoreCluster, member, members, nodeId, TEST_TIMES } from "./core-cluster.ts";
 import { LoneCore } from "./lone-core.ts";
 import {

@@ -216,5 +216,5 @@ describe("a state machine of three functions", () => {
 });
 
 it.each(["apply", "snapshot", "restore"])("a state machine without %s is refused when it is opened", async (name) => {
-  await expect(open(undefined, { [name]: undefined })).rejects.toThrow(`invalid ${name}: got undefined`);
+  await expect(open(undefined, { [name]: undefined })).rejects.toThrow(`invalid functions.${name}: got undefined`);
 });

@@ -31,14 +31,6 @@ const BACK_OFF_TIMEOUTS_MAX = 12;
 
 /** Appends a proposal to the leader's log. If this throws, the proposal is not appended. */
 export function propose(s: CoreState, payload: Uint8Array): LogPosition {
-  // Check the type at run time for JavaScript callers. A payload of another type would be written to the log as wrong bytes.
-  if (!(payload instanceof Uint8Array)) {
-    throw new DisterError("DISTER_ERR_INVALID", {
-      field: "payload",
-      got: typeof payload,
-      allowed: "a Uint8Array or a Buffer",
-    });
-  }
   requireLeader(s);
   const bytes = payload.length;
   if (bytes > LIMITS.entryPayloadBytesMax) {

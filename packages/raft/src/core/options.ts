@@ -1,4 +1,4 @@
-import { DisterError, LIMITS } from "@dister/types";
+import { checkFields, invalidArgument, LIMITS, withDefaults } from "@dister/types";
 
 /** Tuning of a Raft node. Times are milliseconds, sizes bytes. Every member should run with the same times. */
 export interface RaftOptions {
@@ -43,15 +43,17 @@ export const RAFT_DEFAULTS: RaftOptions = Object.freeze({
  * Adds the defaults and validates the options.
  * @throws DisterError `DISTER_ERR_INVALID` naming the option.
  */
-export function raftOptions(given: Partial<RaftOptions>): RaftOptions {
-  const options = { ...RAFT_DEFAULTS, ...given };
+export function raftOptions(given: Partial<RaftOptions> = {}): RaftOptions {
+  const fields = Object.keys(RAFT_DEFAULTS) as (keyof RaftOptions)[];
+  checkFields("raft", given, fields);
+  const options = withDefaults(RAFT_DEFAULTS, given);
   const check = (field: keyof RaftOptions, isValid: boolean, allowed: string): void => {
-    if (!isValid) throw new DisterError("DISTER_ERR_INVALID", { field, got: options[field], allowed });
+    if (!isValid) throw invalidArgument(field, options[field], allowed);
   };
-  for (const field of Object.keys(RAFT_DEFAULTS) as (keyof RaftOptions)[]) {
-    check(field, Number.isFinite(options[field]) && options[field] > 0, "a number above 0");
-  }
+  for (const field of fields) check(field, Number.isFinite(options[field]) && options[field] > 0, "a number above 0");
   check("electionTimeoutMs", options.electionTimeoutMs >= 3 * options.heartbeatMs, "at least three heartbeats");
   check("compareMs", options.compareMs < options.electionTimeoutMs, "less than the election timeout");
+  // A larger message would not fit a frame.
+  check("appendBytesMax", options.appendBytesMax <= LIMITS.frameBytesMax / 2, `at most ${LIMITS.frameBytesMax / 2}`);
   return options;
 }

@@ -6,7 +6,8 @@ import {
   NO_MEMBERSHIP,
   type NodeId,
 } from "@dister/types";
-import type { RaftOptions, Ready } from "../../src/index.ts";
+import type { Ready } from "../../src/core.ts";
+import type { RaftOptions } from "../../src/index.ts";
 import { Network } from "./network.ts";
 import { type Disk, ScenarioNode } from "./node.ts";
 import { idOf } from "./parse.ts";

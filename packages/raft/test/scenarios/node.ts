@@ -8,7 +8,8 @@ import {
   type Rng,
   type SnapshotHeader,
 } from "@dister/types";
-import type { RaftOptions, Ready } from "../../src/index.ts";
+import type { Ready } from "../../src/core.ts";
+import type { RaftOptions } from "../../src/index.ts";
 import { LoneCore } from "../lone-core.ts";
 import { at } from "../messages.ts";
 import { idOf, numberOf } from "./parse.ts";

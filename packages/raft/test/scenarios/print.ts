@@ -12,7 +12,7 @@ import {
   type VoteReply,
   type VoteRequest,
 } from "@dister/types";
-import type { Write } from "../../src/index.ts";
+import type { Write } from "../../src/core.ts";
 
 /*
  * Text form of messages and nodes in a transcript. Each message has an explicit list of printed fields, so that a new

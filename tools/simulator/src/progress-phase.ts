@@ -1,4 +1,4 @@
-import { notReadyReason } from "@dister/server";
+import { notReadyReason } from "@dister/server/internal";
 import { call, checkedWrite } from "./clients/call.ts";
 import { halfBreak, LARGE_BYTES } from "./faults/half-working-faults.ts";
 import type { Cluster } from "./simulation/cluster.ts";

@@ -4,7 +4,7 @@ import { consoleFolder } from "@dister/console";
 import { NodeFileSystem } from "@dister/log/file-system";
 import { sleep, TurnScheduler } from "@dister/model";
 import type { AgentOptions, ApiOptions, ClientComponents, HelloAddress, MemberNode, NodeOptions } from "@dister/server";
-import { ClientNode, IdentityFile, parsePeerAddress, Self } from "@dister/server/any-role";
+import { ClientNode, IdentityFile, machineNetwork, parsePeerAddress, Self } from "@dister/server/any-role";
 import { STATE_VERSION, takeFileLock } from "@dister/store/any-role";
 import { DisterError, type FileSystem, type Logger, NO_LOGGER, type Ports, ROLE } from "@dister/types";
 import { type Config, type ConfigInput, ConfigSchema, parseOrThrow } from "@dister/types/schemas";
@@ -20,7 +20,6 @@ import { TlsFiles } from "../config/tls-files.ts";
 import { rateLimitedLogger } from "../logging/rate-limited-logger.ts";
 import { agentPlace } from "../machine/agent-place.ts";
 import { hostStats, openFilesMax } from "../machine/host-stats.ts";
-import { machineNetwork } from "../machine/machine-network.ts";
 import { memoryBudget } from "../machine/memory.ts";
 import { DamagedStart } from "../offline/damaged-start.ts";
 import { assertFinished, dataFolders, LOCK_NAME } from "../offline/data-folders.ts";
@@ -151,6 +150,7 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
       host: config.Listen,
       ports: config.Ports,
       ...peerCredentials(config, tls),
+      insecure: config.Insecure,
       self: () => self.info(),
       onInfo: (info, address) => handshakes.observe(info, address),
     },

@@ -1,5 +1,6 @@
 import { dirname, join, resolve } from "node:path";
 import { IdentityFile } from "@dister/server";
+import { machineNetwork } from "@dister/server/any-role";
 import { encodeCommand, inspectBackup, restoreBackup, startIndex } from "@dister/store";
 import {
   DisterError,
@@ -15,7 +16,6 @@ import {
 } from "@dister/types";
 import type { BackupHead, Config } from "@dister/types/schemas";
 import { secretList } from "../config/secrets.ts";
-import { machineNetwork } from "../machine/machine-network.ts";
 import { dataFolders, hasData, moveFolder, prepareFolder, unusable } from "./data-folders.ts";
 import { forceConfiguration, onlyVoter } from "./forced-configuration.ts";
 import type { OfflineParts } from "./offline-parts.ts";

@@ -1,6 +1,7 @@
 import { dirname, join } from "node:path";
 import { retry } from "@dister/model";
-import { type ApiOptions, IdentityFile, type MemberNode, newToken, ROOT_TOKEN } from "@dister/server";
+import { type ApiOptions, IdentityFile, type MemberNode } from "@dister/server";
+import { newToken, ROOT_TOKEN } from "@dister/server/internal";
 import { decodeCommand, encodeCommand } from "@dister/store";
 import {
   type Clock,

@@ -2,7 +2,8 @@ import {
   type AdapterRelay,
   ANONYMOUS,
   type Clock,
-  hexIdOf,
+  DisterError,
+  drawHexId,
   LIMITS,
   type NodeInfo,
   type ObservedAddress,
@@ -36,6 +37,7 @@ import { SlownessMonitor } from "../metrics/slowness-monitor.ts";
 import type { ClientNodeCall } from "../peers/peer-calls.ts";
 import { Peers } from "../peers/peers.ts";
 import { type ApiOptions, HttpApi } from "../transport/http-api.ts";
+import { checkObserved, clientArguments, type GivenComponents, type GivenOptions } from "./node-arguments.ts";
 import type { NodeComponents } from "./node-components.ts";
 
 /** The components of a client node. The caller closes them after the node has stopped. */
@@ -90,7 +92,8 @@ export class ClientNode {
   #timer: Timer | null = null;
   #stopping = false;
 
-  constructor(components: ClientComponents, options: ClientNodeOptions) {
+  constructor(givenComponents: GivenComponents<ClientComponents>, givenOptions: GivenOptions<ClientNodeOptions>) {
+    const { components, options } = clientArguments(givenComponents, givenOptions);
     const { self, clock, scheduler, network, rng, logger, transport } = components;
     this.#clock = clock;
     // Limit the waiting calls, because each one occupies a call to a server, and other requests need those calls too.
@@ -184,6 +187,7 @@ export class ClientNode {
    * @returns the address of the API, for example `http://127.0.0.1:4168`.
    */
   async start(): Promise<string> {
+    if (this.#stopping) throw new DisterError("DISTER_ERR_STOPPED", { what: "the node" });
     const { url, port } = await this.#api.listen();
     this.#self.setPorts({ api: port });
     this.discovery.start();
@@ -212,6 +216,7 @@ export class ClientNode {
 
   /** Records a node of the group. The owner of the transport must call this for every handshake. */
   observe(info: NodeInfo, address?: ObservedAddress): void {
+    checkObserved(info, address);
     this.directory.observe(info, address);
   }
 
@@ -256,7 +261,7 @@ function clientCache(
     onFollowing: () => cache.connect(),
     onRules: () => cache.verify(),
   });
-  const session = hexIdOf(rng.bytes(8));
+  const session = drawHexId(rng);
   const forwarder = new Forwarder({
     servers,
     clock,

@@ -1,6 +1,6 @@
 import { lookup } from "node:dns/promises";
 import { networkInterfaces } from "node:os";
-import type { HostNetwork } from "@dister/server";
+import type { HostNetwork } from "../cluster/discovery/host-network.ts";
 
 /** The DNS resolver, including the hosts file, and the network interfaces of this machine. */
 export const machineNetwork: HostNetwork = {

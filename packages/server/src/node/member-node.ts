@@ -1,11 +1,12 @@
 import { fullestOwners, listed, sleep } from "@dister/model";
-import { COMPACTION_DEFAULTS, type CoreStatus, RaftNode } from "@dister/raft";
+import { COMPACTION_DEFAULTS, type CoreStatus, RaftNode, raftOptions } from "@dister/raft";
 import { decodeCommand, olderStateError } from "@dister/store";
 import {
   type Backend,
   type ClusterProblem,
   type Command,
   type CommandOutcome,
+  checkNumber,
   DisterError,
   hexIdOf,
   type Member,
@@ -40,8 +41,10 @@ import { Metrics } from "../metrics/metrics.ts";
 import { SlownessMonitor } from "../metrics/slowness-monitor.ts";
 import type { PeerHandlers } from "../peers/peer-calls.ts";
 import { Peers } from "../peers/peers.ts";
+import { checkCommand } from "./command-check.ts";
 import type { MemberAgents } from "./member-agents.ts";
 import { type MemberApi, memberApi } from "./member-api.ts";
+import { checkObserved, type GivenComponents, type GivenOptions, memberArguments } from "./node-arguments.ts";
 import type { NodeComponents } from "./node-components.ts";
 import type { NodeOptions } from "./node-options.ts";
 
@@ -90,7 +93,9 @@ export class MemberNode {
   #started = false;
   #stopping = false;
 
-  constructor(components: NodeComponents, options: NodeOptions) {
+  constructor(givenComponents: GivenComponents<NodeComponents>, givenOptions: GivenOptions<NodeOptions>) {
+    const { components, options } = memberArguments(givenComponents, givenOptions);
+    raftOptions(options.raft); // Refuses wrong options now, although Raft starts only once the node has a cluster.
     const { self, state, clock, transport, identity, network, rng, logger } = components;
     const member = this.#member;
     this.accounts = new Accounts(clock, options.api);
@@ -164,7 +169,8 @@ export class MemberNode {
   }
 
   /** Writes a command of the node itself, without access control. @throws DisterError as {@link Gateway.write}. */
-  write(command: Command): Promise<CommandOutcome> {
+  async write(command: Command): Promise<CommandOutcome> {
+    checkCommand(command);
     return this.#api.writes.write(command);
   }
 
@@ -255,6 +261,7 @@ export class MemberNode {
    * @returns the address of the API, for example `http://127.0.0.1:4168`.
    */
   async start(): Promise<string> {
+    if (this.#stopping) throw new DisterError("DISTER_ERR_STOPPED", { what: "the node" });
     const { url, port } = await this.#api.http.listen();
     this.components.self.setPorts({ api: port });
     this.#discovery.start();
@@ -285,6 +292,7 @@ export class MemberNode {
 
   /** Records what another node has sent about itself, and the address from which it has connected. */
   observe(info: NodeInfo, address?: ObservedAddress): void {
+    checkObserved(info, address);
     this.#transferTarget.observe(info);
     this.#directory.observe(info, address);
   }
@@ -384,6 +392,7 @@ export class MemberNode {
    * @param handOverMs - time limit for the transfer, in milliseconds.
    */
   async stop(handOverMs = 2_000): Promise<void> {
+    checkNumber("handOverMs", handOverMs);
     if (this.#stopping) return;
     this.#stopping = true;
     await this.#handOver(handOverMs);

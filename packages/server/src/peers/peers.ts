@@ -8,6 +8,7 @@ import {
   type PeerRpc,
   ROLE,
   roleName,
+  TIMER_MS_MAX,
 } from "@dister/types";
 import { parseOrThrow } from "@dister/types/schemas";
 import type { CallOutcome } from "../metrics/metrics.ts";
@@ -72,7 +73,8 @@ export class Peers {
     timeoutMs?: number,
   ): Promise<PeerReply<N>> {
     const kind: PeerCallKind = PEER_CALLS[name];
-    const options = { timeoutMs: timeoutMs ?? kind.timeoutMs };
+    // Callers pass the time until their deadline, which may be over.
+    const options = { timeoutMs: Math.min(Math.max(0, timeoutMs ?? kind.timeoutMs), TIMER_MS_MAX) };
     const reply = await this.#counted(name, this.#parts.rpc.call(to, name, encode(kind, request), options));
     return (kind.request === "bytes" ? reply : parseJson(reply)) as PeerReply<N>;
   }

@@ -10,6 +10,7 @@ import {
 } from "@dister/types";
 import { KEYS_BODY } from "@dister/types/api";
 import { type CallAccount, GENERATED_BYTES, SMALL_REPLY_BYTES } from "../dispatch/call-account.ts";
+import { checkAdapterArguments } from "../node/node-arguments.ts";
 import { identifyCaller } from "./caller.ts";
 import type { ApiOptions } from "./http-api.ts";
 import { HttpListener, type ListenerParts } from "./http-listener.ts";
@@ -39,6 +40,7 @@ export class AdapterServer {
   readonly #listener: HttpListener;
 
   constructor(parts: AdapterServerParts, options: AdapterServerOptions) {
+    checkAdapterArguments(parts, options);
     this.#parts = parts;
     this.#hosts = options.hosts;
     this.#listener = new HttpListener(

@@ -1,4 +1,4 @@
-import { newToken } from "@dister/server";
+import { newToken } from "@dister/server/internal";
 import { ANONYMOUS, type Command, type Rule } from "@dister/types";
 import { GUARDED_PREFIX } from "../invariants/19-authorized-writes.ts";
 import type { Cluster } from "../simulation/cluster.ts";

@@ -1,13 +1,5 @@
-import {
-  Discovery,
-  Formation,
-  type HostNetwork,
-  IdentityFile,
-  OtherClusters,
-  PeerDirectory,
-  Peers,
-  Self,
-} from "@dister/server";
+import { type HostNetwork, IdentityFile, Self } from "@dister/server";
+import { Discovery, Formation, OtherClusters, PeerDirectory, Peers } from "@dister/server/internal";
 import { type CrashChoice, type ManualClock, MemoryFileSystem, type MemoryNetwork } from "@dister/testing";
 import {
   type Clock,

@@ -1,5 +1,5 @@
 import type { CoreStatus, RaftNode } from "@dister/raft";
-import type { Gateway, LeaseKeeper, MemberAuthorizer } from "@dister/server";
+import type { Gateway, LeaseKeeper, MemberAuthorizer } from "@dister/server/internal";
 import type { Store } from "@dister/store";
 import type { Clock, CommandOutcome, LogStore, StampedCommand, Transport } from "@dister/types";
 import { InstrumentedLog } from "./instrumented-log.ts";

@@ -1,5 +1,5 @@
 import { isIPv6 } from "node:net";
-import { DEFAULT_PORTS, DisterError, type NodeInfo, type PeerAddress, writtenAddress } from "@dister/types";
+import { checkString, DEFAULT_PORTS, DisterError, type NodeInfo, type PeerAddress, writtenAddress } from "@dister/types";
 
 /** The address to which a node sends a hello, the first message by which two nodes introduce themselves. */
 export interface HelloAddress {
@@ -26,7 +26,9 @@ const HOST_CHARS_MAX = 270;
  * Parses `host`, `host:raftPort`, `[IPv6]`, `[IPv6]:raftPort` or a bare IPv6 address.
  * @throws DisterError `DISTER_ERR_INVALID` with the name `field`.
  */
-export function parsePeerAddress(text: string, field: string): HelloAddress {
+export function parsePeerAddress(text: string, field = "address"): HelloAddress {
+  checkString("field", field);
+  checkString(field, text, 0);
   const trimmed = text.trim();
   const match = PATTERN.exec(isIPv6(trimmed) ? `[${trimmed}]` : trimmed);
   const raftPort = match?.[3] === undefined ? DEFAULT_PORTS.raft : Number(match[3]);

@@ -3,9 +3,12 @@ import { crc32 } from "node:zlib";
 import {
   assertNotNewer,
   type ClusterId,
+  CONTRACT_CHECKS,
+  checkHexId,
+  checkString,
   DisterError,
+  drawHexId,
   type FileSystem,
-  hexIdOf,
   isDisterError,
   isHexId,
   type Membership,
@@ -14,6 +17,8 @@ import {
   type Rng,
 } from "@dister/types";
 import type { HelloAddress } from "../discovery/peer-address.ts";
+import { systemRng } from "@dister/types/system";
+import { checkMakeParts, checkOpenParts, checkProposal } from "./identity-arguments.ts";
 
 /** A proposal to create a new cluster, with its id and its initial members. */
 export interface FoundingProposal {
@@ -59,8 +64,9 @@ export class IdentityFile {
    * Reads the identity of a data folder, or creates one.
    * @throws DisterError `DISTER_ERR_IDENTITY` if the folder belongs to another group or the file is not readable.
    */
-  static open(parts: { fileSystem: FileSystem; rng: Rng; folder: string; group: string }): IdentityFile {
-    const { fileSystem, folder, group, rng } = parts;
+  static open(parts: { fileSystem: FileSystem; rng?: Rng; folder: string; group: string }): IdentityFile {
+    checkOpenParts("parts", parts);
+    const { fileSystem, folder, group, rng = systemRng } = parts;
     fileSystem.makeDirectory(folder);
     const path = `${folder}/identity.json`;
     if (fileSystem.exists(path)) {
@@ -71,7 +77,7 @@ export class IdentityFile {
       }
       return new IdentityFile(fileSystem, folder, identity);
     }
-    const nodeId = hexIdOf(rng.bytes(8));
+    const nodeId = drawHexId(rng);
     const file = new IdentityFile(fileSystem, folder, { nodeId, group, clusterId: "", accepted: null, logMade: false });
     file.#save(file.#identity);
     // Sync the new folder, too. Without this, a power loss could remove it, and the node would restart with another id.
@@ -84,6 +90,8 @@ export class IdentityFile {
    * @throws DisterError `DISTER_ERR_IDENTITY` if there is none or it is not readable.
    */
   static read(fileSystem: FileSystem, folder: string): Identity {
+    CONTRACT_CHECKS.fileSystem("fileSystem", fileSystem);
+    checkString("folder", folder);
     const path = `${folder}/identity.json`;
     if (fileSystem.exists(path)) return readIdentity(fileSystem, path);
     throw new DisterError("DISTER_ERR_IDENTITY", { reason: `there is no ${path}` });
@@ -91,6 +99,7 @@ export class IdentityFile {
 
   /** Creates the identity of a data folder that already belongs to a cluster; durable on return. */
   static make(parts: { fileSystem: FileSystem; folder: string; identity: Identity }): void {
+    checkMakeParts("parts", parts);
     new IdentityFile(parts.fileSystem, parts.folder, parts.identity).#save(parts.identity);
   }
 
@@ -113,6 +122,7 @@ export class IdentityFile {
   /** Accepts a founding proposal. A node can do this only once. */
   accept(proposal: FoundingProposal): Promise<void> {
     return this.#update((identity) => {
+      checkProposal("proposal", proposal);
       if (identity.accepted === null && identity.clusterId === "") return { ...identity, accepted: proposal };
       throw new DisterError("DISTER_ERR_FOUNDING", { reason: "this node has accepted another proposal" });
     });
@@ -120,6 +130,7 @@ export class IdentityFile {
 
   setCluster(clusterId: ClusterId): Promise<void> {
     return this.#update((identity) => {
+      checkHexId("clusterId", clusterId);
       const known = identity.clusterId;
       if (known === clusterId) return identity;
       if (known === "") return { ...identity, clusterId };
@@ -128,7 +139,8 @@ export class IdentityFile {
   }
 
   /** Stores the key of the agent, unless a key is already stored. */
-  setAgentKey(agentKey: string): Promise<void> {
+  async setAgentKey(agentKey: string): Promise<void> {
+    checkString("agentKey", agentKey);
     return this.#update((identity) => (identity.agentKey === undefined ? { ...identity, agentKey } : identity));
   }
 

@@ -1,18 +1,22 @@
 import {
   type ClusterId,
+  CONTRACT_CHECKS,
+  checkFunction,
+  checkMethods,
+  drawHexId,
   entryLogId,
-  hexIdOf,
   type LogStore,
   type NodeInfo,
   type Ports,
   RAFT_ROLE,
   type RaftRole,
-  type Rng,
   type Role,
   STATUS,
   type StateReader,
+  withDefaults,
 } from "@dister/types";
 import type { IdentityFile } from "./identity.ts";
+import { checkBoundPorts, completeSelfParts, type SelfParts } from "./identity-arguments.ts";
 
 /** Provides the `NodeInfo` that this node reports about itself. The information is built anew for each call. */
 export class Self {
@@ -22,33 +26,27 @@ export class Self {
   #sources: { log: LogStore; state: StateReader } | null = null;
   #raftRole: () => RaftRole = () => RAFT_ROLE.follower;
 
-  constructor(parts: {
-    identity: IdentityFile;
-    name: string;
-    ip: string;
-    role: Role;
-    version: string;
-    ports: Ports;
-    /** Newest state version that this software supports. */
-    stateVersion: number;
-    rng: Rng;
-  }) {
-    const { identity, name, ip, role, version, ports, stateVersion, rng } = parts;
+  constructor(parts: SelfParts) {
+    const { identity, name, ip, role, version, ports, stateVersion, rng } = completeSelfParts(parts);
     this.#identity = identity;
-    this.#fixed = { name, ip, role, version, stateVersion, boot: hexIdOf(rng.bytes(8)) };
+    this.#fixed = { name, ip, role, version, stateVersion, boot: drawHexId(rng) };
     this.#ports = ports;
   }
 
   attach(log: LogStore, state: StateReader): void {
+    CONTRACT_CHECKS.log("log", log);
+    checkMethods("state", state, ["serviceLogId", "appliedLogId"]);
     this.#sources = { log, state };
   }
 
   /** Records the ports that are bound, which differ from configured ports of 0. */
   setPorts(bound: Partial<Ports>): void {
-    this.#ports = { ...this.#ports, ...bound };
+    checkBoundPorts("bound", bound);
+    this.#ports = withDefaults(this.#ports, bound);
   }
 
   setRaftRole(raftRole: () => RaftRole): void {
+    checkFunction("raftRole", raftRole);
     this.#raftRole = raftRole;
   }
 

@@ -101,13 +101,20 @@ const PRIVATE = undefined;
 const TABLE: Record<string, (() => EdgeCall) | undefined> = {
   parsePeerAddress: () => ({ args: ["a.invalid:1", "field"], call: server.parsePeerAddress }),
   "new IdentityFile": PRIVATE,
-  "IdentityFile.open": () => ({ args: [{ ...disk, rng }], call: IdentityFile.open }),
-  "IdentityFile.read": () => ({ args: [disk.fileSystem, disk.folder], call: IdentityFile.read }),
+  "IdentityFile.open": () => ({ args: [{ ...disk, rng }], call: (parts) => IdentityFile.open(parts) }),
+  "IdentityFile.read": () => ({
+    args: [disk.fileSystem, disk.folder],
+    call: (fileSystem, folder) => IdentityFile.read(fileSystem, folder),
+  }),
   "IdentityFile.make": () => {
     const fileSystem = new MemoryFileSystem();
     fileSystem.makeDirectory("/made");
     const identity = { nodeId: ID, group: "g", clusterId: ID, accepted: PROPOSAL, logMade: true };
-    return { args: [{ fileSystem, folder: "/made", identity }], call: IdentityFile.make, alsoRight: /accepted = null/ };
+    return {
+      args: [{ fileSystem, folder: "/made", identity }],
+      call: (parts) => IdentityFile.make(parts),
+      alsoRight: /accepted = null/,
+    };
   },
   "IdentityFile#accept": () => changeOfIdentity(PROPOSAL, (identity, proposal) => identity.accept(proposal)),
   "IdentityFile#setCluster": () => changeOfIdentity(ID, (identity, id) => identity.setCluster(id)),

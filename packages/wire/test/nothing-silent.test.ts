@@ -43,7 +43,7 @@ test("L3: each of 100 calls with answers of 1 MiB gets its answer, or an error t
   expect((await call()).length).toBe(answer.length);
 });
 
-test.each(["a text", undefined, [1, 2]])(
+test.each([["a text"], [undefined], [[1, 2]]])(
   "a handler that returns %j fails its call as invalid, and is logged",
   async (answer) => {
     const logger = new Lines();

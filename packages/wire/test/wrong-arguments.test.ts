@@ -117,7 +117,7 @@ const TABLE: Record<string, (() => EdgeCall) | undefined> = {
   "new TlsCredentials": PRIVATE,
   "TlsCredentials.of": () => ({
     args: [PEM, { group: "g", wallMs: Date.now(), client: false }],
-    call: wire.TlsCredentials.of,
+    call: (pem, use) => wire.TlsCredentials.of(pem, use),
   }),
   "new TcpPeers": PRIVATE,
   "TcpPeers.listen": () => {

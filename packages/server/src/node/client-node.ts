@@ -21,7 +21,6 @@ import { Relay } from "../client-node/relay.ts";
 import { Servers } from "../client-node/servers.ts";
 import { WatchCache } from "../client-node/watch-cache.ts";
 import { Discovery } from "../cluster/discovery/discovery.ts";
-import type { HelloAddress } from "../cluster/discovery/peer-address.ts";
 import { PeerDirectory } from "../cluster/discovery/peer-directory.ts";
 import type { Self } from "../cluster/identity/self.ts";
 import { Accounts } from "../dispatch/accounts.ts";
@@ -29,35 +28,17 @@ import { clientAuthorizer } from "../dispatch/authorizer.ts";
 import { CALL_BYTES } from "../dispatch/call-account.ts";
 import { Dispatcher } from "../dispatch/dispatcher.ts";
 import { type AccessControl, RequestAuth } from "../dispatch/request-auth.ts";
-import { Agent, type AgentOptions } from "../features/agents/agent.ts";
+import { Agent } from "../features/agents/agent.ts";
 import { type AgentWrite, agentWrite } from "../features/agents/agent-write.ts";
-import { CHECKER_DEFAULTS, type CheckerOptions } from "../features/health/checker.ts";
+import { CHECKER_DEFAULTS } from "../features/health/checker.ts";
 import { Metrics } from "../metrics/metrics.ts";
 import { SlownessMonitor } from "../metrics/slowness-monitor.ts";
 import type { ClientNodeCall } from "../peers/peer-calls.ts";
 import { Peers } from "../peers/peers.ts";
-import { type ApiOptions, HttpApi } from "../transport/http-api.ts";
+import { HttpApi } from "../transport/http-api.ts";
 import { checkObserved, clientArguments, type GivenComponents, type GivenOptions } from "./node-arguments.ts";
-import type { NodeComponents } from "./node-components.ts";
-
-/** The components of a client node. The caller closes them after the node has stopped. */
-export type ClientComponents = Omit<NodeComponents, "log" | "state">;
-
-export interface ClientNodeOptions {
-  /** Addresses of servers. One reachable server is enough, because it reports the others. */
-  readonly peers: readonly HelloAddress[];
-  /** Scan the local network for servers; default: false. */
-  readonly scan?: boolean;
-  readonly api: ApiOptions;
-  readonly agent?: AgentOptions;
-  readonly checks?: Partial<CheckerOptions>;
-  /** Approximate memory limit of the cache for keys and services, in bytes. 0 disables the cache. */
-  readonly cacheBytes: number;
-  /** Time for which a request waits for an available server; default: 4,000 ms. */
-  readonly holdMs?: number;
-  /** True if the connections to servers cross a network without TLS: requests with a token are then refused. */
-  readonly isUnencrypted?: boolean;
-}
+import type { ClientComponents } from "./node-components.ts";
+import type { ClientNodeOptions } from "./node-options.ts";
 
 /**
  * Milliseconds between two refreshes of the known servers. `SEARCH_MS` applies while none is connected, or after a new one was

@@ -1,4 +1,4 @@
-// Checks the arguments of `MemberNode`, `ClientNode`, and `AdapterServer`, and adds their defaults. Everything here throws
+// Checks the arguments of `MemberNode` and `ClientNode`, and adds their defaults. Everything here throws
 // `DISTER_ERR_INVALID`. A client node loads this file, so it must not import Raft or the store.
 
 import { TurnScheduler } from "@dister/model";
@@ -34,10 +34,9 @@ import type { HealthOptions } from "../features/health/health-monitor.ts";
 import type { GroupSecrets } from "../features/tokens/node-handlers.ts";
 import type { GatewayOptions } from "../gateway/gateway.ts";
 import type { ApiOptions } from "../transport/http-api.ts";
-import type { ClientComponents, ClientNodeOptions } from "./client-node.ts";
 import { machineNetwork } from "./machine-network.ts";
-import type { NodeComponents } from "./node-components.ts";
-import type { NodeOptions } from "./node-options.ts";
+import type { ClientComponents, NodeComponents } from "./node-components.ts";
+import type { ClientNodeOptions, NodeOptions } from "./node-options.ts";
 
 type DefaultComponent = "clock" | "scheduler" | "rng" | "logger" | "network";
 
@@ -55,7 +54,6 @@ const callback = optional(checkFunction);
 const amount = optional(accepts.number(0, Number.POSITIVE_INFINITY));
 const duration = optional(accepts.number(0, TIMER_MS_MAX));
 const strings = accepts.arrayOf(checkString);
-const checkScheduler = accepts.methods("next");
 
 const CLIENT_COMPONENTS = {
   identity: checkIdentityFile,
@@ -64,7 +62,7 @@ const CLIENT_COMPONENTS = {
   rpc: CONTRACT_CHECKS.rpc,
   network: optional(checkNetwork),
   clock: optional(CONTRACT_CHECKS.clock),
-  scheduler: optional(checkScheduler),
+  scheduler: optional(accepts.methods("next")),
   rng: optional(CONTRACT_CHECKS.rng),
   logger: optional(CONTRACT_CHECKS.logger),
   host: optional(accepts.methods("disk", "connections")),
@@ -146,17 +144,6 @@ const checkMemberOptions = accepts.fields<NodeOptions>({
   onFatal: checkFunction,
 });
 
-const checkAdapterParts = accepts.having({
-  adapter: accepts.methods("handle", "errorReply", "stop"),
-  accounts: accepts.methods("report"),
-  clock: CONTRACT_CHECKS.clock,
-  scheduler: checkScheduler,
-  refused: callback,
-  agentOf: callback,
-});
-
-const checkAdapterOptions = accepts.having({ host: checkString, port: checkPort, hosts: strings, tls: callback });
-
 const checkObservedAddress = optional(
   accepts.fields<ObservedAddress>({ host: accepts.string(0), named: checkBoolean }),
 );
@@ -183,11 +170,6 @@ export function clientArguments(
   if (role !== ROLE.client) throw invalidArgument("components.self.role", role, "ROLE.client");
   const { cacheBytes = CONFIG_DEFAULTS.Cache.bytes } = options;
   return { components: completeComponents(components), options: { ...options, ...sharedOptions(options), cacheBytes } };
-}
-
-export function checkAdapterArguments(parts: unknown, options: unknown): void {
-  checkAdapterParts("parts", parts);
-  checkAdapterOptions("options", options);
 }
 
 /** Checks the arguments of `observe`. */

@@ -36,3 +36,6 @@ export interface NodeComponents {
   /** For simulations: replaces the port of the API. */
   readonly createApi?: (parts: HttpApiParts) => Pick<HttpApi, "listen" | "close">;
 }
+
+/** The components of a client node. The caller closes them after the node has stopped. */
+export type ClientComponents = Omit<NodeComponents, "log" | "state">;

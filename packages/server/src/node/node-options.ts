@@ -2,6 +2,7 @@ import type { RaftOptions } from "@dister/raft";
 import type { HelloAddress } from "../cluster/discovery/peer-address.ts";
 import type { CleanupPolicy } from "../cluster/membership/membership-update.ts";
 import type { AgentOptions } from "../features/agents/agent.ts";
+import type { CheckerOptions } from "../features/health/checker.ts";
 import type { HealthOptions } from "../features/health/health-monitor.ts";
 import type { GroupSecrets } from "../features/tokens/node-handlers.ts";
 import type { GatewayOptions } from "../gateway/gateway.ts";
@@ -34,4 +35,20 @@ export interface NodeOptions {
   readonly secrets?: GroupSecrets | undefined;
   /** Called after a failure of the disk, the database, or an assertion. The node has stopped, and the process should end. */
   readonly onFatal: (error: unknown) => void;
+}
+
+export interface ClientNodeOptions {
+  /** Addresses of servers. One reachable server is enough, because it reports the others. */
+  readonly peers: readonly HelloAddress[];
+  /** Scan the local network for servers; default: false. */
+  readonly scan?: boolean;
+  readonly api: ApiOptions;
+  readonly agent?: AgentOptions;
+  readonly checks?: Partial<CheckerOptions>;
+  /** Approximate memory limit of the cache for keys and services, in bytes. 0 disables the cache. */
+  readonly cacheBytes: number;
+  /** Time for which a request waits for an available server; default: 4,000 ms. */
+  readonly holdMs?: number;
+  /** True if the connections to servers cross a network without TLS: requests with a token are then refused. */
+  readonly isUnencrypted?: boolean;
 }

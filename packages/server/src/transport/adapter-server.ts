@@ -3,14 +3,18 @@ import { Readable } from "node:stream";
 import {
   type AdapterReply,
   type AdapterRequest,
+  accepts,
   type Caller,
+  CONTRACT_CHECKS,
+  checkFunction,
+  checkPort,
+  checkString,
   type ErrorCode,
   type HttpAdapter,
   isDisterError,
 } from "@dister/types";
 import { KEYS_BODY } from "@dister/types/api";
 import { type CallAccount, GENERATED_BYTES, SMALL_REPLY_BYTES } from "../dispatch/call-account.ts";
-import { checkAdapterArguments } from "../node/node-arguments.ts";
 import { identifyCaller } from "./caller.ts";
 import type { ApiOptions } from "./http-api.ts";
 import { HttpListener, type ListenerParts } from "./http-listener.ts";
@@ -33,6 +37,22 @@ interface AdapterServerParts extends ListenerParts {
 
 type AdapterServerOptions = Pick<ApiOptions, "host" | "port" | "hosts" | "tls">;
 
+const checkParts = accepts.having({
+  adapter: accepts.methods("handle", "errorReply", "stop"),
+  accounts: accepts.methods("report"),
+  clock: CONTRACT_CHECKS.clock,
+  scheduler: accepts.methods("next"),
+  refused: accepts.optional(checkFunction),
+  agentOf: accepts.optional(checkFunction),
+});
+
+const checkOptions = accepts.having({
+  host: checkString,
+  port: checkPort,
+  hosts: accepts.arrayOf(checkString),
+  tls: accepts.optional(checkFunction),
+});
+
 /** Serves an adapter on a port of its own, with the limits and the TLS of the API. Web pages have no access. */
 export class AdapterServer {
   readonly #parts: AdapterServerParts;
@@ -40,7 +60,8 @@ export class AdapterServer {
   readonly #listener: HttpListener;
 
   constructor(parts: AdapterServerParts, options: AdapterServerOptions) {
-    checkAdapterArguments(parts, options);
+    checkParts("parts", parts);
+    checkOptions("options", options);
     this.#parts = parts;
     this.#hosts = options.hosts;
     this.#listener = new HttpListener(

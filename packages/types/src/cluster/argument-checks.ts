@@ -4,7 +4,6 @@ import { checkBoolean, checkBytes, checkInteger, checkOneOf, invalidArgument } f
 import { hexIdOf, isHexId } from "../base/ids.ts";
 import { LIMITS } from "../base/limits.ts";
 import { type ArgumentCheck, accepts } from "../base/shapes.ts";
-import type { Rng } from "../contracts/rng.ts";
 import { HOST_CHARS_MAX, type Member, type Membership } from "./membership.ts";
 import { type NodeInfo, type Ports, RAFT_ROLE, ROLE, STATUS } from "./node-info.ts";
 
@@ -16,7 +15,7 @@ export function checkHexId(field: string, value: unknown): void {
 }
 
 /** Draws an id from a caller's source of random numbers, and checks what that source returns. */
-export function drawHexId(rng: Rng): string {
+export function drawHexId(rng: { bytes(count: number): Uint8Array }): string {
   const bytes = rng.bytes(8);
   checkBytes("result of rng.bytes", bytes, 8);
   return hexIdOf(bytes);

@@ -23,7 +23,6 @@ import {
   withDefaults,
 } from "@dister/types";
 import { systemRng } from "@dister/types/system";
-import type { FoundingProposal, Identity, IdentityFile } from "./identity.ts";
 
 /** What a node says about itself, besides its identity. */
 export interface SelfDetails {
@@ -43,13 +42,11 @@ export interface SelfDetails {
   readonly rng: Rng;
 }
 
-export type SelfParts = { readonly identity: IdentityFile } & Optional<SelfDetails>;
-
 const { optional } = accepts;
 
 export const checkIdentityFile = accepts.methods("accept", "setCluster", "setAgentKey");
 
-export const checkProposal = accepts.fields<FoundingProposal>({
+export const checkProposal = accepts.having({
   clusterId: checkHexId,
   membership: checkStoredMembership,
 });
@@ -64,7 +61,7 @@ export const checkOpenParts = accepts.fields({
 export const checkMakeParts = accepts.fields({
   fileSystem: CONTRACT_CHECKS.fileSystem,
   folder: checkString,
-  identity: accepts.fields<Identity>({
+  identity: accepts.having({
     nodeId: checkHexId,
     group: checkString,
     clusterId: (field, value) => {
@@ -84,7 +81,7 @@ export const checkBoundPorts = accepts.fields<Ports>({
   api: optional(checkPort),
 });
 
-const checkSelfParts = accepts.fields<SelfParts>({
+const checkSelfParts = accepts.fields<SelfDetails & { identity: unknown }>({
   identity: checkIdentityFile,
   name: optional(accepts.string(0)),
   ip: optional(accepts.string(0)),
@@ -95,7 +92,7 @@ const checkSelfParts = accepts.fields<SelfParts>({
   rng: optional(CONTRACT_CHECKS.rng),
 });
 
-export function completeSelfParts(parts: SelfParts): SelfDetails & { readonly identity: IdentityFile } {
+export function completeSelfParts(parts: Optional<SelfDetails>): SelfDetails {
   checkSelfParts("parts", parts);
   const defaults: SelfDetails = {
     name: hostname(),

@@ -7,6 +7,7 @@ import {
   entryLogId,
   type LogStore,
   type NodeInfo,
+  type Optional,
   type Ports,
   RAFT_ROLE,
   type RaftRole,
@@ -16,7 +17,7 @@ import {
   withDefaults,
 } from "@dister/types";
 import type { IdentityFile } from "./identity.ts";
-import { checkBoundPorts, completeSelfParts, type SelfParts } from "./identity-arguments.ts";
+import { checkBoundPorts, completeSelfParts, type SelfDetails } from "./identity-arguments.ts";
 
 /** Provides the `NodeInfo` that this node reports about itself. The information is built anew for each call. */
 export class Self {
@@ -26,9 +27,9 @@ export class Self {
   #sources: { log: LogStore; state: StateReader } | null = null;
   #raftRole: () => RaftRole = () => RAFT_ROLE.follower;
 
-  constructor(parts: SelfParts) {
-    const { identity, name, ip, role, version, ports, stateVersion, rng } = completeSelfParts(parts);
-    this.#identity = identity;
+  constructor(parts: { identity: IdentityFile } & Optional<SelfDetails>) {
+    const { name, ip, role, version, ports, stateVersion, rng } = completeSelfParts(parts);
+    this.#identity = parts.identity;
     this.#fixed = { name, ip, role, version, stateVersion, boot: drawHexId(rng) };
     this.#ports = ports;
   }

@@ -119,6 +119,7 @@ const TABLE: Record<string, (() => EdgeCall) | undefined> = {
   "IdentityFile#accept": () => changeOfIdentity(PROPOSAL, (identity, proposal) => identity.accept(proposal)),
   "IdentityFile#setCluster": () => changeOfIdentity(ID, (identity, id) => identity.setCluster(id)),
   "IdentityFile#setAgentKey": () => changeOfIdentity("key", (identity, key) => identity.setAgentKey(key)),
+  "IdentityFile#forgetOrigin": NO_ARGUMENTS,
   "IdentityFile#setLogMade": NO_ARGUMENTS,
   "new Self": () => ({
     args: [

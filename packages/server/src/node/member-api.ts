@@ -183,8 +183,7 @@ function memberControl(
       clock,
       readBarrier: async () => reads.ready("linearizable"),
       requiresTokens: api.requiresTokens,
-      hasOldRules: () =>
-        hasUnapplied() && (isStarting() || (member.freshness.isStale && unappliedRules.exist())),
+      hasOldRules: () => hasUnapplied() && (isStarting() || (member.freshness.isStale && unappliedRules.exist())),
     }),
     clock,
     insecure: api.insecure,

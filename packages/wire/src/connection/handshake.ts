@@ -89,6 +89,9 @@ export function isOrdinary(error: unknown): boolean {
   return isRefusal(error, "otherGroup") || isRefusal(error, "itself");
 }
 
+/** The proof covers the name of the group, so a wrong group cannot be told from a wrong secret. */
+const WRONG_PROOF = "its proof of the secret is wrong: it has another secret or another group";
+
 const NEWEST: Pick<Preface, "versionMin" | "versionMax"> = {
   versionMin: PROTOCOL_VERSION_MIN,
   versionMax: PROTOCOL_VERSION_MAX,
@@ -113,7 +116,7 @@ export function dialHandshake(
     if (secret !== undefined) {
       connection.send(encodeFrame({ kind: FRAME_KIND.proof }, secret.prove("dialer", transcript)));
       const proof = await readKind(connection, FRAME_KIND.proof);
-      if (!secret.accepts(proof, "listener", transcript)) throw refused(peer, "its proof of the secret is wrong");
+      if (!secret.accepts(proof, "listener", transcript)) throw refused(peer, WRONG_PROOF);
     }
     const parties = { connection, side, peer, transcript, secret };
     sendHello(parties, "dialer", Buffer.from(options.expected ?? "", "ascii"));
@@ -146,7 +149,7 @@ export function acceptHandshake(
     if (credential !== "none") {
       const proof = await readKind(connection, FRAME_KIND.proof);
       secret = side.secrets[credential].find((one) => one.accepts(proof, "dialer", transcript));
-      if (secret === undefined) throw refused(peer, "its proof of the secret is wrong");
+      if (secret === undefined) throw refused(peer, WRONG_PROOF);
       connection.send(encodeFrame({ kind: FRAME_KIND.proof }, secret.prove("listener", transcript)));
     }
     const parties = { connection, side, peer, transcript, secret };

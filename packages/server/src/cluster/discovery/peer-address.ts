@@ -1,5 +1,12 @@
 import { isIPv6 } from "node:net";
-import { checkString, DEFAULT_PORTS, DisterError, type NodeInfo, type PeerAddress, writtenAddress } from "@dister/types";
+import {
+  checkString,
+  DEFAULT_PORTS,
+  DisterError,
+  type NodeInfo,
+  type PeerAddress,
+  writtenAddress,
+} from "@dister/types";
 
 /** The address to which a node sends a hello, the first message by which two nodes introduce themselves. */
 export interface HelloAddress {

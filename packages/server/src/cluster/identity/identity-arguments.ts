@@ -72,6 +72,12 @@ export const checkMakeParts = accepts.fields({
     },
     logMade: checkBoolean,
     agentKey: optional(checkString),
+    origin: optional(
+      accepts.having({
+        cluster: checkHexId,
+        addresses: accepts.arrayOf(accepts.having({ host: accepts.string(0), raftPort: checkPort })),
+      }),
+    ),
   }),
 });
 

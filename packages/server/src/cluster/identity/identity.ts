@@ -16,8 +16,8 @@ import {
   type NodeId,
   type Rng,
 } from "@dister/types";
-import type { HelloAddress } from "../discovery/peer-address.ts";
 import { systemRng } from "@dister/types/system";
+import type { HelloAddress } from "../discovery/peer-address.ts";
 import { checkMakeParts, checkOpenParts, checkProposal } from "./identity-arguments.ts";
 
 /** A proposal to create a new cluster, with its id and its initial members. */

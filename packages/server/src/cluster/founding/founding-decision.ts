@@ -34,7 +34,8 @@ export function decideFounding(parts: {
   }
   const [cluster] = clusters;
   if (cluster !== undefined) return { do: "join", cluster };
-  if (parts.refusal !== null) return { do: "wait", reason: parts.refusal };
+  const unfinished = parts.refusal ?? parts.searching;
+  if (unfinished !== null) return { do: "wait", reason: unfinished };
   const founders = [parts.self, ...parts.free].map(({ id }) => id).sort();
   if (founders.length < parts.minNode) {
     if (parts.isInvited) {
@@ -46,7 +47,7 @@ export function decideFounding(parts: {
     const reason = `found ${found} of the ${parts.minNode - 1} other servers that MinNode requires: start the other servers, and list a running one in Peers`;
     return { do: "wait", reason };
   }
-  const reason = parts.searching ?? sharedAddress([parts.self, ...parts.free]);
+  const reason = sharedAddress([parts.self, ...parts.free]);
   if (reason !== undefined) return { do: "wait", reason };
   if (founders[0] !== parts.self.id) return { do: "wait", reason: `waiting for ${founders[0]} to propose the cluster` };
   return { do: "propose", founders };

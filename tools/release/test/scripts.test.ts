@@ -1,5 +1,5 @@
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, globSync, readFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
 import { expect, it } from "vitest";
 import { ROOT } from "../src/staged.ts";
 
@@ -8,4 +8,15 @@ const { scripts } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"))
 it.each(Object.entries(scripts))("the script %s of the repository runs files that exist", (_name, script) => {
   const files = script.match(/[\w./-]+\.(?:ts|mjs)\b/g) ?? [];
   expect(files.filter((file) => !existsSync(join(ROOT, file)))).toEqual([]);
+});
+
+const foldersWithTests = globSync("{packages,apps,tools}/*/package.json", { cwd: ROOT })
+  .map((manifest) => dirname(manifest))
+  .filter((folder) => globSync("{src,test}/**/*.test.ts", { cwd: join(ROOT, folder) }).length > 0);
+
+// `tools/pnpm.mjs` brings the right Node.js and pnpm, and installs the dependencies, so the script needs only npm.
+it.each(foldersWithTests)("npm test in %s runs the tests of that package through the toolchain", (folder) => {
+  const manifest = JSON.parse(readFileSync(join(ROOT, folder, "package.json"), "utf8"));
+  const expected = `node ../../tools/pnpm.mjs --dir ../.. --silent run check --project ${basename(folder)}`;
+  expect(manifest.scripts?.test).toBe(expected);
 });

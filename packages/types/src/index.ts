@@ -41,6 +41,7 @@ export {
   checkObject,
   checkOneOf,
   checkString,
+  describeValue,
   invalidArgument,
 } from "./base/arguments.ts";
 export { diskError } from "./base/disk-error.ts";
@@ -93,6 +94,7 @@ export {
 export { BACKUP } from "./cluster/backup.ts";
 export type { BackupHead } from "./cluster/backup-schema.ts";
 export type { Freshness } from "./cluster/freshness.ts";
+export { completeEntries, type GivenEntry } from "./cluster/given-entries.ts";
 export { groupUri, memberProblem } from "./cluster/group-uri.ts";
 export {
   ENTRY_KIND,

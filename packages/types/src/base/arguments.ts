@@ -4,10 +4,11 @@ import { DisterError } from "./errors.ts";
 
 /** The error for a wrong argument. It shows numbers, but of a text only its length, because a text can be a secret. */
 export function invalidArgument(field: string, value: unknown, allowed: string): DisterError {
-  return new DisterError("DISTER_ERR_INVALID", { field, got: describe(value), allowed });
+  return new DisterError("DISTER_ERR_INVALID", { field, got: describeValue(value), allowed });
 }
 
-function describe(value: unknown): string {
+/** Describes a wrong value for an error message, without the contents of a text. */
+export function describeValue(value: unknown): string {
   if (typeof value === "string") return value === "" ? "an empty string" : `a string of length ${value.length}`;
   if (typeof value === "bigint") return `the bigint ${value}`;
   if (typeof value === "function" || typeof value === "symbol") return `a ${typeof value}`;
@@ -82,6 +83,6 @@ export function checkArray(field: string, value: unknown): void {
 /** Accepts one of a few values. A wrong string is shown, because it is a name and no secret. */
 export function checkOneOf(field: string, value: unknown, allowed: readonly (string | number)[]): void {
   if (allowed.includes(value as string | number)) return;
-  const got = typeof value === "string" ? JSON.stringify(value.slice(0, 64)) : describe(value);
+  const got = typeof value === "string" ? JSON.stringify(value.slice(0, 64)) : describeValue(value);
   throw new DisterError("DISTER_ERR_INVALID", { field, got, allowed: `one of ${allowed.join(", ")}` });
 }

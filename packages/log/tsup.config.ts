@@ -5,6 +5,7 @@ export default defineConfig({
   ...library(),
   entry: {
     index: "src/index.ts",
+    internal: "src/internal.ts",
     logdump: "src/dump/logdump.ts",
     "node-file-system": "src/file-system/node-file-system.ts",
   },

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { Readable } from "node:stream";
 import { crc32 } from "node:zlib";
-import { dataOffsetOf, fileNameOf } from "@dister/log";
+import { dataOffsetOf, fileNameOf } from "@dister/log/internal";
 import { inspectBackup, restoreBackup, STATE_VERSION } from "@dister/store";
 import { BACKUP, ENTRY_KIND } from "@dister/types";
 import { expect, onTestFinished, test } from "vitest";

@@ -78,7 +78,10 @@ export class CrashRun {
       await this.#perform(log, { type: "append", entries: [entryOf(index, term, 600)] });
       break;
     }
-    await log.close();
+    // A planned disk fault may hit the seal.
+    await log.close().catch((error: unknown) => {
+      if (!isDisterError(error, "DISTER_ERR_DISK")) throw error;
+    });
     this.#moment();
   }
 

@@ -70,7 +70,9 @@ describe("failed writes and syncs are final (duty 5)", () => {
         const code = await codeOf(run(log));
         expect(["resolved", "DISTER_ERR_DISK"]).toContain(code);
         if (code === "resolved") {
-          await log.close();
+          // The fault is still to come, and may hit the seal.
+          expect(["resolved", "DISTER_ERR_DISK"]).toContain(await codeOf(log.close()));
+          expect(lab.fileSystem.handlesOpen).toBe(0);
           continue;
         }
         await expectFailed(log);

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { RECORD_HEADER_BYTES } from "../src/format/record.ts";
-import { dumpFile } from "../src/index.ts";
+import { dumpFile } from "../src/internal.ts";
 import { codeOf, FIRST_RECORDS_END, LogLab } from "./log-lab.ts";
 import { entriesOf, entryOf } from "./log-model.ts";
 

@@ -1,7 +1,9 @@
 import { MemoryFileSystem } from "@dister/testing";
 import { isDisterError, NO_LOGGER } from "@dister/types";
 import { expect } from "vitest";
-import { type DiskLog, fileNameOf, type LogOptions, openLog } from "../src/index.ts";
+import { isSeal } from "../src/files/seal.ts";
+import { type DiskLog, type LogOptions, openLog } from "../src/index.ts";
+import { fileNameOf } from "../src/internal.ts";
 
 export const IDENTITY = { group: "test", nodeId: "00000000000000AB", clusterId: "00000000000000C1" };
 /** Start of the data area with ten entries per file, and end of the first records of such a file. */
@@ -26,13 +28,15 @@ export class LogLab {
     });
   }
 
-  /** Opens a log, runs a function, and closes the log. */
+  /** Opens a log, runs a function, and leaves the folder as a crash after the last sync would: without a seal. */
   async with<T>(run: (log: DiskLog) => Promise<T> | T, options?: Partial<LogOptions>): Promise<T> {
     const log = await this.open(options);
     try {
       return await run(log);
     } finally {
       await log.close();
+      for (const name of this.fileSystem.list("/log").filter(isSeal)) this.fileSystem.remove(`/log/${name}`);
+      this.fileSystem.syncDirectory("/log");
     }
   }
 

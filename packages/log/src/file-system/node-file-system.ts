@@ -21,12 +21,18 @@ import {
 import { promisify } from "node:util";
 import {
   type BackgroundFiles,
+  checkArray,
+  checkBytes,
+  checkFunction,
+  checkInteger,
+  checkOneOf,
+  checkString,
   DisterError,
   diskError,
   type FileHandle,
   type FilePart,
   type FileSystem,
-  invariant,
+  invalidArgument,
 } from "@dister/types";
 import { takeLock } from "./process-lock.ts";
 import { WriteThread } from "./write-thread.ts";
@@ -43,18 +49,25 @@ const fdatasyncAsync = promisify(fdatasync);
 /** The asynchronous file operations. They run in the thread pool of Node.js, except that each durable writer has its own thread. */
 const BACKGROUND: BackgroundFiles = {
   open: (path, mode) =>
-    attemptAsync("open", path, async () => new NodeFileHandle(path, await openAsync(path, FLAGS[mode], FILE_MODE))),
-  write: (file, parts) => ownHandle(file).write(parts),
+    attemptAsync("open", path, async () => new NodeFileHandle(path, await openAsync(path, flagsOf(mode), FILE_MODE))),
+  write: async (file, parts) => ownHandle(file).write(checkedParts(parts)),
   durableWriter() {
     const thread = new WriteThread();
     return {
-      write: (file, parts) => ownHandle(file).inBackground("write", (descriptor) => thread.write(descriptor, parts)),
+      write: async (file, parts) =>
+        ownHandle(file).inBackground("write", (descriptor) => thread.write(descriptor, checkedParts(parts))),
       close: () => thread.close(),
     };
   },
-  truncate: (file, size) => ownHandle(file).inBackground("truncate", (descriptor) => truncateAsync(descriptor, size)),
+  async truncate(file, size) {
+    checkInteger("size", size);
+    await ownHandle(file).inBackground("truncate", (descriptor) => truncateAsync(descriptor, size));
+  },
   remove: (path) => attemptAsync("remove", path, () => promises.unlink(path)),
-  rename: (from, to) => attemptAsync("rename", from, () => promises.rename(from, to)),
+  async rename(from, to) {
+    checkString("to", to);
+    await attemptAsync("rename", from, () => promises.rename(from, to));
+  },
   syncDirectory: (path) =>
     attemptAsync("syncDirectory", path, async () => {
       const directory = await promises.open(path, "r");
@@ -76,6 +89,7 @@ export class NodeFileSystem implements FileSystem {
    *   does not work between containers.
    */
   constructor(lock: (path: string) => () => void = takeLock) {
+    checkFunction("lock", lock);
     this.#takeLock = lock;
   }
 
@@ -88,11 +102,12 @@ export class NodeFileSystem implements FileSystem {
   }
 
   exists(path: string): boolean {
+    checkString("path", path);
     return existsSync(path);
   }
 
   open(path: string, mode: "create" | "write" | "read"): FileHandle {
-    const descriptor = attempt("open", path, () => openSync(path, FLAGS[mode], FILE_MODE));
+    const descriptor = attempt("open", path, () => openSync(path, flagsOf(mode), FILE_MODE));
     return new NodeFileHandle(path, descriptor);
   }
 
@@ -101,6 +116,7 @@ export class NodeFileSystem implements FileSystem {
   }
 
   rename(from: string, to: string): void {
+    checkString("to", to);
     attempt("rename", from, () => renameSync(from, to));
   }
 
@@ -135,12 +151,17 @@ class NodeFileHandle implements FileHandle {
   }
 
   writeAt(buffers: readonly Uint8Array[], position: number): void {
+    checkArray("buffers", buffers);
+    for (const buffer of buffers) checkBytes("buffers", buffer);
+    checkInteger("position", position);
     this.#attempt("write", () => {
       for (const buffer of buffers) position += writeAll(this.#descriptor, buffer, position);
     });
   }
 
   readAt(target: Uint8Array, position: number): number {
+    checkBytes("target", target);
+    checkInteger("position", position);
     return this.#attempt("read", () => {
       let done = 0;
       while (done < target.length) {
@@ -153,6 +174,7 @@ class NodeFileHandle implements FileHandle {
   }
 
   truncate(size: number): void {
+    checkInteger("size", size);
     this.#attempt("truncate", () => ftruncateSync(this.#descriptor, size));
   }
 
@@ -183,7 +205,7 @@ class NodeFileHandle implements FileHandle {
   close(): void {
     if (!this.#isOpen) return;
     this.#isOpen = false;
-    closeSync(this.#descriptor);
+    attempt("close", this.path, () => closeSync(this.#descriptor));
   }
 
   #attempt<T>(operation: string, run: () => T): T {
@@ -196,8 +218,24 @@ class NodeFileHandle implements FileHandle {
 }
 
 function ownHandle(file: FileHandle): NodeFileHandle {
-  invariant(file instanceof NodeFileHandle, "a file is used with the file system that opened it");
-  return file;
+  if (file instanceof NodeFileHandle) return file;
+  throw invalidArgument("file", file, "a file that this file system has opened");
+}
+
+function flagsOf(mode: keyof typeof FLAGS): string {
+  checkOneOf("mode", mode, Object.keys(FLAGS));
+  return FLAGS[mode];
+}
+
+/** Node.js would write a part with a wrong position at the current position of the file, and report success. */
+function checkedParts(parts: readonly FilePart[]): readonly FilePart[] {
+  checkArray("parts", parts);
+  for (const part of parts) {
+    checkArray("parts", part);
+    checkInteger("position", part[0]);
+    checkBytes("bytes", part[1]);
+  }
+  return parts;
 }
 
 /** Repeats the system call until all bytes are written. */
@@ -208,6 +246,7 @@ function writeAll(descriptor: number, buffer: Uint8Array, position: number): num
 }
 
 function attempt<T>(operation: string, path: string, run: () => T): T {
+  checkString("path", path);
   try {
     return run();
   } catch (error) {
@@ -216,6 +255,7 @@ function attempt<T>(operation: string, path: string, run: () => T): T {
 }
 
 async function attemptAsync<T>(operation: string, path: string, run: () => Promise<T>): Promise<T> {
+  checkString("path", path);
   try {
     return await run();
   } catch (error) {

@@ -1,4 +1,4 @@
-import { DisterError } from "@dister/types";
+import { checkInteger } from "@dister/types";
 import { dataOffsetOf } from "../format/file-header.ts";
 import { ITEM_LENGTH_MAX, ITEM_START_MAX } from "../format/item.ts";
 
@@ -43,11 +43,8 @@ const RANGES: Readonly<Record<keyof LogTuning, readonly [number, number]>> = {
 export function tuningOf(given: { readonly [K in keyof LogTuning]?: LogTuning[K] | undefined }): LogTuning {
   const tuning = { ...LOG_DEFAULTS };
   for (const name of Object.keys(LOG_DEFAULTS) as (keyof LogTuning)[]) {
-    const got = given[name] ?? LOG_DEFAULTS[name];
-    const [min, max] = RANGES[name];
-    if (!Number.isSafeInteger(got) || got < min || got > max) {
-      throw new DisterError("DISTER_ERR_INVALID", { field: name, got, allowed: `${min} to ${max}` });
-    }
+    const got = given[name] === undefined ? LOG_DEFAULTS[name] : given[name];
+    checkInteger(`options.${name}`, got, ...RANGES[name]);
     Object.assign(tuning, { [name]: got });
   }
   return tuning;

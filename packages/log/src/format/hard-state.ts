@@ -1,4 +1,4 @@
-import { DisterError, type HardState, isHexId } from "@dister/types";
+import { checkInteger, checkObject, type HardState, invalidArgument, isHexId } from "@dister/types";
 import { viewOf } from "./item.ts";
 import { getUint64, setUint64 } from "./record.ts";
 
@@ -35,17 +35,18 @@ export function decodeHardState(bytes: Uint8Array): HardState | undefined {
   };
 }
 
-/** @throws DisterError `DISTER_ERR_INVALID` for a hard state that does not fit its record. */
-export function checkHardState({ term, vote, commit }: HardState): void {
-  for (const [field, got] of [
-    ["term", term],
-    ["commit", commit],
-  ] as const) {
-    if (Number.isSafeInteger(got) && got >= 0) continue;
-    throw new DisterError("DISTER_ERR_INVALID", { field, got, allowed: "a whole number" });
-  }
-  if (vote === null || isHexId(vote)) return;
-  throw new DisterError("DISTER_ERR_INVALID", { field: "vote", got: vote, allowed: "a node id of 16 digits or null" });
+/** Returns a copy of a hard state. @throws DisterError `DISTER_ERR_INVALID` if it does not fit its record. */
+export function checkedHardState(hardState: HardState): HardState {
+  checkObject("hardState", hardState);
+  const { term, vote, commit } = hardState;
+  checkInteger("hardState.term", term);
+  checkInteger("hardState.commit", commit);
+  if (vote !== null) checkHexId("hardState.vote", vote);
+  return { term, vote, commit };
+}
+
+export function checkHexId(field: string, id: unknown): void {
+  if (typeof id !== "string" || !isHexId(id)) throw invalidArgument(field, id, "16 hexadecimal digits in upper case");
 }
 
 export function sameHardState(a: HardState, b: HardState): boolean {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { decodeFileHeader, encodeFileHeader, type FileHeader } from "./file-header.ts";
-import { checkHardState, decodeHardState, encodeHardState } from "./hard-state.ts";
+import { checkedHardState, decodeHardState, encodeHardState } from "./hard-state.ts";
 import { viewOf } from "./item.ts";
 import {
   decodeHeader,
@@ -134,7 +134,7 @@ describe("hard state", () => {
 
   test("a hard state with an invalid vote, term, or commit is rejected", () => {
     for (const wrong of [{ vote: "me" }, { term: -1 }, { commit: 0.5 }]) {
-      expect(() => checkHardState({ term: 1, vote: null, commit: 0, ...wrong })).toThrow(", expected ");
+      expect(() => checkedHardState({ term: 1, vote: null, commit: 0, ...wrong })).toThrow(", expected ");
     }
   });
 });

@@ -5,6 +5,7 @@ import { assertNoGap, type DamagedPlace } from "../checks/link-check.ts";
 import { headersBetween } from "../checks/tail.ts";
 import { firstRecordsBytes } from "../files/file-making.ts";
 import type { LogContext } from "../files/log-context.ts";
+import type { Seal } from "../files/seal.ts";
 import { HARD_STATE_RECORD_BYTES } from "../files/write-plan.ts";
 import { ITEM_BYTES, ITEM_LENGTH_MAX, unpackItem, viewOf } from "../format/item.ts";
 import { isEntryKind, RECORD_HEADER_BYTES, RECORD_KIND } from "../format/record.ts";
@@ -40,7 +41,7 @@ interface TruncationPoint {
 export function describeDamage(
   context: LogContext,
   current: readonly FoundFile[],
-  found: { at: number; place: DamagedPlace; cutEnd: number | undefined },
+  found: { at: number; place: DamagedPlace; cutEnd: number | undefined; seal: Seal | undefined },
 ): LogDamage {
   const { place } = found;
   const point = findTruncationPoint(context, current, found);
@@ -50,7 +51,7 @@ export function describeDamage(
     if (isIntact(file)) assertNoGap(before, file);
   }
   const changed = [...(isDirty ? [lastFile.path] : []), ...later.map(({ path }) => path)];
-  const highestIndex = Math.max(contents.knownIndex, highestTrace(context, point, place));
+  const highestIndex = Math.max(contents.knownIndex, highestTrace(context, point, place), found.seal?.lastIndex ?? 0);
   return { place, lastFile, truncatedEnd: contents.stop.offset, lastIndex: contents.lastIndex, highestIndex, changed };
 }
 

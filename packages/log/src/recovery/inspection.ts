@@ -11,6 +11,8 @@ import { checkLink, type Link } from "../checks/link-check.ts";
 import { inspectTail, type Tail } from "../checks/tail.ts";
 import { firstRecordsBytes } from "../files/file-making.ts";
 import type { LogContext } from "../files/log-context.ts";
+import type { Seal } from "../files/seal.ts";
+import { fileNameOf } from "../format/file-header.ts";
 import type { RecordWindow } from "../format/record-window.ts";
 import type { StateValues } from "../format/state-slot.ts";
 import { describeDamage, type LogDamage } from "./damage.ts";
@@ -35,12 +37,14 @@ export interface IntactLog {
 /**
  * Inspects a log without changing it.
  * @param known - contents of the state file.
+ * @param seal - where the log ended when it was closed; undefined after a crash.
  * @returns undefined if there is no file; the damage, if there is any; otherwise the log.
  * @throws DisterError `DISTER_ERR_LOG_CORRUPT` for damage that a truncation cannot remove.
  */
 export function inspectLog(
   context: LogContext,
   known: StateValues | undefined,
+  seal: Seal | undefined,
 ): IntactLog | { readonly damage: LogDamage } | undefined {
   const found = findFiles(context);
   if (found.length === 0) return undefined;
@@ -52,7 +56,7 @@ export function inspectLog(
     const link = linkBetween(context, file, next, known);
     if (link?.kind === "damage") {
       const { place, cutEnd } = link;
-      return { damage: describeDamage(context, current, { at: linked.length, place, cutEnd }) };
+      return { damage: describeDamage(context, current, { at: linked.length, place, cutEnd, seal }) };
     }
     linked.push({ ...file, rebuiltItems: link?.rebuiltItems });
     if (link?.kind !== "next" || next === undefined || !isIntact(next)) break;
@@ -62,13 +66,23 @@ export function inspectLog(
     inspectLast(window, file, known),
   );
   const { tail, contents, items } = inspected;
-  if (tail.damage !== undefined) {
-    const place = { path: file.path, offset: contents.stop.offset, reason: tail.damage };
-    return { damage: describeDamage(context, current, { at: linked.length - 1, place, cutEnd: place.offset }) };
+  const reason = tail.damage ?? missingSinceClose(seal, file, contents);
+  if (reason !== undefined) {
+    const place = { path: file.path, offset: contents.stop.offset, reason };
+    return { damage: describeDamage(context, current, { at: linked.length - 1, place, cutEnd: place.offset, seal }) };
   }
   const removed = current.slice(linked.length).reverse();
   const older = found.filter((each) => !current.includes(each));
   return { linked, leftovers: [...removed, ...older].map(({ path }) => path), contents, tail, items };
+}
+
+/** Returns the reason if the log ends earlier than it did when it was closed. No crash can explain that. */
+function missingSinceClose(seal: Seal | undefined, last: IntactFile, { stop }: FileContents): string | undefined {
+  if (seal === undefined) return undefined;
+  const closed = `the log was closed after entry ${seal.lastIndex}`;
+  if (last.baseIndex < seal.baseIndex) return `${closed}, but its file ${fileNameOf(seal.baseIndex)} is missing`;
+  const isShorter = last.baseIndex === seal.baseIndex && stop.offset < seal.end;
+  return isShorter ? `${closed} at byte ${seal.end}, but its last records are missing` : undefined;
 }
 
 /** Checks how `next` continues `file`. Returns undefined if there is no next file. */

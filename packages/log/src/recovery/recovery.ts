@@ -12,6 +12,7 @@ import type { Tail } from "../checks/tail.ts";
 import { createFile, planFile } from "../files/file-making.ts";
 import type { LogContext } from "../files/log-context.ts";
 import { LogFile } from "../files/log-file.ts";
+import { isSeal, readSeal, removeSeal } from "../files/seal.ts";
 import { StateFile } from "../files/state-file.ts";
 import { isBackup, isUnfinished } from "../format/file-header.ts";
 import { laterHardState, sameHardState } from "../format/hard-state.ts";
@@ -61,7 +62,7 @@ export async function recoverLog(context: LogContext): Promise<RecoveredLog> {
 
 /** Removes files with a temporary name, which were never used: a file gets its final name when its first records are durable. */
 function removeUnfinished({ fileSystem, directory, logger }: LogContext): void {
-  const names = fileSystem.list(directory).filter(isUnfinished);
+  const names = fileSystem.list(directory).filter((name) => isUnfinished(name) && !isSeal(name));
   for (const name of names) {
     logger.info("removing an incomplete log file", { name });
     fileSystem.remove(join(directory, name));
@@ -85,7 +86,7 @@ function assertDamageMark({ fileSystem, directory }: LogContext, state: StateFil
 function inspectUntilIntact(context: LogContext, state: StateFile, reports: string[]): IntactLog | undefined {
   let cutBefore: { baseIndex: number; end: number } | undefined;
   for (;;) {
-    const found = inspectLog(context, state.values);
+    const found = inspectLog(context, state.values, readSeal(context));
     if (found === undefined || !("damage" in found)) return found;
     const { lastFile, truncatedEnd } = found.damage;
     const isFurther =
@@ -95,6 +96,8 @@ function inspectUntilIntact(context: LogContext, state: StateFile, reports: stri
     invariant(isFurther, "each truncation is before the previous one");
     cutBefore = { baseIndex: lastFile.baseIndex, end: truncatedEnd };
     reports.push(truncateDamage(context, state, found.damage));
+    // The damage mark now covers every entry that the seal has recorded.
+    removeSeal(context);
   }
 }
 
@@ -109,6 +112,7 @@ async function openFound(
   const handle = fileSystem.open(linked.at(-1)!.path, "write");
   try {
     await handle.datasync();
+    removeSeal(context);
     removeLeftovers(context, leftovers);
     const itemsRebuilt = await repairLastFile(handle, contents, tail, items);
     const isHardStateMissing = !isCovered(contents.hardState, hardState);
@@ -139,7 +143,8 @@ async function openFound(
 
 async function beginLog(context: LogContext, state: StateFile): Promise<RecoveredLog> {
   const { hardState, repairPoint } = state.values ?? plainValues(HARD_STATE_START);
-  const isUsed = !sameHardState(hardState, HARD_STATE_START) || repairPoint.index > 0;
+  const isUsed =
+    !sameHardState(hardState, HARD_STATE_START) || repairPoint.index > 0 || readSeal(context) !== undefined;
   if (isUsed || (state.exists && state.values === undefined)) {
     throw corruptAt(state.path, 0, "the log files of this state are missing");
   }

@@ -1,9 +1,11 @@
 import {
+  checkInteger,
+  checkNumber,
+  checkObject,
   DisterError,
   type HardState,
-  invariant,
+  invalidArgument,
   isDisterError,
-  LIMITS,
   type LogCheck,
   type LogEntry,
   type LogPosition,
@@ -15,15 +17,15 @@ import { checkPiece } from "../checks/verify.ts";
 import { planFile } from "../files/file-making.ts";
 import type { LogContext } from "../files/log-context.ts";
 import type { LogFile } from "../files/log-file.ts";
+import { writeSeal } from "../files/seal.ts";
 import type { StateFile } from "../files/state-file.ts";
 import { type CompactStep, planWrite, type ResetStep, type WritePlan } from "../files/write-plan.ts";
 import { basePosition } from "../format/file-header.ts";
-import { checkHardState } from "../format/hard-state.ts";
-import { ITEM_R_MAX } from "../format/item.ts";
 import { runsBetween, TermRuns } from "../format/term-runs.ts";
 import type { RecoveredLog } from "../recovery/recovery.ts";
 import { EntryCache } from "./entry-cache.ts";
 import { readEntries } from "./entry-reader.ts";
+import { checkedWrite, type GivenWrite } from "./given-write.ts";
 import { LogWriter } from "./log-writer.ts";
 
 /** Error codes for too many open files, in this process or in the system. */
@@ -49,6 +51,8 @@ export class DiskLog implements LogStore {
   #files: LogFile[];
   #lastIndex: number;
   #hardState: HardState;
+  /** The highest commit index so far. That of the hard state is only a hint, and may be lower. */
+  #committed: number;
   #cache: EntryCache;
   /** Older files that are open, the most recently used one last. */
   #opened: LogFile[] = [];
@@ -61,6 +65,7 @@ export class DiskLog implements LogStore {
     this.recovery = found.recovery;
     this.#files = found.files;
     this.#hardState = found.hardState;
+    this.#committed = found.hardState.commit;
     this.#state = found.state;
     this.#lastIndex = active.lastIndex;
     active.terms ??= new TermRuns();
@@ -90,14 +95,19 @@ export class DiskLog implements LogStore {
   }
 
   termAt(index: number): number | undefined {
+    if (typeof index !== "number") throw invalidArgument("index", index, "a number");
     const base = this.base();
     if (index === base.index) return base.term;
     if (index < base.index || index > this.#lastIndex || !Number.isInteger(index)) return undefined;
     return this.#cache.get(index)?.term ?? this.#termsOf(this.#fileOf(index)).at(index);
   }
 
-  read(from: number, to: number, bytesMax: number): LogEntry[] {
+  /** By default, returns all entries from `from` on. */
+  read(from: number, to: number = this.#lastIndex, bytesMax: number = Number.POSITIVE_INFINITY): LogEntry[] {
     this.#checkOpen();
+    checkInteger("from", from);
+    if (to !== Number.POSITIVE_INFINITY) checkInteger("to", to);
+    checkNumber("bytesMax", bytesMax, 0, Number.POSITIVE_INFINITY);
     if (from < this.firstIndex()) {
       throw new DisterError("DISTER_ERR_LOG_COMPACTED", { index: from, firstIndex: this.firstIndex() });
     }
@@ -132,6 +142,8 @@ export class DiskLog implements LogStore {
 
   verify(from: number, bytesMax: number): LogCheck {
     this.#checkOpen();
+    checkInteger("from", from);
+    checkNumber("bytesMax", bytesMax, 0, Number.POSITIVE_INFINITY);
     const index = Math.max(from, this.firstIndex());
     const file = index > this.#lastIndex ? undefined : this.#fileOf(index);
     if (file === undefined || !this.#isComplete(file)) return { damaged: false, next: this.#lastIndex + 1 };
@@ -156,10 +168,10 @@ export class DiskLog implements LogStore {
     }
   }
 
-  append(write: LogWrite): Promise<void> {
+  append(given: GivenWrite): Promise<void> {
     try {
       this.#checkOpen();
-      this.#check(write);
+      const write = checkedWrite(given, this, this.#committed);
       const plan = planWrite(this.#context, this.#planStart(), write);
       this.#measure(plan);
       this.#publish(write, plan);
@@ -172,6 +184,8 @@ export class DiskLog implements LogStore {
   compact(index: number): Promise<void> {
     try {
       this.#checkOpen();
+      // An index before the start of the log is harmless, as in `compact(log.lastIndex() - 1000)`.
+      if (typeof index !== "number" || Number.isNaN(index)) throw invalidArgument("index", index, "a number");
     } catch (error) {
       return Promise.reject(error);
     }
@@ -193,6 +207,9 @@ export class DiskLog implements LogStore {
   reset(base: LogPosition): Promise<void> {
     try {
       this.#checkOpen();
+      checkObject("base", base);
+      checkInteger("base.index", base.index, 0, Number.MAX_SAFE_INTEGER - 1);
+      checkInteger("base.term", base.term);
       const file = planFile(this.#context, base, { generation: this.#files[0]!.header.generation + 1 });
       file.terms = new TermRuns();
       const step: ResetStep = {
@@ -205,6 +222,7 @@ export class DiskLog implements LogStore {
       };
       this.#files = [file];
       this.#opened = [];
+      this.#committed = Math.min(this.#committed, base.index);
       this.#lastIndex = base.index;
       this.#cache = new EntryCache(base.index + 1, this.#context.tuning.cacheBytes);
       return this.#writer.push([step]);
@@ -213,49 +231,29 @@ export class DiskLog implements LogStore {
     }
   }
 
+  /**
+   * Completes pending appends, and records where the log ends, so that the next start detects a file that was cut short.
+   * @throws DisterError `DISTER_ERR_DISK` if the end could not be recorded. All acknowledged entries are durable even then.
+   */
   close(): Promise<void> {
     this.#closing ??= this.#close();
     return this.#closing;
   }
 
   async #close(): Promise<void> {
-    await this.#writer.close();
-    for (const file of this.#files) file.close();
-    this.#unlock();
+    try {
+      await this.#writer.close();
+      for (const file of this.#files) file.close();
+      // After a failure, the end of the log on disk is unknown. The calls that failed have reported that.
+      if (this.#writer.failure === undefined) await writeSeal(this.#context, this.#files.at(-1)!);
+    } finally {
+      this.#unlock();
+    }
   }
 
   #checkOpen(): void {
     if (this.#closing !== undefined) throw new DisterError("DISTER_ERR_STOPPED", { what: "the log" });
     if (this.#writer.failure !== undefined) throw this.#writer.failure;
-  }
-
-  #check({ entries, hardState }: LogWrite): void {
-    if (hardState !== undefined) checkHardState(hardState);
-    const first = entries[0];
-    if (first === undefined) return;
-    invariant(entries.length <= LIMITS.appendEntriesMax, `${entries.length} entries in one call`);
-    if (first.index > this.#lastIndex + 1 || first.index < this.firstIndex()) {
-      throw new DisterError("DISTER_ERR_LOG_GAP", { lastIndex: this.#lastIndex, index: first.index });
-    }
-    let next = first.index;
-    let term = this.termAt(first.index - 1)!;
-    for (const entry of entries) {
-      if (entry.index !== next++) {
-        throw new DisterError("DISTER_ERR_LOG_GAP", { lastIndex: next - 2, index: entry.index });
-      }
-      const bytes = entry.payload.length;
-      if (bytes > LIMITS.entryPayloadBytesMax) {
-        const allowed = LIMITS.entryPayloadBytesMax;
-        throw new DisterError("DISTER_ERR_TOO_LARGE", { field: "payload", bytes, allowed });
-      }
-      invariant(
-        Number.isSafeInteger(entry.term) && entry.term >= term,
-        "the term of an entry is not lower",
-        entry.term,
-      );
-      invariant(entry.r >= 0 && entry.r <= ITEM_R_MAX, "r of an entry fits its item", entry.r);
-      term = entry.term;
-    }
   }
 
   #planStart(): Parameters<typeof planWrite>[1] {
@@ -296,7 +294,8 @@ export class DiskLog implements LogStore {
     }
     for (const entry of entries) this.#cache.push(entry);
     this.#lastIndex = entries.at(-1)?.index ?? this.#lastIndex;
-    if (hardState !== undefined) this.#hardState = hardState;
+    this.#hardState = hardState ?? this.#hardState;
+    this.#committed = Math.max(this.#committed, hardState?.commit ?? 0);
   }
 
   #fileOf(index: number): LogFile {

@@ -1,14 +1,29 @@
 import { join } from "node:path";
-import { DisterError, type FileSystem, isHexId, LIMITS, type Logger } from "@dister/types";
-import { type LogTuning, tuningOf } from "../files/options.ts";
+import {
+  checkFields,
+  checkMethods,
+  checkObject,
+  checkString,
+  type FileSystem,
+  invalidArgument,
+  LIMITS,
+  type Logger,
+  NO_LOGGER,
+} from "@dister/types";
+import { NodeFileSystem } from "../file-system/node-file-system.ts";
+import type { LogContext } from "../files/log-context.ts";
+import { LOG_DEFAULTS, type LogTuning, tuningOf } from "../files/options.ts";
 import type { LogIdentity } from "../format/file-header.ts";
+import { checkHexId } from "../format/hard-state.ts";
 import { recoverLog } from "../recovery/recovery.ts";
 import { DiskLog } from "./disk-log.ts";
 
 /** The environment of a log. */
 export interface LogComponents {
-  readonly fileSystem: FileSystem;
-  readonly logger: Logger;
+  /** Default: the local disk. */
+  readonly fileSystem?: FileSystem;
+  /** Default: nothing is logged. */
+  readonly logger?: Logger;
 }
 
 /** Folder, owner, and tuning of a log. */
@@ -17,10 +32,13 @@ export interface LogOptions extends Partial<LogTuning> {
   readonly directory: string;
   /**
    * The node that owns the log. It is written into every file, and checked at the next start: the node id and the group must
-   * match, and so must the cluster id, unless either side has none yet.
+   * match, and so must the cluster id, unless either side has none yet. Default: the same owner for every log.
    */
-  readonly identity: LogIdentity;
+  readonly identity?: LogIdentity;
 }
+
+const NO_IDENTITY: LogIdentity = Object.freeze({ group: "", nodeId: "0000000000000000", clusterId: "" });
+const FILE_SYSTEM_METHODS = ["makeDirectory", "list", "exists", "open", "remove", "rename", "syncDirectory", "lock"];
 
 /**
  * Opens or creates the log in a folder, and removes a torn last batch. If entries that may have been acknowledged are damaged,
@@ -32,15 +50,12 @@ export interface LogOptions extends Partial<LogTuning> {
  *   `DISTER_ERR_DISK_FULL`, `DISTER_ERR_DISK`.
  * @see docs/formats/log-file.md
  */
-export async function openLog(log: { components: LogComponents; options: LogOptions }): Promise<DiskLog> {
-  const { components, options } = log;
-  const { directory, identity } = options;
-  checkIdentity(identity);
-  const tuning = tuningOf(options);
-  components.fileSystem.makeDirectory(directory);
-  const unlock = components.fileSystem.lock(join(directory, "lock"));
+export async function openLog(given: { components?: LogComponents; options: LogOptions }): Promise<DiskLog> {
+  checkFields("the argument of openLog", given, ["components", "options"]);
+  const context = contextOf(given.options, given.components);
+  context.fileSystem.makeDirectory(context.directory);
+  const unlock = context.fileSystem.lock(join(context.directory, "lock"));
   try {
-    const context = { ...components, directory, identity, tuning };
     const found = await recoverLog(context);
     const log = new DiskLog(context, found, unlock);
     if (found.isHardStateMissing) await restoreHardState(log);
@@ -61,11 +76,30 @@ async function restoreHardState(log: DiskLog): Promise<void> {
   }
 }
 
-function checkIdentity({ group, nodeId, clusterId }: LogIdentity): void {
-  const refuse = (field: string, got: string, allowed: string): never => {
-    throw new DisterError("DISTER_ERR_INVALID", { field, got, allowed });
-  };
-  if (!isHexId(nodeId)) refuse("nodeId", nodeId, "16 hexadecimal digits");
-  if (clusterId !== "" && !isHexId(clusterId)) refuse("clusterId", clusterId, "16 hexadecimal digits or an empty text");
-  if (group.length > LIMITS.nameCharsMax) refuse("group", group, `up to ${LIMITS.nameCharsMax} characters`);
+/** Checks the arguments of {@link openLog}, and adds the defaults. */
+function contextOf(options: LogOptions, components: LogComponents = {}): LogContext {
+  checkObject("components", components);
+  const { fileSystem = new NodeFileSystem(), logger = NO_LOGGER } = components;
+  checkMethods("components.fileSystem", fileSystem, FILE_SYSTEM_METHODS);
+  checkMethods("components.logger", logger, ["info", "warn", "error"]);
+  checkFields("options", options, ["directory", "identity", ...Object.keys(LOG_DEFAULTS)]);
+  const { directory, identity = NO_IDENTITY } = options;
+  checkString("options.directory", directory);
+  return { fileSystem, logger, directory, identity: checkedIdentity(identity), tuning: tuningOf(options) };
+}
+
+function checkedIdentity(identity: LogIdentity): LogIdentity {
+  checkObject("options.identity", identity);
+  const { group, nodeId, clusterId } = identity;
+  checkHexId("options.identity.nodeId", nodeId);
+  if (clusterId !== "") checkHexId("options.identity.clusterId", clusterId);
+  // Half of a surrogate pair would be stored as another character, and the next start would refuse the log.
+  if (typeof group !== "string" || group.length > LIMITS.nameCharsMax || !group.isWellFormed()) {
+    throw invalidArgument(
+      "options.identity.group",
+      group,
+      `well-formed text of up to ${LIMITS.nameCharsMax} characters`,
+    );
+  }
+  return { group, nodeId, clusterId };
 }

@@ -1,0 +1,4 @@
+/** The layout of the files, for dister's own tools. These functions trust their arguments, and may change in any release. */
+export { type DumpedFile, type DumpedRecord, dumpFile } from "./dump/dump.ts";
+export { dataOffsetOf, type FileHeader, fileNameOf } from "./format/file-header.ts";
+export { ITEM_BYTES, type Item, packItem, unpackItem } from "./format/item.ts";

@@ -2,16 +2,15 @@
 import { createBalancer } from "@dister/balance";
 
 const backends = [
-  { name: "a", weight: 3, alive: true },
-  { name: "b", weight: 1, alive: true },
+  { name: "a", weight: 3 },
+  { name: "b", weight: 1 },
   { name: "c", weight: 9, alive: false },
 ];
-const rng = { next: Math.random };
 
-const turns = createBalancer({ rng }, { policy: "round-robin" }, backends);
+const turns = createBalancer({}, { policy: "round-robin" }, backends);
 console.log("in turn:", Array.from({ length: 8 }, () => turns.pick().name).join(" "));
 
-const random = createBalancer({ rng }, { policy: "priority" }, backends);
+const random = createBalancer({}, { policy: "priority" }, backends);
 const counts = { a: 0, b: 0, c: 0 };
 for (let i = 0; i < 10_000; i++) counts[random.pick().name]++;
 console.log("a about three times as often as b:", counts.a > 2.5 * counts.b && counts.a < 3.5 * counts.b);

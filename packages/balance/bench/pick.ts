@@ -14,6 +14,7 @@ const BYTES_MAX = 17;
 
 interface Instance extends Candidate {
   readonly name: string;
+  readonly weight: number;
 }
 const candidates: Instance[] = Array.from({ length: 10 }, (_, position) => ({
   name: `10.0.0.${position}:8080`,

@@ -1,5 +1,16 @@
-import { BALANCE_POLICIES, type BalancePolicy, type Rng } from "@dister/types";
-import { type Candidate, invalid } from "./candidate.ts";
+import {
+  BALANCE_POLICIES,
+  type BalancePolicy,
+  checkFields,
+  checkFunction,
+  checkInteger,
+  checkMethods,
+  checkNumber,
+  checkObject,
+  checkOneOf,
+  type Rng,
+} from "@dister/types";
+import { type Candidate, type CandidateId, checkTags, idText } from "./candidate.ts";
 import { CandidatePool } from "./candidate-pool.ts";
 import { buildExplanation, type Explanation } from "./explanation.ts";
 import { BoundedHash, type LoadBound } from "./policies/bounded-hash.ts";
@@ -10,9 +21,9 @@ import { WeightedDraw } from "./policies/weighted-draw.ts";
 import { checkSlowStart, type SlowStart } from "./slow-start.ts";
 
 export interface BalancerComponents {
-  /** The policy `priority` draws one random number per choice. The other policies use none. */
-  readonly rng: Pick<Rng, "next">;
-  /** Monotonic milliseconds, the clock of `healthySinceMs`; required for slow start only. */
+  /** The policy `priority` draws one random number per choice. The other policies use none. Default: `Math.random`. */
+  readonly rng?: Pick<Rng, "next"> | undefined;
+  /** The clock of `healthySinceMs`, in milliseconds. Only slow start reads it. Default: `Date.now`. */
   readonly nowMs?: (() => number) | undefined;
 }
 
@@ -22,7 +33,7 @@ export interface BalancerOptions<T> {
    * Identifies a candidate across updates; distinct within a list. `hash` ranks by it, `round-robin` keeps turns by it.
    * Default: the position.
    */
-  readonly idOf?: ((candidate: T, position: number) => string) | undefined;
+  readonly idOf?: ((candidate: T, position: number) => CandidateId) | undefined;
   /** Raises a candidate's weight gradually after it becomes healthy. Default: candidates start with their full weight. */
   readonly slowStart?: SlowStart | undefined;
   /**
@@ -55,8 +66,8 @@ export interface Balancer<T extends Candidate> {
    * Replaces the candidate with this id, or appends one. Takes logarithmic time on average, as does `delete`.
    * @throws DisterError `DISTER_ERR_INVALID` naming the field; the old candidate stays in use.
    */
-  set(id: string, candidate: T): void;
-  delete(id: string): void;
+  set(id: CandidateId, candidate: T): void;
+  delete(id: CandidateId): void;
   /**
    * Returns one candidate, undefined when none is eligible. Takes logarithmic time, with `hash` linear time.
    * @throws DisterError `DISTER_ERR_INVALID` naming `key`, or the load of a candidate.
@@ -81,6 +92,8 @@ export function createBalancer<T extends Candidate>(
   options: BalancerOptions<T>,
   candidates: readonly T[] = [],
 ): Balancer<T> {
+  checkComponents(components);
+  checkOptions(options);
   const balancer = new ListBalancer(components, options);
   balancer.update(candidates);
   return balancer;
@@ -95,15 +108,11 @@ class ListBalancer<T extends Candidate> implements Balancer<T> {
     const { policy, slowStart, idOf } = options;
     this.policy = policy;
     this.#strategy = strategyFor(components, options);
-    if (slowStart !== undefined) checkSlowStart(slowStart);
-    if (slowStart !== undefined && components.nowMs === undefined) {
-      throw invalid("nowMs", undefined, "a clock, required for slow start");
-    }
     this.#pool = new CandidatePool(
       {
         idOf: idOf ?? ((_candidate, position) => String(position)),
         slowStart,
-        nowMs: components.nowMs ?? (() => 0),
+        nowMs: components.nowMs ?? Date.now,
       },
       this.#strategy,
     );
@@ -117,12 +126,12 @@ class ListBalancer<T extends Candidate> implements Balancer<T> {
     this.#pool.update(candidates);
   }
 
-  set(id: string, candidate: T): void {
-    this.#pool.set(id, candidate);
+  set(id: CandidateId, candidate: T): void {
+    this.#pool.set(idText("id", id), candidate);
   }
 
-  delete(id: string): void {
-    this.#pool.delete(id);
+  delete(id: CandidateId): void {
+    this.#pool.delete(idText("id", id));
   }
 
   pick(key?: string): T | undefined {
@@ -154,27 +163,48 @@ class ListBalancer<T extends Candidate> implements Balancer<T> {
   }
 
   #pickDistinct(count: number, next: (taken: ReadonlySet<number>) => Entry<T> | undefined): Entry<T>[] {
-    if (!Number.isSafeInteger(count) || count < 1) throw invalid("count", count, "an integer, 1 or more");
+    checkInteger("count", count, 1);
     this.#pool.refresh();
     const taken = new Set<number>();
     const chosen: Entry<T>[] = [];
-    while (chosen.length < count) {
-      const entry = next(taken);
-      if (entry === undefined) break;
-      taken.add(entry.position);
-      chosen.push(entry);
+    try {
+      while (chosen.length < count) {
+        const entry = next(taken);
+        if (entry === undefined) break;
+        taken.add(entry.position);
+        chosen.push(entry);
+      }
+    } finally {
+      // The strategy has left the chosen candidates out. They must return even if a function of the caller has thrown.
+      for (const position of taken) this.#strategy.changed(position);
     }
-    for (const position of taken) this.#strategy.changed(position);
     return chosen;
   }
 }
 
-function strategyFor<T extends Candidate>({ rng }: BalancerComponents, options: BalancerOptions<T>): Strategy<T> {
+function checkComponents(components: BalancerComponents): void {
+  checkObject("components", components);
+  const { rng, nowMs } = components;
+  if (rng !== undefined) checkMethods("rng", rng, ["next"]);
+  if (nowMs !== undefined) checkFunction("nowMs", nowMs);
+}
+
+function checkOptions<T>(options: BalancerOptions<T>): void {
+  checkFields("options", options, ["policy", "idOf", "slowStart", "bound", "tagOrder"]);
+  const { policy, idOf, slowStart, bound, tagOrder } = options;
+  checkOneOf("policy", policy, BALANCE_POLICIES);
+  if (idOf !== undefined) checkFunction("idOf", idOf);
+  if (slowStart !== undefined) checkSlowStart(slowStart);
+  if (tagOrder !== undefined) checkTags("tagOrder", tagOrder);
+  if (bound === undefined) return;
+  checkFields("bound", bound, ["loadOf", "factor"]);
+  checkFunction("bound.loadOf", bound.loadOf);
+  if (bound.factor !== undefined) checkNumber("bound.factor", bound.factor, 1, Number.MAX_VALUE);
+}
+
+function strategyFor<T extends Candidate>(components: BalancerComponents, options: BalancerOptions<T>): Strategy<T> {
+  const { rng = { next: Math.random } } = components;
   const { policy, bound, tagOrder } = options;
-  if (bound?.factor !== undefined && !(Number.isFinite(bound.factor) && bound.factor >= 1)) {
-    throw invalid("bound.factor", bound.factor, "a finite number, 1 or more");
-  }
-  if (!BALANCE_POLICIES.includes(policy)) throw invalid("policy", policy, `one of ${BALANCE_POLICIES.join(", ")}`);
   const strategies: Record<BalancePolicy, () => Strategy<T>> = {
     priority: () => new WeightedDraw(rng),
     "round-robin": () => new SmoothRoundRobin(),

@@ -1,5 +1,5 @@
-import { LIMITS } from "@dister/types";
-import { type Candidate, checkCandidate, exclusionOf, invalid } from "./candidate.ts";
+import { checkArray, DisterError, invalidArgument, LIMITS } from "@dister/types";
+import { type Candidate, type CandidateId, checkCandidate, checkFinite, exclusionOf, idText } from "./candidate.ts";
 import type { Entries, Entry, Strategy } from "./policies/strategy.ts";
 import { SLOW_START_STEPS, type SlowStart, slowStartShare } from "./slow-start.ts";
 
@@ -18,7 +18,7 @@ export interface Member<T> {
 }
 
 export interface CandidatePoolOptions<T> {
-  readonly idOf: (candidate: T, position: number) => string;
+  readonly idOf: (candidate: T, position: number) => CandidateId;
   readonly slowStart: SlowStart | undefined;
   readonly nowMs: () => number;
 }
@@ -70,21 +70,27 @@ export class CandidatePool<T extends Candidate> {
    * @throws DisterError `DISTER_ERR_INVALID` naming the field; the old list stays in use.
    */
   update(candidates: readonly T[]): void {
+    checkArray("candidates", candidates);
     if (candidates.length > LIMITS.serviceNodesMax) {
-      throw invalid("candidates", `${candidates.length} of them`, `at most ${LIMITS.serviceNodesMax}`);
+      throw invalidArgument("candidates", candidates, `at most ${LIMITS.serviceNodesMax} candidates`);
     }
     const seen = new Map<string, number>();
-    const members = candidates.map((candidate, position): Member<T> => {
+    const members = Array.from(candidates, (candidate, position): Member<T> => {
       checkCandidate(candidate, position);
-      const id = this.#options.idOf(candidate, position);
+      const id = idText(`candidates.${position}.id`, this.#options.idOf(candidate, position));
       const before = seen.get(id);
       if (before !== undefined) {
-        throw invalid(`candidates.${position}`, `the id of candidates.${before}`, "each id once");
+        const details = {
+          field: `candidates.${position}`,
+          got: `the id of candidates.${before}`,
+          allowed: "each id once",
+        };
+        throw new DisterError("DISTER_ERR_INVALID", details);
       }
       seen.set(id, position);
       return memberOf(id, candidate);
     });
-    this.#rebuild(members);
+    this.#rebuild(members, this.#nowMs());
   }
 
   /**
@@ -93,21 +99,23 @@ export class CandidatePool<T extends Candidate> {
    */
   set(id: string, candidate: T): void {
     checkCandidate(candidate, id);
+    const nowMs = this.#nowMs();
     const member = memberOf(id, candidate);
     const position = this.#positions.get(id) ?? this.#members.length;
     this.#positions.set(id, position);
     this.#members[position] = member;
-    if (position === this.#capacity) this.#rebuild(this.#members);
-    else this.#weigh(position, this.#nowMs());
+    if (position === this.#capacity) this.#rebuild(this.#members, nowMs);
+    else this.#weigh(position, nowMs);
   }
 
   delete(id: string): void {
     const position = this.#positions.get(id);
     if (position === undefined) return;
+    const nowMs = this.#nowMs();
     this.#positions.delete(id);
     this.#members[position] = undefined;
-    if (2 * this.#positions.size < this.#members.length) this.#rebuild(this.#members);
-    else this.#weigh(position, this.#nowMs());
+    if (2 * this.#positions.size < this.#members.length) this.#rebuild(this.#members, nowMs);
+    else this.#weigh(position, nowMs);
   }
 
   /** Advances slow start if its next step is due. */
@@ -123,13 +131,12 @@ export class CandidatePool<T extends Candidate> {
    * Rebuilds the list of candidates without the gaps that removed candidates have left. It reserves room for twice as many
    * candidates, so that rebuilds are rare.
    */
-  #rebuild(withGaps: readonly (Member<T> | undefined)[]): void {
+  #rebuild(withGaps: readonly (Member<T> | undefined)[], nowMs: number): void {
     const members = withGaps.filter((member) => member !== undefined);
     this.#members = members;
     this.#positions = new Map(members.map(({ id }, position) => [id, position]));
     this.#capacity = 2 * members.length;
     this.#warming.clear();
-    const nowMs = this.#nowMs();
     this.#entries = members.map((_member, position) => this.#entryAt(position, nowMs));
     this.#size = this.#entries.filter(Boolean).length;
     this.#strategy.reset(this.#entries, this.#capacity);
@@ -155,11 +162,14 @@ export class CandidatePool<T extends Candidate> {
   }
 
   #nowMs(): number {
-    return this.#options.slowStart === undefined ? 0 : this.#options.nowMs();
+    if (this.#options.slowStart === undefined) return 0;
+    const nowMs = this.#options.nowMs();
+    checkFinite("the result of nowMs", nowMs);
+    return nowMs;
   }
 }
 
 function memberOf<T extends Candidate>(id: string, candidate: T): Member<T> {
-  const { weight, healthySinceMs } = candidate;
+  const { weight = 1, healthySinceMs } = candidate;
   return { candidate, id, weight, excluded: exclusionOf(candidate), healthySinceMs };
 }

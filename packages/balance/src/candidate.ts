@@ -1,11 +1,16 @@
-import { DisterError } from "@dister/types";
+import { checkArray, checkBoolean, checkInteger, checkObject, checkString, invalidArgument } from "@dister/types";
 
-/** An object to choose from. Only `weight` and `alive` are required; some policies use the other fields. */
-export interface Candidate {
-  /** Share of the picks: an integer from 0 to {@link WEIGHT_MAX}; 0 is never chosen. */
-  readonly weight: number;
-  /** False: never chosen. */
-  readonly alive: boolean;
+/** An object to choose from. It can have any other fields, and needs none of these. */
+export type Candidate = object & CandidateFields;
+
+/** Identifies a candidate. A number is the same id as its decimal text. */
+export type CandidateId = string | number;
+
+interface CandidateFields {
+  /** Share of the picks: an integer from 0 to {@link WEIGHT_MAX}; 0 is never chosen. Default: 1. */
+  readonly weight?: number | undefined;
+  /** False: never chosen. Default: true. */
+  readonly alive?: boolean | undefined;
   /**
    * If set, the candidate is never chosen even though it is alive. The text is the reason that `explain` shows, such as
    * `draining`.
@@ -22,7 +27,7 @@ export const WEIGHT_MAX = 1_000_000;
 
 /** Returns why a candidate is not eligible, or null if it is. Of several reasons, it returns the first that it checks. */
 export function exclusionOf(candidate: Candidate): string | null {
-  if (!candidate.alive) return "dead";
+  if (candidate.alive === false) return "dead";
   if (candidate.excluded !== undefined) return candidate.excluded;
   return candidate.weight === 0 ? "weight 0" : null;
 }
@@ -31,22 +36,29 @@ export function exclusionOf(candidate: Candidate): string | null {
  * Checks all fields, also those of excluded candidates, so that a wrong list fails at once.
  * @throws DisterError `DISTER_ERR_INVALID` naming the field, for example `candidates.2.weight`.
  */
-export function checkCandidate({ weight, healthySinceMs, excluded }: Candidate, place: number | string): void {
+export function checkCandidate(candidate: Candidate, place: CandidateId): void {
   const field = `candidates.${place}`;
-  if (!Number.isSafeInteger(weight) || weight < 0 || weight > WEIGHT_MAX) {
-    throw invalid(`${field}.weight`, weight, `an integer from 0 to ${WEIGHT_MAX}`);
-  }
-  if (healthySinceMs !== undefined && !Number.isFinite(healthySinceMs)) {
-    throw invalid(`${field}.healthySinceMs`, healthySinceMs, "a finite number of milliseconds");
-  }
-  if (excluded !== undefined && typeof excluded !== "string") {
-    throw invalid(`${field}.excluded`, excluded, "a reason as text, or undefined");
-  }
+  checkObject(field, candidate);
+  const { weight, alive, healthySinceMs, excluded, tags } = candidate;
+  if (weight !== undefined) checkInteger(`${field}.weight`, weight, 0, WEIGHT_MAX);
+  if (alive !== undefined) checkBoolean(`${field}.alive`, alive);
+  if (healthySinceMs !== undefined) checkFinite(`${field}.healthySinceMs`, healthySinceMs);
+  if (excluded !== undefined) checkString(`${field}.excluded`, excluded, 0);
+  if (tags !== undefined) checkTags(`${field}.tags`, tags);
 }
 
-/** Returns the error for a wrong argument. It quotes numbers and short texts, and shows only the type of other values. */
-export function invalid(field: string, got: unknown, allowed: string): DisterError {
-  const printable = typeof got === "number" || (typeof got === "string" && got.length <= 80);
-  const shown = got === undefined ? "nothing" : printable ? got : typeof got;
-  return new DisterError("DISTER_ERR_INVALID", { field, got: shown, allowed });
+export function checkTags(field: string, tags: readonly string[]): void {
+  checkArray(field, tags);
+  for (const tag of tags) if (typeof tag !== "string") throw invalidArgument(field, tag, "only strings in the array");
+}
+
+export function checkFinite(field: string, value: number): void {
+  if (!Number.isFinite(value)) throw invalidArgument(field, value, "a finite number");
+}
+
+/** Returns an id as text, which is what the hash reads. */
+export function idText(field: string, id: CandidateId): string {
+  if (typeof id === "string") return id;
+  if (Number.isFinite(id)) return String(id);
+  throw invalidArgument(field, id, "a string or a finite number");
 }

@@ -1,4 +1,4 @@
-/** Load balancing over any list. No I/O; the caller passes the clock and the random source. */
+/** Load balancing over any list. No I/O; the caller can replace the clock and the random source. */
 export { BALANCE_POLICIES, type BalancePolicy } from "@dister/types";
 export {
   type Balancer,
@@ -6,17 +6,8 @@ export {
   type BalancerOptions,
   createBalancer,
 } from "./balancer.ts";
-export { type Candidate, WEIGHT_MAX } from "./candidate.ts";
+export { type Candidate, type CandidateId, WEIGHT_MAX } from "./candidate.ts";
 export type { CandidateReport, Explanation } from "./explanation.ts";
 export { BOUND_FACTOR, type LoadBound } from "./policies/bounded-hash.ts";
 export { rankByKey } from "./rendezvous.ts";
-export type { BalancedInstance } from "./services/balanced-instance.ts";
-export { RecoveryTimes } from "./services/recovery-times.ts";
-export {
-  type Choice,
-  type Measures,
-  type Selection,
-  ServiceBalancer,
-  selectionKey,
-} from "./services/service-balancer.ts";
 export { SLOW_START_FLOOR, type SlowStart } from "./slow-start.ts";

@@ -1,14 +1,20 @@
+import { checkArray, checkFunction, checkString } from "@dister/types";
+import { type CandidateId, idText } from "./candidate.ts";
+
 /**
  * Ranks candidates for a key by rendezvous hashing (highest random weight). The order depends only on the key and the ids, keys
  * spread evenly over the candidates, and adding or removing a candidate moves only its own keys.
  * @param candidates - in any order, with distinct ids.
  * @returns a new list, the best first; the second is the fallback for the first.
  */
-export function rankByKey<T>(key: string, candidates: readonly T[], idOf: (candidate: T) => string): T[] {
+export function rankByKey<T>(key: string, candidates: readonly T[], idOf: (candidate: T) => CandidateId): T[] {
+  checkString("key", key, 0);
+  checkArray("candidates", candidates);
+  checkFunction("idOf", idOf);
   const keyHash = hashOf(key, KEY_SEED);
   return candidates
     .map((candidate) => {
-      const id = idOf(candidate);
+      const id = idText("the result of idOf", idOf(candidate));
       return { candidate, id, score: scoreOf(keyHash, hashOf(id, ID_SEED)) };
     })
     .sort((a, b) => b.score - a.score || (winsTie(keyHash, a.id, b.id) ? -1 : 1))

@@ -1,4 +1,4 @@
-import { invalid } from "./candidate.ts";
+import { checkFields, checkNumber, invalidArgument } from "@dister/types";
 
 /** After a candidate becomes healthy, its weight grows linearly to the full weight. */
 export interface SlowStart {
@@ -29,11 +29,11 @@ export function slowStartShare(healthySinceMs: number | undefined, nowMs: number
 }
 
 /** @throws DisterError `DISTER_ERR_INVALID` naming `slowStart.durationMs` or `slowStart.floor`. */
-export function checkSlowStart({ durationMs, floor }: SlowStart): void {
+export function checkSlowStart(slowStart: SlowStart): void {
+  checkFields("slowStart", slowStart, ["durationMs", "floor"]);
+  const { durationMs, floor } = slowStart;
   if (!(Number.isFinite(durationMs) && durationMs > 0)) {
-    throw invalid("slowStart.durationMs", durationMs, "a finite number of milliseconds above 0");
+    throw invalidArgument("slowStart.durationMs", durationMs, "a finite number of milliseconds above 0");
   }
-  if (floor !== undefined && !(floor >= 0.001 && floor <= 1)) {
-    throw invalid("slowStart.floor", floor, "a share from 0.001 to 1");
-  }
+  if (floor !== undefined) checkNumber("slowStart.floor", floor, 0.001, 1);
 }

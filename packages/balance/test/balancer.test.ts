@@ -23,7 +23,8 @@ const anyCandidate = fc.record({
 const anyList = fc
   .array(anyCandidate, { maxLength: 20 })
   .map((list) => list.map((one, at) => ({ ...one, name: `n${at}` })));
-const isEligible = ({ alive, weight, excluded }: Candidate): boolean => alive && weight > 0 && excluded === undefined;
+const isEligible = ({ alive = true, weight = 1, excluded }: Candidate): boolean =>
+  alive && weight > 0 && excluded === undefined;
 const slowStart = { durationMs: 100 };
 const outside = { nowMs: () => 100 };
 
@@ -109,15 +110,14 @@ describe.each(BALANCE_POLICIES)("policy %s", (policy) => {
     ["excluded", 7],
   ])("%s %s is invalid, also for a dead candidate", (field, value) => {
     const list = [...servers({ a: 1 }), { name: "b", weight: 1, alive: false, [field]: value }];
-    expect(errorOf(() => balancer({ policy }, list))).toContain(
-      `invalid candidates.1.${field}: got ${value}, expected`,
-    );
+    const got = typeof value === "string" ? "a string of length 1" : value;
+    expect(errorOf(() => balancer({ policy }, list))).toContain(`invalid candidates.1.${field}: got ${got}, expected`);
   });
 
   test.each([0, -1, 1.5, Number.NaN, Number.POSITIVE_INFINITY])("pickMany rejects count %s", (count) => {
     const chooser = balancer({ policy }, servers({ a: 1 }));
     expect(errorOf(() => chooser.pickMany(count, "k"))).toMatch(
-      /^invalid count: got .*, expected an integer, 1 or more$/,
+      /^invalid count: got .*, expected an integer of at least 1$/,
     );
   });
 });
@@ -126,12 +126,11 @@ test("errors name the invalid option", () => {
   const a = servers({ a: 1 });
   const wrongPolicy = "fastest" as BalancePolicy;
   expect(errorOf(() => balancer({ policy: wrongPolicy }, a))).toBe(
-    `invalid policy: got fastest, expected one of ${BALANCE_POLICIES.join(", ")}`,
+    `invalid policy: got "fastest", expected one of ${BALANCE_POLICIES.join(", ")}`,
   );
   expect(errorOf(() => balancer({ policy: "first" }, [...a, ...a]))).toBe(
     "invalid candidates.1: got the id of candidates.0, expected each id once",
   );
-  expect(errorOf(() => balancer({ policy: "first", slowStart }, a))).toContain("invalid nowMs: got nothing");
   for (const durationMs of [0, -1, Number.NaN, Number.POSITIVE_INFINITY]) {
     const message = errorOf(() => balancer({ policy: "first", slowStart: { durationMs } }, a, outside));
     expect(message).toContain("slowStart.durationMs: got");
@@ -145,7 +144,9 @@ test("errors name the invalid option", () => {
     expect(message).toContain("bound.factor: got");
   }
   const tooMany = Array.from({ length: 10_001 }, (_, at) => ({ name: `n${at}`, weight: 1, alive: true }));
-  expect(errorOf(() => balancer({ policy: "first" }, tooMany))).toContain("invalid candidates: got 10001 of them");
+  expect(errorOf(() => balancer({ policy: "first" }, tooMany))).toContain(
+    "invalid candidates: got an array of length 10001",
+  );
 });
 
 describe("policy first", () => {

@@ -16,7 +16,7 @@ const moved = (before: readonly unknown[], after: readonly unknown[]): number =>
 describe("policy hash", () => {
   test("policy hash requires a key", () => {
     const chooser = balancer({ policy: "hash" }, even(2));
-    const message = "invalid key: got nothing, expected a non-empty string with policy hash";
+    const message = "invalid key: got undefined, expected a non-empty string with policy hash";
     expect(() => chooser.pick()).toThrow(message);
     expect(() => chooser.explain()).toThrow(message);
     expect(() => chooser.pickMany(2, "")).toThrow("invalid key: got ");

@@ -135,7 +135,11 @@ describe("round robin with an invalid list", () => {
   test.each([
     ["a fractional weight", [{ name: "x", weight: 1.5, alive: true }], "candidates.0.weight"],
     ["a repeated id", [...named({ x: 1 }), ...named({ x: 2 })], "candidates.1"],
-    ["a list that is too long", withNames(Array(LIMITS.serviceNodesMax + 1).fill(1)), "invalid candidates: got 10001"],
+    [
+      "a list that is too long",
+      withNames(Array(LIMITS.serviceNodesMax + 1).fill(1)),
+      "invalid candidates: got an array of length 10001",
+    ],
   ])("round-robin reports %s and keeps the old list", (_what, candidates, named) => {
     expect(() => robin.update(candidates)).toThrow(named);
     expect(countsOf(picks(robin, 2))).toEqual({ a: 1, b: 1 });

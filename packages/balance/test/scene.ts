@@ -3,10 +3,12 @@ import { type Balancer, type BalancerOptions, type Candidate, createBalancer } f
 
 export interface Server extends Candidate {
   readonly name: string;
+  readonly weight: number;
+  readonly alive: boolean;
 }
 
 /** Candidates by name; a number is the weight of an alive candidate. */
-export function servers(list: Record<string, number | Partial<Candidate>>): Server[] {
+export function servers(list: Record<string, number | Partial<Server>>): Server[] {
   return Object.entries(list).map(([name, fields]) => ({
     name,
     weight: 100,

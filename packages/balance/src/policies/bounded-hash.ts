@@ -1,4 +1,4 @@
-import { invalid } from "../candidate.ts";
+import { invalidArgument } from "@dister/types";
 import { hashOf, ID_SEED, KEY_SEED, scoreOf, winsTie } from "../rendezvous.ts";
 import { type Draw, type Entries, type Entry, formatNumber, type Strategy } from "./strategy.ts";
 
@@ -132,14 +132,14 @@ const FIRST_DRAW: Draw = { taken: NONE };
 
 function checkedKey(key: string | undefined): string {
   if (typeof key !== "string" || key === "") {
-    throw invalid("key", key, "a non-empty string with policy hash");
+    throw invalidArgument("key", key, "a non-empty string with policy hash");
   }
   return key;
 }
 
 function checkedLoad(load: number, position: number): number {
   if (!(Number.isFinite(load) && load >= 0)) {
-    throw invalid(`candidates.${position}.load`, load, "a finite number, 0 or more");
+    throw invalidArgument(`candidates.${position}.load`, load, "a finite number, 0 or more");
   }
   return load;
 }

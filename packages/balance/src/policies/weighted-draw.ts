@@ -1,4 +1,4 @@
-import type { Rng } from "@dister/types";
+import { invalidArgument, type Rng } from "@dister/types";
 import { PositionTree } from "./position-tree.ts";
 import { type Draw, type Entries, type Entry, formatNumber, type Strategy } from "./strategy.ts";
 
@@ -23,13 +23,13 @@ export class WeightedDraw<T> implements Strategy<T> {
 
   next(): Entry<T> | undefined {
     const { total } = this.#weights;
-    return total === 0 ? undefined : this.#entries[this.#weights.containing(this.#rng.next() * total)];
+    return total === 0 ? undefined : this.#entries[this.#weights.containing(this.#draw() * total)];
   }
 
   nextOf({ explain }: Draw): Entry<T> | undefined {
     const { total } = this.#weights;
     if (total === 0) return undefined;
-    const point = this.#rng.next() * total;
+    const point = this.#draw() * total;
     const entry = this.#entries[this.#weights.containing(point)]!;
     const start = this.#weights.sumBefore(entry.position);
     explain?.(
@@ -38,5 +38,11 @@ export class WeightedDraw<T> implements Strategy<T> {
     );
     this.#weights.set(entry.position);
     return entry;
+  }
+
+  #draw(): number {
+    const drawn = this.#rng.next();
+    if (typeof drawn === "number" && drawn >= 0 && drawn <= 1) return drawn;
+    throw invalidArgument("the result of rng.next", drawn, "a number from 0 to 1");
   }
 }

@@ -1,4 +1,4 @@
-import type { Selection } from "@dister/balance";
+import type { Selection } from "@dister/balance/internal";
 import { DisterError } from "@dister/types";
 import type { Core } from "../connection/core.ts";
 import { Listeners } from "../connection/listeners.ts";

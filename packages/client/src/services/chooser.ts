@@ -1,4 +1,4 @@
-import { type Selection, ServiceBalancer } from "@dister/balance";
+import { type Selection, ServiceBalancer } from "@dister/balance/internal";
 import { DisterError, type InstanceChange } from "@dister/types";
 import type { Core } from "../connection/core.ts";
 import type { FollowedInstance } from "./followed-instance.ts";

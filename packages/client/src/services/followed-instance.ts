@@ -1,4 +1,4 @@
-import type { BalancedInstance } from "@dister/balance";
+import type { BalancedInstance } from "@dister/balance/internal";
 import type { WatchEvent } from "@dister/types";
 import { fromApi, type Instance } from "./instances.ts";
 

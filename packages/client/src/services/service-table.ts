@@ -1,4 +1,4 @@
-import { RecoveryTimes, type Selection, selectionKey } from "@dister/balance";
+import { RecoveryTimes, type Selection, selectionKey } from "@dister/balance/internal";
 import { isAvailable, sleep } from "@dister/model";
 import { DisterError, LIMITS, type LogId, type WatchEvent } from "@dister/types";
 import type { Core } from "../connection/core.ts";

@@ -1,4 +1,5 @@
-import type { Choice, Explanation, ServiceBalancer } from "@dister/balance";
+import type { Explanation } from "@dister/balance";
+import type { Choice, ServiceBalancer } from "@dister/balance/internal";
 import { viewInstance } from "@dister/model";
 import {
   type BalanceExplanation,

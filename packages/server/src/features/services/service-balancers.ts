@@ -1,4 +1,4 @@
-import { RecoveryTimes, type Selection, ServiceBalancer, selectionKey } from "@dister/balance";
+import { RecoveryTimes, type Selection, ServiceBalancer, selectionKey } from "@dister/balance/internal";
 import { ServiceCache } from "@dister/model";
 import type { Clock, Rng, Service, ServiceChange, ServiceInstance } from "@dister/types";
 

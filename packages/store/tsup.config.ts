@@ -4,6 +4,7 @@ import { defineConfig } from "tsup";
 // The bundle looks for the code of its worker thread beside itself.
 const entry = {
   index: "src/index.ts",
+  internal: "src/internal.ts",
   "any-role": "src/any-role.ts",
   "persist-worker": "src/sqlite/persist-worker.ts",
 };

@@ -254,7 +254,7 @@ describe("a reset", () => {
     };
     const { aside } = await reset(intact(), { savePath: config.SavePath, remove: false, confirm });
     expect(shown).toMatchObject({ identity: null, problem: expect.stringContaining("identity.json") });
-    expect(readdirSync(aside!).sort()).toEqual(["identity.json", "lock", "log", "state.db"]);
+    expect(readdirSync(aside!).sort()).toEqual(["identity.json", "lock", "log", "state.db", "state.db.lock"]);
   });
 
   it("changes nothing without a confirmation", async () => {
@@ -262,7 +262,7 @@ describe("a reset", () => {
     const confirm = (): Promise<void> => Promise.reject(new Error("no"));
     await expect(reset(intact(), { savePath: config.SavePath, remove: true, confirm })).rejects.toThrow("no");
     expect(state()).toBe("node");
-    expect(readdirSync(place().folder).sort()).toEqual(["identity.json", "lock", "log", "state.db"]);
+    expect(readdirSync(place().folder).sort()).toEqual(["identity.json", "lock", "log", "state.db", "state.db.lock"]);
   });
 });
 

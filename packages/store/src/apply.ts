@@ -2,6 +2,10 @@ import { parseRequestId, storedRequestId } from "@dister/model";
 import {
   type ChangeEvent,
   type CommandOutcome,
+  checkBytes,
+  checkInteger,
+  checkObject,
+  checkOneOf,
   decodeMembership,
   ENTRY_KIND,
   entryLogId,
@@ -39,7 +43,7 @@ interface DecodedEntry {
  */
 export function applyEntries(state: State, entries: readonly LogEntry[], digests?: StateDigests): Applied {
   const events: ChangeEvent[] = [];
-  const outcomes = entries.map(decodeEntry).map(({ entry, command, membership }) => {
+  const outcomes = entries.map(decodeChecked).map(({ entry, command, membership }) => {
     state.applied = { index: entry.index, term: entry.term };
     state.appliedLogId = entryLogId(entry);
     if (membership !== undefined) {
@@ -59,6 +63,14 @@ export function applyEntries(state: State, entries: readonly LogEntry[], digests
  * @throws DisterError `DISTER_ERR_ENTRY` for an invalid payload, `DISTER_ERR_NEWER` if the entry needs a newer release.
  */
 export function decodeEntry(entry: LogEntry): DecodedEntry {
+  checkObject("entry", entry);
+  checkInteger("entry.index", entry.index);
+  checkOneOf("entry.kind", entry.kind, Object.values(ENTRY_KIND));
+  checkBytes("entry.payload", entry.payload);
+  return decodeChecked(entry);
+}
+
+function decodeChecked(entry: LogEntry): DecodedEntry {
   if (entry.kind === ENTRY_KIND.command) return { entry, command: readEntry(entry, decodeCommand) };
   if (entry.kind !== ENTRY_KIND.membership) return { entry };
   const membership = readEntry(entry, decodeMembership);

@@ -1,8 +1,17 @@
-import { type Authorization, type Command, DisterError, LIMITS, type StampedCommand } from "@dister/types";
+import { randomUUID } from "node:crypto";
+import {
+  type Authorization,
+  type Command,
+  checkBytes,
+  checkObject,
+  DisterError,
+  LIMITS,
+  type StampedCommand,
+} from "@dister/types";
 import { ACCESS_COMMANDS } from "./access/commands.ts";
 import { TOKEN_ID_BYTES } from "./access/table.ts";
-import { ByteReader, BytesError, ByteWriter, InvalidValue } from "./codec/bytes.ts";
-import { type Codec, chars, TIME_BYTES, text, time, uint } from "./codec/codec.ts";
+import { ByteReader, BytesError, ByteWriter } from "./codec/bytes.ts";
+import { type Codec, chars, checkedEncode, TIME_BYTES, text, time, uint } from "./codec/codec.ts";
 import { optional, struct, union } from "./codec/composite.ts";
 import type { CommandDefinition, CommandDefinitions, Growth } from "./core/command.ts";
 import { KEY_COMMANDS } from "./keys/commands.ts";
@@ -67,20 +76,23 @@ export function commandGrowth(command: Command): Growth {
 }
 
 /**
+ * A command as a caller gives it. By default, `requestId` is random, `wallMs` is the present time, and `timeMs` equals `wallMs`.
+ * They become a part of the payload, so every store that applies the payload gets the same result.
+ */
+export type GivenCommand = Pick<StampedCommand, "command"> & Partial<StampedCommand>;
+
+/**
  * Encodes a command as the payload of a log entry. Rejects everything that {@link decodeCommand} would reject, because
  * an undecodable entry in the log would stop all nodes.
  * @throws DisterError `DISTER_ERR_INVALID` with the field, `DISTER_ERR_TOO_LARGE` above `LIMITS.entryPayloadBytesMax`.
  * @see docs/formats/command.md
  */
-export function encodeCommand(stamped: StampedCommand): Uint8Array {
+export function encodeCommand(given: GivenCommand): Uint8Array {
+  checkObject("the argument of encodeCommand", given);
+  const { requestId = randomUUID(), wallMs = Date.now(), timeMs = wallMs, authorization, command } = given;
   const out = new ByteWriter();
   out.byte(VERSION);
-  try {
-    STAMPED_COMMAND.write(out, stamped);
-  } catch (error) {
-    if (!(error instanceof InvalidValue)) throw error;
-    throw new DisterError("DISTER_ERR_INVALID", { field: error.field, got: error.got, allowed: error.allowed });
-  }
+  checkedEncode(out, STAMPED_COMMAND, { timeMs, wallMs, requestId, authorization, command });
   const payload = out.finish();
   const allowed = LIMITS.entryPayloadBytesMax;
   if (payload.length <= allowed) return payload;
@@ -93,6 +105,7 @@ export function encodeCommand(stamped: StampedCommand): Uint8Array {
  * Commands of a newer release never get here, because the node stops at the earlier entry that raises the state version.
  */
 export function decodeCommand(payload: Uint8Array): StampedCommand {
+  checkBytes("payload", payload);
   try {
     if (payload.length > LIMITS.entryPayloadBytesMax) throw new BytesError(`${payload.length} bytes exceed the limit`);
     const input = new ByteReader(payload);

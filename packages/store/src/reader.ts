@@ -4,9 +4,13 @@ import {
   type ChangeEvent,
   type Changes,
   type CommandOutcome,
+  checkFunction,
+  checkInteger,
+  checkObject,
+  checkString,
   DisterError,
   type InstanceName,
-  invariant,
+  invalidArgument,
   type KeyVersion,
   type KvRecord,
   type Lease,
@@ -26,8 +30,10 @@ import {
 } from "@dister/types";
 import { getAccess } from "./access/table.ts";
 import { ChangeFeed } from "./change-feed.ts";
+import { encodeCommand } from "./commands.ts";
 import { StateDigests } from "./digest.ts";
 import { rangeOf } from "./keys/key-range.ts";
+import type { PageQuery } from "./keys/key-view.ts";
 import type { State } from "./state.ts";
 import { applyTxn } from "./txn/apply-txn.ts";
 
@@ -54,26 +60,35 @@ export class StoreReader implements StateReader {
   }
 
   kv(key: string): KvRecord | undefined {
+    checkString("key", key, 0);
     return this.#keys.get(key);
   }
 
   kvVersions(key: string): readonly KeyVersion[] {
+    checkString("key", key, 0);
     return this.state.versions.of(key);
   }
 
-  kvPage(query: { prefix: string; after: string; limit: number; bytesMax?: number }): KvRecord[] {
+  kvPage(query: PageQuery): KvRecord[] {
     return this.#keys.kvPage(query);
   }
 
-  kvHasMore({ prefix, after }: { prefix: string; after: string }): boolean {
+  kvHasMore(query: { prefix: string; after: string }): boolean {
+    checkObject("query", query);
+    const { prefix, after } = query;
+    checkString("prefix", prefix, 0);
+    checkString("after", after, 0);
     return this.#keys.count(rangeOf(prefix, after), 0) > 0;
   }
 
   kvFrozen(prefix: string): Pick<StateReader, "kvPage"> {
+    checkString("prefix", prefix, 0);
     return this.#keys.listing(rangeOf(prefix, ""));
   }
 
   kvModifyIndex(prefix: string, keysMax: number): number | undefined {
+    checkString("prefix", prefix, 0);
+    checkLimit("keysMax", keysMax);
     const range = rangeOf(prefix, "");
     return this.#keys.count(range, keysMax) > keysMax ? undefined : this.#keys.modifyIndex(range);
   }
@@ -88,7 +103,9 @@ export class StoreReader implements StateReader {
   }
 
   readTxn(txn: TxnCommand): CommandOutcome {
-    invariant(onlyReads(txn), "a transaction outside of the log only reads");
+    // The codec knows every rule for the fields of a command.
+    encodeCommand({ requestId: "read", wallMs: 0, command: txn });
+    if (txn.type !== "txn" || !onlyReads(txn)) throw invalidArgument("txn", txn, "a transaction that only reads");
     this.assertOpen();
     const { state } = this;
     return { logId: state.appliedLogId, ...applyTxn(txn, { state, events: [], wallMs: 0, caller: undefined }) };
@@ -100,10 +117,14 @@ export class StoreReader implements StateReader {
   }
 
   service(name: string): Service | undefined {
+    checkString("name", name, 0);
     return this.state.services.get(name)?.whole;
   }
 
   instance(name: InstanceName): ServiceInstance | undefined {
+    checkObject("name", name);
+    checkString("name.service", name.service, 0);
+    checkString("name.id", name.id, 0);
     return this.state.services.instance(name);
   }
 
@@ -112,14 +133,17 @@ export class StoreReader implements StateReader {
   }
 
   machine(name: string): Machine | undefined {
+    checkString("name", name, 0);
     return this.state.machines.get(name);
   }
 
   machineOfAgent(agent: string): Machine | undefined {
+    checkString("agent", agent, 0);
     return this.state.machines.ofAgent(agent);
   }
 
   instancesOfAgent(agent: string): InstanceName[] {
+    checkString("agent", agent, 0);
     return this.state.services.ofAgent(agent);
   }
 
@@ -128,22 +152,27 @@ export class StoreReader implements StateReader {
   }
 
   lease(id: LeaseId): Lease | undefined {
+    checkInteger("id", id);
     return this.state.leases.get(id);
   }
 
   leaseKeyCount(id: LeaseId): number {
+    checkInteger("id", id);
     return this.state.leasedKeys.count(id);
   }
 
   leaseInstanceCount(id: LeaseId): number {
+    checkInteger("id", id);
     return this.state.services.countOfLease(id);
   }
 
   leaseKeys(id: LeaseId): string[] {
+    checkInteger("id", id);
     return this.state.leasedKeys.of(id).sort(compareText);
   }
 
   leaseHoldings(id: LeaseId): { keys: string[]; services: string[] } {
+    checkInteger("id", id);
     const { leasedKeys, locks, services } = this.state;
     return {
       keys: leasedKeys.of(id).concat(locks.ofLease(id)),
@@ -156,6 +185,7 @@ export class StoreReader implements StateReader {
   }
 
   lock(name: string): Lock | undefined {
+    checkString("name", name, 0);
     return this.state.locks.get(name);
   }
 
@@ -164,6 +194,7 @@ export class StoreReader implements StateReader {
   }
 
   outcome(requestId: string): CommandOutcome | undefined {
+    checkString("requestId", requestId, 0);
     return this.state.requests.outcome(parseRequestId(requestId));
   }
 
@@ -180,6 +211,7 @@ export class StoreReader implements StateReader {
   }
 
   usage(owner: string | null): OwnerUsage {
+    if (owner !== null) checkString("owner", owner, 0);
     return this.state.ledger.usage(owner ?? undefined);
   }
 
@@ -188,28 +220,39 @@ export class StoreReader implements StateReader {
   }
 
   refusal(requestId: string): CommandOutcome | undefined {
+    checkString("requestId", requestId, 0);
     return this.state.requests.refusal(requestId);
   }
 
   onChange(listener: (event: ChangeEvent) => void): () => void {
+    checkFunction("listener", listener);
     return this.feed.listen(listener);
   }
 
   onCommands(listener: () => void): () => void {
+    checkFunction("listener", listener);
     this.commandListeners.add(listener);
     return () => this.commandListeners.delete(listener);
   }
 
   onReset(listener: (logId: LogId) => void): () => void {
+    checkFunction("listener", listener);
     return this.feed.listenReset(listener);
   }
 
   /** Returns the changes after a log id. The history never reaches back before the last restored snapshot. */
   changesSince(logId: LogId, limit: number, hasKey?: (key: string) => boolean): Changes {
+    checkInteger("logId", logId);
+    checkLimit("limit", limit);
+    if (hasKey !== undefined) checkFunction("hasKey", hasKey);
     return this.state.history.since(logId, limit, hasKey);
   }
 
   protected assertOpen(): void {
     if (this.isClosed) throw new DisterError("DISTER_ERR_STOPPED", { what: "the store" });
   }
+}
+
+function checkLimit(field: string, limit: number): void {
+  if (limit !== Number.POSITIVE_INFINITY) checkInteger(field, limit);
 }

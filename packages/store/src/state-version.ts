@@ -1,4 +1,12 @@
-import { assertNotNewer, DisterError, type Membership, stateVersionOf } from "@dister/types";
+import {
+  assertNotNewer,
+  checkString,
+  DisterError,
+  invalidArgument,
+  type Membership,
+  parseMembership,
+  stateVersionOf,
+} from "@dister/types";
 
 /**
  * The newest state version that this release supports. Increase it once per release in which a command, a table, or a rule of
@@ -24,10 +32,21 @@ export function assertStateVersion(what: string, membership: Membership | undefi
  * without a membership has version 1, so do not ask about a state to which no entry has been applied yet.
  */
 export function olderStateError(what: string, membership: Membership | undefined): DisterError | undefined {
+  checkString("what", what);
+  if (membership !== undefined) checkMembership("membership", membership);
   const required = stateVersionOf(membership);
   if (required >= STATE_VERSION_MIN) return undefined;
   const reason =
     `this release needs at least version ${STATE_VERSION_MIN}, so it cannot use ${what}. Run the cluster with an earlier ` +
     "release that supports both versions, and run `dister upgrade finish`. Then save a new backup, and upgrade again";
   return new DisterError("DISTER_ERR_STATE_VERSION", { required, reason });
+}
+
+/** @throws DisterError `DISTER_ERR_INVALID` for a membership that could not be decoded again. */
+export function checkMembership(field: string, membership: Membership): void {
+  try {
+    parseMembership(membership);
+  } catch {
+    throw invalidArgument(field, membership, "a membership with valid members and a valid state version");
+  }
 }

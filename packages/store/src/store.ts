@@ -1,10 +1,14 @@
-import { TurnScheduler } from "@dister/model";
 import {
   type CommandOutcome,
+  checkFunction,
+  checkInteger,
+  completeEntries,
   DisterError,
-  invariant,
+  type GivenEntry,
+  invalidArgument,
   isDisterError,
-  type LogEntry,
+  LIMITS,
+  LOG_ID_RANDOM_SIZE,
   type Logger,
   type LogPosition,
   type Membership,
@@ -30,54 +34,26 @@ import { databaseError } from "./sqlite/database-error.ts";
 import {
   hasRoomForRewrite,
   incomingPath,
-  prepareFile,
   removeDatabase,
   removeSideFiles,
   replaceDatabase,
   rewrittenPath,
+  syncWriteAheadLog,
 } from "./sqlite/database-file.ts";
 import { load } from "./sqlite/load.ts";
 import { createDatabase, FilePersister, MemoryPersister, type Persister } from "./sqlite/persister.ts";
 import { schemaSql } from "./sqlite/schema.ts";
 import { emptyState, type State } from "./state.ts";
-import { assertStateVersion } from "./state-version.ts";
+import { checkedMeta, type StoreComponents, type StoreOptions } from "./store-arguments.ts";
 import { TABLES } from "./tables.ts";
 
-export interface StoreOptions {
-  /**
-   * The database file, in an existing directory; `:memory:` for an in-memory state. The caller must prevent access by
-   * other processes.
-   */
-  readonly path: string;
-  /** With `:memory:`: initial state from {@link Store.image}; default: empty. */
-  readonly image?: Uint8Array;
-  /**
-   * With `:memory:`: the size of snapshot chunks, from 64 bytes to `LIMITS.snapshotChunkBytes` (the default). All nodes of a
-   * cluster must use the same size, so that their snapshots of the same position consist of identical chunks.
-   */
-  readonly chunkBytes?: number;
-}
-
-export interface StoreComponents {
-  readonly logger: Logger;
-  /** Divides checkpoints, snapshots, and digests into turns of the event loop; default: one for this store alone. */
-  readonly scheduler?: Scheduler;
+interface StoreParts extends Required<StoreComponents> {
+  /** Releases the lock of the database. */
+  readonly unlock: () => void;
 }
 
 /**
- * Opens or creates the database and makes its content durable. Blocks while it reads the complete file to verify it.
- * @throws DisterError `DISTER_ERR_DAMAGED`, `DISTER_ERR_STORE` for a foreign database or an older format, `DISTER_ERR_NEWER`,
- *   `DISTER_ERR_DISK`, `DISTER_ERR_DISK_FULL`.
- */
-export async function openStore(given: { components: StoreComponents; options: StoreOptions }): Promise<Store> {
-  await prepareFile(given.options.path);
-  const store = Store.open(given.components, given.options);
-  await store.adoptSnapshots();
-  return store;
-}
-
-/**
- * The state machine of a node, created by {@link openStore}. Entries are applied in memory only, and `checkpoint` writes the
+ * The state machine of a node, created by `openStore`. Entries are applied in memory only, and `checkpoint` writes the
  * changed rows to SQLite. After a crash, the entries since the last checkpoint are applied again from the log.
  *
  * A store is running, stopped, or closed. A failure to apply or to save stops it for good: it accepts no more entries, but still
@@ -108,30 +84,31 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
   /** True if damage was found in the database file, and the file has not been replaced yet. */
   #isFileDamaged = false;
   #fileNumber: number | undefined = 0;
+  /** True if the store has stopped at an entry that it could not decode. The state before that entry can still be saved. */
+  #hasRefusedEntry = false;
+  readonly #unlock: () => void;
+  #closing: Promise<void> | undefined;
 
-  static open(components: StoreComponents, options: StoreOptions): Store {
-    if (options.image !== undefined) invariant(options.path === MEMORY_PATH, "only a state in memory has an image");
-    return new Store(components, options);
+  /** Loads the database, and the incoming and outgoing snapshots of an earlier process. */
+  static async open(parts: StoreParts, options: StoreOptions): Promise<Store> {
+    const store = new Store(parts, options);
+    await store.#incoming.adopt(store.state.applied.index);
+    store.#outgoing = await OutgoingSnapshotFile.adopt(options.path, store.state.applied);
+    return store;
   }
 
-  private constructor(components: StoreComponents, options: StoreOptions) {
-    const { logger, scheduler = new TurnScheduler({ nowMs: () => performance.now() }) } = components;
+  private constructor({ logger, scheduler, unlock }: StoreParts, options: StoreOptions) {
     const state = emptyState();
     const persister = load(state, TABLES, options);
     super(state, { logger, scheduler });
     this.#scheduler = scheduler;
     this.#logger = logger;
     this.#options = options;
+    this.#unlock = unlock;
     this.#incoming = new IncomingChunks(options.path, logger);
     this.#persister = persister;
     this.#durable = state.applied;
     logger.info("store opened", { path: options.path, applied: state.applied.index, keys: state.keys.size });
-  }
-
-  /** Loads the incoming and outgoing snapshots of an earlier process; must be called first. */
-  async adoptSnapshots(): Promise<void> {
-    await this.#incoming.adopt(this.state.applied.index);
-    this.#outgoing = await OutgoingSnapshotFile.adopt(this.#options.path, this.state.applied);
   }
 
   /** A counter that increases whenever the store has replaced the database file. It is undefined during the replacement. */
@@ -156,23 +133,27 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
   }
 
   /**
-   * Applies entries in memory, without yielding to the event loop. They are durable after the next checkpoint. Any failure stops
-   * the store for good.
-   * @throws DisterError `DISTER_ERR_ENTRY` and `DISTER_ERR_NEWER`, which change nothing; `DISTER_ERR_STOPPED` after a failure or
-   * after `close`.
+   * Applies entries in memory, without yielding to the event loop. They are durable after the next checkpoint. Any failure other
+   * than `DISTER_ERR_INVALID` stops the store for good.
+   * @throws DisterError `DISTER_ERR_INVALID`, `DISTER_ERR_ENTRY`, and `DISTER_ERR_NEWER`, which change nothing;
+   * `DISTER_ERR_STOPPED` after a failure or after `close`.
    */
-  async apply(entries: readonly LogEntry[]): Promise<readonly (CommandOutcome | undefined)[]> {
+  async apply(given: readonly GivenEntry[]): Promise<readonly (CommandOutcome | undefined)[]> {
     this.#assertRunning();
-    let expected = this.state.applied.index;
-    for (const { index } of entries) invariant(index === ++expected, "entries are consecutive", index);
+    const { applied } = this.state;
+    const entries = completeEntries(given, { rMax: LOG_ID_RANDOM_SIZE - 1, termBefore: () => applied.term });
+    const at = entries.findIndex(({ index }, position) => index !== applied.index + 1 + position);
+    if (at >= 0)
+      throw invalidArgument(`entries[${at}].index`, entries[at]!.index, `${applied.index + 1 + at}, the next index`);
     try {
       const { outcomes, events } = applyEntries(this.state, entries, this.stateDigests);
       if (outcomes.some(Boolean)) for (const listener of this.commandListeners) listener();
       this.feed.publish(events);
       return outcomes;
     } catch (error) {
+      this.#hasRefusedEntry = isDisterError(error, "DISTER_ERR_ENTRY");
       // Any other error is a bug, and may have left the entries partly applied.
-      if (!isDisterError(error, "DISTER_ERR_ENTRY") && !isDisterError(error, "DISTER_ERR_NEWER")) {
+      if (!this.#hasRefusedEntry && !isDisterError(error, "DISTER_ERR_NEWER")) {
         this.#isDamaged = true;
         this.isClosed = true;
       }
@@ -187,7 +168,7 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
    */
   renumber(index: number): void {
     this.#assertRunning();
-    invariant(index > this.state.applied.index, "a new cluster starts after its data", index);
+    checkInteger("index", index, this.state.applied.index + 1, LIMITS.indexMax);
     renumber(this.state, index);
   }
 
@@ -246,6 +227,7 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
         if (this.state.history.needsNewDatabase && this.#options.path !== MEMORY_PATH) await this.#rewriteIfRoom();
       });
     } catch (error) {
+      this.#hasRefusedEntry = false;
       throw this.#stop(error);
     }
   }
@@ -300,6 +282,7 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
 
   /** Returns a snapshot of the current state. If the store is closed or restored meanwhile, reading the snapshot fails. */
   async snapshot(onTaken?: () => void): Promise<SnapshotSource> {
+    if (onTaken !== undefined) checkFunction("onTaken", onTaken);
     const source = this.#source();
     onTaken?.();
     return source;
@@ -307,6 +290,7 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
 
   async outgoing(from: number): Promise<OutgoingSnapshot> {
     this.#assertRunning();
+    checkInteger("from", from);
     const ready = this.#outgoing;
     if (ready !== undefined && !ready.removed && ready.position.index >= from) return ready;
     this.#building ??= this.#buildOutgoing().finally(() => {
@@ -350,8 +334,7 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
 
   async restore(position: LogPosition, membership: Membership, content?: SnapshotContent): Promise<SnapshotSink> {
     this.#assertRunning();
-    assertStateVersion("the snapshot", membership);
-    const meta = { position, membership, content };
+    const meta = checkedMeta({ position, membership, content });
     const next = this.#restoring.then(async () => {
       this.#sink?.suspend();
       const chunks = await this.#incoming.of(meta);
@@ -372,17 +355,24 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
    */
   image(): Uint8Array {
     this.assertOpen();
-    invariant(this.#persister instanceof MemoryPersister, "only a state in memory has an image");
-    return this.#persister.image();
+    if (this.#persister instanceof MemoryPersister) return this.#persister.image();
+    throw invalidArgument("options.path", this.#options.path, ":memory:, because only a state in memory has an image");
   }
 
   /**
-   * Ends incoming and outgoing snapshots, makes the state durable, and closes the database; a second call has no
-   * effect.
+   * Ends incoming and outgoing snapshots, makes the state durable, closes the database, and releases its lock. A second call only
+   * waits for the first one. After a failed checkpoint, nothing more is saved.
    */
   async close(): Promise<void> {
-    if (this.isClosed) return;
-    const persisted = this.#stopped === undefined ? this.#persist() : this.#lastWork;
+    // The first call reports the failure.
+    if (this.#closing !== undefined) return this.#closing.catch(() => undefined);
+    this.#closing = this.#close().finally(this.#unlock);
+    return this.#closing;
+  }
+
+  async #close(): Promise<void> {
+    const canSave = this.#stopped === undefined || this.#hasRefusedEntry;
+    const persisted = canSave ? this.#serialize(() => this.#persistChanges()) : this.#lastWork;
     this.isClosed = true;
     this.#stopped ??= new DisterError("DISTER_ERR_STOPPED", { what: "the store" });
     this.#sink?.suspend();
@@ -394,6 +384,7 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
     } finally {
       await Promise.all([this.#persister.close(), chunksClosed, this.#outgoing?.settled()]);
     }
+    if (canSave && this.#durable.index < this.state.applied.index) await syncWriteAheadLog(this.#options.path);
   }
 
   /** Replaces the state and the database. */

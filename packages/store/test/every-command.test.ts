@@ -1,3 +1,4 @@
+import { wrongCalls } from "@dister/testing";
 import {
   CHECK_STATUSES,
   type Command,
@@ -188,6 +189,23 @@ test.each(TYPES)("a command %s is rejected with its field, or is equal after enc
     { numRuns: 2_000 },
   );
   expect([...results].sort()).toEqual(type === "digest" ? ["encoded"] : ["encoded", "rejected"]);
+});
+
+test.each(TYPES)("a command %s with a value of a wrong type is rejected, and is never converted", (type) => {
+  const samples = fc.sample(commandOf(type), { numRuns: 100, seed: 59 }).filter(encoded).slice(0, 12);
+  const places = new Set<string>();
+  for (const sample of samples) {
+    // The generators make objects without a prototype, which `wrongCalls` would not enter.
+    for (const { args, change } of wrongCalls([JSON.parse(JSON.stringify(sample))])) {
+      const place = change.replaceAll(/\[\d+\]/g, "[]");
+      if (change.startsWith("[0] =") || places.has(place)) continue;
+      places.add(place);
+      const command = args[0] as Command;
+      const payload = encoded(command);
+      if (payload !== undefined) expect(decodeCommand(payload), change).toEqual(stamp(command));
+    }
+  }
+  expect(places.size).toBeGreaterThan(0);
 });
 
 test("all commands that encode can be applied, and the state after them can be saved and restored", async () => {

@@ -37,7 +37,7 @@ describe("a database in a file", () => {
     const first = await open(path);
     await first.apply([setEntry(1, ["a", "1"]), setEntry(2, ["a", "2"])]);
     await first.close();
-    expect(readdirSync(dirname(path))).toEqual(["state.db"]);
+    expect(readdirSync(dirname(path))).toEqual(["state.db", "state.db.lock"]);
     const again = await open(path);
     expect(again.kv("a")).toEqual({ key: "a", value: "2", createIndex: 1, modifyIndex: 2, version: 2 });
     expect(again.outcome("r1")).toEqual({ logId: 10_001, changed: 1 });
@@ -75,7 +75,7 @@ describe("a database in a file", () => {
     sink.abort();
     await expect(sink.write(new Uint8Array(20))).rejects.toMatchObject({ code: "DISTER_ERR_SNAPSHOT" });
     await store.close();
-    expect(readdirSync(folder.path)).toEqual(["state.db"]);
+    expect(readdirSync(folder.path)).toEqual(["state.db", "state.db.lock"]);
   });
 
   test("a reopened database has the restored state, and applying continues from there", async () => {
@@ -88,7 +88,7 @@ describe("a database in a file", () => {
     await store.apply([setEntry(6, ["k5", "1"])]);
     await store.close();
     await ahead.close();
-    expect(readdirSync(folder.path)).toEqual(["state.db"]);
+    expect(readdirSync(folder.path)).toEqual(["state.db", "state.db.lock"]);
     const again = await open(path);
     expect(again.kvPage({ prefix: "", after: "", limit: 10 }).map((record) => record.key)).toEqual(
       [0, 1, 2, 3, 4, 5].map((at) => `k${at}`),

@@ -47,5 +47,6 @@ test("any other error of a command stops the store, and no checkpoint saves a pa
   await expect(store.apply([setEntry(2, ["a", "2"]), commandEntry(3, DELETE)])).rejects.toBe(bug);
   await expect(queued).rejects.toMatchObject({ code: "DISTER_ERR_STOPPED" });
   await expect(store.apply([setEntry(4, ["b", "1"])])).rejects.toMatchObject({ code: "DISTER_ERR_STOPPED" });
+  await store.close();
   expect((await open(path)).applied().index).toBe(0);
 });

@@ -56,7 +56,7 @@ describe("a transfer that ended with its process", () => {
     await sink.commit();
     expect(store.kv("k4")?.value).toBe(textOf(4, BLOCK));
     expect(store.applied()).toEqual(ready.position);
-    expect(readdirSync(folder.path).filter((name) => name.startsWith("state.db.")).length).toBe(0);
+    expect(readdirSync(folder.path).filter((name) => name.startsWith("state.db."))).toEqual(["state.db.lock"]);
   });
 
   const damages: [what: string, chunks: number, harm: () => void][] = [

@@ -128,7 +128,7 @@ function librariesInParts(root: string): Plugin {
   };
 }
 
-/** Replaces the three modules with which `disterd` would look for files beside their own source. */
+/** Replaces the four modules with which `disterd` would look for files beside their own source. */
 const withoutFileSearch: Plugin = {
   name: "without-file-search",
   setup(builder) {
@@ -139,6 +139,11 @@ const withoutFileSearch: Plugin = {
     replace(/^@dister\/console$/, /./, "console.ts");
     replace(/^\.\/binding$/, /better-sqlite3/, "sqlite-addon.ts");
     replace(/^node:worker_threads$/, /sqlite.persister\.ts$/, "store-worker.ts");
+    builder.onLoad({ filter: /store.src.sqlite.driver\.ts$/ }, () => ({
+      contents: `import Driver from "better-sqlite3";
+        export const loadDriver = () => Driver;
+        export const workerFile = () => "part-store-worker";`,
+    }));
   },
 };
 

@@ -1,4 +1,5 @@
-import { changesAccess, decodeCommand } from "@dister/store";
+import { decodeCommand } from "@dister/store";
+import { changesAccess } from "@dister/store/internal";
 import { ENTRY_KIND, LIMITS, LOG_START, type LogStore, type StateMachine } from "@dister/types";
 
 interface UnappliedRulesParts {

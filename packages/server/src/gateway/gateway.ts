@@ -1,6 +1,7 @@
 import { type OpenRequest, RequestNumbers, sleep, storedRequestId } from "@dister/model";
 import type { CoreStatus, RaftNode } from "@dister/raft";
-import { commandGrowth, commandStateVersion, decodeCommand, encodeCommand, restampCommand } from "@dister/store";
+import { decodeCommand, encodeCommand } from "@dister/store";
+import { commandGrowth, commandStateVersion, restampCommand } from "@dister/store/internal";
 import {
   type Authorization,
   type Clock,

@@ -1,4 +1,4 @@
-import { DisterError, type LogId, logIdIndex, logIdOf } from "@dister/types";
+import { checkInteger, checkNumber, checkObject, DisterError, type LogId, logIdIndex, logIdOf } from "@dister/types";
 import { rangeOf } from "../keys/key-range.ts";
 import type { State } from "../state.ts";
 
@@ -19,6 +19,8 @@ const MARGIN = 1e9;
  * 2^53.
  */
 const START_INDEX_MAX = 8e11;
+/** The range of a `Date`. */
+const DATE_MS_MAX = 8.64e15;
 
 /** What is known about the log indexes that earlier clusters have used. Times are wall-clock milliseconds since 1970. */
 export interface OldNumbers {
@@ -36,7 +38,13 @@ export interface OldNumbers {
  * written fewer than 1,000 entries per second on average, and above `index` and `above` in any case.
  * @throws DisterError `DISTER_ERR_CONFIG` if too few log ids would remain.
  */
-export function startIndex({ index, dataMs, nowMs, above }: OldNumbers): number {
+export function startIndex(old: OldNumbers): number {
+  checkObject("old", old);
+  const { index, dataMs, nowMs, above } = old;
+  checkInteger("index", index);
+  checkNumber("dataMs", dataMs, -DATE_MS_MAX, DATE_MS_MAX);
+  checkNumber("nowMs", nowMs, -DATE_MS_MAX, DATE_MS_MAX);
+  if (above !== undefined) checkInteger("above", above);
   const lead = Math.max(0, index - (dataMs - EPOCH_MS));
   const margin = lead > 0 || dataMs > nowMs ? MARGIN : 0;
   const byClock = Math.ceil(Math.max(dataMs, nowMs) - EPOCH_MS + lead + margin);

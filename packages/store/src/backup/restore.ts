@@ -1,4 +1,15 @@
-import { DisterError, isDisterError, type LogPosition, type Membership, type SnapshotSink } from "@dister/types";
+import {
+  checkArray,
+  checkBytes,
+  checkMethods,
+  checkString,
+  DisterError,
+  invalidArgument,
+  isDisterError,
+  type LogPosition,
+  type Membership,
+  type SnapshotSink,
+} from "@dister/types";
 import type { BackupHead } from "@dister/types/schemas";
 import { KEY_TABLE } from "../keys/table.ts";
 import { SERVICE_TABLE } from "../services/table.ts";
@@ -38,6 +49,9 @@ export async function restoreBackup(
   target: BackupTarget,
   secrets: readonly string[] = [],
 ): Promise<VerifiedBackup> {
+  checkMethods("target", target, ["restore"]);
+  checkArray("secrets", secrets);
+  for (const secret of secrets) checkString("secrets", secret, 0);
   let sink: SnapshotSink | undefined;
   let rewriter: ReturnType<typeof secretsRewriter> | undefined;
   try {
@@ -89,11 +103,15 @@ async function readParts(
   file: AsyncIterable<Uint8Array>,
   begin: (head: BackupHead, membership: Membership) => Promise<ChunkWriter>,
 ): Promise<VerifiedBackup> {
+  if (typeof file !== "object" || file === null || !(Symbol.asyncIterator in file || Symbol.iterator in file)) {
+    throw invalidArgument("file", file, "a stream or an array of Uint8Array");
+  }
   const reader = new BackupReader();
   let head: BackupHead | undefined;
   let into: ChunkWriter | undefined;
   let end: { bytes: number; sha256: string } | undefined;
   for await (const bytes of file) {
+    checkBytes("a piece of file", bytes);
     for (const part of reader.push(bytes)) {
       if (part.type === "head") {
         head = part.head;

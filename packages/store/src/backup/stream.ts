@@ -1,6 +1,14 @@
 import { createHash } from "node:crypto";
-import { BACKUP, invariant, type SnapshotSource } from "@dister/types";
-import type { BackupHead } from "@dister/types/schemas";
+import {
+  BACKUP,
+  checkMethods,
+  checkObject,
+  checkString,
+  invalidArgument,
+  invariant,
+  type SnapshotSource,
+} from "@dister/types";
+import { type BackupHead, BackupHeadSchema } from "@dister/types/schemas";
 import { encodeBackupHead } from "./head.ts";
 import { omitSecrets, type RewriteDefinition, secretsEncryption, secretsRewriter } from "./secrets.ts";
 
@@ -21,6 +29,7 @@ export async function* backupStream(
   facts: BackupFacts,
   secret = "",
 ): AsyncGenerator<Uint8Array> {
+  checkMethods("source", source, ["close"]);
   const hash = createHash("sha256");
   let bytes = 0;
   let chunks = 0;
@@ -30,7 +39,8 @@ export async function* backupStream(
     return part;
   };
   try {
-    yield counted(encodeBackupHead({ ...facts, ...source.position, membership: source.membership } as BackupHead));
+    checkString("secret", secret, 0);
+    yield counted(encodeBackupHead(checkedHead(source, facts)));
     for await (const chunk of chunksOf(source, await rewriteFor(facts, secret))) {
       invariant(chunk.length > 0, "an empty chunk would mark the end of the backup");
       const length = Buffer.alloc(LENGTH_BYTES);
@@ -47,6 +57,17 @@ export async function* backupStream(
   } finally {
     source.close();
   }
+}
+
+/** Refuses a head with which the backup could not be restored. */
+function checkedHead({ position, membership }: SnapshotSource, facts: BackupFacts): BackupHead {
+  checkObject("facts", facts);
+  const head = { ...facts, ...position, membership } as BackupHead;
+  const issue = BackupHeadSchema.safeParse(head).error?.issues[0];
+  if (issue === undefined) return head;
+  // The only rule that covers several fields is that encrypted secrets need a salt.
+  const name = (issue.path[0] ?? "salt") as keyof BackupHead;
+  throw invalidArgument(`facts.${name}`, head[name], `a valid field of the head of a backup (${issue.message})`);
 }
 
 async function rewriteFor({ secrets, salt }: BackupFacts, secret: string): Promise<RewriteDefinition | undefined> {

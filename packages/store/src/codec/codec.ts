@@ -1,3 +1,4 @@
+import { DisterError, describeValue } from "@dister/types";
 import { ByteReader, ByteWriter, InvalidValue } from "./bytes.ts";
 
 /**
@@ -21,6 +22,33 @@ export function encode<T>(codec: Codec<T>, value: T): Buffer {
   const out = new ByteWriter();
   codec.write(out, value);
   return out.finish();
+}
+
+/** Writes a value that a caller of the package has given. @throws DisterError `DISTER_ERR_INVALID` with the field. */
+export function checkedEncode<T>(out: ByteWriter, codec: Codec<T>, value: T): void {
+  try {
+    codec.write(out, value);
+  } catch (error) {
+    if (!(error instanceof InvalidValue)) throw error;
+    throw new DisterError("DISTER_ERR_INVALID", { field: error.field, got: error.got, allowed: error.allowed });
+  }
+}
+
+/** The error for a value of another type than the codec's, which a caller in JavaScript can pass. */
+export function wrongType(value: unknown, allowed: string): InvalidValue {
+  return new InvalidValue(describeValue(value), allowed);
+}
+
+/** Accepts a plain object. A `Map` is refused, because its entries are not fields. @throws InvalidValue */
+export function assertObject(value: unknown): void {
+  const isObject =
+    typeof value === "object" && value !== null && !(Symbol.iterator in value || value instanceof Promise);
+  if (!isObject) throw wrongType(value, "an object");
+}
+
+/** Describes a value that should be one of a few names. */
+export function nameOf(value: unknown): string {
+  return typeof value === "string" ? value.slice(0, 64) : describeValue(value);
 }
 
 /** Decodes exactly one value. @throws BytesError if the bytes are invalid, or if any are left after the value. */
@@ -56,6 +84,7 @@ export function text(bytesMin: number, bytesMax: number): Codec<string> {
   return {
     layout: `text(${bytesMin}, ${bytesMax})`,
     write(out, value) {
+      if (typeof value !== "string") throw wrongType(value, "a string");
       if (!value.isWellFormed()) throw new InvalidValue("half of a surrogate pair", "well-formed text");
       const bytes = checkLength(Buffer.byteLength(value));
       out.varint(bytes);
@@ -79,7 +108,7 @@ export function choice<const T>(values: readonly T[]): Codec<T> {
     layout: `choice(${values.join(", ")})`,
     write(out, value) {
       const at = values.indexOf(value);
-      if (at < 0) throw new InvalidValue(String(value), `one of ${values.join(", ")}`);
+      if (at < 0) throw new InvalidValue(nameOf(value), `one of ${values.join(", ")}`);
       out.varint(at);
     },
     read: (input) => values[position.read(input)]!,
@@ -93,7 +122,7 @@ export function constant<const T>(only: T): Codec<T> {
   return {
     layout: `constant(${String(only)})`,
     write(_out, value) {
-      if (value !== only) throw new InvalidValue(String(value), String(only));
+      if (value !== only) throw new InvalidValue(nameOf(value), String(only));
     },
     read: () => only,
   };
@@ -135,5 +164,5 @@ export function convert<T, Packed>(
 
 function checkInteger(value: number, max: number): number {
   if (Number.isSafeInteger(value) && value >= 0 && value <= max) return value;
-  throw new InvalidValue(String(value), `an integer from 0 to ${max}`);
+  throw wrongType(value, `an integer from 0 to ${max}`);
 }

@@ -1,6 +1,6 @@
 import { invariant } from "@dister/types";
 import { InvalidValue } from "./bytes.ts";
-import { type Codec, flag, uint } from "./codec.ts";
+import { assertObject, type Codec, flag, nameOf, uint, wrongType } from "./codec.ts";
 
 /** A field of a {@link struct} that can be absent. */
 export interface Optional<T> {
@@ -36,6 +36,7 @@ export function struct<T extends object>(codecs: NoInfer<Fields<T>>): Codec<T> {
   return {
     layout: `{${fields.map(({ name, codec, bit }) => `${name}${bit === 0 ? "" : "?"}: ${codec.layout}`).join(", ")}}`,
     write(out, value) {
+      assertObject(value);
       const values = value as Record<string, unknown>;
       let present = 0;
       for (const { name, bit } of fields) if (bit !== 0 && values[name] !== undefined) present |= bit;
@@ -72,6 +73,7 @@ export function list<T>(element: Codec<T>, countMax: number): Codec<readonly T[]
   return {
     layout: `list(${element.layout}, ${countMax})`,
     write(out, values) {
+      if (!Array.isArray(values)) throw wrongType(values, "an array");
       out.varint(checkCount(values.length));
       let at = 0;
       try {
@@ -98,6 +100,7 @@ export function pair<Key, Value>(key: Codec<Key>, value: Codec<Value>): Codec<re
   return {
     layout: `pair(${key.layout}, ${value.layout})`,
     write(out, entry) {
+      if (!Array.isArray(entry) || entry.length !== 2) throw wrongType(entry, "an array of a key and a value");
       let step = ".key";
       try {
         key.write(out, entry[0]);
@@ -139,10 +142,11 @@ export function union<T extends { readonly type: string }>(
   const byType = new Map(Object.entries<{ readonly tag: number; readonly codec: Codec<object> }>(variants));
   const byTag = new Map([...byType].map(([type, { tag, codec }]) => [tag, { type, codec }]));
   invariant(byTag.size === byType.size, "each type has its own tag");
-  const unknownType = (got: string | number) => new InvalidValue(String(got), "a known type").within(".type");
+  const unknownType = (got: string | number) => new InvalidValue(nameOf(got), "a known type").within(".type");
   return {
     layout: `union(${[...byTag].map(([tag, { type, codec }]) => `${tag} ${type} ${codec.layout}`).join(", ")})`,
     write(out, value) {
+      assertObject(value);
       const variant = byType.get(value.type);
       if (variant === undefined) throw unknownType(value.type);
       out.varint(variant.tag);

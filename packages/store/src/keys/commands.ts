@@ -1,5 +1,5 @@
 import { type KeyCommand, type KvRecord, LIMITS } from "@dister/types";
-import { convert, text, uint } from "../codec/codec.ts";
+import { convert, text, uint, wrongType } from "../codec/codec.ts";
 import { list, pair, struct } from "../codec/composite.ts";
 import { type ApplyContext, type CommandDefinitions, Rejection } from "../core/command.ts";
 import { KEY } from "../core/fields.ts";
@@ -8,7 +8,10 @@ import { deleteKeys, demandKey, type KeysState, purgeKey, putKey } from "./key-c
 
 /** A signed integer in zigzag encoding: 0, -1, 1, -2, … are written as 0, 1, 2, 3, … */
 const STEP = convert(uint(2e15), {
-  pack: (by: number) => (Number.isInteger(by) ? Math.abs(2 * by) - Number(by < 0) : Number.NaN),
+  pack(by: number) {
+    if (!Number.isInteger(by) || Math.abs(by) > 1e15) throw wrongType(by, "an integer from -10^15 to 10^15");
+    return Math.abs(2 * by) - Number(by < 0);
+  },
   unpack: (packed) => (packed % 2 === 0 ? packed / 2 : -(packed + 1) / 2),
 });
 

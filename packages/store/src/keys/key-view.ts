@@ -1,8 +1,16 @@
 import { compareText } from "@dister/model";
-import { invariant, type KvRecord, type StateReader } from "@dister/types";
+import { checkInteger, checkNumber, checkObject, checkString, type KvRecord, type StateReader } from "@dister/types";
 import { messageBytes } from "../core/ledger.ts";
 import type { KeyBlock } from "./key-block.ts";
 import { type KeyRange, rangeOf } from "./key-range.ts";
+
+/** Selects a page of keys. Without `after`, it is the first page. */
+export interface PageQuery {
+  readonly prefix: string;
+  readonly after?: string | undefined;
+  readonly limit: number;
+  readonly bytesMax?: number;
+}
 
 /** Reads keys from consecutive blocks. */
 export class KeyView implements Pick<StateReader, "kvPage"> {
@@ -52,9 +60,13 @@ export class KeyView implements Pick<StateReader, "kvPage"> {
     return count;
   }
 
-  kvPage(query: { prefix: string; after: string; limit: number; bytesMax?: number }): KvRecord[] {
-    const { prefix, after, limit, bytesMax = Number.POSITIVE_INFINITY } = query;
-    invariant(Number.isSafeInteger(limit) && limit >= 0, `invalid page limit ${limit}`);
+  kvPage(query: PageQuery): KvRecord[] {
+    checkObject("query", query);
+    const { prefix, after = "", limit, bytesMax = Number.POSITIVE_INFINITY } = query;
+    checkString("prefix", prefix, 0);
+    checkString("after", after, 0);
+    checkInteger("limit", limit);
+    checkNumber("bytesMax", bytesMax, 0, Number.POSITIVE_INFINITY);
     const page: KvRecord[] = [];
     let bytes = 0;
     if (limit === 0) return page;

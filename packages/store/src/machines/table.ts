@@ -1,5 +1,5 @@
 import { type AgentPlace, LIMITS, MACHINE_MODES, type Machine } from "@dister/types";
-import { type Codec, choice, convert, text, uint } from "../codec/codec.ts";
+import { assertObject, type Codec, choice, convert, text, uint } from "../codec/codec.ts";
 import { list, optional, pair, struct } from "../codec/composite.ts";
 import { assertLeaseRestored, NAME } from "../core/fields.ts";
 import { defineTable, type Table } from "../core/table.ts";
@@ -9,7 +9,10 @@ import type { ServicesState } from "../services/services.ts";
 export const ADDRESS: Codec<string> = text(0, 3 * 255);
 export const REASON: Codec<string> = text(0, 3 * LIMITS.reportOutputCharsMax);
 export const META: Codec<Machine["meta"]> = convert(list(pair(text(1, 3 * 128), text(0, 3 * 1_024)), 1_024), {
-  pack: (meta: Machine["meta"]) => Object.entries(meta),
+  pack(meta: Machine["meta"]) {
+    assertObject(meta);
+    return Object.entries(meta);
+  },
   unpack: (entries) => Object.fromEntries(entries),
 });
 export const ALIASES: Codec<readonly string[]> = list(ADDRESS, 64);

@@ -15,7 +15,7 @@ import { list, optional, struct } from "../codec/composite.ts";
 import type { CommandDefinitions } from "../core/command.ts";
 import { INSTANCE_ID, INSTANCE_NAME, NAME } from "../core/fields.ts";
 import { deleteInstances, deleteServices, setModes, setStatuses } from "./apply-services.ts";
-import { parseDefinition, SETTINGS } from "./definition.ts";
+import { definitionJson, parseDefinition, SETTINGS } from "./definition.ts";
 import { removeForgottenMachines } from "./machine-changes.ts";
 import { setInstances, setServices } from "./registration.ts";
 import type { ServicesState } from "./services.ts";
@@ -26,11 +26,7 @@ const INSTANCES_MAX = LIMITS.serviceNodesMax;
 
 /** The JSON definition of an instance. It has no size limit of its own, because the size of the command is limited. */
 const DEFINITION = convert<InstanceConfig, string>(text(0, Number.MAX_SAFE_INTEGER), {
-  pack(instance) {
-    const json = JSON.stringify(instance);
-    parseDefinition(json);
-    return json;
-  },
+  pack: definitionJson,
   unpack: parseDefinition,
 });
 

@@ -7,7 +7,7 @@ import {
   type ServiceType,
 } from "@dister/types";
 import { InvalidValue } from "../codec/bytes.ts";
-import { type Codec, convert, refine, text } from "../codec/codec.ts";
+import { type Codec, convert, refine, text, wrongType } from "../codec/codec.ts";
 import { type Fields, nullable, optional, struct } from "../codec/composite.ts";
 import { NAME } from "../core/fields.ts";
 
@@ -26,7 +26,10 @@ export const SETTINGS: Fields<ServiceSettings> = {
   type: optional(NAME as Codec<ServiceType>),
   protect: optional(
     convert(nullable(struct<ProtectSettings>({ percent: NUMBER_TEXT, window: NUMBER_TEXT, limit: NUMBER_TEXT })), {
-      pack: (protect: ProtectSettings | "off") => (protect === "off" ? null : protect),
+      pack(protect: ProtectSettings | "off") {
+        if (protect === null) throw wrongType(protect, "an object or off");
+        return protect === "off" ? null : protect;
+      },
       unpack: (protect) => protect ?? "off",
     }),
   ),
@@ -63,12 +66,21 @@ export function parseDefinition(json: string): InstanceConfig {
   return read;
 }
 
+/** Encodes the definition of an instance. It is checked first, because JSON would drop or convert a value of a wrong type. */
+export function definitionJson(instance: InstanceConfig): string {
+  if (!isDefinition(instance)) throw new InvalidValue("invalid fields of an instance", "a valid definition");
+  const json = JSON.stringify(instance);
+  parseDefinition(json);
+  return json;
+}
+
 function isDefinition(read: unknown): read is InstanceConfig {
   if (!isRecord(read) || (read["status"] !== 0 && read["status"] !== 1)) return false;
   const { id, tags, meta, checks = [], draining = true } = read;
   if (draining !== true) return false;
   // A definition must not use the field names that are reserved for the state of an instance.
-  const isText = (field: string): boolean => typeof read[field] === "string" && !STATE_FIELDS.has(field);
+  const isText = (field: string): boolean =>
+    read[field] === undefined || (typeof read[field] === "string" && !STATE_FIELDS.has(field));
   if (!isId(id) || !Object.keys(read).every((field) => OTHER_THAN_TEXT.has(field) || isText(field))) return false;
   if (tags !== undefined && !(Array.isArray(tags) && tags.every((tag) => typeof tag === "string"))) return false;
   if (!Array.isArray(checks) || checks.length > LIMITS.instanceChecksMax || !checks.every(isCheck)) return false;
@@ -84,9 +96,9 @@ function isId(read: unknown): boolean {
 }
 
 function isTexts(read: unknown): read is Record<string, string> {
-  return isRecord(read) && Object.values(read).every((value) => typeof value === "string");
+  return isRecord(read) && Object.values(read).every((value) => value === undefined || typeof value === "string");
 }
 
 function isRecord(read: unknown): read is Record<string, unknown> {
-  return typeof read === "object" && read !== null && !Array.isArray(read);
+  return typeof read === "object" && read !== null && !(Symbol.iterator in read || read instanceof Promise);
 }

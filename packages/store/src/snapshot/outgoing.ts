@@ -1,4 +1,5 @@
 import {
+  checkInteger,
   isDisterError,
   type LogPosition,
   type Membership,
@@ -72,6 +73,7 @@ export class OutgoingSnapshotFile implements OutgoingSnapshot {
   }
 
   async *chunksFrom(first: number): AsyncGenerator<Uint8Array> {
+    checkInteger("first", first, 0, this.content.chunkCount);
     for (let at = first; at < this.content.chunkCount; at++) {
       this.#assertAvailable();
       yield await this.#read(at);

@@ -1,4 +1,4 @@
-import { isDisterError, type SnapshotSink } from "@dister/types";
+import { checkBytes, isDisterError, type SnapshotSink } from "@dister/types";
 import type { StateHead } from "../core/state-head.ts";
 import { databaseError } from "../sqlite/database-error.ts";
 import { incomingPath } from "../sqlite/database-file.ts";
@@ -34,7 +34,8 @@ export class StoreSnapshotSink<S extends StateHead> implements SnapshotSink {
     return this.#options.chunks.count;
   }
 
-  write(chunk: Uint8Array): Promise<void> {
+  async write(chunk: Uint8Array): Promise<void> {
+    checkBytes("chunk", chunk);
     return this.#step(async () => {
       const { chunks, meta } = this.#options;
       bodyOfChunk(chunk, chunks.count);

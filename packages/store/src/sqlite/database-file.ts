@@ -1,6 +1,6 @@
-import { access, chmod, open, rename, rm, stat, statfs, writeFile } from "node:fs/promises";
+import { access, chmod, open, realpath, rename, rm, stat, statfs, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
-import { diskError } from "@dister/types";
+import { checkString, diskError } from "@dister/types";
 import { MEMORY_PATH } from "./database.ts";
 
 /** Access for the owner only, because services can have passwords. SQLite uses the same mode for its side files. */
@@ -36,6 +36,18 @@ export function rewrittenPath(path: string): string {
 export async function hasRoomForRewrite(path: string): Promise<boolean> {
   const [{ size }, { bavail, bsize }] = await guarded("read", path, () => Promise.all([stat(path), statfs(path)]));
   return bavail * bsize > 3 * size;
+}
+
+/** Returns the path of the lock of a database. A symbolic link has the same lock as its target. */
+export async function lockPath(path: string): Promise<string> {
+  return `${(await exists(path)) ? await guarded("open", path, () => realpath(path)) : path}.lock`;
+}
+
+/** Makes the commits of a closed database durable, if another process has kept SQLite from copying them into the database. */
+export async function syncWriteAheadLog(path: string): Promise<void> {
+  if (!(await exists(`${path}-wal`))) return;
+  await syncFile(`${path}-wal`);
+  await syncFile(dirname(path));
 }
 
 /** Creates the database file if it is missing, with access for the owner only, and removes unfinished databases. */
@@ -83,6 +95,7 @@ export function removeFile(path: string): Promise<void> {
  * @throws DisterError `DISTER_ERR_DISK`.
  */
 export async function moveDatabaseAside(path: string): Promise<string> {
+  checkString("path", path);
   const aside = `${path}.damaged`;
   await removeDatabase(aside);
   await guarded("rename", path, async () => {

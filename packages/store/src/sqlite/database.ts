@@ -1,8 +1,9 @@
-import BetterSqlite3 from "better-sqlite3";
+import type BetterSqlite3 from "better-sqlite3";
+import { loadDriver } from "./driver.ts";
 
 // This module runs in a worker thread too: it must not import code of other packages.
 
-/** A connection to a database. Only this file depends on the driver. */
+/** A connection to a database. Only this file uses the driver. */
 export type Database = BetterSqlite3.Database;
 export type Statement<Bind extends unknown[], Row = unknown> = BetterSqlite3.Statement<Bind, Row>;
 
@@ -31,7 +32,7 @@ const COMMON = [
 export function openForWriting(path: string, image?: Uint8Array): Database {
   const options = { timeout: BUSY_TIMEOUT_MS, fileMustExist: path !== MEMORY_PATH };
   const from = image === undefined ? path : Buffer.from(image.buffer, image.byteOffset, image.byteLength);
-  return open(() => new BetterSqlite3(from, image === undefined ? options : {}), COMMON);
+  return open(from, image === undefined ? options : {}, COMMON);
 }
 
 /** Enables the write-ahead log. A commit is then not synced to disk until `checkpointWal` runs. */
@@ -48,13 +49,13 @@ export function useWriteAheadLog(db: Database): void {
  * must sync the file after closing it.
  */
 export function openForFilling(path: string): Database {
-  return open(() => new BetterSqlite3(path, { timeout: 0 }), [...COMMON, "journal_mode = OFF", "synchronous = OFF"]);
+  return open(path, { timeout: 0 }, [...COMMON, "journal_mode = OFF", "synchronous = OFF"]);
 }
 
 /** Opens an empty file and locks it against all other connections, of this and other processes. */
 export function openExclusively(path: string): Database {
   // Without any write or journal this works on a full disk and leaves no files.
-  const db = open(() => new BetterSqlite3(path, { timeout: 0 }), ["journal_mode = MEMORY"]);
+  const db = open(path, { timeout: 0 }, ["journal_mode = MEMORY"]);
   try {
     return db.exec("BEGIN EXCLUSIVE");
   } catch (error) {
@@ -63,10 +64,11 @@ export function openExclusively(path: string): Database {
   }
 }
 
-function open(make: () => Database, pragmas: readonly string[]): Database {
+function open(from: string | Buffer, options: BetterSqlite3.Options, pragmas: readonly string[]): Database {
   let db: Database | undefined;
   try {
-    db = make();
+    const Driver = loadDriver();
+    db = new Driver(from, options);
     for (const pragma of pragmas) db.pragma(pragma);
     return db;
   } catch (error) {

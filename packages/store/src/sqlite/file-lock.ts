@@ -1,8 +1,9 @@
 import { closeSync, openSync, readFileSync, statSync } from "node:fs";
-import { DisterError } from "@dister/types";
-import { type Database, openExclusively } from "./database.ts";
+import { checkString, DisterError, diskError } from "@dister/types";
+import { type Database, MEMORY_PATH, openExclusively } from "./database.ts";
 import { databaseError } from "./database-error.ts";
 import { FILE_MODE } from "./database-file.ts";
+import { assertInstalled } from "./installation.ts";
 
 /** Offset of the first byte that SQLite locks. */
 const PENDING_BYTE = 0x4000_0000;
@@ -13,9 +14,12 @@ const PENDING_BYTE = 0x4000_0000;
  * open the file: closing any descriptor of it releases the lock.
  * @returns the function that releases the lock; keep a reference to it while the lock is needed.
  * @throws DisterError `DISTER_ERR_LOCKED` with the process id of the holder if it is visible; errors of opening a
- *   database; or a system error.
+ *   database.
  */
 export function takeFileLock(path: string): () => void {
+  checkString("path", path);
+  // A lock needs no thread, just as a database in memory.
+  assertInstalled(MEMORY_PATH);
   makeEmptyFile(path);
   let database: Database;
   try {
@@ -31,7 +35,7 @@ function makeEmptyFile(path: string): void {
   try {
     closeSync(openSync(path, "wx", FILE_MODE));
   } catch (error) {
-    if (codeOf(error) !== "EEXIST") throw error;
+    if (codeOf(error) !== "EEXIST") throw diskError("create", path, error);
   }
 }
 

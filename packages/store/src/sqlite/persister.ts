@@ -1,7 +1,9 @@
 import { Worker } from "node:worker_threads";
+import { DisterError } from "@dister/types";
 import type { RowChange } from "../core/table.ts";
 import { type Database, MEMORY_PATH, openForFilling } from "./database.ts";
 import { createEmptyFile } from "./database-file.ts";
+import { workerFile } from "./driver.ts";
 import { type FileDigest, verifyDatabase } from "./row-reader.ts";
 import { type Committed, RowWriter } from "./row-writer.ts";
 
@@ -87,6 +89,10 @@ export class FilePersister implements Persister {
   digest: FileDigest;
   readonly #options: PersistOptions;
   #worker: Worker | undefined;
+  /** True from the first write of a transaction until its commit. */
+  #isInTransaction = false;
+  /** Set if the thread has ended during a transaction. A new thread would commit only the remaining rows. */
+  #failure: Error | undefined;
   #closed: Promise<unknown> | undefined;
   #pending: { resolve(result: Committed | undefined): void; reject(error: Error): void } | undefined;
 
@@ -96,11 +102,13 @@ export class FilePersister implements Persister {
   }
 
   async write(changes: RowChange[]): Promise<void> {
+    this.#isInTransaction = true;
     await this.#request(changes);
   }
 
   async commit(): Promise<boolean> {
     const { digest, isDurable } = (await this.#request("commit"))!;
+    this.#isInTransaction = false;
     this.digest = digest;
     return isDurable;
   }
@@ -115,6 +123,7 @@ export class FilePersister implements Persister {
   }
 
   #request(message: PersistRequest): Promise<Committed | undefined> {
+    if (this.#failure !== undefined) return Promise.reject(this.#failure);
     this.#worker ??= this.#start();
     const worker = this.#worker;
     // Only a pending request keeps the process running.
@@ -126,8 +135,9 @@ export class FilePersister implements Persister {
   }
 
   #start(): Worker {
-    const file = import.meta.url.endsWith(".ts") ? "./persist-worker.ts" : "./persist-worker.js";
-    const worker = new Worker(new URL(file, import.meta.url), {
+    const worker = new Worker(workerFile()!, {
+      // A thread inherits the options of the process, but refuses to run a file if they contain `--input-type`.
+      ...(process.execArgv.some((option) => option.startsWith("--input-type")) && { execArgv: [] }),
       workerData: { ...this.#options, digest: this.digest },
       resourceLimits: { maxYoungGenerationSizeMb: 4 },
     });
@@ -136,11 +146,15 @@ export class FilePersister implements Persister {
       if ("result" in reply) this.#pending?.resolve(reply.result);
       else this.#pending?.reject(Object.assign(new Error(reply.message), { code: reply.code }));
     });
-    worker.on("error", (error: Error) => this.#pending?.reject(error));
+    let cause: Error | undefined;
+    worker.on("error", (error: Error) => (cause = error));
     worker.on("exit", () => {
       // Forget the worker, so that the next request starts a new one. A request to an ended thread would wait forever.
       this.#worker = undefined;
-      this.#pending?.reject(new Error("the thread that writes the database has ended"));
+      const reason = `the thread that writes ${this.#options.path} has ended${cause ? `: ${cause.message}` : ""}`;
+      const error = new DisterError("DISTER_ERR_STORE", { reason }, { cause });
+      if (this.#isInTransaction) this.#failure = error;
+      this.#pending?.reject(error);
     });
     return worker;
   }

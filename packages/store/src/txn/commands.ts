@@ -1,6 +1,6 @@
 import { type Comparison, LIMITS, type TxnCommand, type TxnOperation } from "@dister/types";
 import { InvalidValue } from "../codec/bytes.ts";
-import { choice, constant, convert, flag, refine, text, uint } from "../codec/codec.ts";
+import { assertObject, choice, constant, convert, flag, refine, text, uint, wrongType } from "../codec/codec.ts";
 import { list, optional, struct, union, type Variant } from "../codec/composite.ts";
 import type { CommandDefinitions } from "../core/command.ts";
 import { KEY } from "../core/fields.ts";
@@ -34,7 +34,13 @@ const PACKED_COMPARISON = refine(
 );
 
 const COMPARISON = convert<Comparison, PackedComparison>(PACKED_COMPARISON, {
-  pack: ({ to, ...rest }) => (rest.field === "value" ? { ...rest, text: String(to) } : { ...rest, number: Number(to) }),
+  pack(comparison) {
+    assertObject(comparison);
+    const { to, ...rest } = comparison;
+    if (typeof to === "string") return { ...rest, text: to };
+    if (typeof to === "number") return { ...rest, number: to };
+    throw wrongType(to, "a text or a number").within(".to");
+  },
   unpack: ({ text, number, ...rest }) => ({ ...rest, to: text ?? number! }),
 });
 

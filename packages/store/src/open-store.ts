@@ -1,0 +1,33 @@
+import { TurnScheduler } from "@dister/model";
+import { checkFields, NO_LOGGER } from "@dister/types";
+import { MEMORY_PATH } from "./sqlite/database.ts";
+import { lockPath, prepareFile } from "./sqlite/database-file.ts";
+import { takeFileLock } from "./sqlite/file-lock.ts";
+import { assertInstalled } from "./sqlite/installation.ts";
+import { Store } from "./store.ts";
+import { checkComponents, checkOptions, type StoreComponents, type StoreOptions } from "./store-arguments.ts";
+
+/**
+ * Opens or creates the database and makes its content durable. Blocks while it reads the complete file to verify it.
+ * @throws DisterError `DISTER_ERR_INVALID`; `DISTER_ERR_LOCKED` if the file is already open, here or in another process;
+ *   `DISTER_ERR_CONFIG` on an unsupported Node.js or inside a bundle; `DISTER_ERR_DAMAGED`; `DISTER_ERR_STORE` for a foreign
+ *   database or an older format; `DISTER_ERR_NEWER`, `DISTER_ERR_DISK`, `DISTER_ERR_DISK_FULL`.
+ */
+export async function openStore(given: { components?: StoreComponents; options: StoreOptions }): Promise<Store> {
+  checkFields("the argument of openStore", given, ["components", "options"]);
+  const { components = {} } = given;
+  checkComponents(components);
+  checkOptions(given.options);
+  const options = { ...given.options };
+  const { logger = NO_LOGGER, scheduler = new TurnScheduler({ nowMs: () => performance.now() }) } = components;
+  assertInstalled(options.path);
+  // Lock first, because `prepareFile` removes files that another store may be writing.
+  const unlock = options.path === MEMORY_PATH ? () => {} : takeFileLock(await lockPath(options.path));
+  try {
+    await prepareFile(options.path);
+    return await Store.open({ logger, scheduler, unlock }, options);
+  } catch (error) {
+    unlock();
+    throw error;
+  }
+}

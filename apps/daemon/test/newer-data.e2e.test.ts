@@ -97,10 +97,10 @@ async function stoppedNode(): Promise<DaemonCluster> {
   return cluster;
 }
 
-/** All names below a folder, without those that exist only while a process has it open. */
+/** All names below a folder, without those that only tell whether a process has it open. */
 function namesIn(folder: string): string[] {
   return readdirSync(folder, { recursive: true, encoding: "utf8" })
-    .filter((name) => !/lock|-wal$|-shm$/.test(name))
+    .filter((name) => !/lock|closed-|-wal$|-shm$/.test(name))
     .sort();
 }
 

@@ -57,7 +57,7 @@ await log.append({ entries });
 await log.append({ entries: [], hardState: { term: 1, vote: nodeId, commit: entries.length } });
 await log.close();
 for (const name of readdirSync(folder, { recursive: true, encoding: "utf8" })) {
-  if (basename(name).startsWith("lock")) rmSync(join(folder, name));
+  if (/^lock|\.lock$/.test(basename(name))) rmSync(join(folder, name));
 }
 
 function addEntry(command: Command): LogEntry {

@@ -124,7 +124,7 @@ async function restoreOnEveryServer(machines: Machines): Promise<void> {
   for (const at of others) {
     assert.match(await machines.run(at, "status", 6), /does not serve yet.*dister node reset/);
     await machines.run(at, "kv set color red", 1);
-    await machines.run(at, "kv get color --consistency local", 1);
+    await machines.run(at, "snapshot save twin.backup --consistency local", 1);
   }
   for (const at of others) await machines.stop(at);
   for (const at of others) await machines.reset(at);

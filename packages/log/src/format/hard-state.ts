@@ -1,4 +1,4 @@
-import { checkInteger, checkObject, type HardState, invalidArgument, isHexId } from "@dister/types";
+import { checkHexId, checkInteger, checkObject, type HardState } from "@dister/types";
 import { viewOf } from "./item.ts";
 import { getUint64, setUint64 } from "./record.ts";
 
@@ -43,10 +43,6 @@ export function checkedHardState(hardState: HardState): HardState {
   checkInteger("hardState.commit", commit);
   if (vote !== null) checkHexId("hardState.vote", vote);
   return { term, vote, commit };
-}
-
-export function checkHexId(field: string, id: unknown): void {
-  if (typeof id !== "string" || !isHexId(id)) throw invalidArgument(field, id, "16 hexadecimal digits in upper case");
 }
 
 export function sameHardState(a: HardState, b: HardState): boolean {

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import {
   checkFields,
+  checkHexId,
   checkMethods,
   checkObject,
   checkString,
@@ -14,7 +15,6 @@ import { NodeFileSystem } from "../file-system/node-file-system.ts";
 import type { LogContext } from "../files/log-context.ts";
 import { LOG_DEFAULTS, type LogTuning, tuningOf } from "../files/options.ts";
 import type { LogIdentity } from "../format/file-header.ts";
-import { checkHexId } from "../format/hard-state.ts";
 import { recoverLog } from "../recovery/recovery.ts";
 import { DiskLog } from "./disk-log.ts";
 

@@ -17,7 +17,6 @@ import {
   type Rng,
 } from "@dister/types";
 import { systemRng } from "@dister/types/system";
-import type { HelloAddress } from "../discovery/peer-address.ts";
 import { checkMakeParts, checkOpenParts, checkProposal } from "./identity-arguments.ts";
 
 /** A proposal to create a new cluster, with its id and its initial members. */
@@ -45,7 +44,7 @@ export interface Identity {
    * The cluster whose data `restore` or `recover` has put into this folder, with the addresses of its members. It is present only
    * until the node has made sure that no other cluster of the group runs.
    */
-  readonly origin?: { readonly cluster: ClusterId; readonly addresses: readonly HelloAddress[] };
+  readonly origin?: { readonly cluster: ClusterId; readonly addresses: readonly { host: string; raftPort: number }[] };
 }
 
 const FORMAT = 1;

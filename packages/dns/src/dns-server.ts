@@ -6,9 +6,10 @@ import { isLoopback, TurnScheduler } from "@dister/model";
 import { type Clock, isDisterError, LIMITS, type Logger, type Rng, type Scheduler } from "@dister/types";
 import { systemClock } from "@dister/types/system";
 import { decodeQuery, encodeReply, QUERY_BYTES_MAX, RCODE, TCP_BYTES, udpBytesOf } from "./message.ts";
+import { NameCache } from "./name-cache.ts";
 import { ReplyRates } from "./reply-rates.ts";
 import { Zone } from "./zone.ts";
-import type { DnsBackend, ZoneOptions } from "./zone-options.ts";
+import type { DnsBackend, NameLookup, ZoneOptions } from "./zone-options.ts";
 
 type DnsLimit = "dnsBytesPerSecondMax" | "dnsPendingMax" | "dnsConnectionsMax" | "dnsIdleMs";
 
@@ -20,6 +21,8 @@ export interface DnsComponents {
   readonly scheduler?: Scheduler;
   /** Default: the system clock. */
   readonly clock?: Clock;
+  /** Resolves the host names of instances. Without it, such a host is answered with a CNAME, and only if no host has an address. */
+  readonly lookup?: NameLookup;
   /** Called when a limit truncates or drops a query, or closes a connection. */
   readonly onLimit?: (limit: DnsLimit) => void;
 }
@@ -60,7 +63,8 @@ export class DnsServer {
     this.#clock = components.clock ?? systemClock;
     this.#rates = new ReplyRates(this.#clock);
     this.#scheduler = components.scheduler ?? new TurnScheduler(this.#clock);
-    this.#zone = new Zone(components, options);
+    const { backend, rng, lookup } = components;
+    this.#zone = new Zone({ backend, rng, names: lookup && new NameCache(lookup, this.#clock) }, options);
     this.#tcp = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => this.#accept(socket));
   }
 
@@ -90,29 +94,31 @@ export class DnsServer {
 
   /**
    * Answers one message without a socket; undefined for bytes that get no reply. Never rejects.
-   * @param sender - the address whose rate limits the reply.
+   * @param sender - the address of the asker. Over UDP, its rate limits the reply.
    */
   async answer(bytes: Buffer, transport: "udp" | "tcp", sender?: string): Promise<Buffer | undefined> {
     const query = decodeQuery(bytes);
     if (query === undefined) return undefined;
     const isLocal = sender !== undefined && isLoopback(sender);
+    const limited = transport === "udp" ? sender : undefined;
     const udpBytesMax = this.#options.udpBytesMax || (isLocal ? LOOPBACK_UDP_BYTES : LIMITS.dnsUdpBytesMax);
     const bytesMax = transport === "tcp" ? TCP_BYTES : udpBytesOf(query, udpBytesMax);
     if (query.rcode !== undefined) return encodeReply(query, { rcode: query.rcode }, bytesMax);
     try {
       const { backend } = this.#components;
       await backend.sync("local");
-      if (sender !== undefined && this.#rates.isExceeded(sender)) {
+      const resolution = await this.#zone.resolve(query.question!, isLocal);
+      // Check the rate only now, so that no other reply is counted between this check and the encoding.
+      if (limited !== undefined && this.#rates.isExceeded(limited)) {
         this.#components.onLimit?.("dnsBytesPerSecondMax");
         return encodeReply(query, { rcode: RCODE.ok }, 0);
       }
-      const resolution = this.#zone.resolve(query.question!);
       const { isStale, isBehind } = backend.freshness();
       // Answer SERVFAIL if the state is unreliable. Few resolvers heed the mark of a stale answer, but all ask their next server
       // after a failure.
       const isUnreliable = isBehind || (isStale && resolution.rcode === RCODE.nxDomain);
       const reply = encodeReply(query, isUnreliable ? { rcode: RCODE.servFail } : { ...resolution, isStale }, bytesMax);
-      if (sender !== undefined) this.#rates.add(sender, reply.length);
+      if (limited !== undefined) this.#rates.add(limited, reply.length);
       return reply;
     } catch (error) {
       if (!isDisterError(error)) this.#components.logger.error("request failed", { path: query.question!.name, error });
@@ -166,7 +172,7 @@ export class DnsServer {
         const end = LENGTH_BYTES + received.readUInt16BE(0);
         if (end > LENGTH_BYTES + QUERY_BYTES_MAX) return;
         if (received.length < end) break;
-        const reply = await this.answer(received.subarray(LENGTH_BYTES, end), "tcp");
+        const reply = await this.answer(received.subarray(LENGTH_BYTES, end), "tcp", socket.remoteAddress);
         if (reply === undefined) return;
         yield Buffer.concat([Buffer.of(reply.length >> 8, reply.length & 0xff), reply]);
         onReplied();

@@ -18,6 +18,7 @@ const TAGS_MAX = 16;
 /** An instance as it appears in DNS answers. */
 export interface Endpoint {
   readonly position: number;
+  readonly definedIndex: number;
   readonly host: Host;
   readonly port: number;
   /** The weight as it was registered, before scaling. */
@@ -36,13 +37,33 @@ class Selection {
   readonly endpoints = new SortedList<Endpoint>((a, b) => a.position - b.position);
   readonly hosts = new HostSet();
 
+  /** All endpoints for each host and port. As in balancing, an address counts once, with the weight of its newest instance. */
+  readonly #byAddress = new Map<string, SortedList<Endpoint>>();
+
   /** @param step - 1 adds an endpoint, -1 removes it. */
   count(endpoint: Endpoint, step: 1 | -1): void {
+    const address = `${endpoint.host.data} ${endpoint.port}`;
+    const same = this.#byAddress.get(address) ?? new SortedList(usableAndNewestFirst);
+    const before = same.first;
+    if (step > 0) same.set(endpoint);
+    else same.delete(endpoint);
+    if (same.first === undefined) this.#byAddress.delete(address);
+    else this.#byAddress.set(address, same);
+    if (same.first === before) return;
+    if (before !== undefined) this.#list(before, -1);
+    if (same.first !== undefined) this.#list(same.first, 1);
+  }
+
+  #list(endpoint: Endpoint, step: 1 | -1): void {
     if (step > 0) this.endpoints.set(endpoint);
     else this.endpoints.delete(endpoint);
     // Address records carry no weight, so a host with weight 0 is left out of them.
-    if (endpoint.weight > 0) this.hosts.count(endpoint.host, step);
+    if (endpoint.weight > 0) this.hosts.add(endpoint.host, step * endpoint.weight);
   }
+}
+
+function usableAndNewestFirst(a: Endpoint, b: Endpoint): number {
+  return Math.sign(b.weight) - Math.sign(a.weight) || b.definedIndex - a.definedIndex || a.position - b.position;
 }
 
 /** The endpoints of a service, or those with a tag. */
@@ -164,6 +185,7 @@ export class Endpoints {
     const tags = instance.tags?.map((tag) => tag.toLowerCase()) ?? [];
     return {
       position: instance.position,
+      definedIndex: instance.definedIndex,
       host,
       port: Number(address.port),
       weight,

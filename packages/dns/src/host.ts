@@ -1,4 +1,5 @@
 import { isIPv4, isIPv6 } from "node:net";
+import type { Rng } from "@dister/types";
 
 /** The address of an instance or a node, as the type and the data of a DNS record. */
 export interface Host {
@@ -9,29 +10,66 @@ export interface Host {
 }
 
 /**
- * A set of hosts, grouped by DNS record type and in no defined order. It counts references: a host stays in the set until it has
- * been removed as often as it was added.
+ * A set of hosts, grouped by DNS record type and in no defined order. The weight of a host is the sum of the weights that were
+ * added for it, and the host stays in the set until all of them have been removed.
  */
 export class HostSet {
   readonly byType: Readonly<Record<Host["type"], Host[]>> = { A: [], AAAA: [], CNAME: [] };
-  readonly #places = new Map<string, { at: number; count: number }>();
+  /** The weight of each host in `byType`. */
+  readonly #weights: Readonly<Record<Host["type"], number[]>> = { A: [], AAAA: [], CNAME: [] };
+  readonly #places = new Map<string, number>();
 
   get size(): number {
     return this.#places.size;
   }
 
-  /** @param step - 1 adds a host, -1 removes it. */
-  count(host: Host, step: 1 | -1): void {
+  get hasAddresses(): boolean {
+    return this.size > this.byType.CNAME.length;
+  }
+
+  /** @param weight - a whole number, which is negative to remove a weight that was added before. */
+  add(host: Host, weight: number): void {
     const hosts = this.byType[host.type];
-    const place = this.#places.get(keyOf(host)) ?? { at: hosts.push(host) - 1, count: 0 };
-    this.#places.set(keyOf(host), place);
-    place.count += step;
-    if (place.count > 0) return;
+    const weights = this.#weights[host.type];
+    const at = this.#places.get(keyOf(host)) ?? hosts.push(host) - 1;
+    this.#places.set(keyOf(host), at);
+    weights[at] = (weights[at] ?? 0) + weight;
+    if (weights[at] > 0) return;
     const last = hosts.at(-1)!;
-    hosts[place.at] = last;
+    hosts[at] = last;
+    weights[at] = weights.at(-1)!;
     hosts.pop();
-    this.#places.get(keyOf(last))!.at = place.at;
+    weights.pop();
+    this.#places.set(keyOf(last), at);
     this.#places.delete(keyOf(host));
+  }
+
+  /** Draws one of the hosts of the given types, in proportion to the weights. */
+  draw(types: readonly Host["type"][], rng: Pick<Rng, "next">): Host | undefined {
+    let total = 0;
+    for (const type of types) for (const weight of this.#weights[type]) total += weight;
+    let left = Math.floor(rng.next() * total);
+    for (const type of types) {
+      const weights = this.#weights[type];
+      for (let at = 0; at < weights.length; at++) {
+        left -= weights[at]!;
+        if (left < 0) return this.byType[type][at];
+      }
+    }
+    return undefined;
+  }
+
+  /** Yields the hosts of one or two types in random order. */
+  *shuffled(types: readonly Host["type"][], rng: Pick<Rng, "next">): Generator<Host> {
+    const [first = [], second = []] = types.map((type) => this.byType[type]);
+    // A shuffle that records only the moved positions, because few of the hosts fit into an answer.
+    const moved = new Map<number, number>();
+    for (let left = first.length + second.length; left > 0; left--) {
+      const drawn = Math.floor(rng.next() * left);
+      const at = moved.get(drawn) ?? drawn;
+      moved.set(drawn, moved.get(left - 1) ?? left - 1);
+      yield first[at] ?? second[at - first.length]!;
+    }
   }
 }
 

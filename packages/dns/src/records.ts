@@ -1,7 +1,7 @@
 import type { Rng } from "@dister/types";
 import type { Answer } from "dns-packet";
 import type { Endpoint } from "./endpoints.ts";
-import type { HostSet } from "./host.ts";
+import type { Host, HostSet } from "./host.ts";
 import type { Item } from "./message.ts";
 
 /** A DNS question about a name in one of the domains that this server answers for. */
@@ -18,38 +18,40 @@ export interface Asked {
 /** The longest string in a TXT record. */
 const TEXT_BYTES_MAX = 255;
 
+/** Returns the types of the address records that answer a question; none for a question about something else. */
+export function addressTypes({ type }: Pick<Asked, "type">): readonly Host["type"][] {
+  if (type === "ANY") return ["A", "AAAA"];
+  return type === "A" || type === "AAAA" ? [type] : [];
+}
+
 /**
- * Yields the addresses of the asked type, each once and in random order. Host names are used only if there is no address at all,
- * and then as a single CNAME.
+ * Yields the addresses of the asked type. The first, which most programs use, is drawn in proportion to the weights. Host names
+ * are used only if there is no address at all, and then as a single CNAME.
  */
-export function* addressItems(
-  { byType }: HostSet,
-  { name, type, ttl }: Asked,
-  rng: Pick<Rng, "next">,
-): Generator<Item> {
-  const isAlias = byType.A.length + byType.AAAA.length === 0 && ["A", "AAAA", "CNAME", "ANY"].includes(type);
-  const has = (one: "A" | "AAAA") => (type === one || type === "ANY" ? byType[one] : []);
-  const first = isAlias ? byType.CNAME : has("A");
-  const second = has("AAAA");
-  // A shuffle that records only the moved positions, because few of the hosts fit into an answer.
-  const moved = new Map<number, number>();
-  for (let left = first.length + second.length; left > 0; left--) {
-    const drawn = Math.floor(rng.next() * left);
-    const at = moved.get(drawn) ?? drawn;
-    moved.set(drawn, moved.get(left - 1) ?? left - 1);
-    const host = first[at] ?? second[at - first.length]!;
-    yield [{ name, ttl, type: host.type, data: host.data }];
-    if (isAlias) return;
+export function* addressItems(hosts: HostSet, asked: Asked, rng: Pick<Rng, "next">): Generator<Item> {
+  const types = addressTypes(asked);
+  const isAlias = !hosts.hasAddresses && (types.length > 0 || asked.type === "CNAME");
+  const first = hosts.draw(isAlias ? ["CNAME"] : types, rng);
+  if (first !== undefined) yield* hostItems(asked, [first], hosts.shuffled(types, rng));
+}
+
+/** Yields a record for each distinct host of the lists, in their order. */
+export function* hostItems({ name, ttl }: Asked, ...lists: Iterable<Host>[]): Generator<Item> {
+  const sent = new Set<string>();
+  for (const list of lists) {
+    for (const { type, data } of list) {
+      if (!sent.has(data)) yield [{ name, ttl, type, data }];
+      sent.add(data);
+    }
   }
 }
 
-/** Yields an SRV record for each distinct address and port, in the given order. */
+/** Yields an SRV record for each endpoint, in the given order. */
 export function* serviceItems(
   endpoints: Iterable<Endpoint>,
   { name, ttl, domain, datacenter }: Asked,
   weightOf: (endpoint: Endpoint) => number,
 ): Generator<Item> {
-  const sent = new Set<string>();
   for (const endpoint of endpoints) {
     const { host, port } = endpoint;
     const { type, data, hex } = host;
@@ -57,8 +59,6 @@ export function* serviceItems(
     // the others a second later. Under `consul`, keep the form that Consul's users expect.
     const label = domain === "consul" ? hex : `${hex}-${port}`;
     const target = type === "CNAME" ? data : `${label}.addr.${datacenter}.${domain}`;
-    if (sent.has(`${target}:${port}`)) continue;
-    sent.add(`${target}:${port}`);
     const address = type === "CNAME" ? [] : [{ name: target, ttl, type, data }];
     yield [{ name, ttl, type: "SRV", data: { priority: 1, weight: weightOf(endpoint), port, target } }, ...address];
   }

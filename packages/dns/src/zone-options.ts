@@ -10,6 +10,9 @@ export interface DnsBackend extends Pick<Backend, "members" | "sync" | "freshnes
   readonly state: Pick<BackendState, "appliedLogId" | "service" | "services" | "machines" | "onChange" | "onReset">;
 }
 
+/** Resolves a host name to its addresses, as `lookup(name, { all: true })` of `node:dns/promises` does. */
+export type NameLookup = (name: string) => Promise<readonly { readonly address: string }[]>;
+
 export interface ZoneOptions {
   /** The domains to answer for. Default: `consul` and `dister`. Reverse lookups return the first. */
   readonly domains?: readonly string[];

@@ -12,18 +12,42 @@ import type { Answer } from "dns-packet";
 import { canBeAnswer, Endpoints } from "./endpoints.ts";
 import { type Host, HostSet, hostOf, hostOfHex, isDnsName, reverseHex } from "./host.ts";
 import { type Item, RCODE, type Resolution } from "./message.ts";
-import { type Asked, addressItems, serviceItems, soaOf, textItems } from "./records.ts";
+import { NAME_BOUNDS, type NameCache } from "./name-cache.ts";
+import { type Asked, addressItems, addressTypes, hostItems, serviceItems, soaOf, textItems } from "./records.ts";
 import type { DnsBackend, ZoneOptions } from "./zone-options.ts";
 
 export interface ZoneComponents {
   readonly backend: DnsBackend;
   readonly rng: Pick<Rng, "next">;
+  /** Resolves the host names outside the zone. */
+  readonly names: NameCache | undefined;
 }
+
+interface Question {
+  readonly name: string;
+  readonly type: string;
+}
+
+/** What all steps of the answer to one question share. */
+interface Search {
+  /** The names within the zone that have been looked up, in lower case. */
+  readonly seen: Set<string>;
+  readonly isLocal: boolean;
+}
+
+interface NamedHosts {
+  readonly hosts: HostSet;
+  readonly asked: Asked;
+}
+
+/** An answer from the local state. `named` is present if resolving host names would give a better answer than `items`. */
+type Found = Resolution & { readonly named?: NamedHosts };
 
 const MISSING: Resolution = { rcode: RCODE.nxDomain };
 const REFUSED: Resolution = { rcode: RCODE.refused };
 /** The most aliases that are followed for one question, across all of its answers. */
 const ALIASES_MAX = 8;
+const LOOPBACK_HEX = /^(?:7f.{6}|0{31}1)$/;
 /**
  * Matches names that have no records, but have names below them. They get an empty answer, because NXDOMAIN would also deny the
  * names below (RFC 8020).
@@ -34,16 +58,18 @@ const BRANCH = /^(?:|service|node|addr|_[^.]+(?:\.service)?)$/;
 export class Zone {
   readonly #backend: DnsBackend;
   readonly #rng: Pick<Rng, "next">;
+  readonly #names: NameCache | undefined;
   readonly #options: Required<ZoneOptions>;
   readonly #index: ServiceIndex;
   #nodes: CatalogNodes | undefined;
   readonly #endpoints = new ServiceCache<Endpoints>(({ size }) => size);
   readonly #stopListening: readonly (() => void)[];
 
-  constructor({ backend, rng }: ZoneComponents, options: ZoneOptions) {
+  constructor({ backend, rng, names }: ZoneComponents, options: ZoneOptions) {
     const { domains = ["consul", "dister"], datacenter = "dc1", ttls = [], plainWeights = false } = options;
     this.#backend = backend;
     this.#rng = rng;
+    this.#names = names;
     this.#options = {
       domains: domains.map((one) => one.toLowerCase().replace(/\.$/, "")),
       datacenter,
@@ -65,15 +91,58 @@ export class Zone {
     ];
   }
 
-  resolve({ name, type }: { name: string; type: string }): Resolution {
-    const resolution = this.#lookUp(name, type);
-    if (resolution.items === undefined || type === "CNAME") return resolution;
-    return { ...resolution, items: this.#withTargets(resolution.items, type, new Set([name.toLowerCase()])) };
+  /** @param isLocal - true if the question comes from this machine. */
+  resolve({ name, type }: Question, isLocal: boolean): Promise<Resolution> {
+    return this.#resolve({ name, type }, { seen: new Set([name.toLowerCase()]), isLocal });
   }
 
   stop(): void {
     this.#index.stop();
+    this.#names?.stop();
     for (const stop of this.#stopListening) stop();
+  }
+
+  async #resolve({ name, type }: Question, search: Search): Promise<Resolution> {
+    const { named, ...resolution } = this.#lookUp(name, type);
+    if (resolution.items === undefined || type === "CNAME") return resolution;
+    const items = named ? await this.#withNames(named, search) : this.#withTargets(resolution.items, type, search.seen);
+    return { ...resolution, items };
+  }
+
+  /**
+   * Answers a question for addresses if some hosts are names. It resolves the names, because a CNAME cannot stand beside other
+   * records, and a resolver that only forwards, such as dnsmasq, does not follow one.
+   */
+  async #withNames({ hosts, asked }: NamedHosts, search: Search): Promise<Iterable<Item>> {
+    const types = addressTypes(asked);
+    const first = hosts.draw([...types, "CNAME"], this.#rng)!;
+    if (!hosts.hasAddresses && this.#domainOf(first.data) !== undefined) {
+      return joined(hostItems(asked, [first]), await this.#itemsOf(first.data, asked.type, search));
+    }
+    const drawn = new Set([first, ...hosts.shuffled(["CNAME"], this.#rng).take(ALIASES_MAX - 1)]);
+    const lists = await Promise.all([...drawn].map((host) => this.#addressesOf(host, asked.type, search)));
+    const addresses = lists.flat();
+    // The asker's own resolver may know a name that this node cannot resolve.
+    if (addresses.length === 0 && !hosts.hasAddresses) return hostItems(asked, [first]);
+    const ofType = addresses.filter(({ type }) => types.includes(type));
+    return hostItems(asked, ofType, hosts.shuffled(types, this.#rng));
+  }
+
+  async #addressesOf(host: Host, type: string, search: Search): Promise<readonly Host[]> {
+    if (host.type !== "CNAME") return [host];
+    if (this.#domainOf(host.data) !== undefined) {
+      const items = Iterator.from(await this.#itemsOf(host.data, type, search)).take(NAME_BOUNDS.addressesMax);
+      return [...items].flatMap(([one]) => (one.type === "A" || one.type === "AAAA" ? hostOf(one.data)! : []));
+    }
+    const addresses = (await this.#names?.addressesOf(host.data.toLowerCase())) ?? [];
+    // Debian resolves a machine's own name to a loopback address, which would lead other machines to themselves.
+    return addresses.filter(({ hex }) => search.isLocal || !LOOPBACK_HEX.test(hex));
+  }
+
+  /** Returns the answers for an alias within the zone. */
+  async #itemsOf(name: string, type: string, search: Search): Promise<Iterable<Item>> {
+    if (!isNewAlias(name, search.seen)) return [];
+    return (await this.#resolve({ name, type }, search)).items ?? [];
   }
 
   /** Follows aliases within the zone and adds their records, because a resolver that only forwards does not ask for them. */
@@ -93,16 +162,19 @@ export class Zone {
   }
 
   #follow(name: string, type: string, seen: Set<string>): Iterable<Item> {
-    if (seen.size > ALIASES_MAX || seen.has(name.toLowerCase())) return [];
-    const { items } = this.#lookUp(name, type);
-    seen.add(name.toLowerCase());
-    return this.#withTargets(items ?? [], type, seen);
+    return isNewAlias(name, seen) ? this.#withTargets(this.#lookUp(name, type).items ?? [], type, seen) : [];
   }
 
-  #lookUp(name: string, type: string): Resolution {
-    const { domains, datacenter } = this.#options;
+  /** Returns the longest of the zone's domains that contains a name. */
+  #domainOf(name: string): string | undefined {
+    const dotted = `.${name.toLowerCase()}`;
+    return this.#options.domains.filter((one) => dotted.endsWith(`.${one}`)).sort((a, b) => b.length - a.length)[0];
+  }
+
+  #lookUp(name: string, type: string): Found {
+    const { datacenter } = this.#options;
     const lower = name.toLowerCase();
-    const [domain] = domains.filter((one) => `.${lower}`.endsWith(`.${one}`)).sort((a, b) => b.length - a.length);
+    const domain = this.#domainOf(name);
     if (domain === undefined) return this.#reverse(name, type);
     const soa = soaOf(domain, logIdIndex(this.#backend.state.appliedLogId()) >>> 0);
     if (lower === domain) {
@@ -115,7 +187,7 @@ export class Zone {
     return resolution === REFUSED ? resolution : { ...resolution, soa };
   }
 
-  #below(labels: readonly string[], asked: Asked): Resolution {
+  #below(labels: readonly string[], asked: Asked): Found {
     const path = labels.join(".");
     const subject = labels.slice(0, -1).join(".");
     if (BRANCH.test(path)) return found([]);
@@ -140,7 +212,7 @@ export class Zone {
     }
   }
 
-  #service(name: string, tag: string | undefined, question: Asked): Resolution {
+  #service(name: string, tag: string | undefined, question: Asked): Found {
     // Prefer the exact name: names that differ only in case are different services, possibly of different teams.
     const all = this.#index.get(`name ${name}`);
     const service = all.find((one) => one.name === name) ?? all[0];
@@ -150,23 +222,30 @@ export class Zone {
     const { endpoints, hosts } = ofService.select(tag);
     if (endpoints.first === undefined) return MISSING;
     const asked = { ...question, ttl: this.#ttlOf(name) };
-    if (asked.type !== "SRV") return found(addressItems(hosts, asked, this.#rng));
+    if (asked.type !== "SRV") return this.#hosts(hosts, asked);
     return found(serviceItems(endpoints, asked, (one) => ofService.recordWeight(one, this.#options.plainWeights)));
   }
 
-  #node(name: string, asked: Asked): Resolution {
+  #node(name: string, asked: Asked): Found {
     if (!this.#isPublic(NODES_SCOPE)) return REFUSED;
     const node = this.#currentNodes().get(name);
     if (node === undefined) return MISSING;
-    const { items = [] } = this.#host(hostOf(node.address), asked);
-    return found([...items, ...textItems(publicMeta(node.machine), asked)]);
+    const { items = [], named } = this.#host(hostOf(node.address), asked);
+    const resolution = found([...items, ...textItems(publicMeta(node.machine), asked)]);
+    return named === undefined || asked.type === "ANY" ? resolution : { ...resolution, named };
   }
 
-  #host(host: Host | undefined, asked: Asked): Resolution {
+  #host(host: Host | undefined, asked: Asked): Found {
     if (host === undefined) return MISSING;
     const hosts = new HostSet();
-    hosts.count(host, 1);
-    return found(addressItems(hosts, asked, this.#rng));
+    hosts.add(host, 1);
+    return this.#hosts(hosts, asked);
+  }
+
+  #hosts(hosts: HostSet, asked: Asked): Found {
+    const resolution = found(addressItems(hosts, asked, this.#rng));
+    const hasNames = hosts.byType.CNAME.length > 0 && addressTypes(asked).length > 0;
+    return hasNames ? { ...resolution, named: { hosts, asked } } : resolution;
   }
 
   /**
@@ -226,4 +305,15 @@ export class Zone {
 
 function found(items: Iterable<Item>): Resolution {
   return { rcode: RCODE.ok, items };
+}
+
+function* joined(...lists: Iterable<Item>[]): Generator<Item> {
+  for (const list of lists) yield* list;
+}
+
+/** Records an alias, and returns whether it is to be followed. */
+function isNewAlias(name: string, seen: Set<string>): boolean {
+  if (seen.size > ALIASES_MAX || seen.has(name.toLowerCase())) return false;
+  seen.add(name.toLowerCase());
+  return true;
 }

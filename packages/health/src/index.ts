@@ -15,11 +15,11 @@ export {
   OUTPUT_CHARS_MAX,
   type Probe,
   type ProbeComponents,
+  type ProbeFailure,
   type ProbeOptions,
   type ProbeResult,
 } from "./probes/probe.ts";
 export { type ProbedType, type ProbeSettings, probeFor } from "./probes/probe-for.ts";
-export { isReachable } from "./probes/reachable.ts";
 export { type RedisProbeOptions, redisProbe } from "./probes/redis-probe.ts";
 export { sharedLookup } from "./probes/shared-lookup.ts";
 export { type TcpProbeOptions, tcpProbe } from "./probes/tcp-probe.ts";

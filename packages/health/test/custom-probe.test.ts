@@ -20,6 +20,18 @@ const run = (path: string, rest = "", timeoutMs = 20_000) =>
   customProbe({ script: `${path}${rest}`, allowed: [path], timeoutMs });
 
 test.each([
+  ["echo 0", undefined, "rejected"],
+  ["exit 1", undefined, "rejected"],
+  ["exit 2", "exit-code", "rejected"],
+  ["kill -9 $$", undefined, "unreachable"],
+  ["kill -9 $$", "exit-code", "unreachable"],
+  ["no-such-command", undefined, "unreachable"],
+] as const)("the script `%s` with the result %s fails as %s", async (text, result, failure) => {
+  const probing = customProbe({ script: script(text), allowed: "any", result, timeoutMs: 20_000 });
+  expect(await probing).toMatchObject({ ok: false, failure, answered: failure === "rejected" });
+});
+
+test.each([
   ["printf 1", true, "printed 1"],
   ["echo 1", true, "printed 1"],
   ["echo 1; exit 3", true, "printed 1"],

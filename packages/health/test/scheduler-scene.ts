@@ -11,8 +11,8 @@ import {
 } from "../src/index.ts";
 
 const { alive } = STATUS;
-export const up: ProbeResult = { ok: true, latencyMs: 1, output: "up" };
-export const down: ProbeResult = { ok: false, latencyMs: 1, output: "down" };
+export const up: ProbeResult = { ok: true, answered: true, latencyMs: 1, output: "up" };
+export const down: ProbeResult = { ok: false, answered: true, latencyMs: 1, output: "down" };
 
 export const targetOf = (key: string, fields: Partial<CheckTarget> = {}): CheckTarget => ({
   key,

@@ -128,6 +128,7 @@ export {
 export { lastInstancesWarning, machineServices } from "./services/machine-texts.ts";
 export { RUN_VARIABLE, type RunInstance } from "./services/run-instance.ts";
 export {
+  addressKey,
   definitionOf,
   hasDeadline,
   instanceKey,

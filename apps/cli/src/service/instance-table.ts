@@ -1,5 +1,6 @@
 import type { Client, Instance, InstanceChecks, Service } from "@dister/client";
 import { toApi } from "@dister/client";
+import { addressKey } from "@dister/model";
 import { instanceAddress, isInUse, writtenAddress } from "@dister/types";
 import type { Reply } from "../terminal/output.ts";
 import type { Column } from "../terminal/table.ts";
@@ -57,8 +58,12 @@ export function titleText(name: string, type: string | undefined): string {
 
 /** A service in one line. */
 function serviceText({ name, type, instances, protection }: Service): string {
-  const eligible = instances.filter((one) => isInUse(one) && one.weight > 0).length;
-  const summary = `${titleText(name, type)}: ${eligible} of ${instances.length} eligible`;
+  const usable = instances.filter((one) => isInUse(one) && one.weight > 0);
+  // Balancing counts an address once.
+  const eligible = new Set(usable.map((one) => addressKey(one) || one)).size;
+  const duplicates = usable.length - eligible;
+  const more = duplicates === 0 ? "" : `; ${duplicates} more at the same address, which only a filter can select`;
+  const summary = `${titleText(name, type)}: ${eligible} of ${instances.length} eligible${more}`;
   return protection === undefined ? summary : `${summary}; ${protectedText(protection.retained, protection.since)}`;
 }
 

@@ -125,7 +125,9 @@ async function openDns({ metrics }: MemberNode | ClientNode, backend: DnsBackend
   const { Dns, Datacenter: datacenter } = parts.config;
   const { DnsServer } = await import("@dister/dns");
   const onLimit = (limit: string): void => metrics.dnsLimited(limit);
-  await open("Dns", new DnsServer({ ...parts, backend, onLimit }, { ...Dns, datacenter }), parts);
+  const { lookup: systemLookup } = await import("node:dns/promises");
+  const lookup = (name: string) => systemLookup(name, { all: true });
+  await open("Dns", new DnsServer({ ...parts, backend, lookup, onLimit }, { ...Dns, datacenter }), parts);
 }
 
 async function open(

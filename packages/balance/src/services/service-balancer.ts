@@ -1,5 +1,5 @@
-import { isAvailable, isLastResort, redactField, SortedList, stateOf } from "@dister/model";
-import { type BalancePolicy, DisterError, type InstanceChange, writtenAddress } from "@dister/types";
+import { addressKey, isAvailable, isLastResort, SortedList, stateOf } from "@dister/model";
+import { type BalancePolicy, DisterError, type InstanceChange } from "@dister/types";
 import { type Balancer, type BalancerComponents, createBalancer } from "../balancer.ts";
 import { type Candidate, exclusionOf } from "../candidate.ts";
 import type { Explanation } from "../explanation.ts";
@@ -50,8 +50,8 @@ export function selectionKey({ policy, tags, meta, prefer }: Selection): string 
 
 /**
  * Chooses among the instances of one service, both at a node and in the client library. Its rules:
- * - If several instances have the same address, only the last registered is eligible, whatever the filters. The others describe a
- *   process that is gone.
+ * - An address counts once. Of the instances there that pass the filters, only the most preferred or else the last registered is
+ *   eligible. The others describe a process that is gone, or another role of the same process.
  * - A local instance is eligible only for a caller on its machine.
  * - If no instance is eligible, it chooses among the silent instances that serve as a last resort.
  */
@@ -60,8 +60,9 @@ export class ServiceBalancer<T extends BalancedInstance> {
   readonly #balancer: Balancer<Choice<T>>;
   readonly #tags: ReadonlySet<string>;
   readonly #meta: readonly (readonly [string, string])[];
+  readonly #prefer: readonly string[];
   readonly #choices = new Map<string, Choice<T>>();
-  /** For each address, the instances there that can be chosen, newest first. */
+  /** For each address, the instances there that pass the filters and can be chosen; the first is eligible. */
   readonly #byAddress = new Map<string, SortedList<T>>();
   /** The number of local instances by the address of their machine. */
   readonly #localCounts = new Map<string, number>();
@@ -85,6 +86,7 @@ export class ServiceBalancer<T extends BalancedInstance> {
     this.#ofLastResorts = createBalancer(components, { policy, idOf, tagOrder: prefer });
     this.#isCallerAt = components.isCallerAt;
     this.#tags = new Set(tags);
+    this.#prefer = prefer ?? [];
     this.#meta = Object.entries(meta ?? {});
   }
 
@@ -219,6 +221,12 @@ export class ServiceBalancer<T extends BalancedInstance> {
     return hasTags && this.#meta.every(([name, value]) => meta?.[name] === value);
   }
 
+  /** The position of the instance's best tag in the order of preference. */
+  #rank({ tags = [] }: T): number {
+    const at = this.#prefer.findIndex((tag) => tags.includes(tag));
+    return at < 0 ? this.#prefer.length : at;
+  }
+
   #atAddress(instance: T): SortedList<T> | undefined {
     return this.#byAddress.get(addressKey(instance));
   }
@@ -233,8 +241,8 @@ export class ServiceBalancer<T extends BalancedInstance> {
   #add(instance: T): void {
     this.#countLocal(instance, 1);
     const key = addressKey(instance);
-    if (key === "" || !canBeChosen(instance)) return;
-    const instances = this.#byAddress.get(key) ?? new SortedList<T>(newestFirst);
+    if (key === "" || !canBeChosen(instance) || !this.#matches(instance)) return;
+    const instances = this.#byAddress.get(key) ?? new SortedList<T>((a, b) => this.#rank(a) - this.#rank(b) || newestFirst(a, b));
     instances.set(instance);
     this.#byAddress.set(key, instances);
   }
@@ -262,15 +270,4 @@ function newestFirst(a: BalancedInstance, b: BalancedInstance): number {
 
 function canBeChosen(instance: BalancedInstance): boolean {
   return isAvailable(instance) && Number(instance.priority) > 0;
-}
-
-/**
- * Returns the key by which duplicate instances are detected; empty for an instance without an address. It includes the URL,
- * because one server can serve several. The URL is redacted, so that members and client nodes get the same key.
- */
-function addressKey({ host, port, url, local }: BalancedInstance): string {
-  const address = host !== undefined && port !== undefined ? writtenAddress(host, port) : "";
-  // Every machine has its own loopback addresses.
-  if (local !== undefined && address !== "") return `${local} ${address}`;
-  return address + redactField("url", url ?? "");
 }

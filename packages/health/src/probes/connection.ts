@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
 import { DriverSocket, type HostOptions, startTls, usesTls } from "./driver-socket.ts";
-import { type Finish, type ProbeComponents, reasonOf } from "./probe.ts";
+import { type Finish, failureOf, type ProbeComponents, reasonOf } from "./probe.ts";
 
 /** Use of a connection by a probe. */
 export interface ConnectionHandler {
@@ -22,8 +22,8 @@ export function openConnection(
   { onOpen, alpn }: ConnectionHandler,
 ): () => void {
   const socket = new DriverSocket(options, components, finish);
-  socket.on("error", (error) => finish(false, reasonOf(error)));
-  socket.on("close", () => finish(false, "closed without a reply"));
+  socket.on("error", (error) => finish(failureOf(error, socket), reasonOf(error)));
+  socket.on("close", () => finish("broken", "closed without a reply"));
   socket.on("connect", () => {
     if (!usesTls(options)) return onOpen(socket);
     const encrypted = startTls(socket, options, finish, alpn);

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { isAbsolute } from "node:path";
-import { type Finish, type ProbeComponents, type ProbeOptions, type ProbeResult, reasonOf, runProbe } from "./probe.ts";
+import { type Finish, type ProbeComponents, type ProbeOptions, type ProbeResult, reasonOf, runProbe, type Verdict } from "./probe.ts";
 
 /** Executables that `custom` checks may run: none, any, or a list of absolute paths that must match exactly. */
 export type CustomChecks = "off" | "any" | readonly string[];
@@ -19,6 +19,9 @@ export interface CustomProbeOptions extends ProbeOptions {
 /** Limit of the output of a script, which is expected to print one character. */
 export const SCRIPT_OUTPUT_CHARS_MAX = 1_024;
 
+/** The exit codes of a shell for a command that is not executable, or not found. */
+const COMMAND_NOT_RUN = [126, 127];
+
 /** The complete environment of a script: nothing is inherited from this process. */
 const ENVIRONMENT = Object.freeze({ PATH: "/usr/local/bin:/usr/bin:/bin", LANG: "C.UTF-8" });
 
@@ -31,7 +34,7 @@ export function customProbe(options: CustomProbeOptions, components: ProbeCompon
     const argv = argvOf(options.script);
     const refused = argv === undefined ? "script: not a list of words" : notAllowedReason(argv[0], options.allowed);
     if (argv === undefined || refused !== undefined) {
-      finish(false, refused ?? "");
+      finish("unreachable", refused ?? "");
       return () => {};
     }
     const child: ChildProcess = spawn(argv[0]!, argv.slice(1), {
@@ -47,9 +50,9 @@ export function customProbe(options: CustomProbeOptions, components: ProbeCompon
       // Kill the group at once, because its id may be reused later. Output that is already in the pipe is still read.
       killGroup(child);
     });
-    child.on("error", (error) => finish(false, reasonOf({ code: (error as { code?: unknown }).code })));
+    child.on("error", (error) => finish("unreachable", reasonOf({ code: (error as { code?: unknown }).code })));
     if (options.result === undefined) readOutput(child, finish);
-    else child.on("close", (code, signal) => finish(code === 1 ? "warning" : code === 0, endOf(code, signal)));
+    else child.on("close", (code, signal) => finish(verdictOf(code), endOf(code, signal)));
     return () => {
       if (!exited) killGroup(child);
       // Close the pipe, because a process that has left the group may hold its other end and keep printing.
@@ -80,12 +83,22 @@ function readOutput(child: ChildProcess, finish: Finish): void {
   let output = "";
   child.stdout?.on("data", (chunk: Buffer) => {
     output += chunk.toString("latin1");
-    if (output.length > SCRIPT_OUTPUT_CHARS_MAX) finish(false, `printed more than ${SCRIPT_OUTPUT_CHARS_MAX} bytes`);
+    if (output.length > SCRIPT_OUTPUT_CHARS_MAX) finish("broken", `printed more than ${SCRIPT_OUTPUT_CHARS_MAX} bytes`);
   });
   child.on("close", (code, signal) => {
-    if (output.trim() === "1") return finish(true, "printed 1");
-    finish(false, `did not print 1, ${endOf(code, signal)}`);
+    if (output.trim() === "1") return finish("passed", "printed 1");
+    finish(failureOfScript(code), `did not print 1, ${endOf(code, signal)}`);
   });
+}
+
+function verdictOf(code: number | null): Verdict {
+  if (code === 0) return "passed";
+  return code === 1 ? "warning" : failureOfScript(code);
+}
+
+/** A script that ends by itself has judged its target. A script that was killed, or that lacks one of its commands, has not. */
+function failureOfScript(code: number | null): Verdict {
+  return code === null || COMMAND_NOT_RUN.includes(code) ? "unreachable" : "rejected";
 }
 
 function endOf(code: number | null, signal: string | null): string {

@@ -1,5 +1,5 @@
 import { DriverSocket, type HostOptions } from "./driver-socket.ts";
-import { type Finish, type ProbeComponents, type ProbeResult, runProbe } from "./probe.ts";
+import { type Finish, failureOf, type ProbeComponents, type ProbeResult, reasonOf, runProbe } from "./probe.ts";
 
 export interface DatabaseProbeOptions extends HostOptions {
   readonly user: string;
@@ -10,32 +10,25 @@ export interface DatabaseProbeOptions extends HostOptions {
 
 /**
  * The part of a database health check that is specific to one driver, such as `pg`. The driver must use the socket that it is
- * given.
+ * given. It starts the check and returns a function that ends the session, because a server counts other disconnects as aborted.
+ * That function returns false if there is no session to end.
  */
-export interface DatabaseCheck {
-  /**
-   * Starts the check and returns a function that ends the session, because a server counts other disconnects as
-   * aborted. The function returns false if there is no session to end.
-   */
-  readonly start: (options: DatabaseProbeOptions, socket: DriverSocket, finish: Finish) => Promise<() => boolean>;
-  /** Describes an error of `start`. */
-  readonly reasonOf: (error: unknown) => string;
-}
+type StartCheck = (options: DatabaseProbeOptions, socket: DriverSocket, finish: Finish) => Promise<() => boolean>;
 
 /** Logs in to a database and runs `select 1`. */
 export function databaseProbe(
-  check: DatabaseCheck,
+  start: StartCheck,
   options: DatabaseProbeOptions,
   components: ProbeComponents,
 ): Promise<ProbeResult> {
   return runProbe(options, components, (finish) => {
     const socket = new DriverSocket(options, components, finish);
     let endSession = (): boolean => false;
-    check.start(options, socket, finish).then(
+    start(options, socket, finish).then(
       (end) => {
         endSession = end;
       },
-      (error: unknown) => finish(false, check.reasonOf(error)),
+      (error: unknown) => finish(failureOf(error, socket), reasonOf(error)),
     );
     return () => {
       if (endSession()) socket.destroySoon();
@@ -48,5 +41,6 @@ export function databaseProbe(
  * Ends a database probe with the value that the query `select 1 as one` has returned. The probe succeeds only if that value is 1.
  */
 export function finishWithResult(one: unknown, finish: Finish): void {
-  finish(one === 1, one === 1 ? "select 1 succeeded" : "invalid reply");
+  if (one === 1) finish("passed", "select 1 succeeded");
+  else finish("rejected", "invalid reply");
 }

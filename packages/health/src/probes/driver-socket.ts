@@ -2,7 +2,7 @@ import { isIP, Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { connect, type TLSSocket } from "node:tls";
 import { guardedLookup } from "./address-guard.ts";
-import { type Finish, type ProbeComponents, type ProbeOptions, reasonOf } from "./probe.ts";
+import { type Finish, failureOf, type ProbeComponents, type ProbeOptions, reasonOf } from "./probe.ts";
 
 /** Limit of the bytes that a target sends in one check; a login and the reply to `select 1` take less than 4 KiB. */
 export const TARGET_BYTES_MAX = 256 * 1024;
@@ -31,6 +31,8 @@ export function certificateName({ host, tls }: Pick<HostOptions, "host" | "tls">
  */
 export class DriverSocket extends Socket {
   readonly #dial: () => void;
+  /** True once the target has accepted the connection. */
+  hasConnected = false;
 
   /** @throws Error that names an option which contains control characters. They are never sent in any protocol, not even quoted. */
   constructor(options: HostOptions, components: ProbeComponents, finish: Finish) {
@@ -39,6 +41,7 @@ export class DriverSocket extends Socket {
       if (typeof value === "string" && /\p{Cc}/u.test(value)) throw new ControlCharacters(field);
     }
     guardEvents(this, finish);
+    this.once("connect", () => (this.hasConnected = true));
     const { host, port, allow } = options;
     const lookup = guardedLookup(host, allow, components.lookup);
     this.#dial = () => super.connect({ host, port, lookup });
@@ -77,14 +80,14 @@ export function guardEvents(socket: Duplex, finish: Finish): void {
     if (event === "data" && values[0] instanceof Uint8Array) {
       bytes += values[0].length;
       if (bytes > TARGET_BYTES_MAX) {
-        finish(false, `more than ${TARGET_BYTES_MAX} bytes`);
+        finish("broken", `more than ${TARGET_BYTES_MAX} bytes`);
         return true;
       }
     }
     try {
       return emit(event, ...values);
     } catch {
-      finish(false, "invalid reply");
+      finish("broken", "invalid reply");
       return true;
     }
   };
@@ -106,7 +109,7 @@ export function startTls(socket: Socket, options: HostOptions, finish: Finish, a
     ...(alpn === undefined ? {} : { ALPNProtocols: [alpn] }),
     rejectUnauthorized: options.verify !== "off",
   });
-  encrypted.on("error", (error) => finish(false, reasonOf(error)));
+  encrypted.on("error", (error) => finish(failureOf(error, { hasConnected: true }), reasonOf(error)));
   guardEvents(encrypted, finish);
   return encrypted;
 }

@@ -10,7 +10,7 @@ import { Duplex } from "node:stream";
 import { openConnection } from "./connection.ts";
 import { type HostOptions, usesTls } from "./driver-socket.ts";
 import { grpcHealthRequest, readGrpcHealthReply } from "./grpc-health.ts";
-import { type Finish, type ProbeComponents, type ProbeResult, reasonOf, runProbe } from "./probe.ts";
+import { type Finish, failureOf, type ProbeComponents, type ProbeResult, reasonOf, runProbe } from "./probe.ts";
 
 export interface GrpcProbeOptions extends HostOptions {
   /** Name of the service; omitted or empty for the entire server. */
@@ -37,7 +37,7 @@ export function grpcProbe(options: GrpcProbeOptions, components: ProbeComponents
 
 function checkHealth(socket: Socket, options: GrpcProbeOptions, finish: Finish): ClientHttp2Session {
   const { host, port, timeoutMs, service = "" } = options;
-  const fail = (error: unknown): void => finish(false, reasonOf(error));
+  const fail = (error: unknown): void => finish(failureOf(error, { hasConnected: true }), reasonOf(error));
   const scheme = usesTls(options) ? "https" : "http";
   const session = connect(`${scheme}://${isIPv6(host) ? `[${host}]` : host}:${port}`, {
     createConnection: () => throughLimit(socket).on("error", fail),
@@ -47,9 +47,9 @@ function checkHealth(socket: Socket, options: GrpcProbeOptions, finish: Finish):
   // Pushed streams are refused, but without a listener their errors would end the process.
   session.on("stream", (pushed) => {
     pushed.on("error", () => {});
-    finish(false, "invalid reply");
+    finish("broken", "invalid reply");
   });
-  session.on("close", () => finish(false, "closed without a reply"));
+  session.on("close", () => finish("broken", "closed without a reply"));
   const stream = session.request({
     [constants.HTTP2_HEADER_METHOD]: "POST",
     [constants.HTTP2_HEADER_PATH]: "/grpc.health.v1.Health/Check",
@@ -96,7 +96,7 @@ function readReply(stream: ClientHttp2Stream, finish: Finish): void {
   let status: unknown;
   const readHeaders = (headers: IncomingHttpHeaders): void => {
     const http = Number(headers[":status"] ?? 200);
-    if (http !== 200) finish(false, `status ${http}`);
+    if (http !== 200) finish("rejected", `status ${http}`);
     status = headers["grpc-status"] ?? status;
   };
   stream.on("response", readHeaders);
@@ -104,16 +104,17 @@ function readReply(stream: ClientHttp2Stream, finish: Finish): void {
   stream.on("data", (chunk: Buffer) => {
     bytes += chunk.length;
     chunks.push(chunk);
-    if (bytes > REPLY_BYTES_MAX) finish(false, "invalid reply");
+    if (bytes > REPLY_BYTES_MAX) finish("broken", "invalid reply");
   });
   stream.on("close", () => {
-    if (status === undefined) return finish(false, "closed without a reply");
+    if (status === undefined) return finish("broken", "closed without a reply");
     // A target can send any text here; the valid codes are 0 to 16.
     if (typeof status !== "string" || !/^(?:\d|1[0-6])$/.test(status)) {
-      return finish(false, "invalid reply");
+      return finish("broken", "invalid reply");
     }
-    if (status !== "0") return finish(false, `grpc status ${status}`);
+    if (status !== "0") return finish("rejected", `grpc status ${status}`);
     const serving = readGrpcHealthReply(Buffer.concat(chunks));
-    finish(serving === "SERVING", serving ?? "invalid reply");
+    if (serving === undefined) return finish("broken", "invalid reply");
+    finish(serving === "SERVING" ? "passed" : "rejected", serving);
   });
 }

@@ -3,11 +3,11 @@ import type { TLSSocket } from "node:tls";
 import type { Connection } from "mysql2";
 import { type DatabaseProbeOptions, databaseProbe, finishWithResult } from "./database-probe.ts";
 import { type DriverSocket, driver, startTls, usesTls } from "./driver-socket.ts";
-import { type Finish, type ProbeComponents, type ProbeResult, reasonOf } from "./probe.ts";
+import { type Finish, failureOf, type ProbeComponents, type ProbeResult, reasonOf } from "./probe.ts";
 
 /** Logs in to MySQL or MariaDB and runs `select 1`. Needs the driver `mysql2`. */
 export function mysqlProbe(options: DatabaseProbeOptions, components: ProbeComponents = {}): Promise<ProbeResult> {
-  return databaseProbe({ start, reasonOf }, options, components);
+  return databaseProbe(start, options, components);
 }
 
 async function start(options: DatabaseProbeOptions, socket: DriverSocket, finish: Finish): Promise<() => boolean> {
@@ -25,11 +25,15 @@ async function start(options: DatabaseProbeOptions, socket: DriverSocket, finish
     ...(usesTls(options) ? { ssl: {} } : {}),
   });
   useOurTls(connection, () => startTls(socket, options, finish));
-  connection.on("error", (error: unknown) => finish(false, codeOf(error)));
+  const fail = (error: unknown): void => {
+    const isReply = (error as { sqlState?: unknown }).sqlState !== undefined;
+    finish(isReply ? "rejected" : failureOf(error, socket), codeOf(error));
+  };
+  connection.on("error", fail);
   limitWarnings(connection);
   let answered = false;
   connection.query("select 1 as one", (error, rows) => {
-    if (error !== null) return finish(false, codeOf(error));
+    if (error !== null) return fail(error);
     answered = true;
     const first: unknown = Array.isArray(rows) ? rows[0] : undefined;
     finishWithResult((first as { one?: unknown } | undefined)?.one, finish);
@@ -75,6 +79,6 @@ function limitWarnings(connection: Connection): void {
 
 /** Returns the driver's error code, which consists of plain words. Any other text comes from the server, and is not passed on. */
 function codeOf(error: unknown): string {
-  const reason = reasonOf(error);
-  return /^(?:connect )?[A-Za-z_0-9 ]{1,60}$/.test(reason) ? reason : "failed";
+  const code = reasonOf(error);
+  return /^[A-Za-z_0-9 ]{1,68}$/.test(code) ? code : "failed";
 }

@@ -1,13 +1,13 @@
 import type { Client } from "pg";
 import { type DatabaseProbeOptions, databaseProbe, finishWithResult } from "./database-probe.ts";
 import { certificateName, type DriverSocket, driver, guardEvents, usesTls } from "./driver-socket.ts";
-import { type Finish, type ProbeComponents, type ProbeResult, reasonOf } from "./probe.ts";
+import { type Finish, failureOf, type ProbeComponents, type ProbeResult, reasonOf } from "./probe.ts";
 
 const INVALID_REPLY = "login refused or invalid reply";
 
 /** Logs in to PostgreSQL and runs `select 1`. Needs the driver `pg`. */
 export function pgsqlProbe(options: DatabaseProbeOptions, components: ProbeComponents = {}): Promise<ProbeResult> {
-  return databaseProbe({ start, reasonOf: codeOf }, options, components);
+  return databaseProbe(start, options, components);
 }
 
 async function start(options: DatabaseProbeOptions, socket: DriverSocket, finish: Finish): Promise<() => boolean> {
@@ -41,7 +41,8 @@ async function start(options: DatabaseProbeOptions, socket: DriverSocket, finish
   // After this event, the driver reads from another socket.
   client.connection.on("sslconnect", () => guardEvents(client.connection.stream, finish));
   const fail = (error: unknown): void => {
-    finish(false, error instanceof pg.DatabaseError ? sqlStateOf(error.code) : codeOf(error));
+    if (error instanceof pg.DatabaseError) finish("rejected", sqlStateOf(error.code));
+    else finish(failureOf(error, socket), codeOf(error, socket));
   };
   client.on("error", fail);
   let answered = false;
@@ -87,13 +88,10 @@ function sqlStateOf(code: string | undefined): string {
 }
 
 /** Code of a connection error; errors that the driver raises for invalid replies have no code. */
-function codeOf(error: unknown): string {
+function codeOf(error: unknown, { hasConnected }: DriverSocket): string {
   const { code, syscall, message } = error as { code?: unknown; syscall?: unknown; message?: unknown };
   // The driver reports this error without a code.
   if (message === "The server does not support SSL connections") return "the server does not support TLS";
-  const isConnectionError =
-    typeof syscall === "string" ||
-    error instanceof AggregateError ||
-    /^(?:E[A-Z]+|address|the driver)|CERT/.test(String(code));
+  const isConnectionError = !hasConnected || typeof syscall === "string" || /^E[A-Z]+|CERT/.test(String(code));
   return isConnectionError ? reasonOf(error) : INVALID_REPLY;
 }

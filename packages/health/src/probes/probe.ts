@@ -3,9 +3,23 @@ import { type Clock, DisterError } from "@dister/types";
 import { systemClock } from "@dister/types/system";
 import type { AllowAddress, NameLookup } from "./address-guard.ts";
 
+/**
+ * Why a probe has failed:
+ * - `rejected`: the target replied, and the reply is not a healthy one.
+ * - `refused`: the target's machine refused the connection.
+ * - `broken`: the target closed the connection early, failed in TLS, or does not speak the protocol.
+ * - `timeout`: there was no result in time.
+ * - `unreachable`: the network or the lookup of the name failed, or this machine could not run the probe.
+ */
+export type ProbeFailure = "rejected" | "refused" | "broken" | "timeout" | "unreachable";
+
 /** Result of a probe. */
 export interface ProbeResult {
   readonly ok: boolean;
+  /** True if the target answered, even with a refusal. The cause of a failure is then the target, and not the network. */
+  readonly answered: boolean;
+  /** Without `ok`: why the probe has failed. */
+  readonly failure?: ProbeFailure;
   /** With `ok`: the target works, but reports a problem. */
   readonly warning?: boolean;
   /** Milliseconds from the call to the result, with fractions. */
@@ -13,6 +27,7 @@ export interface ProbeResult {
   /**
    * Reason in one line of at most {@link OUTPUT_CHARS_MAX} characters: `status 503`, `connect ECONNREFUSED`,
    * `timed out after 200 ms`. It contains no data from the target except a status code, and not the address.
+   * It is written for people; programs read `answered` and `failure`.
    */
   readonly output: string;
 }
@@ -48,8 +63,10 @@ export const OUTPUT_CHARS_MAX = 120;
 
 const TIMER_MS_MAX = 2_147_483_647;
 
+export type Verdict = "passed" | "warning" | ProbeFailure;
+
 /** Ends a probe. Only the first call counts. */
-export type Finish = (ok: boolean | "warning", output: string) => void;
+export type Finish = (verdict: Verdict, output: string) => void;
 
 /**
  * Runs a probe within its limits. The promise settles within `timeoutMs`, immediately on abort, and never rejects
@@ -73,21 +90,21 @@ export async function runProbe(
   // `Promise.withResolvers` is avoided, because Node.js 20 lacks it.
   let resolve!: (result: ProbeResult) => void;
   const promise = new Promise<ProbeResult>((settle) => (resolve = settle));
-  const finish: Finish = (ok, output) =>
+  const finish: Finish = (verdict, output) =>
     resolve({
-      ...(ok === "warning" ? { ok: true, warning: true } : { ok }),
+      ...fieldsOf(verdict),
       latencyMs: clock.nowMs() - startMs,
       output: oneLine(output),
     });
-  const abort = (): void => finish(false, "aborted");
+  const abort = (): void => finish("unreachable", "aborted");
 
-  if (signal?.aborted === true) return { ok: false, latencyMs: 0, output: "aborted" };
+  if (signal?.aborted === true) return { ...fieldsOf("unreachable"), latencyMs: 0, output: "aborted" };
   signal?.addEventListener("abort", abort);
-  const timer = clock.setTimer(timeoutMs, () => finish(false, `timed out after ${timeoutMs} ms`));
+  const timer = clock.setTimer(timeoutMs, () => finish("timeout", `timed out after ${timeoutMs} ms`));
   try {
     cleanUp = begin(finish);
   } catch (error) {
-    finish(false, reasonOf(error));
+    finish("unreachable", reasonOf(error));
   }
   const result = await promise;
   timer.cancel();
@@ -96,11 +113,30 @@ export async function runProbe(
   return result;
 }
 
+function fieldsOf(verdict: Verdict): Omit<ProbeResult, "latencyMs" | "output"> {
+  if (verdict === "passed") return { ok: true, answered: true };
+  if (verdict === "warning") return { ok: true, answered: true, warning: true };
+  return { ok: false, answered: verdict !== "timeout" && verdict !== "unreachable", failure: verdict };
+}
+
+/** The codes with which the network, and not the target, ends an open connection. */
+const NETWORK_CODES: readonly unknown[] = ["ETIMEDOUT", "EHOSTUNREACH", "EHOSTDOWN", "ENETUNREACH", "ENETDOWN"];
+
+/** Classifies an error of a connection. Once the target has accepted the connection, errors count as the target's. */
+export function failureOf(error: unknown, { hasConnected }: { readonly hasConnected: boolean }): ProbeFailure {
+  const { code } = firstOf(error);
+  if (code === "ECONNREFUSED") return "refused";
+  return code === "ECONNRESET" || (hasConnected && !NETWORK_CODES.includes(code)) ? "broken" : "unreachable";
+}
+
+/** If all addresses of a name fail, there is one error for all of them; the first is sufficient. */
+function firstOf(error: unknown): { readonly code?: unknown; readonly syscall?: unknown } {
+  return error instanceof AggregateError ? (error.errors[0] ?? error) : (error as object);
+}
+
 /** Describes an error by its code only, because error messages contain addresses and data from the target. */
 export function reasonOf(error: unknown): string {
-  // If all addresses of a name fail, there is one error for all of them; the first is sufficient.
-  const first: unknown = error instanceof AggregateError ? (error.errors[0] ?? error) : error;
-  const { code, syscall } = first as { code?: unknown; syscall?: unknown };
+  const { code, syscall } = firstOf(error);
   if (typeof code !== "string") return "failed";
   return typeof syscall === "string" ? `${syscall} ${code}` : code;
 }

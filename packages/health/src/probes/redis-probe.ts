@@ -44,10 +44,10 @@ function readReplies(socket: Socket, expected: string[], finish: Finish): void {
     for (let end = text.indexOf("\r\n"); end >= 0; end = text.indexOf("\r\n")) {
       const line = text.slice(0, end);
       text = text.slice(end + 2);
-      if (line !== expected.shift()) return finish(false, failureReason(line));
-      if (expected.length === 0) return finish(true, "PONG");
+      if (line !== expected.shift()) return finish(line.startsWith("-") ? "rejected" : "broken", failureReason(line));
+      if (expected.length === 0) return finish("passed", "PONG");
     }
-    if (text.length > LINE_BYTES_MAX) finish(false, "invalid reply");
+    if (text.length > LINE_BYTES_MAX) finish("broken", "invalid reply");
   });
 }
 

@@ -3,7 +3,7 @@ import { connect as connectTls } from "node:tls";
 import { type Clock, DisterError, parseCheckHeaders, parseExpectedStatus } from "@dister/types";
 import { systemClock } from "@dister/types/system";
 import { allowAddress, guardedLookup } from "./address-guard.ts";
-import { type Finish, type ProbeComponents, type ProbeOptions, type ProbeResult, reasonOf, runProbe } from "./probe.ts";
+import { type Finish, failureOf, type ProbeComponents, type ProbeOptions, type ProbeResult, reasonOf, runProbe } from "./probe.ts";
 import { type ResponseHandler, ResponseReader } from "./response-reader.ts";
 import {
   hostHeaderOf,
@@ -68,19 +68,19 @@ export async function webProbe(options: WebProbeOptions, components: ProbeCompon
     const send = (request: WebRequest): void => {
       const follow = (status: number, location: string): void => {
         const next = redirected(request, status, location);
-        if (next === undefined) finish(false, `status ${status}, invalid location`);
-        else if (closers.length > redirects) finish(false, `status ${status}, more than ${redirects} redirects`);
+        if (next === undefined) finish("rejected", `status ${status}, invalid location`);
+        else if (closers.length > redirects) finish("rejected", `status ${status}, more than ${redirects} redirects`);
         else if (!isEnded) send(next);
       };
       try {
         closers.push(exchange(request, { options, components, expectation, finish, follow }));
       } catch (error) {
-        finish(false, reasonOf(error));
+        finish("unreachable", reasonOf(error));
       }
     };
     const url = URL.parse(options.url);
-    if (url === null || !isHttp(url)) finish(false, "not an http or https address");
-    else if (url.username + url.password !== "") finish(false, "an address with user or password");
+    if (url === null || !isHttp(url)) finish("unreachable", "not an http or https address");
+    else if (url.username + url.password !== "") finish("unreachable", "an address with user or password");
     else send({ url, method, headers, body, allow });
     return () => {
       isEnded = true;
@@ -112,8 +112,8 @@ function exchange(
     state = next;
     act();
   };
-  const fail = (output: string): void => end("failed", () => finish(false, output));
-  const handler = evaluator(expectation, (ok, output) => end("answered", () => finish(ok, output)));
+  const fail: Finish = (failure, output) => end("failed", () => finish(failure, output));
+  const handler = evaluator(expectation, (verdict, output) => end("answered", () => finish(verdict, output)));
   const reader = new ResponseReader(request.method, {
     ...handler,
     onStatus(status, location) {
@@ -127,13 +127,15 @@ function exchange(
     bytes += chunk.length;
     if (bytes <= ANSWER_BYTES_MAX) reader.read(chunk);
     else if (state === "redirected") socket.destroy();
-    else fail(`more than ${ANSWER_BYTES_MAX} bytes`);
+    else fail("broken", `more than ${ANSWER_BYTES_MAX} bytes`);
     // Close this connection now, because a server that handles one connection at a time would not accept the redirected request
     // before.
     if (state === "redirected" && reader.isOver) socket.destroy();
   });
   socket.on("end", () => reader.close());
-  socket.on("error", (error) => fail(reasonOf(error)));
+  let hasConnected = false;
+  socket.once("connect", () => (hasConnected = true));
+  socket.on("error", (error) => fail(failureOf(error, { hasConnected }), reasonOf(error)));
   socket.write(requestText(request));
   return () => {
     if (state === "answered" && !reader.isOver) readRest(socket, options, components.clock);
@@ -228,13 +230,14 @@ function evaluator(expectation: Expectation, finish: Finish): ResponseHandler {
   let output = "";
   const end = (complete: boolean): void => {
     const reason = mismatch(() => Buffer.concat(chunks), complete);
-    finish(reason === undefined, reason === undefined ? output : `${output}, ${reason}`);
+    if (reason === undefined) finish("passed", output);
+    else finish("rejected", `${output}, ${reason}`);
   };
   return {
     onStatus(status) {
       output = `status ${status}`;
       if (accepts(expectation, status)) return;
-      finish(status === warningStatus ? "warning" : false, output);
+      finish(status === warningStatus ? "warning" : "rejected", output);
     },
     onBody(chunk) {
       if (bytes >= BODY_BYTES_MAX) return;
@@ -243,6 +246,6 @@ function evaluator(expectation: Expectation, finish: Finish): ResponseHandler {
       if (bytes >= BODY_BYTES_MAX) end(false);
     },
     onEnd: () => end(true),
-    onFailure: (reason) => finish(false, reason),
+    onFailure: (reason) => finish("broken", reason),
   };
 }

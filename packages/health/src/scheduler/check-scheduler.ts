@@ -57,15 +57,15 @@ interface Check<T> {
   /** True if the last successful check reported a warning. */
   warning: boolean;
   readonly latency: LatencyAverage;
-  /** Number of completed checks, and the output of the last one. */
+  /** Number of completed checks, and the result of the last one. */
   checks: number;
-  output: string | undefined;
+  last: CheckResult | undefined;
   /** The last change that was passed to `onChange`. */
   reported: { readonly status: Status; readonly atMs: number } | undefined;
 }
 
 /** Result of a check; without a latency if the check did not end by itself. */
-type CheckResult = Pick<ProbeResult, "ok" | "output" | "warning"> & Partial<Pick<ProbeResult, "latencyMs">>;
+type CheckResult = Pick<ProbeResult, "ok" | "answered" | "output" | "warning"> & Partial<Pick<ProbeResult, "latencyMs">>;
 
 /** A running probe. */
 interface Run {
@@ -127,8 +127,8 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
   report(key: string): CheckReport | undefined {
     const check = this.#checks.get(key);
     if (check === undefined) return undefined;
-    const { checks, output, latency } = check;
-    return { state: stateOf(check), output, latencyMs: latency.ms, checks };
+    const { checks, last, latency } = check;
+    return { state: stateOf(check), output: last?.output, answered: last?.answered ?? false, latencyMs: latency.ms, checks };
   }
 
   /**
@@ -187,7 +187,7 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
       warning: false,
       latency: new LatencyAverage(),
       checks: 0,
-      output: undefined,
+      last: undefined,
       reported: undefined,
     };
     this.#checks.set(target.key, check);
@@ -222,7 +222,7 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
     const queue = this.#queueOf(check);
     if (run?.overdue === true || (run?.dropped === true && queue.has(check))) {
       // Count a failure, so that a prober that ignores its abort signal cannot keep its target alive forever.
-      this.#observe(check, { ok: false, output: "the previous check is still running" });
+      this.#observe(check, { ok: false, answered: false, output: "the previous check is still running" });
     } else if (run === undefined || run.dropped) this.#enqueue(check, plannedMs);
   }
 
@@ -255,7 +255,7 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
     const expire = (): void => {
       run.overdue = true;
       controller.abort();
-      this.#observe(check, { ok: false, output: `timed out after ${target.timeoutMs} ms` });
+      this.#observe(check, { ok: false, answered: false, output: `timed out after ${target.timeoutMs} ms` });
     };
     const slotMs = Math.min(LIMITS.checkSlotMs, target.timeoutMs);
     const slow = (): void => {
@@ -279,7 +279,7 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
       (result) => this.#settle(check, run, result),
       (error: unknown) => {
         if (!run.dropped) logger.error("prober failed", { key: target.key, error });
-        this.#settle(check, run, { ok: false, output: "the check failed to run" });
+        this.#settle(check, run, { ok: false, answered: false, output: "the check failed to run" });
       },
     );
   }
@@ -307,11 +307,12 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
     this.#startWaiting(this.#queueOf(check));
   }
 
-  #observe(check: Check<T>, { ok, output, latencyMs, warning = false }: CheckResult): void {
+  #observe(check: Check<T>, result: CheckResult): void {
+    const { ok, output, latencyMs, warning = false } = result;
     const { logger } = this.#components;
     const { key } = check.target;
     check.checks += 1;
-    check.output = output;
+    check.last = result;
     // Record only the latency of clean successes. An overloaded target rejects requests quickly, and must not look fast.
     if (ok && !warning && latencyMs !== undefined) check.latency.observe(latencyMs);
     const before = stateOf(check);

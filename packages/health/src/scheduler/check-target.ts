@@ -36,6 +36,8 @@ export interface CheckReport {
   readonly state: "unknown" | "alive" | "warning" | "dead";
   /** Output of the last check; undefined before the first. */
   readonly output: string | undefined;
+  /** Whether the target answered the last check, even with a refusal; false before the first. */
+  readonly answered: boolean;
   /** Moving average of the successful checks, in milliseconds; undefined before the first success. */
   readonly latencyMs: number | undefined;
   /** Number of completed checks. */

@@ -18,12 +18,31 @@ import {
   type ServiceView,
   type SettingsView,
   type WithNumbers,
+  writtenAddress,
 } from "@dister/types";
-import { redactNode } from "./check-secrets.ts";
+import { redactField, redactNode } from "./check-secrets.ts";
 
 /** Returns a key for an instance that is unique across all services, because the name of a service contains no slash. */
 export function instanceKey({ service, id }: InstanceName): string {
   return `${service}/${id}`;
+}
+
+interface Addressed {
+  readonly host?: string | undefined;
+  readonly port?: string | number | undefined;
+  readonly url?: string | undefined;
+  readonly local?: string | undefined;
+}
+
+/**
+ * Returns the key by which duplicate instances are detected; empty for an instance without an address. It includes the URL,
+ * because one server can serve several. The URL is redacted, so that members and client nodes get the same key.
+ */
+export function addressKey({ host, port, url, local }: Addressed): string {
+  const address = host !== undefined && port !== undefined ? writtenAddress(host, port) : "";
+  // Every machine has its own loopback addresses.
+  if (local !== undefined && address !== "") return `${local} ${address}`;
+  return address + redactField("url", url ?? "");
 }
 
 /**

@@ -38,6 +38,8 @@ export const ObserverReportSchema = z.object({
   warning: z.boolean().optional(),
   /** The output of the last run of the check. */
   output: z.string(),
+  /** Whether the instance answered that run, even with a refusal. Nodes of version 0.2.0 do not send this field. */
+  answered: z.boolean().optional(),
   /** The smoothed latency of the successful runs, in milliseconds; null before the first. */
   latencyMs: z.number().nullable(),
   /** Number of completed checks. */

@@ -376,11 +376,11 @@ async function finish(tree: ProcessTree, timeoutMs: number, signal: AbortSignal)
   return code ?? undefined;
 }
 
-function resultOf({ ok, output }: ProbeResult): CheckResult {
+function resultOf({ ok, failure, output }: ProbeResult): CheckResult {
   if (ok) return { outcome: "passed", output };
-  if (output.startsWith("status")) return { outcome: "failed", output };
-  if (output.startsWith("timed out")) return { outcome: "timeout", output };
-  return { outcome: "unreachable", output: output.endsWith("ECONNREFUSED") ? NOT_LISTENING : output };
+  if (failure === "rejected") return { outcome: "failed", output };
+  if (failure === "timeout") return { outcome: "timeout", output };
+  return { outcome: "unreachable", output: failure === "refused" ? NOT_LISTENING : output };
 }
 
 function sealedNames(variables: Variables): string[] {

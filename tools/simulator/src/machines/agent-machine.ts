@@ -154,7 +154,7 @@ export class AgentMachine {
 
   #probe(port: number) {
     const ok = this.listening.has(port);
-    return { ok, latencyMs: 1, output: ok ? "connected" : "refused" };
+    return { ok, answered: ok, latencyMs: 1, output: ok ? "connected" : "refused" };
   }
 
   #newProcess(name: string): Host {

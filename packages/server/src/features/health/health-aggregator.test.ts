@@ -56,7 +56,7 @@ class Bench {
   }
 
   vote(id: string, status: Status | null, output = "refused"): ObserverReport {
-    return { key: `web/${id}`, definedIndex: 1, status, output, latencyMs: null, checks: 1 };
+    return { key: `web/${id}`, definedIndex: 1, status, output, answered: false, latencyMs: null, checks: 1 };
   }
 
   checkHere(id: string, status: Status): void {
@@ -245,19 +245,18 @@ describe("HealthAggregator with a critical instance", () => {
   const reachable = (id: string): StatusChange[] => dead(id).map((change) => ({ ...change, reachable: true }));
 
   it.each([
-    ["it refuses all connections", ["connect ECONNREFUSED", "connect ECONNREFUSED", "status 503"], reachable("1")],
-    [
-      "it refuses two connections",
-      ["connect ECONNREFUSED", "connect ECONNREFUSED", "timed out after 9 ms"],
-      reachable("1"),
-    ],
-    ["it refuses one connection", ["connect ECONNREFUSED", "timed out after 9 ms", "connect EHOSTUNREACH"], dead("1")],
+    ["it answers all of them", [true, true, true], reachable("1")],
+    ["it answers two", [true, true, false], reachable("1")],
+    ["it answers one", [true, false, false], dead("1")],
+    ["it answers the only one that is newer than 0.2.0", [true, undefined, undefined], reachable("1")],
+    ["it does not answer the only one that is newer than 0.2.0", [false, undefined, undefined], dead("1")],
+    ["all have version 0.2.0", [undefined, undefined, undefined], reachable("1")],
   ])(
     "a majority of the observers decides whether a critical instance is reachable: %s",
-    async (_what, outputs, written) => {
+    async (_what, answers, written) => {
       const bench = new Bench();
-      for (const [at, output] of outputs.entries()) {
-        bench.aggregator.record(bench.observers[at]!, [bench.vote("1", 0, output)]);
+      for (const [at, answered] of answers.entries()) {
+        bench.aggregator.record(bench.observers[at]!, [{ ...bench.vote("1", 0), answered }]);
       }
       await bench.pass(200);
       expect(bench.writes).toEqual([written]);
@@ -275,7 +274,7 @@ describe("HealthAggregator with a critical instance", () => {
       bench.instances.load([bench.service]);
     };
     put(7);
-    bench.aggregator.record("B", [bench.vote("1", 0, "connect ECONNREFUSED")]);
+    bench.aggregator.record("B", [{ ...bench.vote("1", 0), answered: true }]);
     await bench.pass(100);
     expect(bench.writes[0]).toEqual(reachable("1"));
     put(0);

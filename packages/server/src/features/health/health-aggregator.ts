@@ -1,4 +1,3 @@
-import { isReachable } from "@dister/health";
 import type { PeerProgress } from "@dister/raft";
 import {
   type Clock,
@@ -13,7 +12,7 @@ import {
 import type { LeaderGateway } from "../../gateway/leader-timers.ts";
 import type { Checker } from "./checker.ts";
 import { type Instances, instanceKeyOf, type KnownCheck } from "./instances.ts";
-import { majorityStatus, type NamedReport, type ObserverReport, ObserverReports } from "./observer-reports.ts";
+import { hasAnswered, majorityStatus, type NamedReport, type ObserverReport, ObserverReports } from "./observer-reports.ts";
 import { ProtectionWatch } from "./protection-watch.ts";
 import { type Decision, StatusPublisher } from "./status-publisher.ts";
 
@@ -142,8 +141,7 @@ export class HealthAggregator {
     const warning = status === STATUS.alive && 2 * notPassing.length > observers.length;
     const agreeing = votes.filter(([, vote]) => vote.status === status && (vote.warning ?? false) === warning);
     const output = agreeing[0]?.[1].output ?? "";
-    const answers = status === STATUS.alive ? [] : agreeing.filter(([, vote]) => isReachable(vote.output));
-    const reachable = 2 * answers.length > observers.length;
+    const reachable = status === STATUS.dead && hasAnswered(agreeing, observers.length);
     const state = warning ? "warning" : status === STATUS.alive ? "passing" : "critical";
     const count = observers.length === 1 ? "" : ` (${state} for ${agreeing.length} of ${observers.length})`;
     return { status: state, output: output + count, reachable };

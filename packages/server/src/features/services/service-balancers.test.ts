@@ -317,10 +317,10 @@ describe("instances at one address", () => {
     expect(candidatesOf(changed).map(({ excluded }) => excluded)).toEqual(["weight 0", "critical", "draining", null]);
   });
 
-  it("are not eligible by the tags of an older one", () => {
+  it("are each eligible by their own tags", () => {
     const node = ["v2", "v1"].map((id) => ({ id, host: "h", port: 1, tags: [id] }));
     const service = serviceOf({ name: "s", type: "tcp", node }, alive);
-    expect([ids(service, ["v2"]), ids(service, ["v1"])]).toEqual([["v2"], []]);
+    expect([ids(service, ["v2"]), ids(service, ["v1"])]).toEqual([["v2"], ["v1"]]);
   });
 
   it("are all eligible if they have different check URLs or no port", () => {

@@ -1,6 +1,8 @@
 #!/usr/bin/env node
 import { createRequire } from "node:module";
 
+// Without a listener, this signal opens the debugger, also while the bundle loads.
+process.on("SIGUSR1", () => {});
 // Commands that only send requests run on older versions of Node.js than nodes; `dister up` checks the version for nodes.
 const major = Number.parseInt(process.versions.node, 10);
 if (major < 20) {

@@ -1,5 +1,6 @@
 import { fstatSync, writeFileSync } from "node:fs";
 import { basename, relative } from "node:path";
+import { keepDebuggerClosed } from "@dister/types/system";
 import { run } from "./run.ts";
 import { EXIT } from "./terminal/exit-code.ts";
 import { ENDING_SIGNALS, type Io } from "./terminal/io.ts";
@@ -54,7 +55,8 @@ process.once("beforeExit", () => {
   );
   if (isDone) process.exitCode = EXIT.outputLost;
 });
-// Without a listener, Node.js opens its debugger to every user of the machine.
-process.on("SIGUSR1", () => {});
+keepDebuggerClosed();
+// Scripts that rotate logs send this signal too. By default, it would end the process without a word.
+process.on("SIGUSR2", () => {});
 
 void run(process.argv.slice(2), io).then((code) => (process.exitCode = code));

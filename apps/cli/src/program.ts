@@ -15,7 +15,7 @@ import { addDeploy } from "./rollout/deploy-commands.ts";
 import { addRun } from "./run/commands.ts";
 import { addPs, addService } from "./service/commands.ts";
 import { getService, listServices, removeServices, replaceServices } from "./service/services.ts";
-import { durationOption, filled, readList } from "./session/arguments.ts";
+import { accumulating, durationOption, filled, readList, refuseRepeatedOptions } from "./session/arguments.ts";
 import { type Connection, readApi } from "./session/connection.ts";
 import { examples } from "./session/help.ts";
 import type { Session } from "./session/session.ts";
@@ -53,7 +53,7 @@ export function buildProgram(session: Session, prepare: (program: Command) => vo
     .option(
       "--api <url>",
       "API address of a node, repeatable or comma-separated (default: $DISTER_URL or the local node)",
-      readApi,
+      accumulating(readApi),
     )
     .addOption(durationOption("--timeout", "Time limit of a call, including retries (default: 10s)", 1, TIMEOUT_MS_MAX))
     .option(
@@ -99,6 +99,7 @@ export function buildProgram(session: Session, prepare: (program: Command) => vo
   }
   program.commandsGroup("Legacy aliases:");
   addOriginal(program, session);
+  refuseRepeatedOptions(program);
   return program;
 }
 

@@ -1,6 +1,6 @@
 import { type DisterError, isDisterError, ROLE } from "@dister/types";
 import type { Config } from "@dister/types/schemas";
-import { assertNodeVersion, shrinkHeap } from "@dister/types/system";
+import { assertNodeVersion, keepDebuggerClosed, shrinkHeap } from "@dister/types/system";
 import { parseCommandLine } from "./config/command-line.ts";
 import { fileWithSecret, loadConfig, unknownVariables } from "./config/config.ts";
 import { helpText } from "./config/help.ts";
@@ -8,6 +8,7 @@ import { warnSecretFlags } from "./config/secrets.ts";
 import { warnIfReadable } from "./config/tls-files.ts";
 import { EXIT, exitCodeOf, stoppedCodeOf } from "./exit-code.ts";
 import { type OpenLogger, openLogger } from "./logging/logger.ts";
+import { NodeSignals } from "./machine/signals.ts";
 import { startNotifier } from "./machine/systemd.ts";
 import { type Outputs, openNode, type RunningNode } from "./node/node.ts";
 import { openTerminal } from "./offline/terminal.ts";
@@ -17,6 +18,7 @@ import { VERSION } from "./version.ts";
 const STOP_MS = 8_000;
 
 async function main(): Promise<void> {
+  keepDebuggerClosed();
   // SQLite crashes older versions of Node.js without a message.
   assertNodeVersion();
   // A blocked disk occupies up to six threads of the pool, and name lookups need one. The default is four.
@@ -31,9 +33,11 @@ async function main(): Promise<void> {
     process.exitCode = await runOffline(command, line);
     return;
   }
+  const signals = new NodeSignals().listen();
   const sources = { cfg: options.get("cfg"), env: process.env };
   const config = loadConfig({ ...sources, flags });
   const log = await openLogger({ folder: config.LogPath, level: config.LogLevel, fields: { pid: process.pid } });
+  signals.logger = log.logger;
   log.logger.info("starting", { version: VERSION, node: process.version, savePath: config.SavePath });
   for (const variable of unknownVariables(process.env)) {
     log.logger.warn("unknown environment variable ignored", { variable });
@@ -48,15 +52,13 @@ async function main(): Promise<void> {
     if (!isDisterError(error) || !("leader" in error.details)) throw error;
     return joinAgain(config, outputs, error);
   });
-  const reload = (): void =>
+  signals.onReload = () =>
     void opening.then(
       () => running.reload(),
       () => undefined,
     );
-  // Without certificates and service files, SIGHUP ends the process, as is the default.
-  if (config.Tls.cert !== "" || config.Agent.folder !== "") process.on("SIGHUP", reload);
   let running = await opening;
-  stopOnSignals(() => running.stop(), left.promise, log);
+  signals.onStop = gracefulStop(() => running.stop(), left.promise, log);
   notifyStarted();
   // Save memory on a client node, because one runs on every machine, and most of them are idle.
   if (config.Role === ROLE.client) shrinkHeap();
@@ -97,7 +99,8 @@ async function joinAgain(config: Config, outputs: Outputs, cause: DisterError): 
   return openNode({ ...config, Peers, MinNode: Math.max(config.MinNode, 3) }, outputs);
 }
 
-function stopOnSignals(stopNode: () => Promise<void>, left: Promise<void>, log: OpenLogger): void {
+/** Returns the function that stops the node and ends the process. It also runs when the node leaves or loses its parent process. */
+function gracefulStop(stopNode: () => Promise<void>, left: Promise<void>, log: OpenLogger): (reason: string) => void {
   let stopping = false;
   let hasLeft = false;
   const stop = (reason: string): void => {
@@ -123,11 +126,10 @@ function stopOnSignals(stopNode: () => Promise<void>, left: Promise<void>, log: 
     hasLeft = true;
     stop("consul leave");
   });
-  process.on("SIGTERM", () => stop("SIGTERM"));
-  process.on("SIGINT", () => stop("SIGINT"));
   // A node of `dister up` ends with its parent process.
   if (process.channel !== undefined && process.channel !== null)
     process.on("disconnect", () => stop("parent process ended"));
+  return stop;
 }
 
 const argv = process.argv.slice(2);

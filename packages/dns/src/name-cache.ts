@@ -84,7 +84,10 @@ export class NameCache {
   async #resolve(name: string): Promise<void> {
     try {
       const found = (await this.#lookup(name)).slice(0, NAME_BOUNDS.addressesMax);
-      this.#store(name, found.flatMap(({ address }) => hostOf(address) ?? []));
+      this.#store(
+        name,
+        found.flatMap(({ address }) => hostOf(address) ?? []),
+      );
     } catch {
       // Keep the last addresses while they are usable, because the failure may be a short one of the resolver.
       if (!this.#entry(name, NAME_BOUNDS.usableMs)?.hosts.length) this.#store(name, []);

@@ -119,7 +119,7 @@ export class Zone {
     if (!hosts.hasAddresses && this.#domainOf(first.data) !== undefined) {
       return joined(hostItems(asked, [first]), await this.#itemsOf(first.data, asked.type, search));
     }
-    const drawn = new Set([first, ...hosts.shuffled(["CNAME"], this.#rng).take(ALIASES_MAX - 1)]);
+    const drawn = new Set([first, ...firstOf(hosts.shuffled(["CNAME"], this.#rng), ALIASES_MAX - 1)]);
     const lists = await Promise.all([...drawn].map((host) => this.#addressesOf(host, asked.type, search)));
     const addresses = lists.flat();
     // The asker's own resolver may know a name that this node cannot resolve.
@@ -131,8 +131,8 @@ export class Zone {
   async #addressesOf(host: Host, type: string, search: Search): Promise<readonly Host[]> {
     if (host.type !== "CNAME") return [host];
     if (this.#domainOf(host.data) !== undefined) {
-      const items = Iterator.from(await this.#itemsOf(host.data, type, search)).take(NAME_BOUNDS.addressesMax);
-      return [...items].flatMap(([one]) => (one.type === "A" || one.type === "AAAA" ? hostOf(one.data)! : []));
+      const items = firstOf(await this.#itemsOf(host.data, type, search), NAME_BOUNDS.addressesMax);
+      return items.flatMap(([one]) => (one.type === "A" || one.type === "AAAA" ? hostOf(one.data)! : []));
     }
     const addresses = (await this.#names?.addressesOf(host.data.toLowerCase())) ?? [];
     // Debian resolves a machine's own name to a loopback address, which would lead other machines to themselves.
@@ -305,6 +305,12 @@ export class Zone {
 
 function found(items: Iterable<Item>): Resolution {
   return { rcode: RCODE.ok, items };
+}
+
+function firstOf<T>(items: Iterable<T>, count: number): T[] {
+  const first: T[] = [];
+  for (const item of items) if (first.push(item) === count) break;
+  return first;
 }
 
 function* joined(...lists: Iterable<Item>[]): Generator<Item> {

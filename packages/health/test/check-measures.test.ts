@@ -10,7 +10,13 @@ describe("a target without a status", () => {
     const results = [down, up, up, down, down];
     const { scheduler, decisions, advance } = scene({ answer: () => results.shift() ?? down });
     scheduler.update([targetOf("a", { status: null, rise: 3, fall: 2 })]);
-    expect(scheduler.report("a")).toEqual({ state: "unknown", output: undefined, answered: false, latencyMs: undefined, checks: 0 });
+    expect(scheduler.report("a")).toEqual({
+      state: "unknown",
+      output: undefined,
+      answered: false,
+      latencyMs: undefined,
+      checks: 0,
+    });
     for (const ms of [0, 1_000, 1_000, 1_000]) await advance(ms);
     expect(scheduler.report("a")).toMatchObject({ state: "unknown", output: "down", checks: 4 });
     expect(decisions).toEqual([]);

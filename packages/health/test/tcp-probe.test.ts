@@ -47,7 +47,13 @@ test("the timeout of a probe includes the lookup of the name", async () => {
   const clock = new ManualClock();
   const probing = tcpProbe({ host: "a.example", port: 1, timeoutMs: 200 }, { clock, lookup: neverResolves });
   clock.advance(200);
-  expect(await probing).toEqual({ ok: false, answered: false, failure: "timeout", latencyMs: 200, output: "timed out after 200 ms" });
+  expect(await probing).toEqual({
+    ok: false,
+    answered: false,
+    failure: "timeout",
+    latencyMs: 200,
+    output: "timed out after 200 ms",
+  });
   expect(clock.pending).toBe(0);
 });
 

@@ -141,7 +141,13 @@ describe("slow web targets", () => {
     for (let turn = 0; turn < 10; turn++) await new Promise((resolve) => setImmediate(resolve));
     clock.advance(199);
     clock.advance(1);
-    expect(await probing).toEqual({ ok: false, answered: false, failure: "timeout", latencyMs: 200, output: "timed out after 200 ms" });
+    expect(await probing).toEqual({
+      ok: false,
+      answered: false,
+      failure: "timeout",
+      latencyMs: 200,
+      output: "timed out after 200 ms",
+    });
     await until(() => server.sockets[0]?.destroyed === true);
     expect(clock.pending).toBe(0);
   });

@@ -9,6 +9,7 @@ export { compareText } from "./basics/compare-text.ts";
 export { parseDuration, UNITS_MS } from "./basics/duration.ts";
 export { localNodeKeyPath } from "./basics/loopback.ts";
 export { mapLazily } from "./basics/map-lazily.ts";
+export { type RepeatedKey, repeatedKey, repeatedKeyText } from "./basics/repeated-key.ts";
 export { type Backoff, backoffMs, retry, withJitter } from "./basics/retry.ts";
 export { sleep } from "./basics/sleep.ts";
 export { SortedList } from "./basics/sorted-list.ts";
@@ -126,6 +127,7 @@ export {
   previousAddress,
 } from "./services/machine.ts";
 export { lastInstancesWarning, machineServices } from "./services/machine-texts.ts";
+export { reportedNote, reportedOutput } from "./services/reported-output.ts";
 export { RUN_VARIABLE, type RunInstance } from "./services/run-instance.ts";
 export {
   addressKey,

@@ -5,7 +5,7 @@ import { type Amounts, DisterError, RESOURCE_NAMES, type Rule } from "@dister/ty
 import { type Command, InvalidArgumentError } from "commander";
 import { DAEMON_FLAGS, forDaemon } from "../backup/commands.ts";
 import { keyLine } from "../secrets/key-line.ts";
-import { DAY_MS, durationOption, readList, readNonEmpty, repeatable } from "../session/arguments.ts";
+import { accumulating, DAY_MS, durationOption, readList, readNonEmpty, repeatable } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
 import { done, type Reply } from "../terminal/output.ts";
@@ -45,7 +45,7 @@ export function addToken(program: Command, session: Session): void {
     .argument("[rule...]", RULES)
     .option("--roles <names>", "Roles, comma-separated", readList)
     .addOption(durationOption("--ttl", "Time until it expires, such as 90d (default: never)", 1_000, 3_650 * DAY_MS))
-    .option("--share <amounts>", SHARE, readShare)
+    .option("--share <amounts>", SHARE, accumulating(readShare))
     .option("--run <service>", "Add the minimal rules that dister run needs for this service", readNonEmpty)
     .option("--deploy <service>", "Add the minimal rules that a pipeline needs to deploy this service", readNonEmpty)
     .option(
@@ -125,7 +125,7 @@ export function addRole(program: Command, session: Session): void {
     .description("Create a role, or replace its rules and its resource limits")
     .argument("<name>", "Name of the role; the role anonymous applies to local requests without a token")
     .argument("<rule...>", RULES)
-    .option("--share <amounts>", SHARE, readShare)
+    .option("--share <amounts>", SHARE, accumulating(readShare))
     .addHelpText("after", examples("dister role set shop 'kv:read shop/' 'service:write shop-'"))
     .action((name: string, rules: Rule[], share: ShareOption) =>
       session.write(async ({ client, write }) => done(await client.roles.set({ name, rules, ...share }, write))),

@@ -1,8 +1,10 @@
 import { type Command, Option } from "commander";
+import { readPath } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
+import { usageError } from "../terminal/failure.ts";
 import { warn } from "../terminal/output.ts";
-import { type SaveOptions, saveSnapshot } from "./snapshot.ts";
+import { printSnapshot, type SaveOptions, saveSnapshot } from "./snapshot.ts";
 
 /** Help text for the extra arguments of commands that work on a stopped node. These arguments are passed on to `disterd`. */
 export const DAEMON_FLAGS = "Flags of disterd, for example --SavePath or --cfg";
@@ -35,7 +37,7 @@ export function addBackups(program: Command, node: Command, session: Session): v
   snapshot
     .command("save")
     .description("Save a consistent backup of the cluster to a file")
-    .argument("<file>")
+    .argument("<file>", "New file, or - for standard output")
     .option("--force", "Overwrite an existing file")
     .addOption(
       new Option(
@@ -47,26 +49,28 @@ export function addBackups(program: Command, node: Command, session: Session): v
       "after",
       examples("dister snapshot save monday.backup", "dister snapshot save now.backup --consistency local"),
     )
-    .action((file: string, options: Omit<SaveOptions, "file">) =>
-      session.read(({ client }) => saveSnapshot(client, { file, ...options })),
-    );
+    .action((file: string, options: Omit<SaveOptions, "file">) => {
+      if (file !== "-") return session.read(({ client }) => saveSnapshot(client, { file, ...options }));
+      if (session.json) throw usageError("--json cannot be used with -, because the backup goes to standard output");
+      return session.run(({ client }) => printSnapshot(client, options, session.io));
+    });
   snapshot
     .command("inspect")
     .description("Verify a backup and show its contents")
-    .argument("<file>")
+    .argument("<file>", "The backup", readPath)
     .addHelpText("after", examples("dister snapshot inspect monday.backup"))
     .action((file: string) => session.daemon(["inspect", "--from", file]));
   snapshot
     .command("keys")
     .description("Print the keys of a backup, as kv export does")
-    .argument("<file>")
+    .argument("<file>", "The backup", readPath)
     .option("--prefix <prefix>", "Only the keys with this prefix")
     .addHelpText("after", examples("dister snapshot keys monday.backup --prefix shop/env | dister kv import -"))
     .action((file: string, { prefix = "" }: { prefix?: string }) =>
       session.daemon(["keys", "--from", file, `--prefix=${prefix}`]),
     );
   forDaemon(snapshot.command("restore").description("Create a new cluster from a backup, in an empty data folder"))
-    .argument("<file>")
+    .argument("<file>", "The backup", readPath)
     .argument("[flags...]", DAEMON_FLAGS)
     .option("--other-group", "Allow a backup that was made in another group")
     .option("--without-passwords", "Omit the encrypted passwords of checks")

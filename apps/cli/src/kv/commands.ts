@@ -1,7 +1,7 @@
 import type { Value, WriteOptions } from "@dister/client";
 import { LIMITS } from "@dister/types";
 import { Argument, type Command, InvalidArgumentError, Option } from "commander";
-import { durationOption, filled, readInteger, readNonEmpty } from "../session/arguments.ts";
+import { durationOption, filled, readInteger, readNonEmpty, readPath } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
 import type { Io } from "../terminal/io.ts";
@@ -237,14 +237,13 @@ function addHistory(kv: Command, session: Session): void {
 function addTransfer(kv: Command, session: Session): void {
   kv.command("export")
     .description("Export keys as JSON lines, or as a folder with one file per key")
-    .argument("[file]", "New file, or new folder if it ends with a slash (default: standard output)")
+    .argument("[file]", "New file, new folder if it ends with a slash, or - for standard output", "-")
     .option("--prefix <prefix>", "Only keys with this prefix")
     .option("--force", "Overwrite an existing file")
     .addHelpText("after", examples("dister kv export keys.jsonl", "dister kv export --prefix app/ | gzip > app.gz"))
-    .action((file: string | undefined, options: { prefix?: string; force?: boolean }) => {
-      if (file?.endsWith("/")) return session.read(({ client }) => exportToFolder(client, file, options));
-      if (file !== undefined)
-        return session.read(({ client }) => exportToFile(client, { file, ...options }, session.io));
+    .action((file: string, options: { prefix?: string; force?: boolean }) => {
+      if (file.endsWith("/")) return session.read(({ client }) => exportToFolder(client, file, options));
+      if (file !== "-") return session.read(({ client }) => exportToFile(client, { file, ...options }, session.io));
       assertNoJson(session, "kv export without a file");
       return session.run(({ client }) => printExport(client, options, session.io));
     });
@@ -279,7 +278,7 @@ function addEdit(kv: Command, session: Session): void {
   kv.command("edit")
     .description("Change a value in $VISUAL or $EDITOR, unless the key changes in the meantime")
     .addArgument(filled("<key>"))
-    .option("--file <path>", "Continue an earlier edit that was kept in this file")
+    .option("--file <path>", "Continue an earlier edit that was kept in this file", readPath)
     .option("--yes", "Do not ask for confirmation, even if the value is no longer valid JSON")
     .addOption(messageOption())
     .option(...SHOW_VALUES)

@@ -6,7 +6,7 @@ import { EXIT, type ExitCode } from "../terminal/exit-code.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
 import { Progress } from "../terminal/progress.ts";
-import { assertFolderPrefix, fileError, writeKeyFile } from "./key-folder.ts";
+import { assertFolderPrefix, fileError, KeyFolderWriter } from "./key-folder.ts";
 import { pagesOf } from "./kv.ts";
 import { encoded } from "./value.ts";
 
@@ -63,10 +63,11 @@ export async function exportToFile(
 export async function exportToFolder(client: Client, file: string, { prefix = "" }: ExportOptions): Promise<Reply> {
   if (prefix !== "") assertFolderPrefix(prefix);
   await mkdir(file, { mode: 0o700 }).catch(fileError(file));
+  const writer = new KeyFolderWriter(file);
   const exported = new ExportedKeys(client, prefix);
   try {
     for await (const page of exported.pages()) {
-      for (const { key, value } of page) await writeKeyFile(file, key.slice(prefix.length), value);
+      for (const { key, value } of page) await writer.write(key.slice(prefix.length), value);
     }
   } catch (error) {
     // Remove the incomplete folder, because importing it with `--prune` would delete the keys that it lacks.

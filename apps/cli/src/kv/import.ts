@@ -114,6 +114,11 @@ async function readSource({ path, prefix = "", prune }: ImportOptions, io: Io): 
         "a name that rollouts do not use",
         `cannot import ${item.key}, because rollouts use that key`,
       );
+    const first = source.get(item.key);
+    if (first !== undefined) {
+      const message = `the key ${item.key} is set twice, in lines ${first.line} and ${item.line}. Remove one of them`;
+      throw invalidInput("key", item.key, "each key once", message);
+    }
     source.set(item.key, item);
   }
   if (prune && source.size === 0)

@@ -1,10 +1,15 @@
 // Reads and writes a folder in which each file holds the value of one key.
 
-import { mkdir, readdir, readFile, realpath, stat, writeFile } from "node:fs/promises";
+import { mkdir, readdir, readFile, realpath, stat, unlink, writeFile } from "node:fs/promises";
 import { dirname, isAbsolute, join, relative, sep } from "node:path";
 import type { Value } from "@dister/client";
 import { DisterError, LIMITS } from "@dister/types";
 import { type ImportedKey, invalidInput, textOrBytes } from "./value.ts";
+
+/** In the folder `a`, the file with the value of the key `a`. */
+const OWN_FILE = ".dister-value";
+/** In the folder `a`, the file with the value of the key `a/`. */
+const SLASH_FILE = ".dister-slash";
 
 /** Throws unless the prefix ends with a slash. Without it, `shop` would also include the keys of `shopping/`. */
 export function assertFolderPrefix(prefix: string): void {
@@ -22,7 +27,7 @@ export async function* readFolder(folder: string, prefix: string): AsyncGenerato
     for (const entry of await readdir(path, { withFileTypes: true }).catch(fileError(path))) {
       if (isOfGit(entry.name)) continue;
       const child = join(path, entry.name);
-      const key = start + entry.name;
+      const key = keyOfFile(start, entry.name, prefix);
       if (entry.isDirectory()) yield* keysIn(child, `${key}/`);
       else
         yield { key: parseOrThrow(KeySchema, key, "key"), value: await fileValue(root, child).catch(fileError(child)) };
@@ -31,23 +36,53 @@ export async function* readFolder(folder: string, prefix: string): AsyncGenerato
   yield* keysIn(folder, prefix);
 }
 
-/**
- * Writes the value of a key to a new file, whose path within `folder` is `name`.
- * @throws DisterError `DISTER_ERR_INVALID` for a name that {@link readFolder} would not find again.
- */
-export async function writeKeyFile(folder: string, name: string, value: Value): Promise<void> {
-  const parts = name.split("/");
-  if (parts.some((part) => /^\.{0,2}$/.test(part) || part.includes(sep) || isOfGit(part))) {
-    throw invalidInput(
-      "key",
-      name,
-      "a name that a file can have",
-      `the key ${name} cannot be used as the path of a file`,
-    );
+/** Writes keys to new files in a folder, from which {@link readFolder} reads the same keys. */
+export class KeyFolderWriter {
+  readonly #folder: string;
+  /** The names that are plain files so far. */
+  readonly #files = new Set<string>();
+
+  constructor(folder: string) {
+    this.#folder = folder;
   }
-  const path = join(folder, ...parts);
-  await mkdir(dirname(path), { recursive: true }).catch(fileError(path));
-  await writeFile(path, value, { flag: "wx" }).catch(fileError(path));
+
+  /**
+   * @param name - the key without the prefix. Keys must be written in ascending order.
+   * @throws DisterError `DISTER_ERR_INVALID` for a name that no file can have.
+   */
+  async write(name: string, value: Value): Promise<void> {
+    const folders = name.split("/");
+    const file = folders.pop()!;
+    if (!(file === "" ? folders : [...folders, file]).every(isFileName)) {
+      const message = `the key ${name} cannot be used as the path of a file. Export to a file instead of a folder`;
+      throw invalidInput("key", name, "a name that a file can have", message);
+    }
+    const path = join(this.#folder, ...folders, file || SLASH_FILE);
+    for (const at of folders.keys()) await this.#makeRoom(folders.slice(0, at + 1).join("/")).catch(fileError(path));
+    await mkdir(dirname(path), { recursive: true }).catch(fileError(path));
+    await writeFile(path, value, { flag: "wx" }).catch(fileError(path));
+    this.#files.add(name);
+  }
+
+  /** If a file has the name that a folder now needs, moves the file into that folder. */
+  async #makeRoom(name: string): Promise<void> {
+    if (!this.#files.delete(name)) return;
+    const path = join(this.#folder, name);
+    const value = await readFile(path);
+    await unlink(path);
+    await mkdir(path);
+    await writeFile(join(path, OWN_FILE), value);
+  }
+}
+
+function isFileName(part: string): boolean {
+  return !["", ".", "..", OWN_FILE, SLASH_FILE].includes(part) && !part.includes(sep) && !isOfGit(part);
+}
+
+/** Returns the key of the file `name` in the folder that holds the keys which begin with `start`. */
+function keyOfFile(start: string, name: string, prefix: string): string {
+  if (name === SLASH_FILE) return start;
+  return name === OWN_FILE && start !== prefix ? start.slice(0, -1) : start + name;
 }
 
 /** Returns a function that throws an error of the file system as `DISTER_ERR_INVALID`. */

@@ -1,5 +1,6 @@
 import { isUtf8 } from "node:buffer";
 import type { Value } from "@dister/client";
+import { repeatedKey } from "@dister/model";
 import { DisterError, LIMITS } from "@dister/types";
 import { Base64ValueSchema, FlagsSchema, KeySchema, parseOrThrow, ValueSchema } from "@dister/types/schemas";
 import type { Io } from "../terminal/io.ts";
@@ -19,16 +20,20 @@ export async function* readLines(path: string, stdin: Io["stdin"]): AsyncGenerat
   let number = 0;
   for await (const line of linesOf(inputAt(path, stdin))) {
     number++;
-    if (line.length > 0) yield parseLine(line, `line ${number}`);
+    if (line.length > 0) yield { ...parseLine(line, number), line: number };
   }
 }
 
-function parseLine(line: Buffer, where: string): ImportedKey {
-  const read = isUtf8(line) ? readJson(line.toString("utf8")) : { error: "other bytes than UTF-8" };
-  if ("error" in read) throw invalid(where, `invalid JSON (${read.error.replace("line 1, ", "")})`);
+function parseLine(line: Buffer, number: number): ImportedKey {
+  const where = `line ${number}`;
+  const text = line.toString("utf8");
+  const read = isUtf8(line) ? readJson(text, number) : { error: "other bytes than UTF-8" };
+  if ("error" in read) throw invalid(where, `invalid JSON (${read.error})`);
   if (typeof read.value !== "object" || read.value === null || Array.isArray(read.value)) {
     throw invalid(where, "another JSON value");
   }
+  const repeated = repeatedKey(text);
+  if (repeated !== undefined) throw invalid(where, `the field ${JSON.stringify(repeated.path.slice(0, 80))} twice`);
   const fields = read.value as Readonly<Record<string, unknown>>;
   const { key, flags = "0" } = fields;
   const unknown = Object.keys(read.value).find((field) => !FIELDS.has(field));

@@ -3,12 +3,12 @@ import { parseOrThrow, TxnSchema } from "@dister/types/schemas";
 import type { Connection } from "../session/connection.ts";
 import type { Session } from "../session/session.ts";
 import { EXIT } from "../terminal/exit-code.ts";
-import { CommandError, describeError } from "../terminal/failure.ts";
+import { CommandError, describeError, hintText } from "../terminal/failure.ts";
 import { readJson } from "../terminal/json-text.ts";
 import { indented, type Reply } from "../terminal/output.ts";
 import { type ShowFlag, shownRecord } from "./hidden.ts";
 import { decodedValue } from "./key-lines.ts";
-import { readInput } from "./value.ts";
+import { assertNoRepeatedKey, readInput } from "./value.ts";
 
 /**
  * Sends a transaction. The exit code is `EXIT.conflict` if a comparison is false.
@@ -20,11 +20,13 @@ export async function runTransaction(
   session: Session,
 ): Promise<Reply> {
   const limits = { stdin: session.io.stdin, field: "transaction", bytesMax: LIMITS.httpBodyBytesMax };
-  const read = readJson((await readInput(path, limits)).toString("utf8"));
+  const text = (await readInput(path, limits)).toString("utf8");
+  const read = readJson(text);
   if ("error" in read) {
     const got = `invalid JSON (${read.error})`;
     throw new DisterError("DISTER_ERR_INVALID", { field: "transaction", got, allowed: "a JSON object" });
   }
+  assertNoRepeatedKey(path, text);
   parseOrThrow(TxnSchema, read.value, "transaction");
   const { ttl: ttlMs, ...lists } = read.value as OperationBody<"txn.run">;
   const decoded = Object.entries(lists).map(([name, steps]) => [name, steps?.map(decodedStep)]);
@@ -37,8 +39,12 @@ export async function runTransaction(
   const result = await client.txn({ ...Object.fromEntries(decoded), ttlMs }, write).catch((error: unknown) => {
     // A transaction that only reads has changed nothing, so it must not end with the exit code of an unknown outcome.
     if (writes.length > 0 || ttlMs !== undefined || !isDisterError(error, "DISTER_ERR_TIMEOUT")) throw error;
-    const { code, text, exitCode } = describeError(error, { urls: [], change: false });
-    throw new CommandError(code, text.replace(/^ERROR: /, ""), exitCode);
+    const request = { urls: [], change: false };
+    throw new CommandError(
+      error.code,
+      error.message + hintText(error, request),
+      describeError(error, request).exitCode,
+    );
   });
   const results = result.results.map((record) => record && shownRecord(record, flag));
   return { ...indented({ ...result, results }), exitCode: result.succeeded ? EXIT.done : EXIT.conflict };

@@ -1,6 +1,7 @@
 import { isUtf8 } from "node:buffer";
 import { createReadStream } from "node:fs";
 import type { Value } from "@dister/client";
+import { repeatedKey, repeatedKeyText } from "@dister/model";
 import { DisterError, LIMITS } from "@dister/types";
 import type { Io } from "../terminal/io.ts";
 import { printable } from "../terminal/table.ts";
@@ -17,6 +18,8 @@ export interface ImportedKey {
   readonly value: Value;
   /** The flags of the key. If undefined, the stored flags are kept. */
   readonly flags?: string;
+  /** The line of an export that contains the key. */
+  readonly line?: number;
 }
 
 /** Prepares a record or an event for printing as JSON, by encoding a binary value in base64. */
@@ -76,6 +79,14 @@ export async function* inputAt(path: string, stdin: Io["stdin"]): AsyncGenerator
     if (error instanceof DisterError || code === undefined) throw error;
     throw invalidInput("file", `${path} (${code})`, "a readable file", `cannot read the file ${path} (${code})`);
   }
+}
+
+/** @throws DisterError `DISTER_ERR_INVALID` if a key occurs twice in an object of the valid JSON in the file at `path`. */
+export function assertNoRepeatedKey(path: string, json: string, options?: { readonly isLoose: boolean }): void {
+  const repeated = repeatedKey(json, options);
+  if (repeated === undefined) return;
+  const message = `cannot use ${path === "-" ? "standard input" : path}: ${repeatedKeyText(repeated)}`;
+  throw invalidInput("file", "a repeated key", "each key once", message);
 }
 
 /** Returns `DISTER_ERR_INVALID`. */

@@ -1,6 +1,7 @@
 import { readFile } from "node:fs/promises";
 import type { Client } from "@dister/client";
 import { type Command, InvalidArgumentError } from "commander";
+import { readPath } from "../session/arguments.ts";
 import { readApi } from "../session/connection.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
@@ -24,6 +25,7 @@ export function addMigrate(program: Command, session: Session): void {
     .option(
       "--consul-token-file <file>",
       "File with the token for Consul (default: $CONSUL_HTTP_TOKEN_FILE or $CONSUL_HTTP_TOKEN)",
+      readPath,
     )
     .option("--dry-run", "Only print the report")
     .addHelpText("after", examples("dister migrate --from-consul 127.0.0.1:8500 --dry-run"))

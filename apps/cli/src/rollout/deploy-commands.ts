@@ -6,7 +6,7 @@ import { SERVICE_NAME } from "@dister/types";
 import { type Command, InvalidArgumentError } from "commander";
 import { SHOW_VALUES } from "../kv/hidden.ts";
 import { PURGE } from "../kv/purge.ts";
-import { filled, readNonEmpty, repeatable } from "../session/arguments.ts";
+import { accumulating, filled, readNonEmpty, repeatable } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
 import { readSecretInput } from "../terminal/secret-input.ts";
@@ -100,7 +100,11 @@ function addEnvChanges(env: Command, session: Session): void {
     .option(...PURGE)
     .description("Set variables with a rollout")
     .argument("[variable...]", "NAME=VALUE")
-    .option("--secret <name>", "Read the value of this variable from standard input, and seal it", addNames)
+    .option(
+      "--secret <name>",
+      "Read the value of this variable from standard input, and seal it",
+      accumulating(addNames),
+    )
     .addHelpText(
       "after",
       examples("dister env set shop POOL_SIZE=40 'GREETING=good morning'", "dister env set shop --secret DB_PASSWORD"),
@@ -128,7 +132,11 @@ function addEnvChanges(env: Command, session: Session): void {
     .description("Set the variables from a file with a rollout; RELEASE stays as it is")
     .argument("[file]", "Dotenv text or a JSON object, or - for standard input", "-")
     .option("--prune", "Remove the variables that are not in the file")
-    .option("--secret <names>", "Variables to seal, comma-separated; those that are sealed now stay sealed", addNames)
+    .option(
+      "--secret <names>",
+      "Variables to seal, comma-separated; those that are sealed now stay sealed",
+      accumulating(addNames),
+    )
     .addHelpText(
       "after",
       examples(

@@ -38,10 +38,10 @@ export interface OpenAddress extends OwnMachine {
 /** How long to ask the cluster for this machine's address before the remembered address is used, in milliseconds. */
 const LOOKUP_MS = 2_000;
 const WILDCARDS = ["0.0.0.0", "::"];
-const LISTEN_PROBLEMS: Readonly<Record<string, string>> = {
-  EADDRINUSE: "another program listens there. Stop it, or choose another port",
-  EACCES: "ports below 1024 need root. Use --install, which gives the unit that right, or choose a higher port",
-  EADDRNOTAVAIL: "this machine does not have that address",
+const LISTEN_PROBLEMS: Readonly<Record<string, readonly [reason: string, advice?: string]>> = {
+  EADDRINUSE: ["another program listens there", "Stop it, or choose another port"],
+  EACCES: ["ports below 1024 need root", "Use --install, which gives the unit that right, or choose a higher port"],
+  EADDRNOTAVAIL: ["this machine does not have that address"],
 };
 
 /**
@@ -77,9 +77,9 @@ async function openProxy(request: RunRequest, bound: string, parts: AddressParts
   const hosts = listen !== undefined && listen.host === undefined ? [LOOPBACK, "::1"] : [bound];
   const open = (port: number): Promise<LocalProxy> =>
     startProxy({ protocol, hosts, port, trustedPeers, holdMs, ...parts }).catch((error: NodeJS.ErrnoException) => {
-      const reason = LISTEN_PROBLEMS[error.code ?? ""] ?? error.message;
-      const message = `cannot listen on ${writtenAddress(bound, port)}: ${reason}`;
-      throw new DisterError("DISTER_ERR_INVALID", {}, { message });
+      const [reason, ...advice] = LISTEN_PROBLEMS[error.code ?? ""] ?? [error.message];
+      const problem = `cannot listen on ${writtenAddress(bound, port)}: ${reason}`;
+      throw new DisterError("DISTER_ERR_INVALID", { problem }, { message: [problem, ...advice].join(". ") });
     });
   const { proxy, port } = listen
     ? { proxy: await open(listen.port), port: listen.port }
@@ -135,7 +135,8 @@ async function machineAddress(request: RunRequest, { client, file, signal, log }
 /** Opens the remembered port if it is still free, and otherwise a new one. */
 async function openAnyPort(open: (port: number) => Promise<LocalProxy>, { file, log }: AddressParts) {
   const remembered = file.state.port;
-  const proxy = remembered && (await open(remembered).catch(({ message }: Error) => log(message.split(". ")[0]!)));
+  const proxy =
+    remembered && (await open(remembered).catch(({ details }: DisterError) => log(String(details["problem"]))));
   if (proxy) return { proxy, port: remembered };
   const { port } = await claimPort(PROXY_PORTS);
   const opened = await open(port);

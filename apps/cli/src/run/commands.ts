@@ -3,12 +3,14 @@ import { constants } from "node:os";
 import { LIMITS, SERVICE_NAME } from "@dister/types";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import {
+  accumulating,
   DAY_MS,
   durationWithDefault as duration,
   durationOption,
   readInteger,
   readList,
   readNonEmpty,
+  readPath,
   readPort,
   repeatable,
 } from "../session/arguments.ts";
@@ -61,12 +63,12 @@ function addProgramOptions(run: Command): void {
       repeatable(readNonEmpty),
     )
     .option("--count <n>", "Number of processes", (text) => readInteger(text, 1, COUNT_MAX), 1)
-    .option("--cwd <folder>", "Working directory; a link is resolved once for each version", readNonEmpty)
+    .option("--cwd <folder>", "Working directory; a link is resolved once for each version", readPath)
     .option("--exclusive", "Stop the old process before the new one starts, and hold requests meanwhile")
     .option("--stop-signal <signal>", "Signal that asks the program to stop", readSignal, "SIGTERM")
     .addOption(duration("--stop-timeout", "Time between the stop signal and SIGKILL", [30_000, 0, DAY_MS]))
     .option("--pass-token", "Pass the dister token on to the program")
-    .option("--state-dir <folder>", "Folder for the saved version (default: ~/.local/state/dister)", readNonEmpty);
+    .option("--state-dir <folder>", "Folder for the saved version (default: ~/.local/state/dister)", readPath);
 }
 
 function addReleaseOptions(run: Command): void {
@@ -89,7 +91,11 @@ function addProxyOptions(run: Command): void {
     )
     .option("--port <port>", "The fixed port of a program that ignores $PORT; implies --exclusive", readPort)
     .option("--extra-port <name>", "Variable to set to an additional free port; repeatable", repeatable(readVariable))
-    .option("--trust-proxy <addresses>", "Addresses or ranges whose X-Forwarded-* headers are kept", readRanges)
+    .option(
+      "--trust-proxy <addresses>",
+      "Addresses or ranges whose X-Forwarded-* headers are kept",
+      accumulating(readRanges),
+    )
     .addOption(durationOption("--drain-timeout", drain, 0, DAY_MS));
 }
 

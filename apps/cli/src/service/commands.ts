@@ -12,6 +12,7 @@ import { type Command, InvalidArgumentError, Option } from "commander";
 import { listFollowers } from "../kv/followers.ts";
 import { addRestart } from "../rollout/commands.ts";
 import {
+  accumulating,
   durationOption,
   filled,
   formatDuration,
@@ -109,8 +110,8 @@ function addAdd(service: Command, session: Session): void {
       durationOption("--interval", "Time between checks (default: 2s)", checkIntervalMsMin, checkIntervalMsMax),
     )
     .option("--weight <n>", "Weight for balancing (default: 100)", (text) => readInteger(text, 0, 1_000_000))
-    .option("--tag <tags>", "Comma-separated tags", readTags)
-    .option("--meta <name=value>", "Comma-separated metadata", readMeta)
+    .option("--tag <tags>", "Comma-separated tags", accumulating(readTags))
+    .option("--meta <name=value>", "Comma-separated metadata", accumulating(readMeta))
     .option("--replace", "With a file: remove instances that are not in it")
     .addHelpText(
       "after",
@@ -266,9 +267,13 @@ function addBalance(program: Command, session: Session): void {
     .addArgument(filled("<name>"))
     .addOption(new Option("--policy <policy>", "Balancing policy").choices(BALANCE_POLICIES))
     .addOption(new Option("--key <key>", "Key for policy hash: equal keys get the same instance"))
-    .option("--tag <tags>", "Only instances with all of these comma-separated tags", readTags)
-    .option("--meta <name=value>", "Only instances with all of these comma-separated values in their meta", readMeta)
-    .option("--prefer <tags>", "Comma-separated tags in order of preference, for policy first", readTags)
+    .option("--tag <tags>", "Only instances with all of these comma-separated tags", accumulating(readTags))
+    .option(
+      "--meta <name=value>",
+      "Only instances with all of these comma-separated values in their meta",
+      accumulating(readMeta),
+    )
+    .option("--prefer <tags>", "Comma-separated tags in order of preference, for policy first", accumulating(readTags))
     .addOption(
       new Option("--count <n>", "Return up to n distinct instances").argParser((text) =>
         readInteger(text, 1, LIMITS.balanceCountMax),

@@ -2,6 +2,7 @@ import { readFile } from "node:fs/promises";
 import type { Client, Service, ServiceDefinition, WriteOptions } from "@dister/client";
 import { toApi } from "@dister/client";
 import { DisterError } from "@dister/types";
+import { assertNoRepeatedKey } from "../kv/value.ts";
 import { type WithMetadata, withMetadata } from "../session/with-metadata.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError, usageError } from "../terminal/failure.ts";
@@ -48,6 +49,7 @@ export async function servicesIn(path: string | undefined): Promise<ServiceDefin
   if (path === undefined || path === "") {
     throw usageError("please specify the service config file path");
   }
+  if (path === "-") throw usageError("services cannot be read from -. Give the path of a file");
   let text: string;
   try {
     text = await readFile(path, "utf8");
@@ -59,6 +61,7 @@ export async function servicesIn(path: string | undefined): Promise<ServiceDefin
   }
   const read = readJson(text.replace(/^\uFEFF/, ""));
   if ("error" in read) throw unusable(path, `invalid JSON: ${read.error}`);
+  assertNoRepeatedKey(path, text, { isLoose: true });
   const services = read.value;
   if (typeof services !== "object" || services === null)
     throw unusable(path, "expected a service or a list of services");

@@ -1,5 +1,5 @@
 import { parseDuration, UNITS_MS } from "@dister/model";
-import { Argument, InvalidArgumentError, Option } from "commander";
+import { Argument, type Command, InvalidArgumentError, Option } from "commander";
 
 export const DAY_MS = 86_400_000;
 
@@ -12,6 +12,14 @@ export function filled(name: string, description?: string): Argument {
 export function readNonEmpty(text: string): string {
   if (text !== "") return text;
   throw new InvalidArgumentError("Expected a non-empty value.");
+}
+
+/** Parses the path of a file or a folder for which standard input or output cannot stand in. */
+export function readPath(text: string): string {
+  if (text !== "-") return readNonEmpty(text);
+  throw new InvalidArgumentError(
+    "Expected a path; standard input or output cannot be used here. For a file named -, write ./-",
+  );
 }
 
 /** Splits `a,b,c` at the commas, and ignores empty parts. */
@@ -83,5 +91,23 @@ export function durationWithDefault(
 
 /** Makes an option repeatable. */
 export function repeatable(read: (text: string) => string): (text: string, before?: readonly string[]) => string[] {
-  return (text, before = []) => [...before, read(text)];
+  return accumulating((text: string, before: readonly string[] = []) => [...before, read(text)]);
+}
+
+/** Marks a parser that adds a value to the earlier ones, so that its option is repeatable. */
+export function accumulating<Parser extends object>(parse: Parser): Parser {
+  return Object.assign(parse, { isRepeatable: true });
+}
+
+/** Makes a command and its subcommands refuse a second value for an option that is not repeatable. It would replace the first. */
+export function refuseRepeatedOptions(command: Command): void {
+  for (const option of command.options) {
+    if (option.variadic || "isRepeatable" in (option.parseArg ?? {})) continue;
+    const values = new Set<unknown>();
+    command.on(`option:${option.name()}`, (value: unknown) => {
+      if (values.add(value).size === 1) return;
+      command.error(`${option.long} is given twice, but takes one value. Give it once`);
+    });
+  }
+  for (const subcommand of command.commands) refuseRepeatedOptions(subcommand);
 }

@@ -2,7 +2,7 @@ import { isIP } from "node:net";
 import { DEFAULT_PORTS, LIMITS, NODE_NAME, ROLE, type RoleName } from "@dister/types";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { type WaitFlags, withWait } from "../service/commands.ts";
-import { durationOption, readInteger } from "../session/arguments.ts";
+import { durationOption, readInteger, readPath } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
 import { readSecretInput } from "../terminal/secret-input.ts";
@@ -86,7 +86,7 @@ export function addSetup(program: Command, session: Session): void {
     });
   withWait(program.command("leave"))
     .description("Drain this machine, take it out of its cluster, and delete its node")
-    .option("--dir <folder>", "The folder that was given to init or join")
+    .option("--dir <folder>", "The folder that was given to init or join", readPath)
     .option("--force", "Only delete the node, without a drain and without telling the cluster")
     .option("-y, --yes", "Do not ask for confirmation")
     .addHelpText("after", examples("dister leave"))
@@ -123,7 +123,11 @@ function withMachine(command: Command, defaultAddress: string): Command {
       (port) => readInteger(port, 1, 65_533),
       DEFAULT_PORTS.raft,
     )
-    .option("--dir <folder>", "Keep all files in this folder, and run as the current user instead of as a service");
+    .option(
+      "--dir <folder>",
+      "Keep all files in this folder, and run as the current user instead of as a service",
+      readPath,
+    );
 }
 
 function roleOption(description: string): Option {

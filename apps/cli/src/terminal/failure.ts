@@ -87,14 +87,16 @@ const NO_TOKEN_HINT =
 /** The codes with which Node.js rejects a certificate whose CA it does not know. */
 const UNKNOWN_CA = /^(?:UNABLE_TO_VERIFY_LEAF_SIGNATURE|UNABLE_TO_GET_ISSUER_CERT|SELF_SIGNED_CERT_IN_CHAIN)/;
 
-function hintText(error: DisterError, { change }: RequestContext): string {
+/** Returns advice for an error, as further lines of its message; empty if there is none. */
+export function hintText(error: DisterError, { change }: RequestContext): string {
   const { code, details } = error;
   if (code === "DISTER_ERR_TOKEN") {
-    const isMissing = String(details["got"]).startsWith("none");
-    return isMissing ? NO_TOKEN_HINT : "\nThe token comes from DISTER_TOKEN_FILE or DISTER_TOKEN.";
+    return details["isAnonymous"] === true
+      ? NO_TOKEN_HINT
+      : "\nThe token comes from DISTER_TOKEN_FILE or DISTER_TOKEN.";
   }
-  if (code === "DISTER_ERR_DENIED" && details["caller"] === "the role anonymous") return NO_TOKEN_HINT;
-  if (code === "DISTER_ERR_FORBIDDEN" && String(details["reason"]).endsWith("need https")) return CA_HINT;
+  if (code === "DISTER_ERR_DENIED" && details["isAnonymous"] === true) return NO_TOKEN_HINT;
+  if (code === "DISTER_ERR_FORBIDDEN" && details["needsTls"] === true) return CA_HINT;
   if (code === "DISTER_ERR_TIMEOUT" && isLocal(error) && !change) {
     return '\nThe node may be overloaded, or the cluster may have no leader. Check with "dister status".';
   }

@@ -50,6 +50,6 @@ export interface TextOutput {
 
 /** An output that also takes bytes. */
 export interface Output extends TextOutput {
-  /** Writes text or bytes. Only `kv get --raw` and `run` write bytes. */
+  /** Writes text or bytes. Only `kv get --raw`, `snapshot save -`, and `run` write bytes. */
   write(text: string | Uint8Array): unknown;
 }

@@ -1,14 +1,15 @@
 /**
  * Parses JSON.
+ * @param firstLine - the number of the line in which the text starts.
  * @returns the value, or the position of the error. The message of `JSON.parse` is not used, because it quotes the text, which
  * can contain a password.
  */
-export function readJson(text: string): { readonly value: unknown } | { readonly error: string } {
+export function readJson(text: string, firstLine = 1): { readonly value: unknown } | { readonly error: string } {
   const read = parsed(text);
   if ("value" in read) return read;
   const [, line, column] = /\(line (\d+) column (\d+)\)$/.exec(read.message) ?? [];
-  if (line !== undefined) return { error: `line ${line}, column ${column}` };
-  return { error: isUnexpected(text) ? placeOf(text, firstUnexpected(text)) : "unexpected end" };
+  if (line !== undefined) return { error: `line ${Number(line) + firstLine - 1}, column ${column}` };
+  return { error: isUnexpected(text) ? placeOf(text, firstUnexpected(text), firstLine) : "unexpected end" };
 }
 
 /** Returns true if `JSON.parse` fails with "Unexpected token". Unlike most of its errors, that one includes no position. */
@@ -29,9 +30,9 @@ function firstUnexpected(text: string): number {
   return low;
 }
 
-function placeOf(text: string, position: number): string {
+function placeOf(text: string, position: number, firstLine: number): string {
   const lines = text.slice(0, position).split("\n");
-  return `line ${lines.length}, column ${lines.at(-1)!.length + 1}`;
+  return `line ${lines.length + firstLine - 1}, column ${lines.at(-1)!.length + 1}`;
 }
 
 function parsed(text: string): { readonly value: unknown } | { readonly message: string } {

@@ -1,6 +1,6 @@
 import { LIMITS } from "@dister/types";
 import type { Command } from "commander";
-import { readInteger, readPort } from "../session/arguments.ts";
+import { readInteger, readPath, readPort } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import type { Session, UpOptions } from "../session/session.ts";
 
@@ -10,7 +10,7 @@ export function addUp(program: Command, session: Session): void {
     .command("up")
     .description("Run a cluster on this machine until Ctrl-C")
     .option("--nodes <count>", "Number of nodes", (text) => readInteger(text, 1, LIMITS.membersMax), 3)
-    .option("--data <folder>", "Folder for the data of the nodes", "./dister-data")
+    .option("--data <folder>", "Folder for the data of the nodes", readPath, "./dister-data")
     .option(
       "--base-port <port>",
       "First port; each node uses three ports, and the next node starts 10 ports higher",

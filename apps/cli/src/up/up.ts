@@ -117,6 +117,9 @@ interface DaemonContext {
   readonly signal: AbortSignal;
 }
 
+/** The name of an event in docs/reference/log-events.md. */
+const STARTED_EVENT = "node started";
+
 /** Runs `disterd` until it ends or `signal` aborts; resolves with its exit code or signal, as text. */
 function runDaemon(node: LocalNode, { script, env, output, signal }: DaemonContext): Promise<string> {
   mkdirSync(node.folder, { recursive: true, mode: 0o700 });
@@ -132,8 +135,9 @@ function runDaemon(node: LocalNode, { script, env, output, signal }: DaemonConte
   node.pid = child.pid ?? 0;
   for (const input of [child.stdout!, child.stderr!]) {
     createInterface({ input }).on("line", (line) => {
-      node.isStarted ||= line.includes('"msg":"node started"');
-      output.write(`${node.name} | ${readable(line)}\n`);
+      const { event, text } = readable(line);
+      node.isStarted ||= event === STARTED_EVENT;
+      output.write(`${node.name} | ${text}\n`);
     });
   }
   const killLater = (): void => void setTimeout(() => child.kill("SIGKILL"), KILL_MS).unref();
@@ -149,7 +153,7 @@ function runDaemon(node: LocalNode, { script, env, output, signal }: DaemonConte
 }
 
 /** Shortens a log line of `disterd` to `info leader elected {"term":2}`. Other lines remain unchanged. */
-function readable(line: string): string {
+function readable(line: string): { readonly event?: string; readonly text: string } {
   try {
     const {
       level,
@@ -160,9 +164,9 @@ function readable(line: string): string {
     } = JSON.parse(line) as { level: string; msg: string; [field: string]: unknown };
     const { error } = fields as { error?: { message?: string } };
     const shown = error?.message === undefined ? fields : { ...fields, error: error.message };
-    return `${level} ${msg} ${JSON.stringify(shown)}`;
+    return { event: msg, text: `${level} ${msg} ${JSON.stringify(shown)}` };
   } catch {
-    return line;
+    return { text: line };
   }
 }
 

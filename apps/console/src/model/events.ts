@@ -2,7 +2,7 @@ import type { Instance, WatchEvent } from "@dister/client";
 import type { Rollout } from "@dister/model";
 import { countText } from "@dister/model";
 import { hrefOf } from "./address.ts";
-import { refusalText, shownReports, usageText } from "./reports.ts";
+import { PLURAL, refusalText, shownReports, usageText } from "./reports.ts";
 import { progressText, ROLLOUT_TONES, rolloutTitle, statusText } from "./rollouts.ts";
 import type { Leadership } from "./status.ts";
 
@@ -20,12 +20,14 @@ export interface Happening {
 export interface InstanceEvent extends Happening {
   readonly service: string;
   readonly id: string;
+  /** The text for several instances, if it differs. */
+  readonly pluralText?: string | undefined;
 }
 
 /** Equal events of different instances are merged into one timeline entry if they are at most this many milliseconds apart. */
 const JOINED_MS = 10_000;
 
-type Description = Pick<Happening, "tone" | "text" | "detail">;
+type Description = Pick<InstanceEvent, "tone" | "text" | "pluralText" | "detail">;
 
 interface Run {
   readonly ids: Set<string>;
@@ -55,9 +57,15 @@ export function instanceEvents(event: WatchEvent): InstanceEvent[] {
 
 function reportDescriptions(service: string, instance: Instance): Description[] {
   return shownReports(service, instance).flatMap((report) => {
-    const usage = { tone: report.trial === undefined ? "unknown" : "trial", text: usageText(service, report) };
+    const usage = {
+      tone: report.trial === undefined ? "unknown" : "trial",
+      text: usageText(service, report),
+      pluralText: usageText(service, report, PLURAL),
+    };
     const refusal = refusalText(service, report);
-    return refusal === undefined ? [usage] : [usage, { tone: "critical", text: refusal }];
+    return refusal === undefined
+      ? [usage]
+      : [usage, { tone: "critical", text: refusal, pluralText: refusalText(service, report, PLURAL) }];
   });
 }
 
@@ -88,9 +96,9 @@ export function clusterTimeline(
 }
 
 function runHappening({ ids, last }: Run): Happening {
-  const { service, id, text } = last;
+  const { service, id, text, pluralText = text } = last;
   const href = hrefOf(`services/${service}`, ids.size === 1 ? { instance: id } : {});
-  const plural = `${countText(ids.size, "instance")}: ${text.replace(/^runs /, "run ").replace(/^has /, "have ")}`;
+  const plural = `${countText(ids.size, "instance")}: ${pluralText}`;
   return { ...last, subject: service, href, text: ids.size === 1 ? `${id}: ${text}` : plural };
 }
 

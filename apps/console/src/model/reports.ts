@@ -1,6 +1,10 @@
 import type { Instance } from "@dister/client";
 import { type ConfigReport, configReports, restartKey } from "@dister/model";
 
+const SINGULAR = { runs: "runs", has: "has", is: "is" };
+/** The verbs of a text about several instances. */
+export const PLURAL = { runs: "run", has: "have", is: "are" };
+
 /**
  * Returns what an instance reports about each key that it reads, such as the version in use. The internal key that triggers
  * restarts is left out, unless the instance is taking part in a restart or has refused one.
@@ -20,16 +24,20 @@ export function versionText(service: string, { key, version, trial, prepared }: 
 /**
  * Describes the version of a key that an instance runs, as a sentence without its subject, such as `runs version 7 of shop/env`.
  */
-export function usageText(service: string, { key, version, trial }: ConfigReport): string {
-  if (key === restartKey(service)) return trial === undefined ? "runs as before" : "has restarted";
-  if (trial !== undefined) return `is trying a new value of ${key}`;
+export function usageText(
+  service: string,
+  { key, version, trial }: ConfigReport,
+  { runs, has, is } = SINGULAR,
+): string {
+  if (key === restartKey(service)) return trial === undefined ? `${runs} as before` : `${has} restarted`;
+  if (trial !== undefined) return `${is} trying a new value of ${key}`;
   return version === undefined
-    ? `runs a value of ${key} that is not a stored version`
-    : `runs version ${version} of ${key}`;
+    ? `${runs} a value of ${key} that is not a stored version`
+    : `${runs} version ${version} of ${key}`;
 }
 
-export function refusalText(service: string, { key, refused }: ConfigReport): string | undefined {
+export function refusalText(service: string, { key, refused }: ConfigReport, { has } = SINGULAR): string | undefined {
   if (refused === undefined) return undefined;
   const value = refused.version === undefined ? "a new value" : `version ${refused.version}`;
-  return `has refused ${key === restartKey(service) ? "the restart" : `${value} of ${key}`}: ${refused.reason}`;
+  return `${has} refused ${key === restartKey(service) ? "the restart" : `${value} of ${key}`}: ${refused.reason}`;
 }

@@ -1,5 +1,5 @@
 import { DisterError } from "@dister/types";
-import { CONFIG_FLAGS, isBooleanFlag } from "./config.ts";
+import { CONFIG_FLAGS, isBooleanFlag, nestedFlagAdvice } from "./config.ts";
 import { nearest } from "./nearest.ts";
 
 /** The commands for a stopped node or a backup, each with its flags. A flag is `true` if it takes a value. */
@@ -45,7 +45,7 @@ export function parseCommandLine(argv: readonly string[]): CommandLine {
   const words = argv.slice(command === undefined ? 0 : 1);
   while (words.length > 0) {
     const word = words.shift()!;
-    const [, name, inline] = /^--?([\w-]+)(?:=([\s\S]*))?$/.exec(word) ?? [];
+    const [, name, inline] = /^--?([\w.-]+)(?:=([\s\S]*))?$/.exec(word) ?? [];
     if (name === undefined) {
       throw invalid(
         word,
@@ -58,7 +58,9 @@ export function parseCommandLine(argv: readonly string[]): CommandLine {
     const takesValue = flags.get(key);
     if (takesValue === undefined) {
       const close = nearest(key, [...flags.keys()]);
-      const advice = close === undefined ? "Run disterd --help for the flags" : `Did you mean --${close}?`;
+      const advice =
+        nestedFlagAdvice(name) ??
+        (close === undefined ? "Run disterd --help for the flags" : `Did you mean --${close}?`);
       const allowed = close === undefined ? "a flag of disterd --help" : `--${close}`;
       throw invalid(`--${name}`, "an unknown flag", allowed, `unknown flag --${name}. ${advice}`);
     }
@@ -66,7 +68,12 @@ export function parseCommandLine(argv: readonly string[]): CommandLine {
       throw invalid(`--${name}`, "a value", "no value", `--${name} does not take a value`);
     const value = takesValue ? (inline ?? takeValue(key, words)) : "";
     if (value === undefined) throw invalid(`--${name}`, "nothing", "a value", `--${name} needs a value`);
-    (CONFIG_FLAGS.includes(key) ? config : options).set(key, value);
+    const values = CONFIG_FLAGS.includes(key) ? config : options;
+    if ((values.get(key) ?? value) !== value) {
+      const message = `--${name} is given twice. Give it once; the items of a list are separated by commas`;
+      throw invalid(`--${name}`, "two values", "one value", message);
+    }
+    values.set(key, value);
   }
   return { command, options, config };
 }

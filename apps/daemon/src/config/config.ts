@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { parseDuration } from "@dister/model";
+import { parseDuration, repeatedKey, repeatedKeyText } from "@dister/model";
 import { DisterError, ROLE } from "@dister/types";
 import { CONFIG_DEFAULTS, type Config, ConfigSchema, firstProblem } from "@dister/types/schemas";
 import { assertPrivatePath } from "@dister/types/system";
@@ -98,8 +98,41 @@ export function loadConfig(sources: ConfigSources): Config {
     const { field, got, allowed } = firstProblem(read.error, tree, "configuration");
     throw new DisterError("DISTER_ERR_CONFIG", { key: field, got, allowed });
   }
+  for (const [key, path] of Object.entries(pathsOf(read.data))) assertNoDash(key, path);
   assertPossible(read.data);
   return read.data;
+}
+
+/** The keys that name a file or a folder, with their values. */
+function pathsOf({ SavePath, LogPath, SecretFile, ClientSecretFile, Tls, Checks, Backups, Agent }: Config) {
+  return {
+    SavePath,
+    LogPath,
+    SecretFile,
+    ClientSecretFile,
+    "Tls.cert": Tls.cert,
+    "Tls.key": Tls.key,
+    "Tls.ca": Tls.ca,
+    "Checks.ca": Checks.ca,
+    "Backups.folder": Backups.folder,
+    "Agent.tokenFile": Agent.tokenFile,
+    "Agent.folder": Agent.folder,
+  };
+}
+
+/** Refuses `-` as a path. Users mean standard input or output by it, and would get a file with that name. */
+export function assertNoDash(key: string, path: string): void {
+  if (path !== "-") return;
+  const message = `${key} needs a path, and cannot use standard input or output. For a file named -, write ./-`;
+  throw new DisterError("DISTER_ERR_CONFIG", { key, got: path, allowed: "a path" }, { message });
+}
+
+/** Returns advice for a flag that is written like a nested key, such as `Ports.api`; undefined if there is no such key. */
+export function nestedFlagAdvice(name: string): string | undefined {
+  const variable = PREFIX + name.toUpperCase().replaceAll(".", "_");
+  if (!name.includes(".") || !VARIABLES.includes(variable)) return undefined;
+  const [flag] = [...SHORT_FLAGS].find(([, path]) => path.join(".").toLowerCase() === name.toLowerCase()) ?? [];
+  return flag === undefined ? `Set this key in the file, or with the variable ${variable}` : `Did you mean --${flag}?`;
 }
 
 /** Variables that start with `DISTER_` but set no key. They can belong to other programs, so they only cause a warning. */
@@ -148,6 +181,7 @@ export function parseJsonc(text: string, refuse: (problem: string) => Error): un
 
 function readConfigFile(path: string | undefined): Tree | undefined {
   const file = path ?? "dister.json";
+  assertNoDash("--cfg", file);
   let text: string;
   try {
     text = readFileSync(file, "utf8");
@@ -164,6 +198,11 @@ function readConfigFile(path: string | undefined): Tree | undefined {
   );
   if (typeof tree !== "object" || tree === null || Array.isArray(tree)) {
     throw new DisterError("DISTER_ERR_CONFIG", { key: file, got: "another type", allowed: "an object" });
+  }
+  const repeated = repeatedKey(text, { isLoose: true });
+  if (repeated !== undefined) {
+    const details = { key: repeated.path, got: "two values", allowed: "one value" };
+    throw new DisterError("DISTER_ERR_CONFIG", details, { message: `${file}: ${repeatedKeyText(repeated)}` });
   }
   return tree as Tree;
 }

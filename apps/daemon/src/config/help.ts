@@ -24,12 +24,31 @@ export function helpText(): string {
     "  --version   Show the version",
     "",
     "Configuration keys, in the file, as flags (--MinNode=3, --RaftPort=4166), or in the environment",
-    "(DISTER_MINNODE=3, DISTER_PORTS_RAFT=4166):",
+    "(DISTER_MINNODE=3, DISTER_PORTS_RAFT=4166). Ports.raft is the key raft in the object Ports:",
     "",
   ];
-  for (const [key, field] of Object.entries(ConfigSchema.shape)) {
-    const fallback = JSON.stringify(CONFIG_DEFAULTS[key as keyof typeof CONFIG_DEFAULTS]);
-    lines.push(`  ${key.padEnd(16)} ${field.description ?? ""}`.trimEnd(), `${" ".repeat(19)}(default: ${fallback})`);
-  }
-  return `${lines.join("\n")}\n`;
+  return `${[...lines, ...keyLines(ConfigSchema.shape, CONFIG_DEFAULTS, "")].join("\n")}\n`;
+}
+
+interface Field {
+  readonly description?: string | undefined;
+}
+
+/** Describes the keys of an object of the schema. A nested object is replaced by its keys, such as `Ports.api`. */
+function keyLines(shape: Readonly<Record<string, Field>>, defaults: object, prefix: string): string[] {
+  return Object.entries(shape).flatMap(([key, field]) => {
+    const fallback: unknown = defaults[key as keyof typeof defaults];
+    const inner = shapeOf(field);
+    if (inner !== undefined) return keyLines(inner, fallback as object, `${key}.`);
+    return [
+      `  ${(prefix + key).padEnd(22)} ${field.description}`,
+      `${" ".repeat(25)}(default: ${JSON.stringify(fallback)})`,
+    ];
+  });
+}
+
+/** Returns the fields of an object schema, which may be wrapped for its default; undefined for any other schema. */
+function shapeOf(field: object): Readonly<Record<string, Field>> | undefined {
+  const { shape, unwrap } = field as { shape?: Record<string, Field>; unwrap?: () => object };
+  return shape ?? (unwrap && shapeOf(unwrap.call(field)));
 }

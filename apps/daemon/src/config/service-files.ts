@@ -1,8 +1,12 @@
 import { readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
+import { repeatedKey, repeatedKeyText } from "@dister/model";
 import type { ServiceFiles } from "@dister/server";
 import type { Logger } from "@dister/types";
 import { parseJsonc } from "./config.ts";
+
+/** Matches the names of files that were probably meant to define services. */
+const OTHER_FORMAT = /\.(hcl|ya?ml|toml|json[c5]?)$/i;
 
 /**
  * Reads the `*.json` files of `Agent.folder`. If no folder is set, the result is empty, so that the agent removes the instances
@@ -15,9 +19,14 @@ export async function readServiceFiles(folder: string, logger: Logger): Promise<
   const unreadable = new Map<string, string>();
   // Skip hidden files, because editors keep their working copies in them.
   for (const file of (await readdir(folder)).filter((name) => !name.startsWith(".")).sort()) {
-    if (file.endsWith(".hcl"))
-      logger.warn("service file ignored", { file, reason: "HCL is not read: convert it to JSON" });
-    if (!file.endsWith(".json")) continue;
+    if (!file.endsWith(".json")) {
+      const format = OTHER_FORMAT.exec(file)?.[1]?.toUpperCase();
+      const reason = format?.startsWith("JSON")
+        ? "its name must end with .json"
+        : `${format} is not read: convert it to JSON`;
+      if (format !== undefined) logger.warn("service file ignored", { file, reason });
+      continue;
+    }
     try {
       files.set(file, await jsonAt(join(folder, file)));
     } catch (error) {
@@ -35,5 +44,8 @@ async function jsonAt(path: string): Promise<unknown> {
   // Refuse anything but a regular file, because reading a pipe would never end.
   if (!(await stat(path)).isFile()) throw new Error("not a regular file");
   const text = (await readFile(path, "utf8")).replace(/^\uFEFF/, "");
-  return parseJsonc(text, (got) => new Error(`invalid JSON: ${got}`));
+  const json = parseJsonc(text, (got) => new Error(`invalid JSON: ${got}`));
+  const repeated = repeatedKey(text, { isLoose: true });
+  if (repeated !== undefined) throw new Error(repeatedKeyText(repeated));
+  return json;
 }

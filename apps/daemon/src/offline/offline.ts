@@ -3,7 +3,7 @@ import { inspectBackup } from "@dister/store";
 import { DisterError, isDisterError, type LogId, NO_LOGGER } from "@dister/types";
 import type { Config } from "@dister/types/schemas";
 import type { CommandLine, OfflineCommand } from "../config/command-line.ts";
-import { loadConfig } from "../config/config.ts";
+import { assertNoDash, loadConfig } from "../config/config.ts";
 import { withSecretFiles } from "../config/secrets.ts";
 import { backupKeys } from "./backup-keys.ts";
 import { isDamage } from "./damaged-start.ts";
@@ -105,8 +105,9 @@ const RUN: Readonly<Record<OfflineCommand, Run>> = {
 };
 
 function backupOf({ options }: CommandLine): string {
-  const from = options.get("from");
-  if (from !== undefined && from !== "") return from;
+  const from = options.get("from") ?? "";
+  assertNoDash("--from", from);
+  if (from !== "") return from;
   throw new DisterError(
     "DISTER_ERR_CONFIG",
     { key: "--from", got: "nothing", allowed: "a backup file" },

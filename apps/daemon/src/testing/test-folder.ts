@@ -15,6 +15,7 @@ const DISTERD = import.meta.filename.endsWith(".ts")
  */
 const CLEANER = `
 let pids = [];
+process.on("SIGUSR1", () => {});
 require("node:readline").createInterface({ input: process.stdin })
   .on("line", (line) => (pids = JSON.parse(line)))
   .on("close", () => {

@@ -242,7 +242,8 @@ export class ServiceBalancer<T extends BalancedInstance> {
     this.#countLocal(instance, 1);
     const key = addressKey(instance);
     if (key === "" || !canBeChosen(instance) || !this.#matches(instance)) return;
-    const instances = this.#byAddress.get(key) ?? new SortedList<T>((a, b) => this.#rank(a) - this.#rank(b) || newestFirst(a, b));
+    const instances =
+      this.#byAddress.get(key) ?? new SortedList<T>((a, b) => this.#rank(a) - this.#rank(b) || newestFirst(a, b));
     instances.set(instance);
     this.#byAddress.set(key, instances);
   }

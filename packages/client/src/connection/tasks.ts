@@ -2,7 +2,6 @@ import { retry, sleep } from "@dister/model";
 import { DisterError, isDisterError } from "@dister/types";
 import type { Platform } from "./platform.ts";
 import type { Settings } from "./settings.ts";
-import { UNVERIFIED } from "./transport.ts";
 
 /** Work in the background. */
 export interface Task {
@@ -142,7 +141,7 @@ export class Tasks {
 
   #warn(error: Error): void {
     // A failed verification and a fallback get their own warnings, so that an earlier warning about the outage does not suppress them.
-    const outage = error.message.includes(UNVERIFIED) ? "stranger" : "outage";
+    const outage = isUnverified(error) ? "stranger" : "outage";
     const kind = isRetryable(error) && !(error as DisterError).details["fallback"] ? outage : error.message;
     const lastMs = this.#warnedMs.get(kind);
     const nowMs = this.#platform.clock.nowMs();
@@ -174,4 +173,9 @@ export function whenAborted(signal: AbortSignal): Promise<unknown> {
 export function textOf(thrown: unknown): string {
   const text = (thrown as { message?: unknown } | null | undefined)?.message ?? thrown;
   return typeof text === "string" ? text : `a value of type ${typeof thrown} was thrown`;
+}
+
+/** Whether an error, or one of its causes, says that the program at a node's address could not be verified. */
+function isUnverified(error: unknown): boolean {
+  return isDisterError(error) && ("trustFile" in error.details || isUnverified(error.cause));
 }

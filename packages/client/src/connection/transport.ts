@@ -1,8 +1,5 @@
 import { type ApiReply, DisterError, ERRORS, type OperationName } from "@dister/types";
 
-/** The start of the error's reason when the program at the other end of a connection could not prove that it is the node. */
-export const UNVERIFIED = "the program on this port could not be verified";
-
 /** A call as it is sent, the same for all attempts. */
 export interface EncodedCall {
   readonly name: OperationName;

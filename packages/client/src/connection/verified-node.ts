@@ -12,7 +12,6 @@ import { DisterError, memberProblem } from "@dister/types";
 import { lightFetch } from "@dister/types/system";
 import { isUnconnected } from "./http-transport.ts";
 import { invalid } from "./settings.ts";
-import { UNVERIFIED } from "./transport.ts";
 
 /**
  * Time limit of a TLS handshake. Calls have their own limits, so this only cleans up a handshake that no call waits for any
@@ -126,7 +125,7 @@ async function verifiedSocket({ host, port, servername }: RequestOptions, trust:
     const reason =
       socket === undefined
         ? `cannot read a certificate or a public key from ${trustFile} (${code})`
-        : `${UNVERIFIED} with ${trustFile} (${code ?? message}), so nothing was sent to it. ` +
+        : `the program on this port could not be verified with ${trustFile} (${code ?? message}), so nothing was sent to it. ` +
           "Check that the node is running, and that this file belongs to it";
     const details = { peer: `${host}:${port}`, reason, sent: false, trustFile };
     throw new DisterError("DISTER_ERR_PEER_UNREACHABLE", details, { cause });

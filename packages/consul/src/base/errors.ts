@@ -43,8 +43,9 @@ export function errorReply(error: unknown): AdapterReply {
   if (error instanceof ConsulError) return text(error.consulStatus, error.message);
   if (!isDisterError(error)) return text(500, "internal error");
   const { code, httpStatus: status, message, details } = error;
-  if (status === 401 || status === 403)
-    return text(403, `Permission denied: ${message.replace(/^permission denied: /, "")}`);
+  if (code === "DISTER_ERR_DENIED" && "need" in details)
+    return text(403, `Permission denied: ${details["caller"]} lacks ${details["need"]}`);
+  if (status === 401 || status === 403) return text(403, `Permission denied: ${message}`);
   if (status === 405) return text(status, message, { Allow: String(details["allowed"]) });
   // A full state or disk (507) is not marked as retryable. It needs an operator, and retrying would block the reports that are
   // queued behind a registration.

@@ -1,4 +1,4 @@
-import { CATALOG_META } from "@dister/model";
+import { CATALOG_META, reportedNote } from "@dister/model";
 import type { InstanceConfig, Service, ServiceInstance, ServiceNode } from "@dister/types";
 import { defaultCheckId, serviceIdOf, serviceNameOf, unescapedId } from "../base/ids.ts";
 
@@ -42,8 +42,6 @@ export const FAILED_SERF_CHECK: CheckState = Object.freeze({
 export const MAINTENANCE_ID = Object.freeze({ node: "_node_maintenance", service: "_service_maintenance:" });
 
 const TYPES: Readonly<Record<string, string>> = { web: "http", custom: "script" };
-/** Matches the text that dister puts before an application's note in the output of a `ttl` check. */
-const REPORTED = /^reported [a-z ]+(?:: |$)/;
 
 /** Returns the health of an instance as a Consul status. It ignores whether the instance is draining or in maintenance. */
 export function statusOf({ status, warning }: ServiceInstance): CheckStatus {
@@ -87,7 +85,7 @@ export function checksOfEntry(entry: Entry): CheckState[] {
       notes,
       type: TYPES[type] ?? type,
       status: checkStatus(instance, at),
-      output: instance.checkStates[at]!.output.replace(REPORTED, ""),
+      output: reportedNote(instance.checkStates[at]!.output),
     };
   });
   checks.push(...fixedChecksOf(instance));

@@ -160,7 +160,7 @@ function at<T>(path: string, read: () => T): T {
   try {
     return read();
   } catch (error) {
-    if (!isDisterError(error) || error.message.includes(`${path}.`)) throw error;
+    if (!isDisterError(error) || String(error.details["field"]).startsWith(`${path}.`)) throw error;
     throw new DisterError(error.code, {}, { message: `${path}: ${error.message}` });
   }
 }

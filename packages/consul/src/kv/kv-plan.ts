@@ -35,6 +35,8 @@ export interface KvOperation {
 export interface KvError {
   readonly OpIndex: number;
   readonly What: string;
+  /** True if the operation names a session that does not exist. Consul does not have this field. */
+  readonly isInvalidSession?: boolean;
 }
 
 /** A placeholder in results for the log index of the transaction, which is not known until it is written. */
@@ -59,7 +61,9 @@ export class KvPlan {
     this.#state = state;
     for (const [OpIndex, operation] of operations.entries()) {
       const What = this.#run(operation);
-      if (What !== undefined) this.errors.push({ OpIndex, What });
+      if (What === undefined) continue;
+      const isInvalidSession = operation.verb === "lock" && this.#leaseOf(operation) === undefined;
+      this.errors.push({ OpIndex, What, isInvalidSession });
     }
   }
 
@@ -109,9 +113,13 @@ export class KvPlan {
     return undefined;
   }
 
+  #leaseOf({ session }: KvOperation): KvRecord["lease"] {
+    return this.#state.lease(leaseIdOf(session) ?? 0)?.id;
+  }
+
   #lock(operation: KvOperation): string | undefined {
     const { key, session } = operation;
-    const lease = this.#state.lease(leaseIdOf(session) ?? 0)?.id;
+    const lease = this.#leaseOf(operation);
     if (lease === undefined) return `invalid session "${session}"`;
     const old = this.#holder(key);
     if (old?.lease === lease) return this.#put(operation, old);

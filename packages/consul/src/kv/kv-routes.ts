@@ -34,7 +34,7 @@ export function kvRoutes(parts: RouteParts): Routes {
     const session = query.get("acquire") ?? query.get("release") ?? "";
     const operation = validated({ verb, key, value, flags: number("flags"), index: Number(number("cas")), session });
     const [error] = (await transact(backend, access, [operation])).errors;
-    if (error?.What.startsWith("invalid session")) throw new ConsulError(500, error.What);
+    if (error?.isInvalidSession) throw new ConsulError(500, error.What);
     return json(error === undefined);
   };
   return {
@@ -45,7 +45,8 @@ export function kvRoutes(parts: RouteParts): Routes {
     "PUT txn": async (call) => {
       const operations = operationsOf((await call.body(LIMITS.consulValueBytesMax)).toString());
       const { results, errors } = await transact(backend, call.access, operations);
-      if (errors.length > 0) return json({ Results: null, Errors: errors }, 409);
+      const Errors = errors.map(({ OpIndex, What }) => ({ OpIndex, What }));
+      if (Errors.length > 0) return json({ Results: null, Errors }, 409);
       return jsonText(enclosed(['{"Results":[', '],"Errors":null}'], results, (one) => [`{"KV":${entryJson(one)}}`]));
     },
   };

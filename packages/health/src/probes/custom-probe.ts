@@ -1,6 +1,14 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { isAbsolute } from "node:path";
-import { type Finish, type ProbeComponents, type ProbeOptions, type ProbeResult, reasonOf, runProbe, type Verdict } from "./probe.ts";
+import {
+  type Finish,
+  type ProbeComponents,
+  type ProbeOptions,
+  type ProbeResult,
+  reasonOf,
+  runProbe,
+  type Verdict,
+} from "./probe.ts";
 
 /** Executables that `custom` checks may run: none, any, or a list of absolute paths that must match exactly. */
 export type CustomChecks = "off" | "any" | readonly string[];

@@ -6,7 +6,7 @@ const missing = "not-there-at-all";
 
 test("a missing driver makes a check fail with the name of the package to install", async () => {
   const result = await runProbe({ timeoutMs: 10_000 }, {}, (finish) => {
-    driver("mysql2", () => import(missing)).catch((error: unknown) => finish(false, reasonOf(error)));
+    driver("mysql2", () => import(missing)).catch((error: unknown) => finish("unreachable", reasonOf(error)));
     return () => {};
   });
   const output = "the driver is not installed on the checking node: npm install mysql2";

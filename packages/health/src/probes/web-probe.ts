@@ -3,7 +3,15 @@ import { connect as connectTls } from "node:tls";
 import { type Clock, DisterError, parseCheckHeaders, parseExpectedStatus } from "@dister/types";
 import { systemClock } from "@dister/types/system";
 import { allowAddress, guardedLookup } from "./address-guard.ts";
-import { type Finish, failureOf, type ProbeComponents, type ProbeOptions, type ProbeResult, reasonOf, runProbe } from "./probe.ts";
+import {
+  type Finish,
+  failureOf,
+  type ProbeComponents,
+  type ProbeOptions,
+  type ProbeResult,
+  reasonOf,
+  runProbe,
+} from "./probe.ts";
 import { type ResponseHandler, ResponseReader } from "./response-reader.ts";
 import {
   hostHeaderOf,

@@ -65,7 +65,8 @@ interface Check<T> {
 }
 
 /** Result of a check; without a latency if the check did not end by itself. */
-type CheckResult = Pick<ProbeResult, "ok" | "answered" | "output" | "warning"> & Partial<Pick<ProbeResult, "latencyMs">>;
+type CheckResult = Pick<ProbeResult, "ok" | "answered" | "output" | "warning"> &
+  Partial<Pick<ProbeResult, "latencyMs">>;
 
 /** A running probe. */
 interface Run {
@@ -128,7 +129,13 @@ export class CheckScheduler<T extends CheckTarget = CheckTarget> {
     const check = this.#checks.get(key);
     if (check === undefined) return undefined;
     const { checks, last, latency } = check;
-    return { state: stateOf(check), output: last?.output, answered: last?.answered ?? false, latencyMs: latency.ms, checks };
+    return {
+      state: stateOf(check),
+      output: last?.output,
+      answered: last?.answered ?? false,
+      latencyMs: latency.ms,
+      checks,
+    };
   }
 
   /**

@@ -2,6 +2,7 @@
 // error.
 
 import { compareText } from "../basics/compare-text.ts";
+import { lineAt, repeatedKey, repeatedKeyText } from "../basics/repeated-key.ts";
 
 /** Environment variables by name. */
 export type Variables = Readonly<Record<string, string>>;
@@ -33,8 +34,8 @@ const BLANK_LINE = /[ \t]*(?:#[^\n]*)?(?:\n|$)/y;
 const ASSIGNMENT = /[ \t]*(?:export[ \t]+)?([A-Za-z_][\w.-]*)[ \t]*=([^\n]*)/y;
 const QUOTED = /[ \t]*(?:"((?:[^"\\]|\\[\s\S])*)"|'([^']*)'|`([^`]*)`)/y;
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", '"': '"', "\\": "\\" };
-/** Matches a JSON string, together with the following colon if it is a name, or a JSON number. */
-const JSON_TOKEN = /"(?:[^"\\]|\\.)*"(\s*:)?|(-?\d[\d.eE+-]*)/g;
+/** Matches a JSON string or a JSON number. */
+const JSON_TOKEN = /"(?:[^"\\]|\\.)*"|(-?\d[\d.eE+-]*)/g;
 
 /**
  * Reads dotenv text, or a JSON object of strings, numbers, and booleans.
@@ -45,12 +46,18 @@ const JSON_TOKEN = /"(?:[^"\\]|\\.)*"(\s*:)?|(-?\d[\d.eE+-]*)/g;
 export function parseEnvironment(value: string | Uint8Array): Environment {
   if (typeof value !== "string") return invalid("it contains bytes that are not UTF-8 text");
   const text = value.replace(/^\uFEFF/, "");
-  const entries = JSON_START.test(text) ? jsonEntries(text) : dotenvEntries(text.replaceAll("\r\n", "\n"));
+  const plain = text.replaceAll("\r\n", "\n");
+  const entries = JSON_START.test(text) ? jsonEntries(text) : dotenvEntries(plain);
   if (typeof entries === "string") return invalid(entries);
   const variables = new Map<string, string>();
-  for (const [name, one] of entries) {
+  for (const [name, one, place] of entries) {
     if (one.includes("\0")) return invalid(`${name} contains a NUL character`);
-    if ((variables.get(name) ?? one) !== one) return invalid(`${name} is set twice; remove one of the two lines`);
+    if ((variables.get(name) ?? one) !== one) {
+      const [first] = entries.find(([other]) => other === name)![2]!;
+      return invalid(
+        `${name} is set twice, in lines ${lineAt(plain, first)} and ${lineAt(plain, place![0])}; remove one of them`,
+      );
+    }
     variables.set(name, one);
   }
   return { variables: sortedVariables(variables) };
@@ -140,7 +147,7 @@ function dotenvEntries(text: string): Entry[] | string {
     at += found?.[0].length ?? 0;
     return found;
   };
-  const line = (): number => text.slice(0, at).split("\n").length;
+  const line = (): number => lineAt(text, at);
   while (at < text.length) {
     if (take(BLANK_LINE)) continue;
     const start = at;
@@ -174,8 +181,10 @@ function jsonEntries(text: string): Entry[] | string {
   const [nested] = entries.find(([, one]) => typeof one === "object") ?? [];
   if (nested !== undefined) return `${nested} must be a string, a number, or a boolean`;
   // Inspect the raw text too, because JSON.parse keeps only the last of two equal names, and rounds numbers.
-  const tokens = [...text.matchAll(JSON_TOKEN)];
-  if (tokens.filter(([, colon]) => colon).length > entries.length) return "a variable is set twice";
-  const isChanged = tokens.some(([, , number]) => number !== undefined && String(Number(number)) !== number);
+  const repeated = repeatedKey(text);
+  if (repeated !== undefined) return repeatedKeyText(repeated);
+  const isChanged = [...text.matchAll(JSON_TOKEN)].some(
+    ([, number]) => number !== undefined && String(Number(number)) !== number,
+  );
   return isChanged ? "a number would lose digits; put it in quotes" : entries.map(([name, one]) => [name, String(one)]);
 }

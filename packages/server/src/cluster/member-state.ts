@@ -71,6 +71,8 @@ export class MemberState<More extends object = object> {
   }
 }
 
+export const NO_LEADER_REASON = "no leader";
+
 /** Returns why a member cannot serve; undefined if it can. */
 export function notReadyReason(
   raft: Pick<RaftNode, "id" | "status" | "freshness" | "staleMs">,
@@ -79,7 +81,7 @@ export function notReadyReason(
   const { leader, writingMs } = raft.status();
   const { ageMs, isStale } = raft.freshness();
   if (writingMs > raft.staleMs) return `log write stalled for ${Math.round(writingMs)} ms`;
-  if (leader === null) return "no leader";
+  if (leader === null) return NO_LEADER_REASON;
   if (leader !== raft.id && !isUp(leader)) return "no connection to the leader";
   if (!isStale) return undefined;
   return Number.isFinite(ageMs) ? `the state is ${Math.round(ageMs)} ms old` : "catching up with the leader";

@@ -124,7 +124,8 @@ export class MemberAuthorizer implements Authorizer {
     if (missing === undefined) return policy;
     const caller = describeCaller(token);
     const limit = token?.node && missing.right === "service:write" ? NODE_LIMIT : "";
-    throw new DisterError("DISTER_ERR_DENIED", { caller, need: describe(missing) + limit }, { cause: missing });
+    const details = { caller, need: describe(missing) + limit, ...(token === undefined && { isAnonymous: true }) };
+    throw new DisterError("DISTER_ERR_DENIED", details, { cause: missing });
   }
 
   #findPolicy(secret: string | undefined, access: Access): Policy {
@@ -150,7 +151,8 @@ const TOKEN_PROBLEMS = {
 } as const;
 
 function invalidToken(got: keyof typeof TOKEN_PROBLEMS): DisterError {
-  return new DisterError("DISTER_ERR_TOKEN", { got }, { message: TOKEN_PROBLEMS[got] });
+  const details = { got, ...(got === "none" && { isAnonymous: true }) };
+  return new DisterError("DISTER_ERR_TOKEN", details, { message: TOKEN_PROBLEMS[got] });
 }
 
 export function describeCaller(token: Token | undefined): string {

@@ -116,12 +116,15 @@ export class RequestAuth {
     const { secret, channel } = this.caller;
     const { authorizer, insecure } = this.#control;
     if (channel === "plain" && !insecure) {
-      throw new DisterError("DISTER_ERR_FORBIDDEN", { reason: "requests from other machines need https" });
+      throw new DisterError("DISTER_ERR_FORBIDDEN", {
+        reason: "requests from other machines need https",
+        needsTls: true,
+      });
     }
     if (channel === "tls" && secret === undefined && !insecure) {
       throw new DisterError(
         "DISTER_ERR_TOKEN",
-        { got: "none from another machine" },
+        { got: "none from another machine", isAnonymous: true },
         { message: "requests from other machines need a token. Send it in the header Authorization: Bearer" },
       );
     }

@@ -76,10 +76,18 @@ export function assertRetry(attempts: Attempts, error: unknown, nowMs: number): 
     const effect = isRead && classifyError(error) === "unknown" ? "notDone" : classifyError(error);
     // An earlier attempt can still take effect, so the error of a later one does not determine the outcome.
     if (effect === "final") throw attempts.maybeDone ? unknownOutcome(requestId, error) : error;
-    if (effect === "unknown" && !isRepeatable) throw error;
+    if (effect === "unknown" && !isRepeatable) throw forCaller(error);
     attempts.maybeDone ||= effect === "unknown";
   }
-  if (nowMs >= attempts.deadlineMs) throw attempts.maybeDone ? unknownOutcome(requestId) : error;
+  if (nowMs >= attempts.deadlineMs) throw attempts.maybeDone ? unknownOutcome(requestId) : forCaller(error);
+}
+
+/** Rewords the timeout of an attempt, which names a call between nodes and the time that was left for it. */
+function forCaller(error: unknown): unknown {
+  if (!isDisterError(error, "DISTER_ERR_TIMEOUT")) return error;
+  const message =
+    'the cluster did not answer in time. It may have no leader, or be overloaded; "dister status" shows which';
+  return new DisterError(error.code, { ...error.details, what: "the cluster" }, { message, cause: error });
 }
 
 /**

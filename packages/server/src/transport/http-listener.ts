@@ -1,11 +1,12 @@
 import { once } from "node:events";
-import type { IncomingMessage, OutgoingHttpHeaders, RequestListener, Server, ServerResponse } from "node:http";
+import type { OutgoingHttpHeaders, RequestListener, Server, ServerResponse } from "node:http";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { pipeline, Readable } from "node:stream";
 import type { SecureContext } from "node:tls";
 import { type Clock, LIMITS, type Scheduler } from "@dister/types";
 import type { Accounts } from "../dispatch/accounts.ts";
 import { CALLER_GONE } from "../dispatch/request.ts";
+import { ApiMessage } from "./api-message.ts";
 import { REPLY_HEADERS } from "./http-errors.ts";
 import { LargeReplies } from "./large-replies.ts";
 import { http } from "./node-http.ts";
@@ -56,11 +57,8 @@ export class HttpListener {
     this.connections = connections;
     this.scheduler = parts.scheduler;
     this.replies = new LargeReplies(parts);
-    // Upgrade only to WebSocket. Java and `curl --http2` offer an upgrade to HTTP/2 with ordinary requests.
-    const shouldUpgradeCallback = ({ headers }: IncomingMessage): boolean =>
-      headers.upgrade?.toLowerCase() === "websocket";
     this.server = http.createServer(
-      { requireHostHeader: false, shouldUpgradeCallback },
+      { requireHostHeader: false, IncomingMessage: ApiMessage },
       connections.serialize(parts.handle),
     );
     this.server.requestTimeout = REQUEST_MS;

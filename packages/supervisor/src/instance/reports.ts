@@ -4,6 +4,9 @@ import { type ConfigReport, CRASH_LOOP_META, type InstanceReport, reportsMeta } 
 import type { SupervisorStatus } from "../core/supervisor.ts";
 import type { Proposal } from "../core/versions.ts";
 
+/** The note of an instance that reports itself as dead only because its processes are still starting. */
+export const STARTING = "starting";
+
 /** Returns the `meta` to register for the instance. It reports which version is in use for each key that `dister run` watches. */
 export function metaOf(
   status: SupervisorStatus,
@@ -56,7 +59,7 @@ export function healthOf({ isHealthy, isFetching, processes, refused }: Supervis
   const reason = processes.find(({ lastEnd }) => lastEnd)?.lastEnd?.reason;
   if (reason !== undefined) return { status: 0, output: `no process is running; the last one ${reason}` };
   const isWaiting = processes.every(({ state }) => state === "waiting");
-  return { status: 0, output: (isWaiting && (isFetching ? "fetching a release" : refused[0]?.reason)) || "starting" };
+  return { status: 0, output: (isWaiting && (isFetching ? "fetching a release" : refused[0]?.reason)) || STARTING };
 }
 
 function originOf(proposal: Proposal | undefined, key: string): Pick<ConfigReport, "version" | "trial"> {

@@ -1,11 +1,20 @@
 import { setMaxListeners } from "node:events";
 import type { CheckDefinition, RegisterOptions, Registration } from "@dister/client";
-import { backoffMs, type InstanceReport, NO_RELEASE, PROCESSES_CHECK, reportKey, retry, sleep } from "@dister/model";
+import {
+  backoffMs,
+  type InstanceReport,
+  NO_RELEASE,
+  PROCESSES_CHECK,
+  reportedNote,
+  reportKey,
+  retry,
+  sleep,
+} from "@dister/model";
 import { DisterError, isDisterError, LIMITS, type LogId, type Timer } from "@dister/types";
 import { Supervisor, type SupervisorComponents, type SupervisorOptions } from "../core/supervisor.ts";
 import { holdTurn } from "./exclusive-turn.ts";
 import { type ClusterParts, FollowedKeys, type FollowOptions } from "./followed-keys.ts";
-import { healthOf, metaOf, reportOf } from "./reports.ts";
+import { healthOf, metaOf, reportOf, STARTING } from "./reports.ts";
 
 /** The dependencies of an instance. The errors of the client's background work should go to the same log. */
 export interface InstanceComponents extends ClusterParts, Pick<SupervisorComponents, "launcher" | "traffic" | "save"> {
@@ -355,8 +364,8 @@ export class SupervisedInstance {
         const { instances } = await client.services.checks(service, { signal });
         const failed = instances.find((one) => one.id === id)?.checks?.findLast((check) => check.state === "critical");
         const observer = failed?.observers.find((one) => one.state === "critical");
-        const output = observer?.output?.replace(/^reported dead: /, "");
-        if (failed === undefined || output === "starting") continue;
+        const output = reportedNote(observer?.output ?? "");
+        if (failed === undefined || output === STARTING) continue;
         const cause =
           failed.id === PROCESSES_CHECK ? output : `it cannot reach the proxy (${output}). Is a firewall in the way?`;
         this.#note("verdict", `the cluster lists ${id} as critical: ${cause}`);

@@ -140,9 +140,12 @@ export type ErrorCode = keyof typeof ERRORS;
 export type ErrorDetails = Readonly<Record<string, string | number | boolean | null>>;
 
 function fill(template: string, details: ErrorDetails): string {
-  return template.replace(/\{(\w+)\}/g, (whole, name: string) =>
-    Object.hasOwn(details, name) ? String(details[name]) : whole,
-  );
+  return template.replace(/\{(\w+)\}/g, (whole, name: string) => {
+    if (!Object.hasOwn(details, name)) return whole;
+    const value = details[name];
+    // A duration that was computed from the clock has a long fraction.
+    return String(typeof value === "number" && name.endsWith("Ms") ? Math.round(value) : value);
+  });
 }
 
 /**

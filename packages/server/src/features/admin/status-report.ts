@@ -9,7 +9,7 @@ import {
   stateVersionOf,
 } from "@dister/types";
 import type { OtherClusters } from "../../cluster/discovery/other-clusters.ts";
-import type { MemberState } from "../../cluster/member-state.ts";
+import { type MemberState, NO_LEADER_REASON } from "../../cluster/member-state.ts";
 import type { Accounts } from "../../dispatch/accounts.ts";
 import { knownAge } from "../../gateway/reads.ts";
 import { certificateExpires, type HostStats } from "../../metrics/host-stats.ts";
@@ -66,7 +66,7 @@ export async function statusReport(parts: StatusReportParts): Promise<MemberStat
 
 function waitingFor(member: MemberState, isUp: (id: string) => boolean): string | null {
   const { status, notReady } = member;
-  if (notReady === "no leader" && status !== null) return leaderlessReason(status, isUp);
+  if (notReady === NO_LEADER_REASON && status !== null) return leaderlessReason(status, isUp);
   return notReady ?? null;
 }
 

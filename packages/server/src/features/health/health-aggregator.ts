@@ -12,7 +12,13 @@ import {
 import type { LeaderGateway } from "../../gateway/leader-timers.ts";
 import type { Checker } from "./checker.ts";
 import { type Instances, instanceKeyOf, type KnownCheck } from "./instances.ts";
-import { hasAnswered, majorityStatus, type NamedReport, type ObserverReport, ObserverReports } from "./observer-reports.ts";
+import {
+  hasAnswered,
+  majorityStatus,
+  type NamedReport,
+  type ObserverReport,
+  ObserverReports,
+} from "./observer-reports.ts";
 import { ProtectionWatch } from "./protection-watch.ts";
 import { type Decision, StatusPublisher } from "./status-publisher.ts";
 

@@ -1,4 +1,4 @@
-import { instanceKey, isAbsent, viewInstance } from "@dister/model";
+import { instanceKey, isAbsent, reportedOutput, viewInstance } from "@dister/model";
 import type { CoreStatus } from "@dister/raft";
 import {
   type CheckResults,
@@ -30,12 +30,8 @@ import { isRanked, isSamePool, type ObserverPool, observersOf, poolOf } from "./
 import { ReportSender } from "./report-sender.ts";
 import { TtlChecks } from "./ttl-checks.ts";
 
-/** For each status that an application can report: the resulting status of the check, and the text with which its output begins. */
-const REPORTED = Object.freeze({
-  1: { status: "passing", text: "reported alive" },
-  warning: { status: "warning", text: "reported a warning" },
-  0: { status: "critical", text: "reported dead" },
-} as const);
+/** The status of a check for each status that an application can report. */
+const REPORTED = Object.freeze({ 1: "passing", warning: "warning", 0: "critical" } as const);
 
 /** Settings for the health checks of services. */
 export interface HealthOptions extends CheckerOptions {
@@ -161,8 +157,8 @@ export class HealthMonitor {
     const checks = reports.map((report, position) => this.#reportedCheck(report, position));
     await Promise.all(
       reports.map((report, position) => {
-        const { status, text } = REPORTED[report.status];
-        const output = report.output ? `${text}: ${report.output}` : text;
+        const status = REPORTED[report.status];
+        const output = reportedOutput(status, report.output);
         return ttlChecks.report(checks[position]!, {
           status,
           output,

@@ -1,0 +1,162 @@
+// Every format that a person writes for dister, with the mistakes that a parser would hide, and every argument that names a file.
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { startTestNode, type TestNode } from "@dister/daemon/testing";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { DISTER, start } from "../programs.ts";
+import { ALONE, folderWith, startLine } from "./stage.ts";
+
+let node: TestNode;
+beforeAll(async () => {
+  node = await startTestNode();
+});
+afterAll(() => node.stop());
+
+function run(line: string, cwd: string, input = "") {
+  const child = startLine(line, { cwd, env: { DISTER_URL: node.url }, hasInput: true });
+  child.process.stdin.end(input);
+  return child.ended;
+}
+
+const INSTANCE = '"node":[{"host":"127.0.0.1","port":1}]';
+const SERVICE_MISTAKES = [
+  [`{"name":"s","type":"tcp",${INSTANCE},\n${INSTANCE}}`, /"node" is set twice, in lines 1 and 2/],
+  [`{"name":"s","type":"tcp",${INSTANCE},"colour":1}`, /colour/],
+  [`{"name":"s","type":"tcp",${INSTANCE}}\n{"name":"t"}`, /line 2/],
+] as const;
+const CONSUL_MISTAKES = [
+  ['{"service":{"name":"a"},\n"service":{"name":"b"}}', /"service" is set twice, in lines 1 and 2/],
+  ['{"service":{"name":"a","port":1,\n"Port":2}}', /"service.Port" is set twice, in lines 1 and 2/],
+  ['{"service":{"name":"a","address":"127.0.0.1","prot":1}}', /prot/],
+] as const;
+
+/** For each command that reads the file `f`: wrong contents, and what the error says. */
+const FORMATS: Readonly<Record<string, readonly (readonly [content: string, error: RegExp])[]>> = {
+  "disterd --cfg f": [
+    ['{"Backups":{"folder":"b"},\n// more\n"Backups":{"keep":3}}', /"Backups" is set twice, in lines 1 and 3/],
+    ['{"Checks":{"observers":1},\n"checks":{}}', /"checks" is set twice, in lines 1 and 2/],
+    ['{"Checks":{"ca":"a",\n"ca":"b"}}', /"Checks.ca" is set twice, in lines 1 and 2/],
+    ['{"Cheks":{}}', /Did you mean Checks/],
+    ['{"Name":"a"}\n{"Name":"b"}', /in line 2/],
+  ],
+  "disterd --SecretFile f": [["\n", /a file with 1 to 8 lines/]],
+  "disterd --AgentTokenFile f": [["one\ntwo\n", /a file with one token/]],
+  "dister service add f": SERVICE_MISTAKES,
+  "dister addservice f": SERVICE_MISTAKES,
+  "dister service import f": CONSUL_MISTAKES,
+  "dister txn f": [
+    ['{"then":[],\n"then":[]}', /"then" is set twice, in lines 1 and 2/],
+    ['{"than":[]}', /than/],
+    ['{"then":[]}\n{"then":[]}', /line 2/],
+  ],
+  "dister kv import f": [
+    ['{"key":"a","value":"1"}\n\n{"key":"a","value":"2"}\n', /a is set twice, in lines 1 and 3/],
+    ['{"key":"a","value":"1","value":"2"}', /line 1.*"value" twice/],
+    ['{"key":"a","value":"1","ttl":1}', /line 1.*"ttl"/],
+    ['\n{"key":"a","value":"1"}{"key":"b","value":"1"}', /line 2, column 24/],
+  ],
+  "dister env import shop f": [
+    ["A=1\nB=2\nA=3\n", /A is set twice, in lines 1 and 3/],
+    ['{"A":"1",\n"A":"2"}', /"A" is set twice, in lines 1 and 2/],
+    ["A=1\nB\n", /line 2/],
+  ],
+};
+
+describe.each(Object.entries(FORMATS))("%s", (line, mistakes) => {
+  test.each(mistakes)("refuses the file %j", async (content, error) => {
+    const { code, stdout, stderr } = await run(line, folderWith({ f: content }));
+    expect(stderr + stdout).toMatch(error);
+    expect(code).not.toBe(0);
+  });
+});
+
+test("a node reports each file of its service folder that it cannot use completely", async () => {
+  const mistakes = [...SERVICE_MISTAKES, ...CONSUL_MISTAKES];
+  const files = Object.fromEntries(mistakes.map(([content], at) => [`services/${at}.json`, content]));
+  const cwd = folderWith({ ...files, "services/web.yaml": "" });
+  const daemon = startLine(`disterd ${ALONE} --AgentFolder services`, { cwd });
+  await daemon.prints(/web\.yaml.*service file ignored/);
+  for (const [at, [, error]] of mistakes.entries()) {
+    const [line] = await daemon.prints(new RegExp(`"${at}\\.json".*`));
+    expect(line.replaceAll('\\"', '"')).toMatch(error);
+  }
+});
+
+test.each([
+  ["disterd --Peers a.invalid --peers b.invalid", /--peers is given twice/],
+  ["disterd --Ports.api=0", /Did you mean --apiport/],
+  ["disterd --State.bytesMax=1", /DISTER_STATE_BYTESMAX/],
+  ["dister token create ci --deploy a --deploy b", /--deploy is given twice/],
+])("`%s` is refused", async (line, error) => {
+  expect((await run(line, folderWith())).stderr).toMatch(error);
+});
+
+describe("a dash in place of a file", () => {
+  test.each([
+    ["dister kv put piped -", "one"],
+    ["dister kv put piped @-", "two"],
+    ["dister kv put piped --file -", "three"],
+    ["dister kv import -", '{"key":"piped","value":"four"}'],
+    ["dister txn -", '{"then":[{"op":"put","key":"piped","value":"five"}]}'],
+  ])("is standard input in `%s`", async (line, input) => {
+    expect(await run(line, folderWith(), input)).toMatchObject({ code: 0 });
+    expect(input).toContain(await node.client.kv.get("piped"));
+  });
+
+  test.each(["dister env import shop -", "dister rollout start shop/env --file -"])(
+    "is standard input in `%s`",
+    async (line) => {
+      expect((await run(line, folderWith(), "A=1\nA=2\n")).stderr).toContain("in lines 1 and 2");
+    },
+  );
+
+  test("is standard output in `dister kv export -`", async () => {
+    const cwd = folderWith();
+    await node.client.kv.set("out/a", "1");
+    const { stdout } = await run("dister kv export - --prefix out/", cwd);
+    expect([JSON.parse(stdout), readdirSync(cwd)]).toEqual([{ key: "out/a", value: "1" }, []]);
+  });
+
+  test("is standard output in `dister snapshot save -`, which gets nothing but the backup", async () => {
+    const cwd = folderWith();
+    const script = '"$@" snapshot save - | gzip > b.gz && gunzip b.gz && "$@" snapshot inspect b';
+    const shell = start(["sh", "-c", script, "sh", ...DISTER], { cwd, env: { DISTER_URL: node.url } });
+    expect(await shell.ended).toMatchObject({ code: 0, stderr: expect.stringContaining("saved to standard output") });
+    expect(readdirSync(cwd)).toEqual(["b"]);
+  });
+
+  test("fails in `dister snapshot save -` if nobody reads the backup", async () => {
+    const child = startLine("dister snapshot save -", { env: { DISTER_URL: node.url } });
+    child.process.stdout.destroy();
+    expect(await child.ended).toMatchObject({ code: 1, stderr: expect.stringContaining("the backup is incomplete") });
+  });
+
+  test.each([
+    ...["inspect", "keys", "restore"].flatMap((name) => [`dister snapshot ${name} -`, `disterd ${name} --from -`]),
+    ...["service add", "service import", "addservice", "kv edit a --file"].map((words) => `dister ${words} -`),
+    ...["init --dir", "join token --dir", "leave --dir", "up --data"].map((words) => `dister ${words} -`),
+    "dister run web --cwd - -- true",
+    "dister run web --state-dir - -- true",
+    "dister migrate --from-consul 127.0.0.1:1 --consul-token-file -",
+    ...["cfg", "SavePath", "LogPath", "SecretFile", "ClientSecretFile"].map((flag) => `disterd --${flag} -`),
+    ...["ChecksCa", "BackupsFolder", "AgentTokenFile", "AgentFolder"].map((flag) => `disterd --${flag} -`),
+    "disterd --TlsCert - --TlsKey k --TlsCa a",
+    "disterd --TlsCert c --TlsKey - --TlsCa a",
+    "disterd --TlsCert c --TlsKey k --TlsCa -",
+  ])("is refused in `%s`", async (line) => {
+    const cwd = folderWith();
+    const { code, stdout, stderr } = await run(line, cwd);
+    expect(stderr).toMatch(/write \.\/-|cannot be read from -/);
+    expect([code === 0, stdout, readdirSync(cwd)]).toEqual([false, "", []]);
+  });
+});
+
+test("a folder holds keys that end with a slash, and keys that are the folder of others", async () => {
+  const cwd = folderWith();
+  const names = ["", "a", "a-b", "a/", "a/b", "a/b/c", "shop/"];
+  for (const name of names) await node.client.kv.set(`tree/${name}`, `value of ${name}`);
+  expect(await run("dister kv export out/ --prefix tree/", cwd)).toMatchObject({ code: 0 });
+  expect(readFileSync(join(cwd, "out/a/b/c"), "utf8")).toBe("value of a/b/c");
+  const { stdout } = await run("dister kv import out --prefix tree/ --prune --check", cwd);
+  expect(stdout).toContain(`0 added, 0 changed, 0 removed, ${names.length} unchanged`);
+});

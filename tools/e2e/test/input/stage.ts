@@ -1,0 +1,34 @@
+// Runs `dister` and `disterd` as a user does, in a folder of their own.
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import type { Child, ChildOptions } from "@dister/testing/system";
+import { onTestFinished } from "vitest";
+import { DISTER, ROOT, start } from "../programs.ts";
+
+const PROGRAMS: Readonly<Record<string, readonly string[]>> = {
+  dister: DISTER,
+  disterd: [process.execPath, join(ROOT, "apps/daemon/bin/disterd.js")],
+};
+
+/** The flags of a node that forms a cluster alone, on free ports. */
+export const ALONE = "--MinNode=1 --RaftPort=0 --ReplPort=0 --ApiPort=0";
+
+/** Creates a folder with the given files, which is removed at the end of the test. */
+export function folderWith(files: Readonly<Record<string, string>> = {}): string {
+  const folder = mkdtempSync(join(tmpdir(), "dister-input-"));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true, maxRetries: 10 }));
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), text, { mode: 0o600 });
+  }
+  return folder;
+}
+
+/** Starts a line such as `dister kv ls`, whose words are separated by spaces. The process is killed at the end of the test. */
+export function startLine(line: string, options: ChildOptions): Child {
+  const [program = "", ...args] = line.split(" ");
+  const child = start([...PROGRAMS[program]!, ...args], options);
+  onTestFinished(async () => void (await child.signal("SIGKILL")));
+  return child;
+}

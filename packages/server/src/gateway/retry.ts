@@ -87,7 +87,8 @@ function forCaller(error: unknown): unknown {
   if (!isDisterError(error, "DISTER_ERR_TIMEOUT")) return error;
   const message =
     'the cluster did not answer in time. It may have no leader, or be overloaded; "dister status" shows which';
-  return new DisterError(error.code, { ...error.details, what: "the cluster" }, { message, cause: error });
+  const details = { ...error.details, what: "the cluster", timeoutMs: Math.round(Number(error.details["timeoutMs"])) };
+  return new DisterError(error.code, details, { message, cause: error });
 }
 
 /**

@@ -24,10 +24,10 @@ const SERVICE_MISTAKES = [
   [`{"name":"s","type":"tcp",${INSTANCE},"colour":1}`, /colour/],
   [`{"name":"s","type":"tcp",${INSTANCE}}\n{"name":"t"}`, /line 2/],
 ] as const;
+const UNKNOWN_CONSUL_FIELD = ['{"service":{"name":"a","address":"127.0.0.1","prot":1}}', /prot/] as const;
 const CONSUL_MISTAKES = [
   ['{"service":{"name":"a"},\n"service":{"name":"b"}}', /"service" is set twice, in lines 1 and 2/],
   ['{"service":{"name":"a","port":1,\n"Port":2}}', /"service.Port" is set twice, in lines 1 and 2/],
-  ['{"service":{"name":"a","address":"127.0.0.1","prot":1}}', /prot/],
 ] as const;
 
 /** For each command that reads the file `f`: wrong contents, and what the error says. */
@@ -70,8 +70,13 @@ describe.each(Object.entries(FORMATS))("%s", (line, mistakes) => {
   });
 });
 
+test("`dister service import` names the fields of Consul that it does not import", async () => {
+  const { stderr } = await run("dister service import f", folderWith({ f: UNKNOWN_CONSUL_FIELD[0] }));
+  expect(stderr).toMatch(/not imported: .*prot/);
+});
+
 test("a node reports each file of its service folder that it cannot use completely", async () => {
-  const mistakes = [...SERVICE_MISTAKES, ...CONSUL_MISTAKES];
+  const mistakes = [...SERVICE_MISTAKES, ...CONSUL_MISTAKES, UNKNOWN_CONSUL_FIELD];
   const files = Object.fromEntries(mistakes.map(([content], at) => [`services/${at}.json`, content]));
   const cwd = folderWith({ ...files, "services/web.yaml": "" });
   const daemon = startLine(`disterd ${ALONE} --AgentFolder services`, { cwd });
@@ -103,9 +108,11 @@ describe("a dash in place of a file", () => {
     expect(input).toContain(await node.client.kv.get("piped"));
   });
 
-  test.each(["dister env import shop -", "dister rollout start shop/env --file -"])(
+  test.each(["dister env import shop -", "dister rollout start shop/env --service shop --file -"])(
     "is standard input in `%s`",
     async (line) => {
+      const instances = [{ host: "127.0.0.1", port: 1, checks: [] }];
+      await node.client.services.register({ name: "shop", instances });
       expect((await run(line, folderWith(), "A=1\nA=2\n")).stderr).toContain("in lines 1 and 2");
     },
   );

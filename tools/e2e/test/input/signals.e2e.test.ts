@@ -65,7 +65,7 @@ test.each(["run shop --protocol none --state-dir state", "lock job", "elect job"
   async (words) => {
     const options = { cwd: folderWith({ "p.cjs": PROGRAM }), env: { DISTER_URL: node.url } };
     const child = startLine(`dister ${words} -- ${process.execPath} p.cjs`, options);
-    await child.prints(/^running/m);
+    await child.prints(/running$/m);
     for (const signal of ["SIGHUP", "SIGQUIT", "SIGUSR1", "SIGUSR2"] as const) {
       child.process.kill(signal);
       await child.prints(new RegExp(`got ${signal}`));

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { fileURLToPath } from "node:url";
 import { fingerprintOf, formatJoinToken, parseJoinToken } from "@dister/certificates";
-import { until } from "@dister/testing/system";
+import { until, withFlags } from "@dister/testing/system";
 import { expect } from "vitest";
 import { run } from "../src/run.ts";
 import { Capture } from "./capture.ts";
@@ -63,7 +63,7 @@ export class TestMachine {
     const options = ["--dir", this.dir, "--name", this.name, "--address", this.address, ...ports];
     const [name = "", ...rest] = command;
     const token = name === "join" ? rest.shift() : "";
-    const outcome = await this.#site.dister([name, ...options, ...rest], {}, token);
+    const outcome = await this.#site.dister([name, ...withFlags(options, rest)], {}, token);
     this.#pid = Number(/started process (\d+)/.exec(outcome.err)?.[1]) || this.#pid;
     if (outcome.code === 0) this.#command = command;
     return outcome;

@@ -9,7 +9,7 @@ import { Readable } from "node:stream";
 import { fileURLToPath } from "node:url";
 import { startTestNode } from "@dister/daemon/testing";
 import { configReports, type InstanceReport, type ProcessReport, reportKey } from "@dister/model";
-import { until } from "@dister/testing/system";
+import { until, withFlags } from "@dister/testing/system";
 import { afterAll } from "vitest";
 import { run } from "../src/index.ts";
 import { Capture } from "./capture.ts";
@@ -82,7 +82,7 @@ export async function supervisedServices() {
 
   /** @param options - may end with `--` and a command. */
   function startRun(service: string, options: readonly string[] = [], variables: Record<string, string> = {}) {
-    const args = ["run", service, ...QUICK, ...options, ...(options.includes("--") ? [] : ["--", ...program])];
+    const args = ["run", service, ...withFlags(QUICK, options), ...(options.includes("--") ? [] : ["--", ...program])];
     // A `dister run` that is killed leaves the folder of its socket behind, so TMPDIR is removed with the rest.
     const own = { DISTER_URL: node.url, STATE_DIRECTORY: join(folder, "state"), TMPDIR: folder };
     const env = { ...process.env, ...own, ...variables };
@@ -135,7 +135,7 @@ export async function supervisedServices() {
   /** Stores `NAME=a`, and waits until one instance serves it. */
   async function startService(service: string, count: number, ...options: string[]) {
     await kv.set(`${service}/env`, "NAME=a");
-    const started = startRun(service, ["--count", String(count), ...options]);
+    const started = startRun(service, withFlags(["--count", String(count)], options));
     const processes = await settled(service, count, "v1").catch((cause: unknown) => {
       throw new Error(`${service} has not started:\n${started.output.err}`, { cause });
     });
@@ -150,7 +150,7 @@ export async function supervisedServices() {
   }
 
   const rollOut = (service: string, value: string, ...options: string[]) =>
-    dister(["rollout", `${service}/env`, "--file", "-", ...SOAK, ...options], value);
+    dister(["rollout", `${service}/env`, "--file", "-", ...withFlags(SOAK, options)], value);
   const savedText = (service: string): string => readFileSync(join(folder, "state", `${service}.json`), "utf8");
 
   return {

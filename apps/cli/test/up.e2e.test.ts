@@ -3,7 +3,7 @@ import { mkdtemp, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { eventually } from "@dister/testing/system";
+import { eventually, withFlags } from "@dister/testing/system";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { EXIT } from "../src/index.ts";
 import { run } from "../src/run.ts";
@@ -24,7 +24,7 @@ beforeEach(async () => {
 afterEach(() => rm(folder, { recursive: true, force: true }));
 
 const up = (...more: readonly string[]): Promise<number> =>
-  run(["up", "--data", folder, "--base-port", String(basePort), ...more], io, { daemon: DAEMON });
+  run(["up", ...withFlags(["--data", folder, "--base-port", String(basePort)], more)], io, { daemon: DAEMON });
 const pidsIn = (text: string): number[] =>
   [...text.matchAll(/^node\d +http:\S+ +(\d+)/gm)].map(([, pid]) => Number(pid));
 

@@ -3,7 +3,7 @@ import { copyFileSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSy
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { reservePorts, until } from "@dister/testing/system";
+import { reservePorts, until, withFlags } from "@dister/testing/system";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { api, type Daemon, type Ended, startDaemon } from "./daemons.ts";
 
@@ -29,7 +29,7 @@ function start(...args: string[]): Daemon {
 function startWithin(program: readonly string[], ...args: string[]): Daemon {
   const [raft, repl, apiPort] = ports;
   const own = [`--RaftPort=${raft}`, `--ReplPort=${repl}`, `--ApiPort=${apiPort}`, `--SavePath=${folder}/data`];
-  const daemon = startDaemon(["--MinNode=1", "--Ip=127.0.0.1", ...own, ...args], folder, {}, program);
+  const daemon = startDaemon(withFlags(["--MinNode=1", "--Ip=127.0.0.1", ...own], args), folder, {}, program);
   running.add(daemon);
   void daemon.ended.then(() => running.delete(daemon));
   return daemon;

@@ -171,7 +171,7 @@ export class FallbackTransport implements Transport {
       if (ROUTES[call.name].effect === "once" || !(failure || isWaiting || !this.#hasAnswered)) continue;
       const reason = failure?.details["reason"] ?? "moved to another node";
       const details = { peer: left.url, reason, sent: open.cancel() };
-      const error = new DisterError("DISTER_ERR_PEER_UNREACHABLE", details);
+      const error = new DisterError("DISTER_ERR_PEER_UNREACHABLE", details, failure && { cause: failure });
       if (this.#open.delete(open)) this.#finish(open, error, failure === undefined);
     }
     this.#hasAnswered = false;

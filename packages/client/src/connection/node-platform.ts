@@ -131,7 +131,11 @@ function openSocket(url: string, protocol: string, listener: SocketListener, tru
   });
   socket.on("message", (data: Buffer) => listener.received(data.toString()));
   socket.on("error", (error: NodeJS.ErrnoException) => {
-    listener.closed(isDisterError(error) ? String(error.details["reason"]) : (error.code ?? error.message), false);
+    listener.closed(
+      isDisterError(error) ? String(error.details["reason"]) : (error.code ?? error.message),
+      false,
+      error,
+    );
   });
   socket.on("close", () => listener.closed("connection closed", false));
   return { send: (frame) => socket.send(frame), close: () => socket.terminate() };

@@ -80,5 +80,5 @@ export interface SocketListener {
    * The socket has closed or failed. May be called more than once.
    * @param isRefused - true if there may be an HTTP server at the address that does not accept WebSockets.
    */
-  closed(reason: string, isRefused: boolean): void;
+  closed(reason: string, isRefused: boolean, cause?: Error): void;
 }

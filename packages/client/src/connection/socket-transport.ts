@@ -154,12 +154,12 @@ class Connection {
       },
       received: (frame) => this.#receive(frame),
       progressed: () => this.#progressed(),
-      closed: (reason, isRefused) => {
+      closed: (reason, isRefused, cause) => {
         if (isRefused && !this.isClosed) {
           onRefused([...this.#unsent]);
           this.#unsent.clear();
         }
-        this.close(reason);
+        this.close(reason, cause);
       },
     };
     this.#socket = platform.openSocket(`${url.replace(/^http/, "ws")}/ws`, SOCKET_PROTOCOL, listener, trustFile);
@@ -187,12 +187,12 @@ class Connection {
   }
 
   /** Fails all open calls. */
-  close(reason: string): void {
+  close(reason: string, cause?: Error): void {
     if (this.isClosed) return;
     this.#state = "closed";
     this.#tick?.cancel();
     this.#socket.close();
-    for (const { attempt } of this.#unsent) attempt.onOutcome(unreachable(this.#url, reason, false));
+    for (const { attempt } of this.#unsent) attempt.onOutcome(unreachable(this.#url, reason, false, cause));
     for (const attempt of this.#sent.values()) attempt.onOutcome(unreachable(this.#url, reason, true));
     this.#unsent.clear();
     this.#sent.clear();
@@ -287,6 +287,6 @@ function encodeCall(id: number, { name, query, body, requestId }: EncodedCall): 
   return body === undefined ? head : `${head.slice(0, -1)},"body":${body}}`;
 }
 
-function unreachable(peer: string, reason: string, sent: boolean): DisterError {
-  return new DisterError("DISTER_ERR_PEER_UNREACHABLE", { peer, reason, sent });
+function unreachable(peer: string, reason: string, sent: boolean, cause?: Error): DisterError {
+  return new DisterError("DISTER_ERR_PEER_UNREACHABLE", { peer, reason, sent }, cause && { cause });
 }

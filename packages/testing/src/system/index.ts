@@ -2,3 +2,4 @@
 export { Child, type ChildOptions, type Ended } from "./child.ts";
 export { type ReservedPort, reservePort, reservePorts } from "./ports.ts";
 export { eventually, until } from "./until.ts";
+export { withFlags } from "./with-flags.ts";

@@ -113,6 +113,7 @@ describe("a dash in place of a file", () => {
     async (line) => {
       const instances = [{ host: "127.0.0.1", port: 1, checks: [] }];
       await node.client.services.register({ name: "shop", instances });
+      await node.client.kv.set("shop/env", "A=0");
       expect((await run(line, folderWith(), "A=1\nA=2\n")).stderr).toContain("in lines 1 and 2");
     },
   );

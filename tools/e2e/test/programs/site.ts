@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { TestCluster } from "@dister/daemon/testing";
 import { type InstanceReport, type ProcessReport, reportKey } from "@dister/model";
-import { type Child, eventually, reservePorts, until } from "@dister/testing/system";
+import { type Child, eventually, reservePorts, until, withFlags } from "@dister/testing/system";
 import { expect, onTestFailed, onTestFinished, type TestContext } from "vitest";
 import { DISTER, start } from "../programs.ts";
 
@@ -99,7 +99,11 @@ export class Site {
   /** Starts `dister run` with these arguments, and waits until all its processes serve. */
   async run(args: readonly string[]): Promise<void> {
     if (this.#run === undefined) await this.change("kv put");
-    this.#run = this.dister(["run", this.#service, "--state-dir", "state", "--host", "127.0.0.1", ...args]);
+    this.#run = this.dister([
+      "run",
+      this.#service,
+      ...withFlags(["--state-dir", "state", "--host", "127.0.0.1"], args),
+    ]);
     await this.#run.prints(/the cluster lists \S+ as passing/);
     await this.settled();
   }

@@ -5,7 +5,7 @@ import { basename, join } from "node:path";
 import { type Client, connect } from "@dister/client";
 import { reservePorts, startTestCluster, type TestCluster } from "@dister/daemon/testing";
 import type { Child } from "@dister/testing/system";
-import { eventually, until } from "@dister/testing/system";
+import { eventually, until, withFlags } from "@dister/testing/system";
 import { DISTER, ROOT, start } from "../programs.ts";
 import { Load } from "./load.ts";
 
@@ -74,7 +74,7 @@ export class Stage {
   /** Starts a `dister run`, as on one more machine, unless the options contain the `--name` of an earlier one. */
   run(options: readonly string[], command: readonly string[] = this.program.command, token = ""): Child {
     const own = ["--name", `m${this.runs.length}`, "--env", this.key, "--check", "/up", "--state-dir", this.folder];
-    const run = this.dister(["run", this.service, ...own, ...options, "--", ...command], token);
+    const run = this.dister(["run", this.service, ...withFlags(own, options), "--", ...command], token);
     this.runs.push(run);
     return run;
   }

@@ -108,13 +108,10 @@ describe("a dash in place of a file", () => {
     expect(input).toContain(await node.client.kv.get("piped"));
   });
 
-  test.each(["dister env import shop -", "dister rollout start shop/env --service shop --file -"])(
+  test.each(["dister env import shop -", "dister rollout start shop/env --file -"])(
     "is standard input in `%s`",
     async (line) => {
-      const instances = [{ host: "127.0.0.1", port: 1, checks: [] }];
-      await node.client.services.register({ name: "shop", instances });
-      await node.client.kv.set("shop/env", "A=0");
-      expect((await run(line, folderWith(), "A=1\nA=2\n")).stderr).toContain("in lines 1 and 2");
+      expect((await run(line, folderWith(), "\n")).stderr).toContain("standard input is empty");
     },
   );
 

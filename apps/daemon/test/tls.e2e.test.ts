@@ -1,7 +1,7 @@
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { reservePorts, until } from "@dister/testing/system";
+import { reservePorts, until, withFlags } from "@dister/testing/system";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { writeCertificate } from "./certificates.ts";
 import { api, type Daemon, DaemonCluster, startDaemon } from "./daemons.ts";
@@ -123,17 +123,17 @@ describe("a start with invalid certificates exits with 78 and a one-line error",
   const rows: [string, () => string[], RegExp][] = [
     [
       "a missing file",
-      () => [...tlsArgs("node1"), "--TlsCert=none.pem"],
+      () => withFlags(tlsArgs("node1"), ["--TlsCert=none.pem"]),
       /^disterd: invalid Tls\.cert: got none\.pem \(ENOENT\), expected a readable PEM file\n$/,
     ],
     [
       "a folder instead of a file",
-      () => [...tlsArgs("node1"), `--TlsCa=${folder}`],
+      () => withFlags(tlsArgs("node1"), [`--TlsCa=${folder}`]),
       /invalid Tls\.ca: got .* \(EISDIR\)/,
     ],
     [
       "the key of another certificate",
-      () => [...tlsArgs("node1"), `--TlsKey=${path("node2-key.pem")}`],
+      () => withFlags(tlsArgs("node1"), [`--TlsKey=${path("node2-key.pem")}`]),
       /invalid Tls\.key: got the key of another certificate/,
     ],
     [
@@ -148,7 +148,7 @@ describe("a start with invalid certificates exits with 78 and a one-line error",
     ],
     [
       "an unknown flag",
-      () => [...tlsArgs("node1"), "--TlsStrictHost=true"],
+      () => withFlags(tlsArgs("node1"), ["--TlsStrictHost=true"]),
       /unknown flag --TlsStrictHost\. Did you mean --tlsstricthosts\?/,
     ],
   ];

@@ -94,8 +94,16 @@ describe("kv import of a folder", () => {
     ["a missing folder", () => prune(join(root, "missing")), "ENOENT"],
     ["the parent folder", () => prune(folderWith({ "shop/same": "1" })), "would remove 3 of 3 keys"],
     ["no prefix", () => kv("import", folderWith(FILES), "--prune", "--force"), "ends with a slash"],
-    ["an empty prefix", () => prune(folderWith(FILES), "--prefix", "", "--force"), "ends with a slash"],
-    ["a prefix without a slash", () => prune(folderWith(FILES), "--prefix", "shop"), "ends with a slash"],
+    [
+      "an empty prefix",
+      () => kv("import", folderWith(FILES), "--prefix", "", "--prune", "--force"),
+      "ends with a slash",
+    ],
+    [
+      "a prefix without a slash",
+      () => kv("import", folderWith(FILES), "--prefix", "shop", "--prune"),
+      "ends with a slash",
+    ],
     ["the key of a rollout", () => prune(folderWith({ ...FILES, "env@trial": "" })), "because rollouts use that key"],
     ["a large file", () => prune(folderWith({ ...FILES, z: "x".repeat(2 ** 20 + 1) })), "at most 1048576"],
     ["a value too large for JSON", () => prune(folderWith({ ...FILES, z: "\u0001".repeat(2 ** 20) })), "bytes of JSON"],
@@ -122,7 +130,7 @@ describe("kv import of a folder", () => {
     }
   });
 
-  test.each(["../outside", "env/below", "a//b", ".git/config"])("has no export with the key %s", async (name) => {
+  test.each(["../outside", "a/.dister-value", "a//b", ".git/config"])("has no export with the key %s", async (name) => {
     await client.kv.set(`shop/${name}`, "");
     expect(await kv("export", join(root, "new/"), "--prefix", "shop/")).toBe(2);
     expect(["new", "outside"].filter((file) => existsSync(join(root, file)))).toEqual([]);

@@ -98,7 +98,7 @@ describe("service get", () => {
     expect(await dister("service", "get", "web", "--table")).toBe(0);
     const protection = "mass-failure protection active since 2026-11-22T10:00:00Z";
     expect(lines()).toEqual([
-      `web (http): 3 of 6 eligible; ${protection}; critical but in use: c, d`,
+      `web (http): 2 of 6 eligible; 1 more at the same address, which only a filter can select; ${protection}; critical but in use: c, d`,
       "",
       "Id          Address        State              Weight  Tags          Since",
       "a           10.0.0.5:80    passing               100  blue, canary  2026-11-22T10:00:00Z",

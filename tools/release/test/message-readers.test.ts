@@ -78,7 +78,7 @@ it.each([
 });
 
 it("no logic reads the text of a message, apart from the listed exceptions", () => {
-  const exclude = ["**/*.test.ts", "packages/testing/**", "packages/wire/**"];
+  const exclude = ["**/*.test.ts", "packages/testing/**"];
   const paths = globSync("{packages,apps}/*/src/**/*.{ts,tsx}", { cwd: ROOT, exclude });
   const wrong = paths.flatMap((path) => {
     const lines = readingLines(path, readFileSync(join(ROOT, path), "utf8"));

@@ -21,15 +21,15 @@ it.each([
     reason: "UNABLE_TO_VERIFY_LEAF_SIGNATURE",
     sent: false,
   }),
-  new DisterError("DISTER_ERR_FORBIDDEN", { reason: "requests from other machines need https" }),
+  new DisterError("DISTER_ERR_FORBIDDEN", { reason: "requests from other machines need https", needsTls: true }),
 ])("a command without the CA file is told where to get it after: $message", (error) => {
   expect(textOf(error)).toMatch(/\nSet DISTER_CA_FILE .* \/var\/lib\/dister\/certificates\/ca\.pem\.$/);
 });
 
 it.each([
-  new DisterError("DISTER_ERR_TOKEN", { got: "none" }),
-  new DisterError("DISTER_ERR_TOKEN", { got: "none from another machine" }),
-  new DisterError("DISTER_ERR_DENIED", { caller: "the role anonymous", need: "the right observe" }),
+  new DisterError("DISTER_ERR_TOKEN", { got: "none", isAnonymous: true }),
+  new DisterError("DISTER_ERR_TOKEN", { got: "none from another machine", isAnonymous: true }),
+  new DisterError("DISTER_ERR_DENIED", { caller: "the role anonymous", need: "the right observe", isAnonymous: true }),
 ])("a command without a token is told where the root token is after: $message", (error) => {
   expect(textOf(error)).toMatch(/\nSet DISTER_TOKEN_FILE .* \/etc\/dister\/root\.token on the first server/);
 });

@@ -33,7 +33,7 @@ async function open() {
   const { clock } = watched;
   // Random numbers that sweep their range, so that the picks show the shares.
   let at = 0;
-  const rng = Object.assign(new SeededRng(1), { next: () => (at + 0.371) / PICKS });
+  const rng = Object.assign(new SeededRng(1), { next: () => ((at % PICKS) + 0.371) / PICKS });
   const balancers = new ServiceBalancers(rng, clock);
   const events: WatchEvent[] = [];
   state.onChange((change) => {

@@ -10,18 +10,19 @@ groups:
           summary: "Cluster {{ $labels.cluster }} has no leader: writes fail"
           description: "`dister status` at any node lists the unreachable voters."
       - alert: DisterSecondCluster
-        expr: max by (cluster) (dister_cluster_problems{type="otherCluster"}) > 0
+        expr: max by (cluster) (dister_problems{type="otherCluster"}) > 0
         for: 1m
         labels: { severity: page }
         annotations:
           summary: "The group of cluster {{ $labels.cluster }} has a second cluster: each misses the writes of the other"
           description: "`dister status` names its nodes, and says what to do."
-      - alert: DisterStateFull
-        expr: max by (cluster) (dister_cluster_problems{type="stateFull"}) > 0
-        labels: { severity: page }
+      - alert: DisterProblem
+        expr: dister_problems{type!="otherCluster"} > 0
+        for: 1m
+        labels: { severity: ticket }
         annotations:
-          summary: "The state of cluster {{ $labels.cluster }} is full: keys can only be deleted"
-          description: "Delete keys, or raise State.bytesMax on all servers."
+          summary: "Node {{ $labels.instance }} reports a problem of the type {{ $labels.type }}"
+          description: "`dister status` on that node says what to do."
       - alert: DisterNodeDown
         expr: up{job="dister"} == 0
         for: 1m

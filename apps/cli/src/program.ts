@@ -22,6 +22,7 @@ import type { Session } from "./session/session.ts";
 import { addCert, addSetup } from "./setup/commands.ts";
 import { addKeypair } from "./setup/keypair-commands.ts";
 import { EXIT } from "./terminal/exit-code.ts";
+import { done, type Reply } from "./terminal/output.ts";
 import { addUp } from "./up/commands.ts";
 import { VERSION } from "./version.ts";
 import { addWatch } from "./watch/commands.ts";
@@ -179,7 +180,7 @@ function addOriginal(program: Command, session: Session): void {
     );
   add("delkv color,size", "Same as kv del")
     .addArgument(list("<keys>", "KEY,..."))
-    .action((names: string[]) => session.write((connection) => deleteKeys(connection, names, session)));
+    .action((names: string[]) => session.write((connection) => deleteKeys(connection, names, session).then(justOk)));
   add("services", "Same as service ls, as JSON").action(() => session.read(({ client }) => listServices(client)));
   add("getservice web", "Same as service get")
     .addArgument(filled("<name>"))
@@ -189,5 +190,12 @@ function addOriginal(program: Command, session: Session): void {
     .action((file: string | undefined) => session.write(({ client, write }) => replaceServices(client, file, write)));
   add("delservice web,db", "Same as service rm")
     .addArgument(list("<services>", "NAME,..."))
-    .action((names: string[]) => session.write(({ client, write }) => removeServices(client, names, write)));
+    .action((names: string[]) =>
+      session.write(({ client, write }) => removeServices(client, names, write).then(justOk)),
+    );
+}
+
+/** The original's commands print `ok`, whatever they have removed. */
+function justOk({ data }: Reply): Reply {
+  return done(data);
 }

@@ -155,10 +155,10 @@ describe("status", () => {
     expect(io.out).toMatch(/alpha .* alive .*\nbeta .* damaged .*\ngamma .* lost data /);
   });
 
-  const clusterProblems = [{ type: "otherCluster", title: "The group has a second cluster", advice: "Choose one." }];
+  const nodeProblems = [{ type: "otherCluster", title: "The group has a second cluster", advice: "Choose one." }];
 
   test("with a leader and a problem of the cluster, shows the problem and exits with 13", async () => {
-    api.on("GET /cluster/status", { ...STATUS, clusterProblems });
+    api.on("GET /cluster/status", { ...STATUS, nodeProblems });
     expect(await dister("status")).toBe(13);
     expect(io.out).toContain("\nproblem  The group has a second cluster. Choose one.");
   });
@@ -167,7 +167,7 @@ describe("status", () => {
     const raft = { ...STATUS.raft, role: "follower", leader: null };
     const leaderless = { since: "2026-11-22T10:00:00.000Z", forMs: 400_000, reason: "lost touch with a majority" };
     const waitingFor = "no leader: 1 of 3 voters reachable, 2 needed; unreachable: beta, gamma";
-    api.on("GET /cluster/status", { ...STATUS, raft, leadership: null, leaderless, waitingFor, clusterProblems });
+    api.on("GET /cluster/status", { ...STATUS, raft, leadership: null, leaderless, waitingFor, nodeProblems });
     expect(await dister("status")).toBe(6);
     expect(io.out).toContain("\nleader   none since 2026-11-22T10:00:00.000Z (6 min): lost touch with a majority\n");
     expect(io.out).toContain(`\nwaiting  ${waitingFor}\n`);

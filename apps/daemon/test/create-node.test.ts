@@ -80,10 +80,10 @@ it("a full state is a problem in the status, and is logged once", async () => {
   const statuses = [];
   for (const key of "abcde") statuses.push((await api(url, "POST", "/kv", { [key]: "x".repeat(400_000) })).status);
   expect(statuses.slice(-2)).toEqual([507, 507]);
-  expect((await api(url, "GET", "/cluster/status")).data).toMatchObject({ clusterProblems: [{ type: "stateFull" }] });
+  expect((await api(url, "GET", "/cluster/status")).data).toMatchObject({ nodeProblems: [{ type: "stateFull" }] });
   expect(errors).toEqual(["the state is full: delete keys, or raise State.bytesMax"]);
   await api(url, "DELETE", "/kv", ["a", "b", "c"]);
-  expect((await api(url, "GET", "/cluster/status")).data).toMatchObject({ clusterProblems: [] });
+  expect((await api(url, "GET", "/cluster/status")).data).toMatchObject({ nodeProblems: [] });
 });
 
 it("an unknown option is refused", async () => {

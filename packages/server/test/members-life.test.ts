@@ -48,11 +48,9 @@ describe("a second cluster of the group", () => {
     await ready(client, await cluster.start(4, { minNode: 1 }));
     await request(nodes[0]!, "POST", "/node", ["127.0.0.1:10004"]);
     for (const node of [...cluster.nodes.values(), client]) {
-      const status = () => request<{ clusterProblems: unknown[] }>(node, "GET", "/cluster/status");
-      await expect
-        .poll(async () => (await status()).body.data.clusterProblems)
-        .toMatchObject([{ type: "otherCluster" }]);
-      expect(await node.node.metrics.text()).toContain('dister_cluster_problems{type="otherCluster"} 1');
+      const status = () => request<{ nodeProblems: unknown[] }>(node, "GET", "/cluster/status");
+      await expect.poll(async () => (await status()).body.data.nodeProblems).toMatchObject([{ type: "otherCluster" }]);
+      expect(await node.node.metrics.text()).toContain('dister_problems{type="otherCluster"} 1');
     }
   });
 });

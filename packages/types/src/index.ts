@@ -26,8 +26,8 @@ export {
   type Resource,
 } from "./access/shares.ts";
 export { newTokenSecret, tokenIdOf } from "./access/token-secret.ts";
-export { CLUSTER_PROBLEMS } from "./admin/cluster-problems.ts";
-export type { AccountUse, ClientStatus, ClusterProblem, MemberStatus, NodeResource, NodeView } from "./admin/status.ts";
+export { NODE_PROBLEMS } from "./admin/node-problems.ts";
+export type { AccountUse, ClientStatus, MemberStatus, NodeProblem, NodeResource, NodeView } from "./admin/status.ts";
 export type { OperationBody, OperationInput, OperationQuery, OperationReply } from "./api/operations.ts";
 export {
   checkArray,

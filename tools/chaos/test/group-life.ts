@@ -42,7 +42,7 @@ async function healedPartition(machines: Machines): Promise<void> {
   await machines.run(2, "kv set only-there saved");
   heal();
   for (const at of [0, 1, 2, 3]) {
-    await machines.until(at, "the report of the second cluster", ({ clusterProblems }) => clusterProblems.length === 1);
+    await machines.until(at, "the report of the second cluster", ({ nodeProblems }) => nodeProblems.length === 1);
     assert.match(await machines.run(at, "status", 13), /problem +The group has a second cluster/);
     assert.match(machines.log(at), /found another cluster of this group/);
   }
@@ -55,7 +55,7 @@ async function healedPartition(machines: Machines): Promise<void> {
   for (const at of [2, 3]) await machines.reset(at);
   for (const at of [2, 3]) machines.start(at, SCAN);
   await machines.untilOneCluster([0, 1, 2, 3]);
-  await machines.until(0, "the end of the problem", ({ clusterProblems }) => clusterProblems.length === 0);
+  await machines.until(0, "the end of the problem", ({ nodeProblems }) => nodeProblems.length === 0);
   assert.match(await machines.run(3, "kv get only-there"), /saved/);
 }
 
@@ -113,7 +113,7 @@ async function restoreOnEveryServer(machines: Machines): Promise<void> {
       machines.until(
         at,
         "a twin",
-        (status) => isHeld(status) || (status.raft !== null && status.clusterProblems.length > 0),
+        (status) => isHeld(status) || (status.raft !== null && status.nodeProblems.length > 0),
       ),
     ),
   );

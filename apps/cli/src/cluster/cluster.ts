@@ -7,14 +7,14 @@ import { printable } from "../terminal/table.ts";
 import { machineLines } from "./machines.ts";
 import { clientText, problemsText, statusText } from "./status-text.ts";
 
-/** Shows the leader, the members, and problems. The exit code tells whether the node is ready and the cluster sound. */
+/** Shows the leader, the members, and problems. The exit code tells whether the node is ready and reports no problem. */
 export async function showStatus(client: Client): Promise<Reply> {
   const report = await client.status();
   const { node, raft, waitingFor } = report;
   const leader = "client" in report ? report.client.leader : (raft?.leader ?? null);
-  // A node of release 0.2.0 reports no problems of the cluster.
-  const ofCluster = report.clusterProblems ?? [];
-  const whenReady = ofCluster.length > 0 ? EXIT.clusterProblem : EXIT.done;
+  // A node of release 0.2.0 reports no problems.
+  const reported = report.nodeProblems ?? [];
+  const whenReady = reported.length > 0 ? EXIT.problem : EXIT.done;
   const exitCode = leader === null || waitingFor !== null ? EXIT.noLeader : whenReady;
   if (!("client" in report) && raft === null) {
     const state = report.cluster === null ? "belongs to no cluster yet" : "does not serve yet";
@@ -27,7 +27,7 @@ export async function showStatus(client: Client): Promise<Reply> {
     hasStates: true,
     exitCode,
   };
-  if (ofCluster.length > 0) reply.text += `\n\n${problemsText(ofCluster)}`;
+  if (reported.length > 0) reply.text += `\n\n${problemsText(reported)}`;
   // Skip machines and services if the node is not ready, because it would show outdated instances, or keep the command waiting.
   if (exitCode === EXIT.noLeader) return reply;
   // Ignore errors, so that a caller who may not list machines still gets the status.

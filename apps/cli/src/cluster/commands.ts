@@ -66,7 +66,7 @@ export function addCluster(program: Command, session: Session): void {
   program
     .command("status")
     .description(
-      "Show the leader, the members, and problems; exits with 6 without a leader, and with 13 if the cluster has a problem",
+      "Show the leader, the members, and problems; exits with 6 without a leader, and with 13 if the node reports a problem",
     )
     .addHelpText("after", examples("dister status --json"))
     .action(() => session.read(({ client }) => showStatus(client)));

@@ -98,7 +98,8 @@ function factsText(report: MemberStatus): string {
 function upgradeFacts({ members, raft }: MemberStatus): [string, string][] {
   const active = raft?.stateVersion ?? 1;
   const newest = Math.max(...members.map(({ stateVersion }) => stateVersion));
-  if (newest <= active) return [];
+  // A node that has not received the log yet does not know the active version.
+  if (newest <= active || raft?.lastIndex === 0) return [];
   const behind = members.filter(({ stateVersion, status }) => stateVersion < newest || status !== STATUS.alive);
   const next =
     behind.length === 0

@@ -116,6 +116,8 @@ function addPut(kv: Command, session: Session): void {
       }
       return session.write(async ({ client, write }) => {
         const value = await (file === undefined ? valueOfArgument(argument!, session.io) : readValue(file, session.io));
+        if (value.length === 0 && argument !== "")
+          session.io.stderr.write("warning: the input is empty, so the value will be empty\n");
         const options = { ...write, ...conditions, ...(ttl === undefined ? {} : { ttlMs: ttl }) };
         return setValue(client, { key, value, ...options }, session);
       });

@@ -2,6 +2,7 @@ import type { Client } from "@dister/client";
 import { countText } from "@dister/model";
 import { repeatable } from "../session/repeatable.ts";
 import { confirm } from "../terminal/confirm.ts";
+import { usageError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
 import { done, type Reply } from "../terminal/output.ts";
 import { Progress } from "../terminal/progress.ts";
@@ -19,6 +20,7 @@ export async function deletePrefix(
   io: Pick<Io, "stdin" | "stderr">,
 ): Promise<Reply> {
   let page = await client.kv.page(prefix);
+  if (!yes) assertMeant(prefix, page.items);
   const count = `${page.next === null ? "" : "more than "}${countText(page.items.length, "key")}`;
   if (!yes && page.items.length > 0) await confirm(`Delete ${count} with the prefix ${JSON.stringify(prefix)}?`, io);
   const progress = new Progress(io);
@@ -43,4 +45,14 @@ export async function deletePrefix(
   } finally {
     progress.end();
   }
+}
+
+/** Refuses a prefix such as `shop` if it matches both the folder `shop/` and other keys, such as `shopping`. */
+function assertMeant(prefix: string, items: readonly { readonly key: string }[]): void {
+  const isInFolder = ({ key }: { readonly key: string }): boolean => key.startsWith(`${prefix}/`);
+  const other = items.find((item) => !isInFolder(item));
+  if (prefix === "" || prefix.endsWith("/") || other === undefined || !items.some(isInFolder)) return;
+  throw usageError(
+    `the prefix ${prefix} also matches ${other.key}. Write ${prefix}/ for the folder, or add --yes to delete both`,
+  );
 }

@@ -105,8 +105,12 @@ async function readSource({ path, prefix = "", prune }: ImportOptions, io: Io): 
   const isFolder = path !== "-" && (await stat(path).catch(() => undefined))?.isDirectory() === true;
   if (prune || (isFolder && prefix !== "")) assertFolderPrefix(prefix);
   const source = new Map<string, ImportedKey>();
+  let skipped = 0;
   for await (const item of isFolder ? readFolder(path, prefix) : readLines(path, io.stdin)) {
-    if (!item.key.startsWith(prefix)) continue;
+    if (!item.key.startsWith(prefix)) {
+      skipped++;
+      continue;
+    }
     if (isRolloutKey(item.key))
       throw invalidInput(
         "key",
@@ -128,6 +132,10 @@ async function readSource({ path, prefix = "", prune }: ImportOptions, io: Io): 
       "at least one for --prune",
       `${path === "-" ? "standard input" : path} contains no keys, so --prune would remove all of them. Check the path and the prefix`,
     );
+  if (skipped > 0 && source.size === 0) {
+    const message = `none of the ${countText(skipped, "key")} in the export starts with ${prefix}. With an export, --prefix selects keys, and does not rename them`;
+    throw invalidInput("prefix", prefix, "a prefix of keys in the export", message);
+  }
   return source;
 }
 

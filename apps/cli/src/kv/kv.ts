@@ -7,7 +7,7 @@ import type { Session } from "../session/session.ts";
 import { withMetadata } from "../session/with-metadata.ts";
 import { EXIT, type ExitCode } from "../terminal/exit-code.ts";
 import type { Io } from "../terminal/io.ts";
-import { done, indented, type Reply, withMetadataText } from "../terminal/output.ts";
+import { done, indented, type Reply, removed, withMetadataText } from "../terminal/output.ts";
 import { displayLength, firstCharacters, formatTable, printable } from "../terminal/table.ts";
 import { type ShowFlag, shownRecord, shownText } from "./hidden.ts";
 import { encoded } from "./value.ts";
@@ -57,7 +57,7 @@ export async function deleteKeys(
   session: Session,
 ): Promise<Reply> {
   await session.beforeWrite(client, { keys });
-  return done(await client.kv.delete(keys, write));
+  return removed(await client.kv.delete(keys, write), new Set(keys).size);
 }
 
 /** All pairs as one object, as in `GET /kv`. A hidden value is null. */

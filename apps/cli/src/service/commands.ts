@@ -7,6 +7,7 @@ import {
   LIMITS,
   splitMeta,
   splitTags,
+  writtenAddress,
 } from "@dister/types";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { listFollowers } from "../kv/followers.ts";
@@ -25,11 +26,12 @@ import {
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
 import { done } from "../terminal/output.ts";
+import { printable } from "../terminal/table.ts";
 import { type BalanceRequest, balance, explainBalance } from "./balance.ts";
 import { checksTable } from "./checks-table.ts";
 import { type ImportOptions, importConsulServices } from "./consul-import.ts";
 import { instanceTable } from "./instance-table.ts";
-import { addInstances, removeInstances, setMode } from "./instances.ts";
+import { addInstances, addressOfInstance, removeInstances, setMode } from "./instances.ts";
 import { processTable } from "./process-table.ts";
 import { serviceTable } from "./service-table.ts";
 import { getService, removeServices, replaceServices } from "./services.ts";
@@ -129,9 +131,14 @@ function addAdd(service: Command, session: Session): void {
       if (replace) throw new InvalidArgumentError("--replace requires a file");
       const { id, weight, meta, tag: tags, interval: intervalMs } = flags;
       const instances = [{ ...address, id, weight, meta, checks: checksOfFlags(flags), tags, intervalMs }];
-      return session.write(async ({ client, write }) =>
-        done(await client.services.registerInstances({ name: name!, instances }, write)),
-      );
+      return session.write(async ({ client, write }) => {
+        const old = id === undefined ? undefined : await addressOfInstance(client, name!, id);
+        const result = await client.services.registerInstances({ name: name!, instances }, write);
+        if (old !== undefined && old !== writtenAddress(address.host, address.port)) {
+          session.io.stderr.write(`warning: this has replaced the instance with the same id at ${printable(old)}\n`);
+        }
+        return done(result);
+      });
     });
 }
 

@@ -1,8 +1,9 @@
 import type { Client, ModeResult, WriteOptions } from "@dister/client";
 import type { InstanceMode } from "@dister/types";
+import { writtenAddress } from "@dister/types";
 import { formatDuration } from "../session/arguments.ts";
 import { EXIT } from "../terminal/exit-code.ts";
-import { done, type Reply } from "../terminal/output.ts";
+import { done, type Reply, removed } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
 import { servicesIn } from "./services.ts";
 
@@ -11,15 +12,20 @@ export async function addInstances(client: Client, path: string | undefined, opt
   return done(await client.services.registerInstances(await servicesIn(path), options));
 }
 
+/** Returns the address of an instance. It is undefined if there is none, or if the token may write the service but not read it. */
+export async function addressOfInstance(client: Client, name: string, id: string): Promise<string | undefined> {
+  const service = await client.services.get(name).catch(() => undefined);
+  const { host, port } = service?.instances.find((instance) => instance.id === id) ?? {};
+  return host === undefined ? undefined : writtenAddress(host, port ?? null);
+}
+
 export async function removeInstances(
   client: Client,
   { name, ids }: { readonly name: string; readonly ids: readonly string[] },
   options: WriteOptions,
 ): Promise<Reply> {
   const instances = [...new Set(ids)].map((id) => ({ name, id }));
-  const result = await client.services.removeInstances(instances, options);
-  if (result.changed === instances.length) return done(result);
-  return { data: result, text: `ok, ${result.changed} of ${instances.length} existed` };
+  return removed(await client.services.removeInstances(instances, options), instances.length);
 }
 
 /** An operator's request to change the mode of one instance. */

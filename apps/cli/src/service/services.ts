@@ -7,7 +7,7 @@ import { type WithMetadata, withMetadata } from "../session/with-metadata.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError, usageError } from "../terminal/failure.ts";
 import { readJson } from "../terminal/json-text.ts";
-import { done, indented, type Reply, withMetadataText } from "../terminal/output.ts";
+import { done, indented, type Reply, removed, withMetadataText } from "../terminal/output.ts";
 
 /** All services as one object by name. */
 export async function listServices(client: Client): Promise<Reply> {
@@ -38,7 +38,7 @@ export async function replaceServices(client: Client, path: string | undefined, 
 }
 
 export async function removeServices(client: Client, names: readonly string[], options: WriteOptions): Promise<Reply> {
-  return done(await client.services.remove(names, options));
+  return removed(await client.services.remove(names, options), new Set(names).size);
 }
 
 /**

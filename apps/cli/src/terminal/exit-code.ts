@@ -26,8 +26,8 @@ export const EXIT = Object.freeze({
   rolloutAborted: 11,
   /** `migrate`: some keys were refused. All other keys were copied, unless `--dry-run` was given. */
   incomplete: 12,
-  /** `status`: the node is ready, but its group has a second cluster, or its state is full. */
-  clusterProblem: 13,
+  /** `status`: the node is ready, but reports a problem, such as a second cluster of its group. */
+  problem: 13,
   /**
    * The command succeeded, and any write was applied, but standard output could not be written. This is `EX_IOERR` of sysexits.h.
    */

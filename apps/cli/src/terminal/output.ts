@@ -29,6 +29,11 @@ export function done(data: unknown = null): Reply {
   return { data, text: "ok" };
 }
 
+/** Returns the reply to the removal of `count` things. It says so if some of them did not exist, because a name may be misspelled. */
+export function removed(result: { readonly changed: number }, count: number): Reply {
+  return result.changed >= count ? done(result) : { data: result, text: `ok, ${result.changed} of ${count} existed` };
+}
+
 /** Returns a reply whose text is the data as JSON, indented by four spaces as in the original system of 2018. */
 export function indented(data: unknown): Reply {
   return { data, text: printableLines(JSON.stringify(data, null, 4)) };

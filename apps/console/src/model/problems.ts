@@ -42,8 +42,7 @@ function* nodeProblems(health: HealthReport | undefined, status: Status | undefi
     const title = health.leader === null ? "No leader" : "This node is not ready";
     yield { level: "down", title, detail: status?.waitingFor ?? health.reason ?? "", href };
   }
-  for (const { title, advice } of status?.clusterProblems ?? [])
-    yield { level: "critical", title, detail: advice, href };
+  for (const { title, advice } of status?.nodeProblems ?? []) yield { level: "critical", title, detail: advice, href };
   if (status?.disk && status.disk.freeBytes < status.disk.totalBytes * DISK_FREE_SHARE_MIN) {
     const detail = `${bytesText(status.disk.freeBytes)} of ${bytesText(status.disk.totalBytes)} free`;
     yield { level: "warning", title: `The disk of ${status.node.name} is almost full`, detail, href };

@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { resolve, sep } from "node:path";
 import { parseDuration, repeatedKey, repeatedKeyText } from "@dister/model";
 import { DisterError, ROLE } from "@dister/types";
 import { CONFIG_DEFAULTS, type Config, ConfigSchema, firstProblem } from "@dister/types/schemas";
@@ -289,11 +290,24 @@ export function assertPossible(config: Config): void {
       },
     );
   }
+  assertBackupsApart(config);
   if (config.Role !== ROLE.client || config.Peers.length > 0 || config.Scan) return;
   const allowed = "at least one server address, or Scan";
   throw new DisterError(
     "DISTER_ERR_CONFIG",
     { key: "Peers", got: "nothing with Role client", allowed },
     { message: "a client node needs a server to connect to. List at least one server in Peers, or set Scan" },
+  );
+}
+
+/** Refuses backups inside the data folder, because a reset would move or delete them together with the data. */
+function assertBackupsApart({ Backups, SavePath }: Config): void {
+  const data = resolve(SavePath, "dister.db");
+  if (Backups.folder === "" || !`${resolve(Backups.folder)}${sep}`.startsWith(`${data}${sep}`)) return;
+  const message = `Backups.folder is inside the data folder ${data}, so a reset would remove the backups too. Choose a folder beside it`;
+  throw new DisterError(
+    "DISTER_ERR_CONFIG",
+    { key: "Backups.folder", got: Backups.folder, allowed: "another folder" },
+    { message },
   );
 }

@@ -2,7 +2,6 @@ import { readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { repeatedKey, repeatedKeyText } from "@dister/model";
 import type { ServiceFiles } from "@dister/server";
-import type { Logger } from "@dister/types";
 import { parseJsonc } from "./config.ts";
 
 /** Matches the names of files that were probably meant to define services. */
@@ -13,7 +12,7 @@ const OTHER_FORMAT = /\.(hcl|ya?ml|toml|json[c5]?)$/i;
  * of a folder that was set earlier.
  * @throws Error if the folder cannot be listed.
  */
-export async function readServiceFiles(folder: string, logger: Logger): Promise<ServiceFiles> {
+export async function readServiceFiles(folder: string): Promise<ServiceFiles> {
   if (folder === "") return () => ({ instances: [], errors: new Map(), omitted: new Map() });
   const files = new Map<string, unknown>();
   const unreadable = new Map<string, string>();
@@ -24,7 +23,7 @@ export async function readServiceFiles(folder: string, logger: Logger): Promise<
       const reason = format?.startsWith("JSON")
         ? "its name must end with .json"
         : `${format} is not read: convert it to JSON`;
-      if (format !== undefined) logger.warn("service file ignored", { file, reason });
+      if (format !== undefined) unreadable.set(file, reason);
       continue;
     }
     try {

@@ -35,6 +35,8 @@ export class BackupSchedule {
   readonly #running: Promise<void>;
   /** The wall-clock time of the newest backup or, if there is no backup yet, the time at which this schedule started. */
   #newestMs: number;
+  /** Why the last attempt has failed; undefined if it has not. */
+  failure: string | undefined;
 
   constructor(parts: BackupScheduleParts, options: Config["Backups"]) {
     this.#parts = parts;
@@ -61,10 +63,14 @@ export class BackupSchedule {
     const { clock, logger } = this.#parts;
     const { signal } = this.#stopped;
     while (!signal.aborted) {
-      const restMs = await this.#saveIfDue().catch((error: unknown) => {
+      let restMs = LOOK_MS;
+      try {
+        restMs = await this.#saveIfDue();
+        this.failure = undefined;
+      } catch (error) {
+        this.failure = (error as Error).message;
         if (!signal.aborted) logger.error("scheduled backup failed", { folder: this.#options.folder, error });
-        return LOOK_MS;
-      });
+      }
       await sleep(clock, Math.min(restMs, LOOK_MS), signal);
     }
   }

@@ -183,7 +183,7 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
   }
 
   const { startMember } = await import("./member.ts");
-  const options = { ...memberOptions({ ...config, Peers }, logger), api };
+  const options = { ...memberOptions({ ...config, Peers }), api };
   const start = { fileSystem, folder, damagedStart, handshakes, adapters, close: () => closeAll(closers) };
   const { node, url, failed } = await startMember(parts, options, start);
   const fields = { node: nodeId, name, group: config.Group, cluster: clusterId || null };
@@ -227,7 +227,7 @@ function knownServer({ host, ports }: { host: string; ports: Ports }): KnownServ
   return { host, raft: ports.raft, api: ports.api };
 }
 
-function memberOptions(config: Config, logger: Logger): Omit<NodeOptions, "api" | "onFatal"> {
+function memberOptions(config: Config): Omit<NodeOptions, "api" | "onFatal"> {
   return {
     minNode: config.MinNode,
     isInvited: config.Tls.issuers.length > 0,
@@ -236,7 +236,7 @@ function memberOptions(config: Config, logger: Logger): Omit<NodeOptions, "api" 
     raft: { heartbeatMs: config.Election.heartbeatMs, electionTimeoutMs: config.Election.timeoutMs },
     cleanup: config.Cleanup,
     checks: checkOptions(config),
-    agent: agentOptions(config, logger),
+    agent: agentOptions(config),
     secrets: { Secret: secretList(config.Secret), ClientSecret: secretList(config.ClientSecret) },
     gateway: { stateBytesMax: config.State.bytesMax || MEMORY.stateBytes },
   };
@@ -253,12 +253,12 @@ function clientNode(config: Config, components: ClientComponents, api: ApiOption
     cacheBytes,
     isUnencrypted,
     checks: checkOptions(config),
-    agent: agentOptions(config, components.logger),
+    agent: agentOptions(config),
   });
 }
 
-function agentOptions({ Agent, SavePath }: Config, logger: Logger): AgentOptions {
-  const folder = { isSet: Agent.folder !== "", read: () => readServiceFiles(Agent.folder, logger) };
+function agentOptions({ Agent, SavePath }: Config): AgentOptions {
+  const folder = { isSet: Agent.folder !== "", read: () => readServiceFiles(Agent.folder) };
   const place = agentPlace(dataFolders(SavePath).folder);
   return { token: Agent.token || undefined, leaseMs: Agent.leaseMs, place, folder };
 }

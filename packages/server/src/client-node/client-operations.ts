@@ -1,4 +1,4 @@
-import type { ClientStatus } from "@dister/types";
+import type { ClientStatus, NodeProblem } from "@dister/types";
 import type { Self } from "../cluster/identity/self.ts";
 import type { Accounts } from "../dispatch/accounts.ts";
 import type { Health } from "../features/admin/node-handlers.ts";
@@ -10,11 +10,12 @@ import type { WatchCache } from "./watch-cache.ts";
 interface ClientParts {
   readonly self: Pick<Self, "info">;
   readonly servers: Pick<Servers, "connected" | "unavailableReason" | "cluster">;
-  readonly heartbeat: Pick<Heartbeat, "following" | "leader" | "ageMs" | "logId" | "problems">;
+  readonly heartbeat: Pick<Heartbeat, "following" | "leader" | "ageMs" | "logId">;
   readonly cache: Pick<WatchCache, "keyCount" | "serviceCount" | "watchCount" | "bytes" | "bytesMax">;
   readonly accounts: Pick<Accounts, "report">;
   readonly host?: HostStats | undefined;
   readonly isStopping: () => boolean;
+  readonly problems: () => readonly NodeProblem[];
 }
 
 /** Health and status of a client node. */
@@ -48,7 +49,7 @@ export class ClientOperations {
       node: self.info(),
       cluster: servers.cluster || null,
       waitingFor: this.health().reason,
-      clusterProblems: heartbeat.problems,
+      nodeProblems: this.#parts.problems(),
       raft: null,
       up: connected.map(({ id }) => id),
       appliedLogId: heartbeat.logId,

@@ -1,5 +1,5 @@
 import { sleep } from "@dister/model";
-import type { Clock, ClusterProblem, Logger, LogId, NodeId } from "@dister/types";
+import type { Clock, Logger, LogId, NodeId, NodeProblem } from "@dister/types";
 import { HEARTBEAT_SILENT_MS_MAX, type HeartbeatReply } from "../peers/client-messages.ts";
 import type { Servers } from "./servers.ts";
 
@@ -77,7 +77,7 @@ export class Heartbeat {
   }
 
   /** The problems of the cluster, as the followed server last reported them. */
-  get problems(): readonly ClusterProblem[] {
+  get problems(): readonly NodeProblem[] {
     return this.#following === null ? [] : (this.#last!.problems ?? []);
   }
 

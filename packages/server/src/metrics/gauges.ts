@@ -1,5 +1,5 @@
 import type { CoreStatus, PeerProgress } from "@dister/raft";
-import { type AccountUse, CLUSTER_PROBLEMS, type ClusterProblem, type OwnerUsage, RESOURCE_NAMES } from "@dister/types";
+import { type AccountUse, NODE_PROBLEMS, type NodeProblem, type OwnerUsage, RESOURCE_NAMES } from "@dister/types";
 import { Counter, Gauge, type Registry } from "prom-client";
 import type { DiskUsage, HostStats } from "./host-stats.ts";
 
@@ -9,7 +9,7 @@ export interface MetricsSource {
   notReady(): string | undefined;
   /** Upper bound for the age of the state, in milliseconds; infinity if it is unknown. */
   ageMs(): number;
-  problems(): readonly ClusterProblem[];
+  problems(): readonly NodeProblem[];
   keyCount(): number;
   /** Approximate memory of keys, services, leases, and locks. */
   stateBytes(): number;
@@ -49,13 +49,13 @@ export function gauge(registry: Registry, name: string, help: string, read: Read
 /** Registers one series for each type of problem, so that an alert also sees when a problem has ended. */
 export function problemGauge(registry: Registry, source: MetricsSource): void {
   new Gauge({
-    name: "dister_cluster_problems",
-    help: "Problems of the whole cluster: other clusters of the same group, and a full state.",
+    name: "dister_problems",
+    help: "Problems that the status of this node lists.",
     labelNames: ["type"],
     registers: [registry],
     collect() {
       const problems = source.problems();
-      for (const type of CLUSTER_PROBLEMS) this.set({ type }, problems.filter((one) => one.type === type).length);
+      for (const type of NODE_PROBLEMS) this.set({ type }, problems.filter((one) => one.type === type).length);
     },
   });
 }

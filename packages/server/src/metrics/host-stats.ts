@@ -16,8 +16,10 @@ export interface HostStats {
   disk(): Promise<DiskUsage>;
   /** Number of open connections to and from other nodes. */
   connections(): number;
-  /** Returns the age of the newest scheduled backup, and the interval between backups; undefined without a schedule. */
-  readonly backups?: () => { readonly ageMs: number; readonly everyMs: number } | undefined;
+  /** Returns the age of the newest scheduled backup, the interval between backups, and why the last attempt failed; undefined without a schedule. */
+  readonly backups?: () =>
+    | { readonly ageMs: number; readonly everyMs: number; readonly failure?: string | undefined }
+    | undefined;
   /** When the certificate of the node expires, in milliseconds since 1970; undefined without one. */
   readonly certificateEndMs?: () => number | undefined;
 }

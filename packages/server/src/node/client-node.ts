@@ -6,6 +6,7 @@ import {
   drawHexId,
   LIMITS,
   type NodeInfo,
+  type NodeProblem,
   type ObservedAddress,
   type Timer,
 } from "@dister/types";
@@ -80,12 +81,13 @@ export class ClientNode {
     // Limit the waiting calls, because each one occupies a call to a server, and other requests need those calls too.
     const accounts = new Accounts(clock, { ...options.api, waitBytesMax: (LIMITS.peerCallsMax / 2) * CALL_BYTES });
     this.accounts = accounts;
+    const problems = (): NodeProblem[] => [...this.#heartbeat.problems, ...this.agent.problems];
     this.metrics = new Metrics(
       {
         status: () => null,
         notReady: () => this.notReady,
         ageMs: () => heartbeat.ageMs ?? Number.POSITIVE_INFINITY,
-        problems: () => heartbeat.problems,
+        problems,
         keyCount: () => cache.keyCount,
         stateBytes: () => cache.bytes,
         peersUp: () => this.#servers.connected.length,
@@ -127,7 +129,15 @@ export class ClientNode {
     this.#heartbeat = heartbeat;
     this.#cache = cache;
     const isStopping = (): boolean => this.#stopping;
-    this.operations = new ClientOperations({ ...components, servers, heartbeat, cache, accounts, isStopping });
+    this.operations = new ClientOperations({
+      ...components,
+      servers,
+      heartbeat,
+      cache,
+      accounts,
+      isStopping,
+      problems,
+    });
     const { operations, metrics } = this;
     const { audit, insecure } = options.api;
     const authorizer = clientAuthorizer({

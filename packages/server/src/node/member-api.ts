@@ -1,4 +1,4 @@
-import { type Authorization, type ClusterProblem, type CommandOutcome, logIdIndex, type NodeId } from "@dister/types";
+import { type Authorization, type CommandOutcome, logIdIndex, type NodeId, type NodeProblem } from "@dister/types";
 import type { Discovery } from "../cluster/discovery/discovery.ts";
 import type { OtherClusters } from "../cluster/discovery/other-clusters.ts";
 import type { PeerDirectory } from "../cluster/discovery/peer-directory.ts";
@@ -67,7 +67,7 @@ interface ClusterParts {
   readonly directory: PeerDirectory;
   readonly discovery: Discovery;
   readonly otherClusters: OtherClusters;
-  readonly problems: () => readonly ClusterProblem[];
+  readonly problems: { all(): readonly NodeProblem[]; ofCluster(): readonly NodeProblem[] };
 }
 
 export type MemberApi = ReturnType<typeof memberApi>;
@@ -146,7 +146,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
     "client.heartbeat": async (call, from, closed) => ({
       ...(await clients.heartbeat(call, from, closed)),
       memberIds: members().map(({ id }) => id),
-      problems: cluster.problems(),
+      problems: cluster.problems.ofCluster(),
     }),
     "members.remove": async (names) => {
       await removeNodes(names, { membership: member.services.membership, members, state, writes });

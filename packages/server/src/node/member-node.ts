@@ -3,7 +3,6 @@ import { COMPACTION_DEFAULTS, type CoreStatus, RaftNode, raftOptions } from "@di
 import { decodeCommand, olderStateError } from "@dister/store";
 import {
   type Backend,
-  type ClusterProblem,
   type Command,
   type CommandOutcome,
   checkNumber,
@@ -11,6 +10,7 @@ import {
   hexIdOf,
   type Member,
   type NodeInfo,
+  type NodeProblem,
   type ObservedAddress,
   RAFT_ROLE,
   stateVersionOf,
@@ -31,8 +31,8 @@ import { StateComparison } from "../cluster/membership/state-comparison.ts";
 import { TransferTarget } from "../cluster/membership/transfer-target.ts";
 import { Accounts } from "../dispatch/accounts.ts";
 import { ClusterEventReporter } from "../features/admin/cluster-event-reporter.ts";
-import { clusterProblems } from "../features/admin/cluster-problems.ts";
 import { leaderView } from "../features/admin/members-report.ts";
+import { clusterProblems, memberProblems } from "../features/admin/node-problems.ts";
 import { HealthMonitor } from "../features/health/health-monitor.ts";
 import { LeaseKeeper } from "../features/leases/lease-keeper.ts";
 import { Gateway } from "../gateway/gateway.ts";
@@ -137,7 +137,7 @@ export class MemberNode {
     });
     this.#events = new ClusterEventReporter({ self: self.id, clock, logger, peers, metrics });
     const { history } = this.#events;
-    const problems = () => this.problems;
+    const problems = { all: () => this.problems, ofCluster: () => this.#clusterProblems() };
     this.#api = memberApi(
       components,
       { member, peers, metrics, accounts: this.accounts, history, directory, discovery, otherClusters, problems },
@@ -225,11 +225,22 @@ export class MemberNode {
     for (const { id } of reachable) this.#peers.call(id, "cluster.others", [...nodes]).catch(() => undefined);
   }
 
-  /** What is wrong with the whole cluster, such as a second cluster of its group. */
-  get problems(): ClusterProblem[] {
+  /** What is wrong with this node or its cluster, although the node may be ready. */
+  get problems(): NodeProblem[] {
+    const { self, host } = this.components;
+    // An invited node adds every server that it has ever known to its peers.
+    const silentPeers = this.#options.isInvited ? [] : this.#discovery.silentPeers;
+    const backupFailure = host?.backups?.()?.failure;
+    const own = memberProblems({ self, members: this.#members(), silentPeers, backupFailure });
+    return [...this.#clusterProblems(), ...own, ...this.#api.agents.own.problems];
+  }
+
+  #clusterProblems(): NodeProblem[] {
+    const { self, state, transport } = this.components;
     return clusterProblems({
       others: this.#otherClusters.all,
-      stateBytes: this.components.state.stateBytes(),
+      connected: this.#members().filter(({ id }) => id === self.id || transport.isUp(id)),
+      stateBytes: state.stateBytes(),
       stateBytesMax: this.#options.gateway?.stateBytesMax ?? Number.POSITIVE_INFINITY,
     });
   }

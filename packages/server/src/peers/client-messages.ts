@@ -1,6 +1,6 @@
 /** Requests, replies, and time limits of the calls from client nodes to servers. */
 
-import type { ClusterProblem, LogId, NodeId } from "@dister/types";
+import type { LogId, NodeId, NodeProblem } from "@dister/types";
 
 /**
  * How long a server may take for a call of a client node, in milliseconds. It is short so that the client node can retry at
@@ -36,5 +36,5 @@ export interface HeartbeatReply {
   /** The ids of all members. */
   readonly memberIds: readonly NodeId[];
   /** Release 0.2.0 does not send them. */
-  readonly problems?: readonly ClusterProblem[];
+  readonly problems?: readonly NodeProblem[];
 }

@@ -2,7 +2,7 @@ import * as z from "zod";
 import { OwnerUsageSchema } from "../access/share-schemas.ts";
 import { NodeInfoSchema } from "../cluster/schemas.ts";
 import { count, listOf } from "../schema/reply.ts";
-import { CLUSTER_PROBLEMS } from "./cluster-problems.ts";
+import { NODE_PROBLEMS } from "./node-problems.ts";
 
 const id = z.string();
 const time = z.string().describe("ISO 8601 in UTC.");
@@ -83,19 +83,19 @@ const AccountUseSchema = z.object({
 export type AccountUse = z.output<typeof AccountUseSchema>;
 export type NodeResource = AccountUse["resource"];
 
-const ClusterProblemSchema = z.object({
-  type: z.enum(CLUSTER_PROBLEMS),
+const NodeProblemSchema = z.object({
+  type: z.enum(NODE_PROBLEMS),
   title: z.string().describe("What is wrong, without a final period."),
   advice: z.string().describe("What the operator should do, in whole sentences."),
 });
-/** Something that is wrong with the whole cluster, although it may have a leader. */
-export type ClusterProblem = Readonly<z.output<typeof ClusterProblemSchema>>;
+/** Something that is wrong with a node or its cluster, although the node may be ready. */
+export type NodeProblem = Readonly<z.output<typeof NodeProblemSchema>>;
 
 const ofEveryNode = {
   node: NodeInfoSchema,
   cluster: id.nullable(),
   waitingFor: z.string().nullable().describe("Why the node is not ready."),
-  clusterProblems: listOf(ClusterProblemSchema).describe("What is wrong with the whole cluster."),
+  nodeProblems: listOf(NodeProblemSchema).describe("What is wrong with this node or its cluster."),
   members: listOf(NodeViewSchema),
   up: listOf(id).describe("Connected members."),
   appliedLogId: count,

@@ -80,7 +80,7 @@ test("a node reports each file of its service folder that it cannot use complete
   const files = Object.fromEntries(mistakes.map(([content], at) => [`services/${at}.json`, content]));
   const cwd = folderWith({ ...files, "services/web.yaml": "" });
   const daemon = startLine(`disterd ${ALONE} --AgentFolder services`, { cwd });
-  await daemon.prints(/web\.yaml.*service file ignored/);
+  await daemon.prints(/web\.yaml.*service file refused/);
   for (const [at, [, error]] of mistakes.entries()) {
     const [line] = await daemon.prints(new RegExp(`"${at}\\.json".*`));
     expect(line.replaceAll('\\"', '"')).toMatch(error);

@@ -90,9 +90,14 @@ export class Discovery {
     for (const address of this.#names.addresses()) {
       const reason = this.#hellos.refusalAt(address);
       if (reason === null) continue;
-      return `the handshake with ${addressKey(address)} fails (${reason}): give both nodes the same Group, Secret, and Tls, or remove that address from Peers`;
+      return `the handshake with ${addressKey(address)} fails (${reason}): give both nodes the same Group, Secret, and Tls, and check that the port is Ports.raft of the other node. Or remove that address from Peers`;
     }
     return null;
+  }
+
+  /** The configured peers that are neither connected nor this node itself. */
+  get silentPeers(): string[] {
+    return this.#names.unsettled((address) => this.#hellos.isSettled(address));
   }
 
   /** Tries all configured addresses again that have not answered, because the network may have been down at the last attempt. */

@@ -69,6 +69,14 @@ export class PeerNames {
     return [...all.values()];
   }
 
+  /** Returns the configured peers that have no address for which `isSettled` is true. */
+  unsettled(isSettled: (address: HelloAddress) => boolean): string[] {
+    const peers = this.#peers.filter(
+      ({ hosts, configured }) => !hosts.some((host) => isSettled({ ...configured, host })),
+    );
+    return peers.map(({ configured }) => addressKey(configured));
+  }
+
   /** Configured peers that resolve to an address, each with its port. */
   namesOf({ host, raftPort }: HelloAddress): string[] {
     const leading = this.#peers.filter(({ hosts, configured }) => {

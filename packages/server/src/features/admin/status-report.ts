@@ -2,8 +2,8 @@ import { fullestOwners } from "@dister/model";
 import type { CoreStatus } from "@dister/raft";
 import {
   type Clock,
-  type ClusterProblem,
   type MemberStatus,
+  type NodeProblem,
   type StateMachine,
   type StateReader,
   stateVersionOf,
@@ -25,7 +25,7 @@ export interface StatusReportParts extends MembersReportParts {
   readonly host?: HostStats | undefined;
   readonly clock: Clock;
   readonly otherClusters: OtherClusters;
-  readonly problems: () => readonly ClusterProblem[];
+  readonly problems: { all(): readonly NodeProblem[] };
   readonly history: LeaderHistory;
   readonly clients: Pick<ClientNodes, "connected">;
   readonly accounts: Pick<Accounts, "report">;
@@ -45,7 +45,7 @@ export async function statusReport(parts: StatusReportParts): Promise<MemberStat
     node: self.info(),
     cluster: identity.current.clusterId || null,
     waitingFor: waitingFor(member, isUp),
-    clusterProblems: parts.problems(),
+    nodeProblems: parts.problems.all(),
     otherClusters: parts.otherClusters.all,
     raft: status === null ? null : raftReport(status, clock.nowMs()),
     ...leaderReport(parts),

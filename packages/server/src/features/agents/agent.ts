@@ -6,6 +6,7 @@ import {
   isDisterError,
   type Logger,
   type NodeInfo,
+  type NodeProblem,
   type Rng,
 } from "@dister/types";
 import { CONFIG_DEFAULTS } from "@dister/types/schemas";
@@ -95,6 +96,8 @@ export class Agent {
   #isRunning = false;
   /** The message of the refusal that was last logged; undefined after a successful renewal. */
   #problem: string | undefined;
+  /** True if the last refusal lasts until an operator acts. A lost lease does not, because the agent joins again. */
+  #isRefusedForGood = false;
   /** The addresses of this machine, read before each renewal. */
   #addresses: string[] = [];
   /** True if an interface of the machine has ever had the configured `Ip`. If none has, the machine is behind NAT. */
@@ -180,6 +183,15 @@ export class Agent {
       knownAddress: this.#knownAddress,
       isCopy: this.#refusedMs > COPY_LEASES * this.#leaseMs,
     };
+  }
+
+  /** What keeps this agent from registering and checking the instances of its machine. */
+  get problems(): NodeProblem[] {
+    if (!this.#isRefusedForGood) return this.#folder?.problems ?? [];
+    const title = `The servers refuse the agent of this machine (${this.#problem})`;
+    return [
+      { type: "agent", title, advice: "Its services are neither registered nor checked until you correct that." },
+    ];
   }
 
   /** Statistics of the checks that this agent runs. */
@@ -288,6 +300,9 @@ export class Agent {
   #report(error: unknown): void {
     const { logger } = this.#parts;
     const problem = error === undefined ? undefined : (error as Error).message;
+    // A client node without a token is in order as long as it has no services to register.
+    const lacksToken = isDisterError(error, "DISTER_ERR_FORBIDDEN") && this.#options.folder?.isSet === true;
+    this.#isRefusedForGood = isDisterError(error, "DISTER_ERR_CONFLICT") || lacksToken;
     if (problem === this.#problem) return;
     this.#problem = problem;
     if (problem === undefined) logger.info("the agent has a lease again");

@@ -6,6 +6,7 @@ import {
   isDisterError,
   type LogFields,
   type Logger,
+  type NodeProblem,
   type Rng,
   type ServiceConfig,
 } from "@dister/types";
@@ -49,6 +50,10 @@ export class ServiceFolder {
   readonly #firstPass = Promise.withResolvers<void>();
   /** The warnings that have been logged since the files were last read, so that each is logged once. */
   readonly #warned = new Set<string>();
+  /** Why the folder could not be read the last time; undefined if it could. */
+  #readFailure: string | undefined;
+  /** The files that the last pass has refused, each with the reason. */
+  #refusals: ReadonlyMap<string, string> = new Map();
   #isDue = false;
   #isRunning = false;
   #hasJoined = false;
@@ -56,6 +61,20 @@ export class ServiceFolder {
   constructor(parts: ServiceFolderParts) {
     this.#parts = parts;
     this.#files = this.#read(undefined);
+  }
+
+  /** The files, or the whole folder, whose services are not registered as they are written. */
+  get problems(): NodeProblem[] {
+    const titles = Array.from(
+      this.#refusals,
+      ([file, reason]) => `The service file ${file} is not in effect (${reason})`,
+    );
+    if (this.#readFailure !== undefined) titles.push(`Agent.folder cannot be read (${this.#readFailure})`);
+    return titles.map((title) => ({
+      type: "serviceFile",
+      title,
+      advice: "Correct that, and send SIGHUP to the node.",
+    }));
   }
 
   /** Reads the files again, and applies them as soon as a server answers. */
@@ -87,9 +106,11 @@ export class ServiceFolder {
     try {
       const files = await this.#parts.read();
       this.#warned.clear();
+      this.#readFailure = undefined;
       return files;
     } catch (error) {
-      this.#parts.logger.error("service folder not read", { reason: (error as Error).message });
+      this.#readFailure = (error as Error).message;
+      this.#parts.logger.error("service folder not read", { reason: this.#readFailure });
       return before;
     }
   }
@@ -123,7 +144,9 @@ export class ServiceFolder {
       this.#scripts.set(keyOf(service), new Set([...(this.#scripts.get(keyOf(service)) ?? []), ...scriptsOf(service)]));
     }
     const changes = changesOf(instances, stored, secret);
-    const [set, removed] = await this.#write(changes, new Set(errors.keys()));
+    const refused = new Map(errors);
+    const [set, removed] = await this.#write(changes, refused);
+    this.#refusals = refused;
     if (set + removed > 0) this.#parts.logger.info("service files applied", { set, removed });
     // An instance that could not be changed keeps its old commands.
     const open = new Set(changes.filter(({ isDone }) => !isDone).map(({ key }) => key));
@@ -138,7 +161,7 @@ export class ServiceFolder {
    * a refused file is skipped.
    * @returns the numbers of registered and of removed instances.
    */
-  async #write(changes: readonly Change[], refused: Set<string>): Promise<[number, number]> {
+  async #write(changes: readonly Change[], refused: Map<string, string>): Promise<[number, number]> {
     const { write } = this.#parts;
     const isDue = ({ isDone, files }: Change): boolean => !isDone && !files.some((file) => refused.has(file));
     const attempt = async (file: string, due: readonly Change[], written: Promise<void>): Promise<void> => {
@@ -147,7 +170,7 @@ export class ServiceFolder {
         for (const change of due) change.isDone = true;
       } catch (error) {
         if (!isRefusal(error)) throw error;
-        refused.add(file);
+        refused.set(file, (error as Error).message);
         this.#warn("service file refused", { file, reason: (error as Error).message });
       }
     };

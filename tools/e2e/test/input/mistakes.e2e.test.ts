@@ -1,0 +1,100 @@
+// Mistakes of a hurried operator, each of which once passed without a word.
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { reservePort, until } from "@dister/testing/system";
+import { afterEach, beforeEach, expect, it } from "vitest";
+import { run } from "../../../../apps/cli/src/index.ts";
+import { Capture } from "../../../../apps/cli/test/capture.ts";
+import { type CreateNodeOptions, createNode, type RunningNode } from "../../../../apps/daemon/src/index.ts";
+
+const Ports = { raft: 0, repl: 0, api: 0 };
+const nodes: RunningNode[] = [];
+let folder: string;
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), "dister-mistakes-"));
+});
+
+afterEach(async () => {
+  for (const node of nodes.splice(0).reverse()) await node.stop();
+  rmSync(folder, { recursive: true });
+});
+
+async function start(data: string, options: CreateNodeOptions = {}): Promise<RunningNode> {
+  const node = await createNode({ Name: data, SavePath: join(folder, data), Ports, ...options });
+  nodes.push(node);
+  await until(() => node.node.notReady === undefined, `${data} is ready`);
+  return node;
+}
+
+const peersOf = ({ ports }: RunningNode): string[] => [`127.0.0.1:${ports.raft}`];
+
+async function dister({ url }: RunningNode, ...argv: string[]): Promise<string> {
+  const io = new Capture({ DISTER_URL: url });
+  const code = await run(argv, io);
+  return `exit ${code}\n${io.out}${io.err}`;
+}
+
+async function expectProblem(node: RunningNode, title: string): Promise<void> {
+  await expect.poll(() => dister(node, "status")).toMatch(new RegExp(`^exit 13\\n.*\\nproblem +${title}`, "s"));
+}
+
+it("a server that has founded a cluster alone, because its Peers are misspelled, reports that", async () => {
+  const { port } = await reservePort();
+  await expectProblem(
+    await start("a", { MinNode: 1, Peers: [`127.0.0.1:${port}`] }),
+    "This server is a cluster by itself",
+  );
+});
+
+it("the last server that is restarted as a monitor reports that it keeps its vote", async () => {
+  await (await start("a")).stop();
+  await expectProblem(await start("a", { Role: "monitor" }), "This node is configured as a monitor");
+});
+
+it("two members with one name on different machines are reported", async () => {
+  const first = await start("a", { Listen: "127.0.0.1" });
+  await start("b", { Name: "a", Listen: "127.0.0.2", Ip: "127.0.0.2", Peers: peersOf(first) });
+  await expectProblem(first, "The members at .* are both named a");
+});
+
+it("a failing backup is reported, and backups inside the data folder are refused", async () => {
+  writeFileSync(join(folder, "file"), "");
+  await expectProblem(
+    await start("a", { Backups: { folder: join(folder, "file/below") } }),
+    "The scheduled backup .*ENOTDIR",
+  );
+  await expect(start("b", { Backups: { folder: join(folder, "b/dister.db/backups") } })).rejects.toThrow(
+    "inside the data folder",
+  );
+});
+
+it("a client node reports a name that is taken, and a broken service file until it is mended", async () => {
+  const Agent = { folder: join(folder, "services") };
+  mkdirSync(Agent.folder);
+  writeFileSync(join(Agent.folder, "api.json"), "{");
+  const options = { Role: "client", Name: "app", Peers: peersOf(await start("a")), Agent } as const;
+  const first = await start("b", options);
+  await expectProblem(first, "The service file api.json is not in effect");
+  await expectProblem(await start("c", options), "The servers refuse the agent .*set another Name");
+  rmSync(join(Agent.folder, "api.json"));
+  first.reload();
+  await expect.poll(() => dister(first, "status")).toMatch(/^exit 0/);
+});
+
+it("commands that miss or replace something say so", async () => {
+  const node = await start("a");
+  const file = join(folder, "keys.jsonl");
+  for (const key of ["shop/a", "shopping"]) await dister(node, "kv", "put", key, "1");
+  await dister(node, "kv", "export", file);
+  expect(await dister(node, "kv", "import", file, "--prefix", "staging/")).toMatch(/^exit 2\n.*none of the 2 keys/);
+  expect(await dister(node, "kv", "rm", "--prefix", "shop")).toMatch(/^exit 2\n.*also matches shopping/);
+  expect(await dister(node, "kv", "rm", "shop/a", "shop/typo")).toBe("exit 0\nok, 1 of 2 existed\n");
+  expect(await dister(node, "service", "rm", "wbe")).toBe("exit 0\nok, 0 of 1 existed\n");
+  writeFileSync(file, "");
+  expect(await dister(node, "kv", "put", "shopping", `@${file}`)).toContain("warning: the input is empty");
+  const add = (address: string) => dister(node, "service", "add", "web", address, "--id", "web1", "--check", "none");
+  expect([await add("127.0.0.1:1"), await add("127.0.0.1:1")]).toEqual(["exit 0\nok\n", "exit 0\nok\n"]);
+  expect(await add("127.0.0.1:2")).toContain("replaced the instance with the same id at 127.0.0.1:1");
+});

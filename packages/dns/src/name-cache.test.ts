@@ -18,7 +18,7 @@ test("questions share a lookup, and get its result while the name is looked up a
   const both = Promise.all([ask(), ask()]);
   lookups[0]!.resolve([{ address: "127.0.0.2" }]);
   expect([await both, await ask(), lookups.length]).toEqual([[["127.0.0.2"], ["127.0.0.2"]], ["127.0.0.2"], 1]);
-  await clock.advance(NAME_BOUNDS.freshMs);
+  clock.advance(NAME_BOUNDS.freshMs);
   expect(await ask()).toEqual(["127.0.0.2"]);
   lookups[1]!.resolve([{ address: "127.0.0.3" }]);
   await expect.poll(() => ask()).toEqual(["127.0.0.3"]);
@@ -29,7 +29,7 @@ test("addresses that cannot be confirmed are dropped after a while", async () =>
   const first = ask();
   lookups[0]!.resolve([{ address: "127.0.0.2" }]);
   await first;
-  await clock.advance(NAME_BOUNDS.usableMs);
+  clock.advance(NAME_BOUNDS.usableMs);
   const second = ask();
   lookups[1]!.reject(new Error("no such name"));
   expect([await second, await ask(), lookups.length]).toEqual([[], [], 2]);
@@ -39,7 +39,7 @@ test("lookups that hang are few, and delay few questions for a limited time", as
   const { clock, lookups, ask } = scene();
   const waiting = Array.from({ length: NAME_BOUNDS.pendingMax }, (_, n) => ask(`n${n}.invalid`));
   expect([await ask("n0.invalid"), await ask("more.invalid")]).toEqual([[], []]);
-  await clock.advance(NAME_BOUNDS.waitMs);
+  clock.advance(NAME_BOUNDS.waitMs);
   expect((await Promise.all(waiting)).flat()).toEqual([]);
   expect([await ask("n0.invalid"), lookups.length]).toEqual([[], NAME_BOUNDS.runningMax]);
 });

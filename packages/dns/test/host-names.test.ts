@@ -56,7 +56,7 @@ test.each([
   [["web.service.dister", "192.0.2.3"], "A", ["192.0.2.3"]],
 ] as const)("the hosts %j answer a question for %s with %j", async (hosts, type, data) => {
   const ask = open(Object.fromEntries(hosts.map((host) => [host, 1])));
-  expect((await ask(type)).sort()).toEqual(data);
+  expect((await ask(type)).map(String).sort()).toEqual(data);
 });
 
 test("only an asker on the node's machine gets the loopback address of a name", async () => {

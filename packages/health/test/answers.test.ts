@@ -32,7 +32,7 @@ describe.each(TYPES)("a check of the type %s", (type) => {
 
   test("has no answer if the target stays silent", async () => {
     const clock = new ManualClock();
-    const { port } = await listen(() => void clock.advance(20_000));
+    const { port } = await listen(() => clock.advance(20_000));
     expect(await probe(type, "127.0.0.1", port, { clock })).toMatchObject({ answered: false, failure: "timeout" });
   });
 

@@ -83,7 +83,7 @@ it("no logic reads the text of a message, apart from the listed exceptions", () 
   const wrong = paths.flatMap((path) => {
     const lines = readingLines(path, readFileSync(join(ROOT, path), "utf8"));
     const [allowed = 0] = EXCEPTIONS[path] ?? [];
-    return lines.length === allowed ? [] : [`${path}: lines [${lines}], but ${allowed} are listed`];
+    return lines.length === allowed ? [] : [`${path}: lines [${lines.join(", ")}], but ${allowed} are listed`];
   });
   expect(wrong).toEqual([]);
 });

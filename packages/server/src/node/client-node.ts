@@ -82,24 +82,7 @@ export class ClientNode {
     const accounts = new Accounts(clock, { ...options.api, waitBytesMax: (LIMITS.peerCallsMax / 2) * CALL_BYTES });
     this.accounts = accounts;
     const problems = (): NodeProblem[] => [...this.#heartbeat.problems, ...this.agent.problems];
-    this.metrics = new Metrics(
-      {
-        status: () => null,
-        notReady: () => this.notReady,
-        ageMs: () => heartbeat.ageMs ?? Number.POSITIVE_INFINITY,
-        problems,
-        keyCount: () => cache.keyCount,
-        stateBytes: () => cache.bytes,
-        peersUp: () => this.#servers.connected.length,
-        openRequests: () => this.#dispatcher.openCount,
-        accounts,
-        host: components.host,
-        services: () => [],
-        checks: () => this.agent.stats(),
-        latenciesMs: () => new Map(),
-      },
-      scheduler,
-    );
+    this.metrics = this.#makeMetrics(components, problems);
     this.#slowness = new SlownessMonitor({ clock, logger, onDelay: (ms) => this.metrics.eventLoopDelayed(ms / 1_000) });
     const peers = new Peers({
       rpc: components.rpc,
@@ -171,6 +154,27 @@ export class ClientNode {
     this.#self = self;
     const httpParts = { dispatcher: this.#dispatcher, accounts, scheduler, clock, logger };
     this.#api = components.createApi?.(httpParts) ?? new HttpApi(httpParts, options.api);
+  }
+
+  #makeMetrics({ host, scheduler }: ClientComponents, problems: () => NodeProblem[]): Metrics {
+    return new Metrics(
+      {
+        status: () => null,
+        notReady: () => this.notReady,
+        ageMs: () => this.#heartbeat.ageMs ?? Number.POSITIVE_INFINITY,
+        problems,
+        keyCount: () => this.#cache.keyCount,
+        stateBytes: () => this.#cache.bytes,
+        peersUp: () => this.#servers.connected.length,
+        openRequests: () => this.#dispatcher.openCount,
+        accounts: this.accounts,
+        host,
+        services: () => [],
+        checks: () => this.agent.stats(),
+        latenciesMs: () => new Map(),
+      },
+      scheduler,
+    );
   }
 
   /**

@@ -7,11 +7,12 @@ const CLOSE_AFTER_MS = 250;
  */
 export function keepDebuggerClosed(): void {
   process.on("SIGUSR1", () => {});
-  if (!process.features.inspector || /--inspect/.test(`${process.execArgv} ${process.env["NODE_OPTIONS"]}`)) return;
+  if (!process.features.inspector || /--inspect/.test(`${process.execArgv.join(" ")} ${process.env["NODE_OPTIONS"]}`))
+    return;
   // No listener can prevent a signal that arrives while Node.js itself starts.
   const close = async (): Promise<void> => {
     const inspector = await import("node:inspector");
     if (inspector.url() !== undefined) inspector.close();
   };
-  setTimeout(close, CLOSE_AFTER_MS).unref();
+  setTimeout(() => void close(), CLOSE_AFTER_MS).unref();
 }

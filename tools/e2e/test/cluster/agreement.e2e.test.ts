@@ -77,7 +77,7 @@ test.each(Object.entries(CASES))("all answers agree for the service %s", async (
     const tags = tag === "" ? [] : [tag];
     const atNode = await node.client.balanceMany(name, 10, { tags });
     expect(atNode.map(({ id }) => id).sort()).toEqual(ids);
-    await using balancer = await node.client.balancer(name, { tags });
+    using balancer = await node.client.balancer(name, { tags });
     expect(balancer.instances.map(({ id }) => id).sort()).toEqual(ids);
 
     const expected = instances.filter(({ id }) => ids.includes(id));

@@ -3,7 +3,7 @@ import { type HelloAddress, parsePeerAddress } from "@dister/server";
 import { STATE_VERSION } from "@dister/store";
 import {
   DisterError,
-  hexIdOf,
+  drawHexId,
   isDisterError,
   NO_LOGGER,
   type NodeInfo,
@@ -65,8 +65,8 @@ async function memberAt(peers: TcpPeers, address: HelloAddress): Promise<string 
 function visitorOf({ Group: group }: Config): NodeInfo {
   return {
     group,
-    id: hexIdOf(rng.bytes(8)),
-    boot: hexIdOf(rng.bytes(8)),
+    id: drawHexId(rng),
+    boot: drawHexId(rng),
     name: hostname(),
     ip: "",
     ports: ANY_PORTS,

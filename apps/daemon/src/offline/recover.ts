@@ -4,8 +4,8 @@ import { type Identity, IdentityFile } from "@dister/server";
 import { decodeEntry, startIndex } from "@dister/store";
 import {
   DisterError,
+  drawHexId,
   type FileSystem,
-  hexIdOf,
   isDisterError,
   LIMITS,
   type LogId,
@@ -89,7 +89,7 @@ export async function recover(parts: OfflineParts, options: RecoverOptions): Pro
     // Remove the folder of an interrupted run, because its data can be outdated.
     if (fileSystem.exists(place.recovering)) parts.removeTree(place.recovering);
     const identity = identityIn(parts, place, config);
-    const cluster = hexIdOf(parts.rng.bytes(8));
+    const cluster = drawHexId(parts.rng);
     await prepare(parts, place, { ...options, identity, cluster });
     moveFolder(fileSystem, place, { from: place.recoveringDraft, to: place.recovering });
     const before = backupName(fileSystem, place.folder, "before-recover", parts.wallMs());

@@ -4,7 +4,7 @@ import { machineNetwork } from "@dister/server/any-role";
 import { encodeCommand, inspectBackup, restoreBackup, startIndex } from "@dister/store";
 import {
   DisterError,
-  hexIdOf,
+  drawHexId,
   type LogId,
   logIdIndex,
   logIdOf,
@@ -87,8 +87,8 @@ export async function restore(parts: OfflineParts, options: RestoreOptions): Pro
   fileSystem.syncDirectory(dirname(resolve(place.savePath)));
   const unlock = prepareFolder(parts, place.restoring);
   try {
-    const cluster = hexIdOf(parts.rng.bytes(8));
-    const node = hexIdOf(parts.rng.bytes(8));
+    const cluster = drawHexId(parts.rng);
+    const node = drawHexId(parts.rng);
     const passwords = passwordsOf(head, options);
     const restored = { head, cluster, node, group: config.Group, folder: place.folder, passwords, start };
     await build(parts, place.restoring, restored, options);

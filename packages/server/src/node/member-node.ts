@@ -7,7 +7,7 @@ import {
   type CommandOutcome,
   checkNumber,
   DisterError,
-  hexIdOf,
+  drawHexId,
   type Member,
   type NodeInfo,
   type NodeProblem,
@@ -342,7 +342,7 @@ export class MemberNode {
     // Replay the committed log first, because the checkpoint can be far older than what this node has already served. A failure
     // stops the node through `onFatal`.
     await raft.whenApplied(raft.status().commitIndex).catch(() => undefined);
-    const session = hexIdOf(rng.bytes(8));
+    const session = drawHexId(rng);
     const isUp = (peer: string): boolean => transport.isUp(peer);
     const gateway = new Gateway(
       { raft, state, peers, clock, isUp, self: self.id, session, defer, logger },

@@ -7,7 +7,7 @@ const FORGET_MS = 30_000;
 /** Shortest time between two reports to the other members, in milliseconds. */
 const SHARE_MS = 10_000;
 /** Maximum number of remembered nodes. */
-export const OTHER_NODES_MAX = 4 * LIMITS.membersMax;
+const OTHER_NODES_MAX = 4 * LIMITS.membersMax;
 
 /** Another cluster of the same group. */
 export interface OtherCluster {

@@ -1,7 +1,7 @@
 import {
   type Clock,
   DisterError,
-  hexIdOf,
+  drawHexId,
   isDisterError,
   type Logger,
   type Member,
@@ -204,7 +204,7 @@ export class Formation {
       founding.map((info) => memberOf(info, true)),
       stateVersion,
     );
-    const proposal = { clusterId: hexIdOf(this.#rng.bytes(8)), membership };
+    const proposal = { clusterId: drawHexId(this.#rng), membership };
     await this.#accept(proposal);
     await this.#completeFounding(proposal);
   }

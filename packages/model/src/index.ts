@@ -30,6 +30,18 @@ export {
   type Tally,
 } from "./keys/comparison.ts";
 export {
+  DEPLOY_PREFIX,
+  deployKeys,
+  instanceReportKey,
+  isDeployKey,
+  processOfService,
+  REPORTED_PROBLEMS,
+  type ReportedProblem,
+  reportedProblems,
+  serviceOfProcess,
+  WEB,
+} from "./keys/deploy-keys.ts";
+export {
   type Environment,
   type EnvironmentChanges,
   editEnvironment,

@@ -1,0 +1,69 @@
+// The keys in which `@dister/deploy` stores its records, and the little of their content that a server reads.
+// docs/internals/rollouts.md describes the records.
+
+import type { LeaseId } from "@dister/types";
+import { list, object, oneOf, parse } from "../basics/shape.ts";
+
+/** The prefix of all records of deploys. Listings, watches, exports, and deletions reach them only if they name this prefix. */
+export const DEPLOY_PREFIX = "@deploy/";
+
+/** The process type that registers under the name of its application. */
+export const WEB = "web";
+
+/**
+ * What an instance of `dister run` can report as being wrong with it:
+ * - `crashLoop`: a process keeps failing soon after each start.
+ * - `outdated`: it cannot run the current version.
+ * - `disagreement`: it keeps another version than the cluster's, after a restore or a local rollback.
+ * - `unsaved`: it cannot write its state file.
+ */
+export type ReportedProblem = (typeof REPORTED_PROBLEMS)[number];
+export const REPORTED_PROBLEMS = ["crashLoop", "outdated", "disagreement", "unsaved"] as const;
+
+export function isDeployKey(key: string): boolean {
+  return key.startsWith(DEPLOY_PREFIX);
+}
+
+/** Returns the keys of one application. The names that end in a slash are prefixes. */
+export function deployKeys(application: string) {
+  const all = `${DEPLOY_PREFIX}${application}/`;
+  return {
+    all,
+    /** The keys that each instance watches: `head`, `scale`, and `trial`. */
+    now: `${all}now/`,
+    head: `${all}now/head`,
+    scale: `${all}now/scale`,
+    trial: `${all}now/trial`,
+    versions: `${all}versions/`,
+    rollouts: `${all}rollouts/`,
+    reports: `${all}reports/`,
+    /** The locks with which the instances of an exclusive program take turns, one for each process type. */
+    turns: `${all}turns/`,
+  } as const;
+}
+
+/** Returns the key of an instance's report. It is named after the instance's lease, whose owner alone can write it. */
+export function instanceReportKey(application: string, lease: LeaseId): string {
+  return deployKeys(application).reports + lease;
+}
+
+/** Returns the service under which a process type registers: `shop` for `web`, and `shop:mailer` for `mailer`. */
+export function serviceOfProcess(application: string, type: string): string {
+  return type === WEB ? application : `${application}:${type}`;
+}
+
+/** The reverse of {@link serviceOfProcess}. The name of an application contains no colon. */
+export function processOfService(service: string): { readonly application: string; readonly type: string } {
+  const colon = service.indexOf(":");
+  if (colon < 0) return { application: service, type: WEB };
+  return { application: service.slice(0, colon), type: service.slice(colon + 1) };
+}
+
+const PROBLEMS = object<{ problems: { type: ReportedProblem }[] }>({
+  problems: list(object({ type: oneOf(...REPORTED_PROBLEMS) }), REPORTED_PROBLEMS.length),
+});
+
+/** Returns the problems in the value of an instance's report; none if the report is missing or malformed. */
+export function reportedProblems(json: unknown): ReportedProblem[] {
+  return parse(PROBLEMS, json)?.problems.map(({ type }) => type) ?? [];
+}

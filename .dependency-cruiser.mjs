@@ -14,7 +14,8 @@ const MAY = {
   consul: ["types", "model"],
   dns: ["types", "model"],
   client: ["types", "model", "balance"],
-  supervisor: ["types", "model", "health", "client"],
+  supervisor: ["types", "model", "health"],
+  deploy: ["types", "model", "client", "supervisor", "secrets"],
   server: ["types", "model", "raft", "store", "balance", "health", "certificates"],
 };
 const APPS = {
@@ -32,8 +33,8 @@ const APPS = {
     "certificates",
     "testing",
   ],
-  cli: ["types", "model", "client", "supervisor", "consul", "certificates", "secrets"],
-  console: ["types", "model", "client"],
+  cli: ["types", "model", "client", "supervisor", "deploy", "consul", "certificates", "secrets"],
+  console: ["types", "model", "client", "deploy"],
 };
 const folder = (names) => names.map((name) => (name in APPS ? `^apps/${name}/` : `^packages/${name}/`));
 const rule = (name, from, allowed) => ({
@@ -112,10 +113,10 @@ const LAYERS = {
     "coordination",
     "services",
     "config",
-    "rollout",
     "admin",
   ],
-  "packages/supervisor": ["core", "proxy", "processes", "instance"],
+  "packages/supervisor": ["core", "proxy", "processes"],
+  "packages/deploy": ["settings", "judge", "records", "rollout", "changes", "instance"],
   "packages/server": [
     "metrics",
     "peers",
@@ -142,7 +143,7 @@ const LAYERS = {
     "secrets",
     "up",
     "kv",
-    "rollout",
+    "deploy",
     "service",
     "lock",
     "watch",

@@ -17,7 +17,6 @@ import type { Platform } from "./connection/platform.ts";
 import { type ClientOptions, checkedName } from "./connection/settings.ts";
 import { ReplyError } from "./connection/transport.ts";
 import { type Namespace, namespaceMethods } from "./namespace.ts";
-import { type RolloutsClient, rolloutsClient } from "./rollout/rollouts.ts";
 import {
   type Balancer,
   type BalancerOptions,
@@ -73,7 +72,6 @@ export interface Client extends Namespace, AsyncDisposable {
   readonly state: ConnectionState;
   readonly nodes: NodesClient;
   readonly services: ServicesClient;
-  readonly rollouts: RolloutsClient;
   readonly tokens: TokensClient;
   readonly roles: RolesClient;
   readonly owners: OwnersClient;
@@ -211,7 +209,6 @@ function clientMethods(core: Core): Omit<Client, "state" | "close" | typeof Symb
   return {
     ...namespaceMethods(core, ""),
     services,
-    rollouts: rolloutsClient(core),
     nodes: nodesClient(caller),
     ...accessClients(caller),
     onStateChange: (listener) => caller.stateListeners.add(listener),

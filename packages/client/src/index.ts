@@ -2,15 +2,6 @@
 // methods, and packages/client/README.md states its guarantees. Names that start with `LIMITS` are in docs/reference/limits.md.
 
 export type {
-  CanaryComparison,
-  ConfigReport,
-  Rollout,
-  RolloutFailure,
-  RolloutStage,
-  RolloutStatus,
-  Tally,
-} from "@dister/model";
-export type {
   AccessRole,
   Amounts,
   AuditView,
@@ -70,11 +61,6 @@ export type {
 } from "./kv/kv.ts";
 export type { Condition, Operation, Transaction, TransactionResult } from "./kv/txn.ts";
 export type { Namespace } from "./namespace.ts";
-export type { RollbackPlan, RollbackPlanOptions } from "./rollout/rollback.ts";
-export type { HistoryEntry, HistoryOptions } from "./rollout/rollout-history.ts";
-export type { RolloutOptions, RolloutProgress, VerifiedStage } from "./rollout/rollout-options.ts";
-export type { RolloutInstance, RolloutPlan } from "./rollout/rollout-stages.ts";
-export type { RolloutChange, RolloutsClient } from "./rollout/rollouts.ts";
 export type { Balancer, BalancerOptions, ChoiceOptions, InstanceFilters } from "./services/balancer.ts";
 export {
   BALANCE_POLICIES,

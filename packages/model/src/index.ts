@@ -6,7 +6,7 @@ export { fullestOwners, sharesByOwner } from "./access/shares.ts";
 export { fromBase64, toBase64 } from "./basics/base64.ts";
 export { commandLine, shellQuoted } from "./basics/command-line.ts";
 export { compareText } from "./basics/compare-text.ts";
-export { parseDuration, UNITS_MS } from "./basics/duration.ts";
+export { formatDuration, parseDuration, UNITS_MS } from "./basics/duration.ts";
 export { localNodeKeyPath } from "./basics/loopback.ts";
 export { mapLazily } from "./basics/map-lazily.ts";
 export { type RepeatedKey, repeatedKey, repeatedKeyText } from "./basics/repeated-key.ts";
@@ -15,20 +15,6 @@ export { sleep } from "./basics/sleep.ts";
 export { SortedList } from "./basics/sorted-list.ts";
 export { TurnScheduler } from "./basics/turn-scheduler.ts";
 export { bytesText, countText, durationText } from "./basics/units.ts";
-export {
-  type CanaryComparison,
-  type CanaryLimits,
-  comparisonWarnings,
-  evidenceOf,
-  judge,
-  latencyBucket,
-  latencyMs,
-  latencyText,
-  SOAK_EXTENSION_MS,
-  sumComparisons,
-  sumsAfterFailure,
-  type Tally,
-} from "./keys/comparison.ts";
 export {
   DEPLOY_PREFIX,
   deployKeys,
@@ -44,63 +30,21 @@ export {
 export {
   type Environment,
   type EnvironmentChanges,
-  editEnvironment,
   environmentChanges,
-  environmentKey,
-  layeredVariables,
-  NO_RELEASE,
   parseEnvironment,
   RELEASE_VARIABLE,
+  releaseFolderName,
   releasePart,
   releaseProblem,
+  sortedVariables,
   type Variables,
   variableProblem,
 } from "./keys/environment.ts";
 export { afterFolder, folderOf, type KvPage, type KvPageQuery, readPage } from "./keys/folder-page.ts";
-export { changedNameLines, ENVIRONMENT_MARK, hiddenLines, isEnvironment } from "./keys/hidden-values.ts";
+export { changedNameLines, hiddenLines, isEnvironment } from "./keys/hidden-values.ts";
 export { exportLine, isExported } from "./keys/key-export.ts";
 export {
-  CRASH_LOOP_META,
-  type InstanceReport,
-  OUTPUT_LIMITS,
-  PROCESSES_CHECK,
-  type ProcessReport,
-  type ProcessState,
-  parseReport,
-  reportKey,
-  reportsPrefix,
-  type TrialReport,
-} from "./keys/process-report.ts";
-export {
-  assertReportable,
-  type CanaryRules,
-  type ConfigReport,
-  configReports,
-  currentStage,
-  isReportMeta,
-  isRolloutKey,
-  parseRollout,
-  parseTrial,
-  type Rollout,
-  type RolloutFailure,
-  type RolloutStage,
-  type RolloutStatus,
-  reportsMeta,
-  restartKey,
-  rollbackMessage,
-  rolloutHistoryKey,
-  rolloutKey,
-  servicesFollowing,
-  TRIAL_STEPS,
-  type Trial,
-  type TrialStep,
-  trialKey,
-  trialStep,
-} from "./keys/rollout.ts";
-export {
   isSealed,
-  keypairOf,
-  keypairsOf,
   parseSealed,
   publicKeyKey,
   type SealedValue,
@@ -169,13 +113,6 @@ export {
 export { ServiceCache } from "./services/service-cache.ts";
 export { ServiceIndex } from "./services/service-index.ts";
 export { ServiceState } from "./services/service-state.ts";
-export {
-  hasCrashLoop,
-  type InstanceProblem,
-  instanceProblems,
-  isSupervised,
-  processesOf,
-} from "./services/supervised.ts";
 export { staleBackupText } from "./stale-backup.ts";
 export { changesAfter, contentChars, type QueueRoom, queueRoom, valueBytes } from "./watches/change-queue.ts";
 export { WaitingWatches, type WaitTarget } from "./watches/waiting-watches.ts";

@@ -3,7 +3,7 @@
  * machine.
  */
 
-export { type OpenOptions, openEnvironment, openVariables } from "./open.ts";
+export { type OpenOptions, openVariables } from "./open.ts";
 export {
   type KeyFile,
   keyFileName,

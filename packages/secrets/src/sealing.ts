@@ -4,15 +4,19 @@ import { sealedText } from "@dister/model";
 import { DisterError } from "@dister/types";
 
 /**
- * What is encrypted for a secret environment variable. Besides the value, it contains the variable's name and the cluster key
- * that stores it, so that nobody can copy the ciphertext to a variable that the program prints.
+ * What is encrypted for a secret environment variable. Besides the value, it contains the names of the variable and its service,
+ * so that nobody can copy the ciphertext to a variable that a program prints.
  */
 export interface Secret {
-  /** The key of the environment, such as `shop/env`. */
-  readonly key: string;
+  readonly service: string;
   /** The name of the variable. */
   readonly name: string;
   readonly value: string;
+}
+
+/** A {@link Secret} as it is encrypted. */
+interface Plaintext extends Omit<Secret, "service"> {
+  readonly key: string;
 }
 
 /** The plaintext is padded to a multiple of this size, so that the ciphertext does not tell the exact length of a password. */
@@ -39,14 +43,14 @@ export function keyIdOf(publicKey: string): string {
 }
 
 /** Returns the text to store as the value of the variable. @throws DisterError `DISTER_ERR_INVALID` for an invalid public key. */
-export async function seal({ key, name, value }: Secret, publicKey: string): Promise<string> {
+export async function seal({ service, name, value }: Secret, publicKey: string): Promise<string> {
   const encrypter = new (await loadAge()).Encrypter();
   try {
     encrypter.addRecipient(publicKey);
   } catch {
-    throw invalid(`the public key for ${key} is damaged`);
+    throw invalid(`the public key for ${service} is damaged`);
   }
-  const json = JSON.stringify({ key, name, value });
+  const json = JSON.stringify({ key: environmentOf(service), name, value });
   const padding = " ".repeat(PADDING_BYTES - (Buffer.byteLength(json) % PADDING_BYTES));
   const ciphertext = Buffer.from(await encrypter.encrypt(json + padding)).toString("base64");
   return sealedText({ keyId: keyIdOf(publicKey), ciphertext });
@@ -56,7 +60,7 @@ export async function seal({ key, name, value }: Secret, publicKey: string): Pro
  * Decrypts a sealed value. Returns undefined if the private key does not fit, or the content is not a {@link Secret}. Errors are
  * dropped, because they may quote the key or the content.
  */
-export async function unseal(ciphertext: string, privateKey: string): Promise<Secret | undefined> {
+export async function unseal(ciphertext: string, privateKey: string): Promise<Plaintext | undefined> {
   const decrypter = new (await loadAge()).Decrypter();
   try {
     decrypter.addIdentity(privateKey);
@@ -66,6 +70,11 @@ export async function unseal(ciphertext: string, privateKey: string): Promise<Se
   } catch {
     return undefined;
   }
+}
+
+/** Returns how a ciphertext names its service. Release 0.2.0 wrote the same, so its sealed values can be imported. */
+export function environmentOf(service: string): string {
+  return `${service}/env`;
 }
 
 export function invalid(message: string): DisterError {

@@ -1,4 +1,4 @@
-import { parseDuration, UNITS_MS } from "@dister/model";
+import { formatDuration, parseDuration } from "@dister/model";
 import { Argument, type Command, InvalidArgumentError, Option } from "commander";
 
 export const DAY_MS = 86_400_000;
@@ -48,17 +48,6 @@ export function readDuration(text: string, minMs: number, maxMs: number): number
   const ms = Math.round(parsed);
   if (ms >= minMs && ms <= maxMs) return ms;
   throw new InvalidArgumentError(`Expected a duration from ${formatDuration(minMs)} to ${formatDuration(maxMs)}.`);
-}
-
-/** Formats milliseconds as a duration such as `1m30s`, which {@link readDuration} can parse. */
-export function formatDuration(ms: number): string {
-  let text = "";
-  let rest = ms;
-  for (const [unit, unitMs] of Object.entries(UNITS_MS)) {
-    if (rest >= unitMs) text += `${Math.floor(rest / unitMs)}${unit}`;
-    rest %= unitMs;
-  }
-  return text === "" ? "0" : text;
 }
 
 /** Parses an integer from `min` to `max`. */

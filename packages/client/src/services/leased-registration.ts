@@ -31,8 +31,11 @@ export const NO_PROPAGATION: Propagation = Object.freeze({ acknowledged: 0, pend
 /** The last write of the instance that the cluster has confirmed. */
 interface ConfirmedWrite {
   readonly lease: LogId;
-  readonly meta: RegisterOptions["meta"];
+  readonly details: Details;
 }
+
+/** The fields of an instance that can change after its registration. */
+type Details = Pick<RegisterOptions, "meta" | "weight">;
 
 /**
  * Keeps one instance in the cluster, attached to a lease. A loop in the background writes the instance whenever the cluster
@@ -56,8 +59,8 @@ export class LeasedRegistration implements Registration {
    * The calls of `ready` that are waiting for the instance to pass its checks. They fail if the instance drains or leaves first.
    */
   readonly #awaitingUse = new Set<Scope>();
-  /** The `meta` to register. Each change creates a new object, so `!==` detects changes. */
-  #meta: RegisterOptions["meta"];
+  /** Each change creates a new object, so `!==` detects changes. */
+  #details: Details;
   #task: Task | undefined;
   /**
    * Lets the pending call of `start` return, or makes it throw if the cluster has refused the registration. Undefined once that
@@ -85,7 +88,7 @@ export class LeasedRegistration implements Registration {
     this.#name = name;
     this.#server = server;
     this.#options = options;
-    this.#meta = options.meta;
+    this.#details = { meta: options.meta, weight: options.weight };
     this.#checks = typeof check === "string" ? [httpCheck(check)] : [check].flat();
     this.#ttlMs = checkedTtl(ttlMs);
     this.#signalLimits = drainOnSignal ? checkedLimits(drainOnSignal === true ? {} : drainOnSignal) : undefined;
@@ -151,7 +154,7 @@ export class LeasedRegistration implements Registration {
     assertOptions(options, ["signal"]);
     const { tasks } = this.#core;
     return await tasks.runFor(options.signal, async (signal) => {
-      while (!this.isRegistered || this.#lastWrite?.meta !== this.#meta) {
+      while (!this.isRegistered || this.#lastWrite?.details !== this.#details) {
         if (this.#phase === "left") throw this.#endedError();
         const waiting = tasks.scope(signal);
         this.#waiting.add(waiting);
@@ -190,9 +193,17 @@ export class LeasedRegistration implements Registration {
   }
 
   setMeta(meta: RegisterOptions["meta"]): void {
-    const next = { ...meta };
-    if (JSON.stringify(next) === JSON.stringify(this.#meta)) return;
-    this.#meta = next;
+    this.#change({ meta: { ...meta } });
+  }
+
+  setWeight(weight: number): void {
+    this.#change({ weight: checkedInteger("weight", weight, 0, Number.MAX_SAFE_INTEGER) });
+  }
+
+  #change(change: Details): void {
+    const next = { ...this.#details, ...change };
+    if (JSON.stringify(next) === JSON.stringify(this.#details)) return;
+    this.#details = next;
     this.#pause?.end();
   }
 
@@ -217,7 +228,7 @@ export class LeasedRegistration implements Registration {
           await this.#reconcile(signal);
           this.#endStart?.();
           failures = 0;
-          if (this.#lastWrite?.meta !== this.#meta) continue;
+          if (this.#lastWrite?.details !== this.#details) continue;
         } catch (error) {
           signal.throwIfAborted();
           const isLost = isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND");
@@ -262,7 +273,7 @@ export class LeasedRegistration implements Registration {
       if (lease.instanceCount === 0) this.#stored = "doubtful";
     }
     if (this.#hasLostAddress()) await this.#move(signal);
-    while (!this.isRegistered || this.#lastWrite?.meta !== this.#meta || this.#isAgentBack()) {
+    while (!this.isRegistered || this.#lastWrite?.details !== this.#details || this.#isAgentBack()) {
       if (this.#lease?.signal.aborted !== false) {
         this.#lease = await leases.create(this.#ttlMs, { signal }, this.#oneRound());
         this.#stored = "doubtful";
@@ -323,10 +334,10 @@ export class LeasedRegistration implements Registration {
    * keep replacing each other.
    */
   async #write(lease: LogId, options: CallOptions): Promise<void> {
-    const { tags, weight, local, installed } = this.#options;
-    const meta = this.#meta;
+    const { tags, local, installed } = this.#options;
+    const details = this.#details;
     const draining = this.#phase !== "serving" || undefined;
-    const instance = { ...this.#instance, tags, meta, weight, local, installed, checks: this.#checks, lease, draining };
+    const instance = { ...this.#instance, ...details, tags, local, installed, checks: this.#checks, lease, draining };
     const body = apiDefinitions({ name: this.#name, instances: [instance] });
     const ifLease = this.#lastWrite?.lease ?? (draining && lease);
     const { caller } = this.#core;
@@ -336,7 +347,7 @@ export class LeasedRegistration implements Registration {
       .finally(() => (this.#lacksAgent ||= wasFallingBack || caller.isFallingBack));
     this.#lacksAgent = wasFallingBack || caller.isFallingBack;
     if (lease !== this.#lease?.id) return;
-    this.#lastWrite = { lease, meta };
+    this.#lastWrite = { lease, details };
     if (draining || this.#phase === "serving") this.#stored = "confirmed";
     for (const waiting of this.#waiting) waiting.end();
   }

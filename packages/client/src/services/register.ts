@@ -69,6 +69,7 @@ class SupervisedRegistration implements Registration {
 
   async ready(): Promise<void> {}
   setMeta(): void {}
+  setWeight(): void {}
   async leave(): Promise<void> {}
   async [Symbol.asyncDispose](): Promise<void> {}
 }

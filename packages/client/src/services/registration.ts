@@ -77,8 +77,10 @@ export interface Registration extends AsyncDisposable {
   drain(options?: DrainLimits & CallOptions): Promise<Propagation>;
   /** Replaces the `meta` of the instance, in the background. */
   setMeta(meta: Readonly<Record<string, string>>): void;
+  /** Replaces the `weight` of the instance, in the background. */
+  setWeight(weight: number): void;
   /**
-   * Waits until the cluster has stored the instance with its latest `meta`. Returns the id of the instance's lease, so that keys
+   * Waits until the cluster has stored the instance with its latest `meta` and `weight`. Returns the id of the instance's lease, so that keys
    * can be attached to it.
    * @throws the reason of the signal; DisterError `DISTER_ERR_CLOSED` if the registration leaves first.
    */

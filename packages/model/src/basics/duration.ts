@@ -18,3 +18,14 @@ export function parseDuration(text: string, unitsMs: Readonly<Record<string, num
   }
   return length > 0 && length === text.length ? ms : undefined;
 }
+
+/** Formats milliseconds as a duration such as `1m30s`, which {@link parseDuration} can parse. */
+export function formatDuration(ms: number): string {
+  let text = "";
+  let rest = ms;
+  for (const [unit, unitMs] of Object.entries(UNITS_MS)) {
+    if (rest >= unitMs) text += `${Math.floor(rest / unitMs)}${unit}`;
+    rest %= unitMs;
+  }
+  return text === "" ? "0" : text;
+}

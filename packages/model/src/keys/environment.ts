@@ -22,11 +22,8 @@ export interface EnvironmentChanges {
 /** The variable that names the code of a version. Unlike the values of other variables, its value is shown everywhere. */
 export const RELEASE_VARIABLE = "RELEASE";
 
-/** The error message for a version whose folder depends on `RELEASE`, when that variable is not set. */
-export const NO_RELEASE = 'RELEASE is not set. Deploy a release with "dister deploy"';
-
-/** One variable. For dotenv text, `place` contains the offset of its line, and the offsets at which its value starts and ends. */
-type Entry = readonly [name: string, value: string, place?: readonly [line: number, from: number, to: number]];
+/** One variable. For dotenv text, `offset` is where its line starts. */
+type Entry = readonly [name: string, value: string, offset?: number];
 
 const NAME = /^[A-Za-z_][\w.-]*$/;
 const JSON_START = /^\s*[{[]/;
@@ -50,12 +47,12 @@ export function parseEnvironment(value: string | Uint8Array): Environment {
   const entries = JSON_START.test(text) ? jsonEntries(text) : dotenvEntries(plain);
   if (typeof entries === "string") return invalid(entries);
   const variables = new Map<string, string>();
-  for (const [name, one, place] of entries) {
+  for (const [name, one, offset] of entries) {
     if (one.includes("\0")) return invalid(`${name} contains a NUL character`);
     if ((variables.get(name) ?? one) !== one) {
-      const [first] = entries.find(([other]) => other === name)![2]!;
+      const first = entries.find(([other]) => other === name)![2]!;
       return invalid(
-        `${name} is set twice, in lines ${lineAt(plain, first)} and ${lineAt(plain, place![0])}; remove one of them`,
+        `${name} is set twice, in lines ${lineAt(plain, first)} and ${lineAt(plain, offset!)}; remove one of them`,
       );
     }
     variables.set(name, one);
@@ -63,46 +60,11 @@ export function parseEnvironment(value: string | Uint8Array): Environment {
   return { variables: sortedVariables(variables) };
 }
 
-/**
- * Sets variables in a valid environment, and removes those whose edit is undefined. Comments, order, and the JSON form are kept.
- * @param edits - must pass {@link variableProblem}.
- */
-export function editEnvironment(original: string, edits: ReadonlyMap<string, string | undefined>): string {
-  const before = new Map(Object.entries(parseEnvironment(original).variables!));
-  const changes = new Map([...edits].filter(([name, value]) => before.get(name) !== value));
-  if (changes.size === 0) return original;
-  let text = original.replace(/^\uFEFF/, "").replaceAll("\r\n", "\n");
-  if (JSON_START.test(text))
-    return `${JSON.stringify({ ...JSON.parse(text), ...Object.fromEntries(changes) }, null, 2)}\n`;
-  // Editing from the end keeps the earlier offsets valid.
-  for (const [name, , place] of (dotenvEntries(text) as Entry[]).filter(([name]) => changes.has(name)).reverse()) {
-    const [line, from, to] = place!;
-    const value = changes.get(name);
-    if (value === undefined) text = text.slice(0, line) + text.slice(to).replace(/^[^\n]*\n?/, "");
-    else
-      text =
-        text.slice(0, from) + dotenvValue(value) + text.slice(to).replace(/^[^#\n]*/, (gap) => gap.replace(/\s/g, " "));
-  }
-  if (text !== "" && !text.endsWith("\n")) text += "\n";
-  for (const [name, value] of changes) if (!before.has(name)) text += `${name}=${dotenvValue(value!)}\n`;
-  return original.includes("\r\n") ? text.replaceAll("\n", "\r\n") : text;
-}
-
 /** Says why a variable cannot be set, without quoting it, or returns undefined. */
-export function variableProblem(name: string, value: string | undefined): string | undefined {
+export function variableProblem(name: string, value = ""): string | undefined {
   if (!NAME.test(name))
     return 'the name of a variable must start with a letter or "_", and consist of letters, digits, "_", ".", and "-"';
-  return name === RELEASE_VARIABLE && value !== undefined ? releaseProblem(value) : undefined;
-}
-
-/** Combines environments. A later one overrides the variables of an earlier one. */
-export function layeredVariables(layers: readonly Variables[]): Variables {
-  return sortedVariables(new Map(layers.flatMap((variables) => Object.entries(variables))));
-}
-
-/** Returns the key that `dister run` and `dister env` use for the environment of a service by default. */
-export function environmentKey(service: string): string {
-  return `${service}/env`;
+  return value.includes("\0") ? `${name} contains a NUL character` : undefined;
 }
 
 export function environmentChanges(before: Variables, after: Variables): EnvironmentChanges {
@@ -113,10 +75,15 @@ export function environmentChanges(before: Variables, after: Variables): Environ
   };
 }
 
-/** Says why a text cannot name a release, or returns undefined. A valid name is safe as the name of a folder and as an argument. */
+/** Says why a text cannot name a release, or returns undefined. A valid name is safe as an argument. */
 export function releaseProblem(name: string): string | undefined {
-  if (/^[A-Za-z0-9][\w.-]{0,127}$/.test(name)) return undefined;
-  return 'the name of a release must start with a letter or digit, and consist of up to 128 letters, digits, ".", "_", and "-"';
+  if (/^[A-Za-z0-9][\w.@+/-]{0,127}$/.test(name)) return undefined;
+  return 'the name of a release must start with a letter or digit, and consist of up to 128 letters, digits, and "._-@+/"';
+}
+
+/** Returns what `$RELEASE` stands for in a path. A slash becomes a tilde, which no release and no Git tag contains. */
+export function releaseFolderName(release: string): string {
+  return release.replaceAll("/", "~");
 }
 
 /** Returns the start of a path, up to the end of the first name that contains `$RELEASE`; undefined if no name does. */
@@ -124,12 +91,7 @@ export function releasePart(cwd: string): string | undefined {
   return /^.*?\$(?:RELEASE\b|\{RELEASE\})[^/]*/s.exec(cwd)?.[0];
 }
 
-function dotenvValue(value: string): string {
-  if (/^[\w.,:/@%+=-]*$/.test(value)) return value;
-  return `"${value.replace(/["\\\n\r\t]/g, (char) => JSON.stringify(char).slice(1, -1))}"`;
-}
-
-function sortedVariables(variables: ReadonlyMap<string, string>): Variables {
+export function sortedVariables(variables: ReadonlyMap<string, string>): Variables {
   return Object.fromEntries([...variables].sort(([a], [b]) => compareText(a, b)));
 }
 
@@ -156,7 +118,7 @@ function dotenvEntries(text: string): Entry[] | string {
     const from = at - rest.length;
     if (!/^[ \t]*["'`]/.test(rest)) {
       const plain = rest.replace(/[ \t]#.*/s, "").trimEnd();
-      entries.push([name, plain.trim(), [start, from, from + plain.length]]);
+      entries.push([name, plain.trim(), start]);
       continue;
     }
     at = from;
@@ -164,7 +126,7 @@ function dotenvEntries(text: string): Entry[] | string {
     if (quoted === undefined) return `the quote in line ${line()} is never closed`;
     if (text[at] === "#" || !take(BLANK_LINE)) return `line ${line()} has more text after its closing quote`;
     const value = double?.replace(/\\(.)/g, (all, char) => ESCAPES[char] ?? all) ?? single ?? backticks!;
-    entries.push([name, value, [start, from, from + quoted.length]]);
+    entries.push([name, value, start]);
   }
   return entries;
 }

@@ -1,13 +1,10 @@
 // Decides which keys are environments, and what the command line and the console show in place of their values.
 
+import { isDeployKey } from "./deploy-keys.ts";
 import { environmentChanges, parseEnvironment, RELEASE_VARIABLE } from "./environment.ts";
-import { parseTrial, trialKey } from "./rollout.ts";
 import { isSealed, unsealedNames } from "./sealed-value.ts";
 
 type Value = string | Uint8Array;
-
-/** The comment that marks dotenv text as an environment, whatever its key and the names of its variables. */
-export const ENVIRONMENT_MARK = "# dister: environment";
 
 /** Matches `shop/env`, `shop/.env`, `shop/prod.env`, and `shop/.env.local`. */
 const KEY_NAME = /(?:^|[/.])env(?:\.[^/]*)?$/i;
@@ -20,16 +17,17 @@ const JSON_MEMBER = /[{,]\s*"[A-Z_][A-Z\d_]*"\s*:/;
  * environment contains passwords too.
  */
 export function isEnvironment(key: string, ...values: readonly (Value | undefined)[]): boolean {
-  if (KEY_NAME.test(isTrialKey(key) ? key.slice(0, -trialKey("").length) : key)) return true;
+  if (KEY_NAME.test(key) || isDeployKey(key)) return true;
   return values.some((value = "") => {
-    const text = textOf(key, value);
-    return ASSIGNMENT.test(text) || hasJsonVariable(text) || text.includes(ENVIRONMENT_MARK);
+    const text = textOf(value);
+    return ASSIGNMENT.test(text) || hasJsonVariable(text);
   });
 }
 
 /** Returns a line for each variable of an environment, such as `DB_PASSWORD (hidden)`. Only the value of `RELEASE` is shown. */
 export function hiddenLines(key: string, value: Value): string[] {
-  const { variables, problem } = parseEnvironment(textOf(key, value));
+  if (isDeployKey(key)) return ["(hidden)"];
+  const { variables, problem } = parseEnvironment(textOf(value));
   if (problem !== undefined) return [`(hidden; ${problem})`];
   return Object.entries(variables).map(([name, text]) =>
     name === RELEASE_VARIABLE ? `${name}=${text}` : `${name} (${isSealed(text) ? "sealed" : "hidden"})`,
@@ -38,8 +36,9 @@ export function hiddenLines(key: string, value: Value): string[] {
 
 /** Lists the names that were added, changed, and removed, in one line for each kind. Only the values of `RELEASE` are shown. */
 export function changedNameLines(key: string, oldValue: Value = "", newValue: Value = ""): string[] {
-  const { variables: before = {}, problem: oldProblem } = parseEnvironment(textOf(key, oldValue));
-  const { variables: after, problem } = parseEnvironment(textOf(key, newValue));
+  if (isDeployKey(key)) return ["(hidden)"];
+  const { variables: before = {}, problem: oldProblem } = parseEnvironment(textOf(oldValue));
+  const { variables: after, problem } = parseEnvironment(textOf(newValue));
   if (problem !== undefined) return [`the new value is an ${problem}`];
   const releases = [before, after].flatMap((variables) => variables[RELEASE_VARIABLE] ?? []).join(" -> ");
   const nameText = (name: string): string => (name === RELEASE_VARIABLE ? `${name} (${releases})` : name);
@@ -65,12 +64,6 @@ function hasJsonVariable(text: string): boolean {
   }
 }
 
-/** Returns the text of a value. For the key of a trial, returns the value that is on trial. */
-function textOf(key: string, value: Value): string {
-  if (typeof value !== "string") return new TextDecoder().decode(value);
-  return isTrialKey(key) ? (parseTrial(value)?.value ?? value) : value;
-}
-
-function isTrialKey(key: string): boolean {
-  return key.endsWith(trialKey(""));
+function textOf(value: Value): string {
+  return typeof value === "string" ? value : new TextDecoder().decode(value);
 }

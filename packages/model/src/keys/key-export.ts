@@ -1,12 +1,12 @@
 import type { KvRecord } from "@dister/types";
-import { isRolloutKey } from "./rollout.ts";
+import { isDeployKey } from "./deploy-keys.ts";
 
 /**
- * Whether an export includes a key. Keys with a lease and the keys of rollouts are left out: they belong to a running process,
- * and an import would make them permanent.
+ * Whether an export includes a key. A key with a lease belongs to a running process, and an import would make it permanent. The
+ * records of deploys are valid only in the cluster that wrote them.
  */
 export function isExported({ key, lease }: Pick<KvRecord, "key" | "lease">): boolean {
-  return lease === undefined && !isRolloutKey(key);
+  return lease === undefined && !isDeployKey(key);
 }
 
 /** Returns the line of a key in an export, with its line feed. */

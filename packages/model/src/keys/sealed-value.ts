@@ -36,26 +36,7 @@ export function unsealedNames(before: Variables, after: Variables): string[] {
   );
 }
 
-/**
- * Returns the name of the key pair that seals the values of an environment. That is the folder of its key: `shop` for `shop/env`, and
- * also for `shop/env/eu`. A key outside of all folders has no key pair.
- */
-export function keypairOf(key: string): string | undefined {
-  return /^(.+?)\/(?:env\/.*|[^/]*)$/s.exec(key)?.[1];
-}
-
-/**
- * Takes the keys of several environments, such as `shop/env`, and returns the distinct names of the key pairs that encrypt their
- * secret values.
- */
-export function keypairsOf(keys: readonly string[]): string[] {
-  return [...new Set(keys.flatMap((key) => keypairOf(key) ?? []))];
-}
-
-/**
- * Returns the key that stores the public keys of a key pair, one per line: first the current key, then the old keys. A rule that
- * allows writing `NAME/env` does not cover it.
- */
-export function publicKeyKey(keypair: string): string {
-  return `${keypair}/@public-key`;
+/** Returns the key that stores the public keys of a service, one per line: first the current key, then the old keys. */
+export function publicKeyKey(service: string): string {
+  return `${service}/@public-key`;
 }

@@ -1,22 +1,10 @@
-import { durationText, type ProcessState, sleep } from "@dister/model";
+import { durationText, sleep } from "@dister/model";
 import type { Clock } from "@dister/types";
 import type { CheckResult, Launcher, RunningProcess } from "./launcher.ts";
+import type { ProcessState } from "./process-report.ts";
+import type { Timing } from "./program.ts";
 import type { Traffic } from "./traffic.ts";
-import type { Version } from "./versions.ts";
-
-/** The times that apply to each process, in milliseconds. */
-export interface Timing {
-  /** The time between two checks of a process, once it has started. */
-  readonly checkIntervalMs: number;
-  /** The time after which the launcher gives up on one check. */
-  readonly checkTimeoutMs: number;
-  /** The time that a new process gets to pass its check. */
-  readonly startTimeoutMs: number;
-  /** Milliseconds after which a process that answers neither health checks nor requests is replaced. */
-  readonly hangTimeoutMs: number;
-  /** The time that a process gets to finish its open requests before it is stopped. */
-  readonly drainTimeoutMs: number;
-}
+import type { Candidate } from "./versions.ts";
 
 /**
  * How a process has failed. After `exit` and `hang` the process is lost. After the other kinds it still runs, but answers with
@@ -32,7 +20,6 @@ export interface ChildParts {
   readonly launcher: Launcher;
   /** The proxy. Absent for workers, which get no requests. */
   readonly traffic?: Traffic | undefined;
-  readonly timing: Timing;
   readonly log: (line: string) => void;
   /** Called after each check and each change of the state; with a failure, if the process has just failed. */
   readonly onEvent: (child: Child, failure?: Failure) => void;
@@ -57,11 +44,8 @@ const START_CHECK_FACTOR = 20;
 export class Child {
   readonly number: number;
   readonly startedAtWallMs: number;
-  /**
-   * The version that the process runs. If a newly wanted version has the same environment and folder, the supervisor only updates
-   * this field, and does not restart the process.
-   */
-  version: Version;
+  /** The version that the process runs. The supervisor replaces this object if a later one has the same id. */
+  version: Candidate;
   state: ProcessState = "starting";
   /** The real process; undefined until the launcher has started it. */
   process: RunningProcess | undefined;
@@ -69,6 +53,8 @@ export class Child {
   result: CheckResult | undefined;
   /** The time since which the process has been serving without a break; infinite while it is not serving. */
   servingSinceMs = Number.POSITIVE_INFINITY;
+  /** When the process was taken out of use for good; infinite until then. */
+  retiredAtMs = Number.POSITIVE_INFINITY;
   hasEnded = false;
   readonly #parts: ChildParts;
   readonly #retired = new AbortController();
@@ -78,12 +64,12 @@ export class Child {
   #waitedMs = 0;
   #answerCount = 0;
 
-  constructor(parts: ChildParts, number: number, version: Version) {
+  constructor(parts: ChildParts, number: number, version: Candidate) {
     this.#parts = parts;
     this.number = number;
     this.version = version;
     this.startedAtWallMs = parts.clock.wallMs();
-    this.#drainLimitMs = parts.timing.drainTimeoutMs;
+    this.#drainLimitMs = this.#timing.drainTimeoutMs;
     // Start in a microtask, so that the caller has stored this child before it gets the first event.
     void Promise.resolve().then(() => this.#live());
   }
@@ -104,7 +90,12 @@ export class Child {
   retire(): void {
     if (this.isRetired) return;
     this.state = "draining";
+    this.retiredAtMs = this.#parts.clock.nowMs();
     this.#retired.abort();
+  }
+
+  get #timing(): Timing {
+    return this.version.proposal.program;
   }
 
   async #live(): Promise<void> {
@@ -127,12 +118,12 @@ export class Child {
   async #start(): Promise<RunningProcess | undefined> {
     const { launcher, log } = this.#parts;
     const { number, version } = this;
-    const { variables, label } = version.proposal;
+    const { proposal } = version;
     try {
-      version.folder ??= launcher.resolveFolder(variables);
-      this.process = await launcher.start({ number, variables, folder: version.folder });
+      version.folder ??= launcher.resolveFolder(proposal);
+      this.process = await launcher.start({ number, proposal, folder: version.folder });
       const { port } = this.process;
-      log(`${this.name} starts with ${label}${port === undefined ? "" : ` at port ${port}`}`);
+      log(`${this.name} starts with ${proposal.label}${port === undefined ? "" : ` at port ${port}`}`);
     } catch (error) {
       this.#fail({ kind: "exit", reason: `could not start: ${(error as Error).message}` });
     }
@@ -140,7 +131,8 @@ export class Child {
   }
 
   async #checkUntilRetired(process: RunningProcess): Promise<void> {
-    const { clock, timing } = this.#parts;
+    const { clock } = this.#parts;
+    const timing = this.#timing;
     const { signal } = this.#retired;
     for (let lastMs = clock.nowMs(); !signal.aborted; ) {
       const startMs = clock.nowMs();
@@ -162,7 +154,8 @@ export class Child {
    * has just failed.
    */
   #evaluate({ outcome, output }: CheckResult, elapsedMs: number): Failure | undefined {
-    const { clock, timing, log } = this.#parts;
+    const { clock, log } = this.#parts;
+    const timing = this.#timing;
     if (outcome === "passed") {
       if (this.state !== "serving") log(`${this.name} passes its check`);
       this.state = "serving";

@@ -1,4 +1,4 @@
-import type { Variables } from "@dister/model";
+import type { Proposal } from "./program.ts";
 
 /** The result of one check. `output` says why it has not passed, such as `status 503`. */
 export interface CheckResult {
@@ -27,9 +27,9 @@ export interface RunningProcess {
 
 /** What a process is started with. */
 export interface Launch {
-  /** The number of the process, from 1 to the configured count. */
+  /** The number of the process, from 1 to the count. */
   readonly number: number;
-  readonly variables: Variables;
+  readonly proposal: Proposal;
   readonly folder: string;
 }
 
@@ -41,19 +41,19 @@ export interface FetchFailure {
   readonly output: readonly string[];
 }
 
-/** Starts the processes of one program. The messages of its errors are shown to users, and contain no values of variables. */
+/** Starts processes. The messages of its errors are shown to users, and contain no values of variables. */
 export interface Launcher {
   /**
    * Brings the code of a version to this machine, within a time limit. Several calls may run at once, also for the same release.
    * @param signal - aborts when the version is no longer wanted. The promise then resolves as soon as no process of the fetch is left.
    * @returns undefined if the code is already here. Otherwise a promise that never rejects, and resolves with undefined after a success.
    */
-  fetch?(variables: Variables, signal: AbortSignal): Promise<FetchFailure | undefined> | undefined;
+  fetch?(proposal: Proposal, signal: AbortSignal): Promise<FetchFailure | undefined> | undefined;
   /**
    * Returns the working directory that the program would have now, with links resolved.
    * @throws Error if there is no such folder.
    */
-  resolveFolder(variables: Variables): string;
+  resolveFolder(proposal: Proposal): string;
   /** Rejects if the program cannot be run. */
   start(launch: Launch): Promise<RunningProcess>;
 }

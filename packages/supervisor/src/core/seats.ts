@@ -1,9 +1,10 @@
 // Defines seats, the slots in which a supervisor runs its processes, and derives the proxy's route and the reports from them.
 
-import { type ProcessReport, RELEASE_VARIABLE } from "@dister/model";
+import { RELEASE_VARIABLE } from "@dister/model";
 import type { Child } from "./child.ts";
+import type { ProcessReport } from "./process-report.ts";
 import type { Route, TrialRoute } from "./traffic.ts";
-import type { RunningTrial, Version } from "./versions.ts";
+import type { Candidate, RunningTrial } from "./versions.ts";
 
 /** One of the `count` slots of a supervisor. It holds one process at a time, plus the processes involved in replacing it. */
 export interface Seat extends Pick<ProcessReport, "number"> {
@@ -13,11 +14,11 @@ export interface Seat extends Pick<ProcessReport, "number"> {
   successor?: Child | undefined;
   /**
    * During a rollout: a process of the new version that runs beside `current`, until the instance switches all its processes to
-   * that version. Only the supervisor's last seat has a canary.
+   * that version.
    */
   canary?: Child | undefined;
   /**
-   * During a rollout: the first old process that the new version has replaced. It keeps running without ordinary requests, and
+   * During a rollout: the last old process that the new version has replaced. It keeps running without ordinary requests, and
    * becomes `current` again if the rollout is undone.
    */
   standby?: Child | undefined;
@@ -34,6 +35,10 @@ export const CRASH_LOOP_FAILURES = 3;
 /** The fraction of the requests that a canary gets. It is lower if the canary would otherwise get more than each old process. */
 const CANARY_SHARE = 0.25;
 
+export function newSeat(number: number): Seat {
+  return { number, failureCount: 0, notBeforeMs: 0, restarts: 0 };
+}
+
 export function isCrashLooping({ failureCount }: Seat): boolean {
   return failureCount >= CRASH_LOOP_FAILURES;
 }
@@ -46,9 +51,9 @@ export function isCrashLooping({ failureCount }: Seat): boolean {
  * 4. the processes that do not answer, which may only be busy.
  * @param target - the version that is started in empty seats.
  */
-export function routeOf(seats: readonly Seat[], target: Version | undefined, trial: RunningTrial | undefined): Route {
+export function routeOf(seats: readonly Seat[], target: Candidate | undefined, trial: RunningTrial | undefined): Route {
   const seated = seats.map(({ current }) => current);
-  const isUndone = ({ version }: Child): boolean => version.isTrial && version !== target;
+  const isUndone = ({ version }: Child): boolean => version !== target && (version.isTrial || target?.proposal.isRollback === true);
   const forwardTo = (isChosen: (child: Child) => boolean): Route | undefined => {
     const wanted = portsOf(seated, (child) => isChosen(child) && !isUndone(child));
     const undone = portsOf(seated, (child) => isChosen(child) && isUndone(child));
@@ -80,28 +85,29 @@ function portsOf(children: readonly (Child | undefined)[], isChosen: (child: Chi
 }
 
 /**
- * Returns a report for each process. A seat (one of the supervisor's `count` places for a process) also gets a report while it
- * waits for its next process.
- * @param children - all processes, the oldest first.
+ * Returns a report for each process, and for each seat that waits for its next process, in the order of their numbers.
+ * @param children - all processes, the oldest first. After the count was lowered, some of them have no seat.
  */
 export function processReports(seats: readonly Seat[], children: readonly Child[]): ProcessReport[] {
-  return seats.flatMap(({ number, current, canary, standby, restarts, lastEnd }) => {
-    const own = children.filter((child) => child.number === number);
-    const reports = own.map(
-      ({ state, process, version, startedAtWallMs, result }, at): ProcessReport => ({
-        number,
-        state,
-        role: own[at] === canary ? "canary" : own[at] === standby ? "standby" : undefined,
-        pid: process?.pid,
-        version: version.proposal.label,
-        release: version.proposal.variables[RELEASE_VARIABLE],
-        folder: version.folder,
-        startedAt: new Date(startedAtWallMs).toISOString(),
-        output: state === "failing" ? result?.output : undefined,
-        restarts,
-        lastEnd,
-      }),
-    );
-    return current === undefined ? [...reports, { number, state: "waiting", restarts, lastEnd }] : reports;
+  const running = children.map((child): ProcessReport => {
+    const { number, state, process, version, startedAtWallMs, result } = child;
+    const seat = seats.find((one) => one.number === number);
+    return {
+      number,
+      state,
+      role: (["canary", "standby"] as const).find((role) => seat?.[role] === child),
+      pid: process?.pid,
+      version: version.proposal.label,
+      release: version.proposal.variables[RELEASE_VARIABLE],
+      folder: version.folder,
+      startedAt: new Date(startedAtWallMs).toISOString(),
+      output: state === "failing" ? result?.output : undefined,
+      restarts: seat?.restarts ?? 0,
+      lastEnd: seat?.lastEnd,
+    };
   });
+  const waiting = seats
+    .filter(({ current }) => current === undefined)
+    .map(({ number, restarts, lastEnd }): ProcessReport => ({ number, state: "waiting", restarts, lastEnd }));
+  return [...running, ...waiting].sort((a, b) => a.number - b.number);
 }

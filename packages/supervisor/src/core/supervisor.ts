@@ -1,18 +1,16 @@
-import type { ProcessReport, TrialReport, TrialStep } from "@dister/model";
 import type { Timer } from "@dister/types";
-import { Child, type ChildParts, FAILED_CHECKS_MAX, type Failure, type Timing } from "./child.ts";
-import { CRASH_LOOP_FAILURES, isCrashLooping, processReports, routeOf, type Seat } from "./seats.ts";
-import { covers, type Proposal, type SavedVersion, type Version, Versions, type Wanted } from "./versions.ts";
+import { Child, type ChildParts, FAILED_CHECKS_MAX, type Failure } from "./child.ts";
+import { countOf, type Proposal } from "./program.ts";
+import { CRASH_LOOP_FAILURES, isCrashLooping, newSeat, processReports, routeOf, type Seat } from "./seats.ts";
+import type { SupervisorStatus, TrialStatus } from "./status.ts";
+import { type Candidate, Versions, type Wanted } from "./versions.ts";
 
 /** The dependencies of a supervisor, and its callbacks. */
 export interface SupervisorComponents extends Pick<ChildParts, "clock" | "launcher" | "traffic" | "log"> {
   /** Called after anything that can have changed {@link Supervisor.status}. */
   readonly onChange?: () => void;
-  /**
-   * Called when a new version has proved to work, and becomes the version to return to after a failure. The callback can save
-   * that version to disk.
-   */
-  readonly save?: (version: SavedVersion) => void;
+  /** Called when a stored version has proved to work, and becomes the version to return to after a failure. */
+  readonly onProven?: (proposal: Proposal) => void;
   /**
    * Used for a program that must not run twice, and so is down while its process is replaced. It resolves when this machine may
    * stop the old process, for example because no other machine is doing the same. The signal aborts when the replacement is over,
@@ -21,89 +19,44 @@ export interface SupervisorComponents extends Pick<ChildParts, "clock" | "launch
   readonly takeTurn?: (signal: AbortSignal) => Promise<void>;
 }
 
-/** What to run. All times are in milliseconds. */
-export interface SupervisorOptions extends Timing {
-  /** The number of processes to run. It is 1 for a program that must not run twice (`isExclusive`). */
-  readonly count: number;
-  /** The program must not run twice, so the old process stops before the new one starts. */
-  readonly isExclusive: boolean;
-  /** The last version known to work, which the `save` callback received in an earlier run of the supervisor. */
-  readonly saved?: SavedVersion | undefined;
-}
-
-/** The state of all processes at one moment. */
-export interface SupervisorStatus {
-  readonly processes: readonly ProcessReport[];
-  /**
-   * True if a process passes its check. For a program that must not run twice, it also stays true during the gap in which a
-   * healthy process is replaced.
-   */
-  readonly isHealthy: boolean;
-  /** A process keeps failing soon after each start. */
-  readonly isCrashLooping: boolean;
-  /** Processes are being replaced with another version. */
-  readonly isChanging: boolean;
-  /**
-   * The environment that the processes run. While they are being replaced, this is still the old environment. The new environment
-   * of a rollout appears here only once all processes pass their checks with it.
-   */
-  readonly running: Proposal | undefined;
-  /** The progress of the new version that a rollout is trying on this machine. Undefined if no rollout is trying a version here. */
-  readonly trial: TrialStatus | undefined;
-  /** The code of a version is being fetched. */
-  readonly isFetching: boolean;
-  /**
-   * The wanted versions that have failed on this machine, with the reasons. They can be the version that a rollout is trying, and
-   * the version that is stored in the cluster.
-   */
-  readonly refused: readonly { readonly proposal: Proposal; readonly reason: string }[];
-  /** The longest time in milliseconds between a failure of a check and its effect on this status. */
-  readonly detectionMs: number;
-}
-
-/** The progress of the new version that a rollout is trying on this machine, and what has been observed about that version. */
-export interface TrialStatus extends Omit<TrialReport, "id"> {
-  readonly proposal: Proposal;
-  /**
-   * The last step that this machine has completed in preparing the new version: `fetch`, `start`, or `compare`. Undefined while
-   * the code is still being fetched.
-   */
-  readonly step: TrialStep | undefined;
-}
-
 /** The delay before a process is started again. It doubles with each failure in a row. */
 const RESTART = { firstMs: 100, maxMs: 15_000 };
 /** Milliseconds of serving after which earlier failures of a seat are forgotten. */
 const STEADY_MS = 30_000;
 /** Milliseconds of serving after which a stored version becomes the one to fall back on. */
 const PROOF_MS = 60_000;
+/**
+ * Milliseconds for which a retired process still counts as an extra process. Most have ended by then, and one that finishes a
+ * long job must not hold up the next batch.
+ */
+const LEAVING_MS = 5_000;
 
 /**
  * Keeps a number of processes alive, and replaces them when another version is wanted. Each event is followed by one synchronous
- * pass of `#advance`, which starts processes and retires them (takes them out of use for good), until `count` processes run the
- * version that {@link Versions} has chosen. A program is *exclusive* if it must not run twice.
+ * pass of `#advance`, which starts processes and retires them (takes them out of use for good), until the right number of
+ * processes run the *target*, the version that {@link Versions} has chosen. A program is *exclusive* if it must not run twice.
  *
  * Invariants:
  * 1. A failure retires only the process that has failed.
- * 2. A serving process is retired only when its replacement serves, unless the program is exclusive or the supervisor stops.
- * 3. At most one replacement is starting. Processes that drain or stop hold up nothing, unless the program is exclusive.
+ * 2. A serving process is retired only when its replacement serves, unless a program is exclusive, the count is lowered, or the
+ *    supervisor stops.
+ * 3. A replacement starts only while there are fewer extra processes than the program's `maxSurge`.
  * 4. Every process is in `#children` until nothing is left of it.
- * 5. There is at most one canary, and one standby (an old process kept to undo a rollout). Neither outlasts the rollout.
+ * 5. There is at most one canary, and one standby (an old process kept to undo a trial). Neither outlasts the trial.
  */
 export class Supervisor {
   readonly #components: SupervisorComponents;
-  readonly #options: SupervisorOptions;
   readonly #versions: Versions;
-  readonly #seats: readonly Seat[];
+  /** The first `#count` seats are *kept*. Any further seat is *surplus*, and ends when the kept seats have taken over. */
+  readonly #seats: Seat[] = [];
   readonly #children = new Set<Child>();
   /** The running fetches, each with the controller that ends it. */
-  readonly #fetches = new Map<Version, AbortController>();
-  #target: Version | undefined;
-  #saved: Version | undefined;
-  /**
-   * The backoff for replacing processes with the wanted version: how many of its new processes have failed in a row, and the time
-   * before which no further process is started.
-   */
+  readonly #fetches = new Map<Candidate, AbortController>();
+  #wantedCount: number | undefined;
+  #target: Candidate | undefined;
+  /** The last fallback that `onProven` has received. */
+  #proven: Proposal | undefined;
+  /** How many replacements have failed in a row, and the time before which no further one starts. */
   #successors = { failureCount: 0, notBeforeMs: 0 };
   /**
    * Present while the serving process of a program that must not run twice is being replaced. Machines do this one at a time: the
@@ -114,31 +67,20 @@ export class Supervisor {
   /** Present once `stop` has been called. */
   #stopping: { readonly stopped: Promise<void>; readonly resolve: () => void } | undefined;
 
-  /** Starts nothing before the first call of {@link want}. */
-  constructor(components: SupervisorComponents, options: SupervisorOptions) {
-    this.#components = components;
-    this.#options = options;
-    this.#versions = new Versions(options);
-    this.#saved = this.#versions.fallback;
-    const unused = { failureCount: 0, notBeforeMs: 0, restarts: 0 };
-    this.#seats = Array.from({ length: options.count }, (_, at) => ({ number: at + 1, ...unused }));
-  }
-
-  /** Sets what the processes are to run. Without an argument, they start with the saved version, if there is one. */
-  want(wanted?: Wanted): void {
-    if (wanted !== undefined) this.#versions.update(wanted);
-    this.#advance();
-  }
-
   /**
-   * Gives up the new version that a rollout is trying: stops its canary process, and the command that fetches its code. Does
-   * nothing if the rollout has already asked all processes to switch to that version.
+   * Starts nothing before the first call of {@link want}.
+   * @param saved - the last version that `onProven` received in an earlier run.
    */
-  abandonCanary(reason: string): void {
-    const { trial } = this.#versions;
-    if (trial === undefined || trial.step === "switch" || trial.version.refusal !== undefined) return;
-    this.#components.log(`abandoning the trial, because ${reason}`);
-    this.#versions.refuse(trial.version, { reason }, this.#components.clock.nowMs());
+  constructor(components: SupervisorComponents, saved?: Proposal) {
+    this.#components = components;
+    this.#versions = new Versions(saved);
+    this.#proven = saved;
+  }
+
+  /** Sets what the processes are to run. */
+  want(wanted: Wanted): void {
+    this.#wantedCount = wanted.count;
+    this.#versions.update(wanted);
     this.#advance();
   }
 
@@ -154,38 +96,57 @@ export class Supervisor {
   }
 
   get status(): SupervisorStatus {
-    const { checkIntervalMs, checkTimeoutMs } = this.#options;
-    const target = this.#target;
-    const old = this.#seats.find((seat) => this.#isOutdated(seat))?.current?.version;
-    const isComplete = this.#seats.every(({ current }) => current?.state === "serving");
+    const { checkIntervalMs = 0, checkTimeoutMs = 0 } = this.#target?.proposal.program ?? {};
     const isServing = this.#seats.some(({ current }) => current?.state === "serving");
     return {
       processes: processReports(this.#seats, [...this.#children]),
       isHealthy: isServing || this.#turn?.state === "taken",
       isCrashLooping: this.#seats.some(isCrashLooping),
-      isChanging: old !== undefined || this.#turn !== undefined,
-      running: (old ?? (target?.isTrial && !isComplete ? undefined : target))?.proposal,
-      trial: this.#trialStatus(),
+      target: this.#target?.proposal,
+      count: this.#count,
+      readyCount: this.#readyCount,
+      isChanging: this.#isChanging,
       isFetching: this.#fetches.size > 0,
-      refused: this.#versions.refused.map(({ proposal, refusal }) => ({ proposal, reason: refusal! })),
+      refusal: this.#versions.stored?.refusal,
+      trial: this.#trialStatus(),
       detectionMs: Math.max(FAILED_CHECKS_MAX * checkIntervalMs, checkIntervalMs + checkTimeoutMs),
     };
+  }
+
+  get #count(): number {
+    return this.#target === undefined ? 0 : countOf(this.#target.proposal.program, this.#wantedCount);
+  }
+
+  get #keptSeats(): Seat[] {
+    return this.#seats.slice(0, this.#count);
+  }
+
+  get #readyCount(): number {
+    return this.#keptSeats.filter(({ current }) => current?.state === "serving" && current.version === this.#target)
+      .length;
+  }
+
+  get #isChanging(): boolean {
+    const isAnyOutdated = this.#seats.some((seat) => this.#isOutdated(seat));
+    return isAnyOutdated || this.#seats.length > this.#count || this.#turn !== undefined;
   }
 
   #trialStatus(): TrialStatus | undefined {
     const { trial } = this.#versions;
     if (trial === undefined) return undefined;
-    const { proposal, isFetched, output } = trial.version;
-    const { canary } = this.#seats.at(-1)!;
+    const { proposal, isFetched, refusal } = trial.version;
+    const canary = this.#seats.find((seat) => seat.canary)?.canary;
     const observed = this.#components.traffic?.observed(proposal.id);
     // Report the output of a canary only if it may explain a failure, because the report leaves this machine.
     const { failures = 0, clientErrors = 0, requests = 0 } = observed?.comparison?.canary ?? {};
     const isSuspect = failures > 0 || clientErrors > requests / 2;
+    const hasSwitched = this.#target === trial.version && !this.#isChanging && this.#readyCount === this.#count;
     return {
       ...observed,
-      proposal,
-      step: canary?.state === "serving" ? trial.step : isFetched ? "fetch" : undefined,
-      output: output ?? (isSuspect ? canary?.process?.lastLines?.() : undefined),
+      id: proposal.id,
+      step: hasSwitched || canary?.state === "serving" ? trial.step : isFetched ? "fetch" : undefined,
+      refusal: refusal?.reason,
+      output: refusal?.output ?? (isSuspect ? canary?.process?.lastLines?.() : undefined),
     };
   }
 
@@ -194,11 +155,16 @@ export class Supervisor {
     const nowMs = clock.nowMs();
     this.#advanceFetches(nowMs);
     this.#setTarget(this.#stopping === undefined ? this.#versions.target(nowMs) : undefined);
-    this.#advanceCanary(this.#seats.at(-1)!);
+    while (this.#seats.length < this.#count) this.#seats.push(newSeat(this.#seats.length + 1));
+    this.#advanceCanary();
     for (const seat of this.#seats) this.#advanceSeat(seat, nowMs);
-    this.#replaceOne(nowMs);
-    this.#saveFallback();
-    traffic?.route(routeOf(this.#seats, this.#target, this.#versions.trial));
+    this.#removeSurplus();
+    this.#advanceTurn();
+    this.#replaceBatch(nowMs);
+    this.#announceFallback();
+    // Before the first version can run, the proxy keeps holding its requests.
+    const isAboutToStart = this.#target === undefined && this.#fetches.size > 0 && this.#proven !== undefined;
+    traffic?.route(isAboutToStart ? { kind: "hold" } : routeOf(this.#seats, this.#target, this.#versions.trial));
     this.#setTimer(nowMs);
     onChange?.();
     if (this.#children.size + this.#fetches.size === 0) this.#stopping?.resolve();
@@ -214,7 +180,7 @@ export class Supervisor {
     for (const [version, end] of this.#fetches) if (!wanted.includes(version)) end.abort();
     for (const version of wanted.filter((one) => !this.#fetches.has(one))) {
       const end = new AbortController();
-      const fetching = launcher.fetch?.(version.proposal.variables, end.signal);
+      const fetching = launcher.fetch?.(version.proposal, end.signal);
       version.isFetched = fetching === undefined;
       if (fetching !== undefined) this.#fetches.set(version, end);
       void fetching?.then((failure) => {
@@ -230,81 +196,86 @@ export class Supervisor {
     }
   }
 
+  /** Sets the version that all processes should run. Another version also resets the delays that earlier failures have caused. */
+  #setTarget(target: Candidate | undefined): void {
+    const last = this.#target;
+    this.#target = target;
+    if (target === undefined) return;
+    // A version without processes has nothing to prove.
+    if (this.#count === 0) this.#versions.pass(target);
+    if (this.#count === 0) this.#versions.prove(target);
+    if (last?.proposal.id === target.proposal.id) return;
+    this.#successors = { failureCount: 0, notBeforeMs: 0 };
+    for (const seat of this.#seats) Object.assign(seat, { failureCount: 0, notBeforeMs: 0 });
+  }
+
   /**
-   * Starts a canary process when a rollout asks for one, and stops it when it is no longer wanted. If the rollout switches all
-   * processes to the new version, the canary keeps running, and replaces the old process in its seat.
+   * Starts a canary in the last seat when a trial asks for one, and stops it when it is no longer wanted. At the switch, the
+   * canary keeps running, and replaces the old process in its seat.
    */
-  #advanceCanary(seat: Seat): void {
+  #advanceCanary(): void {
+    const seat = this.#seats.find(({ canary }) => canary) ?? this.#keptSeats.at(-1);
+    if (seat === undefined) return;
     const { version, step, canary: rules } = this.#versions.trial ?? {};
     const isAsked = rules !== undefined && (step === "start" || step === "compare") && this.#stopping === undefined;
     const wanted = isAsked && version!.isFetched && version!.refusal === undefined ? version : undefined;
     const { canary, successor } = seat;
     if (canary !== undefined && canary.version !== wanted) {
-      const isNeeded = canary.version === this.#target;
-      if (isNeeded && successor !== undefined) this.#retire(seat, successor);
-      if (isNeeded) [seat.successor, seat.canary] = [canary, undefined];
-      else this.#retire(seat, canary);
+      if (canary.version === this.#target) {
+        if (successor !== undefined) this.#retire(seat, successor);
+        seat.successor = canary;
+        seat.canary = undefined;
+      } else this.#retire(seat, canary);
     }
-    if (wanted !== undefined) seat.canary ??= this.#start(seat, wanted);
+    if (wanted !== undefined && !this.#isBlocked(wanted)) seat.canary ??= this.#start(seat, wanted);
   }
 
-  /**
-   * Handles the standby, an old process that is kept running during a rollout. If the rollout succeeds, the standby is stopped.
-   * If the rollout is undone, the standby gets requests again.
-   */
+  /** Stops the standby when the trial is stored, and gives it requests again when the trial is undone. */
   #advanceStandby(seat: Seat, standby: Child): void {
-    const [{ current }, target] = [seat, this.#target];
-    if (target === undefined) return this.#retire(seat, standby);
-    // If a restart was undone, both processes match the target. Prefer the standby then, because only it is known to be good.
-    const isStaying = current !== undefined && covers(current.version, target) && !covers(standby.version, target);
+    const { current } = seat;
+    const target = this.#target;
+    const isStaying = current !== undefined && current.version === target;
     if (isStaying && target.isTrial) return;
-    if (isStaying || (current?.state === "serving" && standby.state !== "serving")) return this.#retire(seat, standby);
+    const isWorse = current?.state === "serving" && standby.state !== "serving";
+    if (isStaying || isWorse || target === undefined) return this.#retire(seat, standby);
     if (current !== undefined) this.#retire(seat, current);
-    [seat.current, seat.standby] = [standby, undefined];
+    seat.current = standby;
+    seat.standby = undefined;
     this.#components.log(`sending requests to ${standby.name} again`);
   }
 
   /**
-   * Takes an old process out of use, because its replacement is ready. During a rollout, the first such process keeps running as
-   * a standby, so that the rollout can be undone quickly. A background worker is never kept, because it would keep taking jobs.
+   * Takes an old process out of use, because its replacement is ready. During a trial, the last such process keeps running as
+   * the standby. A worker is never kept, because it would keep taking jobs.
    */
   #makeWay(seat: Seat, old: Child): void {
-    const isWanted = this.#target!.isTrial && this.#components.traffic && this.#seats.every(({ standby }) => !standby);
-    if (isWanted && old.state === "serving" && !old.version.isTrial) [seat.standby, seat.current] = [old, undefined];
-    else this.#retire(seat, old);
-  }
-
-  /**
-   * Sets the version that all processes should run. If that version needs new processes, it also resets the restart delays that
-   * failures of the previous version have caused.
-   */
-  #setTarget(target: Version | undefined): void {
-    const last = this.#target;
-    this.#target = target;
-    if (target === undefined || (last !== undefined && covers(last, target))) return;
-    this.#successors = { failureCount: 0, notBeforeMs: 0 };
-    for (const seat of this.#seats) Object.assign(seat, { failureCount: 0, notBeforeMs: 0 });
+    const isLast = this.#keptSeats.every((other) => other === seat || !(this.#isOutdated(other) || other.standby));
+    const isWanted = this.#target!.isTrial && this.#components.traffic !== undefined && isLast;
+    if (!isWanted || old.state !== "serving" || old.version.isTrial) return this.#retire(seat, old);
+    seat.standby = old;
+    seat.current = undefined;
   }
 
   #advanceSeat(seat: Seat, nowMs: number): void {
     const target = this.#target;
+    for (const child of [seat.current, seat.successor]) {
+      if (child !== undefined && child.version.proposal.id === target?.proposal.id) child.version = target;
+    }
     if (seat.standby !== undefined) this.#advanceStandby(seat, seat.standby);
     for (const child of [seat.current, seat.successor]) {
       if (child === undefined) continue;
-      if (target !== undefined && covers(child.version, target)) child.version = target;
-      // Stop the processes of a trial if there is no target. That happens when the very first deploy is undone, and nothing will
-      // replace them.
-      const isOrphaned = target === undefined && child.version.isTrial;
-      const isUseless =
-        child.version !== target && (child === seat.successor || child.state === "starting" || isOrphaned);
+      const isUseless = child.version !== target && (child === seat.successor || child.state === "starting");
       const isNeedless = child === seat.successor && seat.current?.version === target;
-      if (isUseless || isNeedless || this.#stopping !== undefined) this.#retire(seat, child);
+      if (isUseless || isNeedless) this.#retire(seat, child);
     }
     if (seat.successor?.result?.outcome === "passed" && seat.current !== undefined) this.#makeWay(seat, seat.current);
-    if (seat.current === undefined) [seat.current, seat.successor] = [seat.successor, undefined];
+    if (seat.current === undefined) {
+      seat.current = seat.successor;
+      seat.successor = undefined;
+    }
 
-    const isBlocked = nowMs < seat.notBeforeMs || (this.#options.isExclusive && this.#children.size > 0);
-    if (seat.current === undefined && target !== undefined && !isBlocked) seat.current = this.#start(seat, target);
+    const isDue = target !== undefined && seat.number <= this.#count && nowMs >= seat.notBeforeMs;
+    if (seat.current === undefined && isDue && !this.#isBlocked(target)) seat.current = this.#start(seat, target);
     if (seat.current?.state !== "serving") return;
     const { version, servingSinceMs } = seat.current;
     if (version === target) this.#versions.pass(version);
@@ -312,30 +283,45 @@ export class Supervisor {
     if (nowMs - servingSinceMs >= PROOF_MS && version === target) this.#versions.prove(version);
   }
 
-  /** Begins to replace one outdated process. A failing one goes first, because replacing it costs nothing. */
-  #replaceOne(nowMs: number): void {
-    const outdated = this.#seats.filter((seat) => this.#isOutdated(seat));
-    const seat = outdated.find(({ current }) => current!.state === "failing") ?? outdated[0];
-    if (this.#options.isExclusive) return this.#replaceExclusive(this.#seats[0]!);
-    const isAnyStarting = [...this.#children].some(({ state }) => state === "starting");
-    if (seat === undefined || isAnyStarting || nowMs < this.#successors.notBeforeMs) return;
-    seat.successor = this.#start(seat, this.#target!);
+  /** Ends the surplus seats, once the kept seats have started the target. Without a target, all seats are surplus. */
+  #removeSurplus(): void {
+    const isComing = ({ current }: Seat): boolean => current?.version !== this.#target || current?.state === "starting";
+    if (this.#keptSeats.some(isComing)) return;
+    for (const seat of this.#seats.splice(this.#count)) {
+      for (const child of [seat.current, seat.successor, seat.canary, seat.standby]) child?.retire();
+    }
+  }
+
+  /** Starts replacements for as many outdated processes as may run beside the others. */
+  #replaceBatch(nowMs: number): void {
+    const target = this.#target;
+    if (target === undefined || nowMs < this.#successors.notBeforeMs || this.#isBlocked(target)) return;
+    const maxSurge = target.proposal.program.maxSurge ?? Math.ceil(this.#count / 2);
+    const beside = this.#seats.flatMap(({ successor, canary, standby }) => [successor, canary, standby]).filter(Boolean);
+    const leaving = [...this.#children].filter((child) => child.isRetired && nowMs < child.retiredAtMs + LEAVING_MS);
+    const outdated = this.#keptSeats.filter((seat) => this.#isOutdated(seat) && seat.successor === undefined);
+    // A failing process goes first, because replacing it costs nothing.
+    outdated.sort((a, b) => Number(b.current!.state === "failing") - Number(a.current!.state === "failing"));
+    for (const seat of outdated.slice(0, Math.max(0, maxSurge - beside.length - leaving.length))) {
+      seat.successor = this.#start(seat, target);
+    }
   }
 
   /**
-   * For a program that must not run twice: stops the outdated process once it is this machine's turn to restart. `#advanceSeat`
-   * starts the next process when the old process is gone.
+   * If the old or the new program must not run twice: stops the outdated processes once it is this machine's turn.
+   * `#advanceSeat` starts the next process when they are gone.
    */
-  #replaceExclusive(seat: Seat): void {
-    const { current } = seat;
-    if (this.#isOutdated(seat)) {
-      if (current!.state === "failing" || this.#turn?.state === "taken") this.#retire(seat, current!);
+  #advanceTurn(): void {
+    const target = this.#target;
+    const outdated = this.#seats.filter((seat) => this.#isOutdated(seat));
+    if (outdated.some(({ current }) => isExclusive(current!.version) || isExclusive(target!))) {
+      const isFree = this.#turn?.state === "taken" || outdated.every(({ current }) => current!.state === "failing");
+      if (isFree) for (const seat of outdated) this.#retire(seat, seat.current!);
       else this.#turn ??= this.#requestTurn();
       return;
     }
-    const isComing =
-      (current?.state ?? "starting") === "starting" && !isCrashLooping(seat) && this.#target !== undefined;
-    if (this.#turn?.state === "taken" && isComing) return;
+    const isComing = (seat: Seat): boolean => (seat.current?.state ?? "starting") === "starting" && !isCrashLooping(seat);
+    if (this.#turn?.state === "taken" && this.#keptSeats.some(isComing)) return;
     this.#turn?.end.abort();
     this.#turn = undefined;
   }
@@ -353,13 +339,18 @@ export class Supervisor {
     return this.#target !== undefined && current !== undefined && current.version !== this.#target;
   }
 
-  #start(seat: Seat, version: Version): Child {
+  /** Whether a process of a version must wait, because it or an existing process must not run beside another. */
+  #isBlocked(version: Candidate): boolean {
+    return [...this.#children].some((child) => isExclusive(version) || isExclusive(child.version));
+  }
+
+  #start(seat: Seat, version: Candidate): Child {
     const onEvent = (child: Child, failure?: Failure): void => {
       if (failure !== undefined) this.#handleFailure(seat, child, failure);
       if (child.hasEnded) this.#children.delete(child);
       this.#advance();
     };
-    const child = new Child({ ...this.#components, timing: this.#options, onEvent }, seat.number, version);
+    const child = new Child({ ...this.#components, onEvent }, seat.number, version);
     this.#children.add(child);
     return child;
   }
@@ -402,22 +393,29 @@ export class Supervisor {
     if (!version.hasPassed && !isInUse) version.folder = undefined;
   }
 
-  #saveFallback(): void {
+  #announceFallback(): void {
     const { fallback } = this.#versions;
-    if (fallback === this.#saved) return;
-    this.#saved = fallback;
-    this.#components.save?.({ ...fallback!.proposal, folder: fallback!.folder! });
+    // A rollback can give the same processes another label.
+    if (fallback === undefined || (fallback.proposal.id === this.#proven?.id && fallback.proposal.label === this.#proven.label))
+      return;
+    this.#proven = { ...fallback.proposal, folder: fallback.folder };
+    this.#components.onProven?.(this.#proven);
   }
 
   #setTimer(nowMs: number): void {
     const times = [
-      this.#versions.retryAtMs,
+      ...this.#versions.retryTimesMs,
       this.#successors.notBeforeMs,
       ...this.#seats.map((one) => one.notBeforeMs),
+      ...[...this.#children].map((one) => one.retiredAtMs + LEAVING_MS),
     ];
     const nextMs = Math.min(...times.filter((ms) => ms > nowMs));
     this.#timer?.cancel();
     if (this.#stopping !== undefined || !Number.isFinite(nextMs)) return;
     this.#timer = this.#components.clock.setTimer(nextMs - nowMs, () => this.#advance());
   }
+}
+
+function isExclusive({ proposal }: Candidate): boolean {
+  return proposal.program.isExclusive;
 }

@@ -1,4 +1,27 @@
-import type { CanaryRules, TrialReport } from "@dister/model";
+import type { CanaryComparison } from "./comparison.ts";
+
+/** What a proxy needs to know to compare a canary with the old version. */
+export interface CanaryRules {
+  /**
+   * Milliseconds without the headers of a reply after which a request counts as hanging. A proxy allows more if the old version
+   * is slower.
+   */
+  readonly replyTimeoutMs: number;
+  /** HTTP statuses below 500 that also count as failed requests, such as `429` or `4xx`. */
+  readonly failOn: readonly string[];
+  /** True if the proxy should open a second port that reaches only the new version. */
+  readonly hasPreview: boolean;
+  /** Whether the counts prove harm. A canary that answers mostly with 4xx then loses its requests at once. */
+  readonly isHarmful?: ((comparison: CanaryComparison) => boolean) | undefined;
+}
+
+/** What a proxy has recorded about a trial. */
+export interface Observed {
+  /** Present once the canary gets requests. */
+  readonly comparison?: CanaryComparison | undefined;
+  /** The port that reaches only the new version, if the rules ask for one. */
+  readonly previewPort?: number | undefined;
+}
 
 /** Where the proxy sends new requests. */
 export type Route =
@@ -6,7 +29,7 @@ export type Route =
       readonly kind: "forward";
       /** The ports of the processes, at 127.0.0.1. The list is never empty. */
       readonly ports: readonly number[];
-      /** The processes of a trial that was undone. They get requests only while those in `ports` cannot carry the load. */
+      /** The processes of a version that was undone. They get requests only while those in `ports` cannot carry the load. */
       readonly overflow?: readonly number[] | undefined;
       readonly trial?: TrialRoute | undefined;
     }
@@ -50,9 +73,6 @@ export interface Traffic {
   drain(port: number, limitMs: number): Promise<void>;
   /** Returns how many requests the process at a port has answered. A process that still answers is busy, and does not hang. */
   answerCount(port: number): number;
-  /**
-   * Returns what the proxy has recorded for the rollout with this {@link TrialRoute.id}: the request counts of the canary and the
-   * old version, and the port that reaches only the new version.
-   */
-  observed(trialId: string): Pick<TrialReport, "comparison" | "previewPort">;
+  /** Returns what the proxy has recorded for the trial with this {@link TrialRoute.id}. */
+  observed(trialId: string): Observed;
 }

@@ -3,7 +3,8 @@
 
 import { unescape as decodePercents } from "node:querystring";
 import { inspect, stripVTControlCharacters } from "node:util";
-import { OUTPUT_LIMITS, RELEASE_VARIABLE, type Variables } from "@dister/model";
+import { RELEASE_VARIABLE, type Variables } from "@dister/model";
+import { OUTPUT_LIMITS } from "../core/process-report.ts";
 
 /**
  * The shortest value that is masked. Shorter values, such as `1` and `false`, stay visible, because masking them would make the

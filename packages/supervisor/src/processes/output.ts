@@ -2,7 +2,8 @@
 
 import type { Readable } from "node:stream";
 import { setTimeout as delay, setImmediate as nextTurn } from "node:timers/promises";
-import { OUTPUT_LIMITS, type Variables } from "@dister/model";
+import type { Variables } from "@dister/model";
+import { OUTPUT_LIMITS } from "../core/process-report.ts";
 import { maskedLines } from "./masking.ts";
 import type { ProcessTree } from "./process-tree.ts";
 

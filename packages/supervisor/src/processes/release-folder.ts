@@ -3,7 +3,7 @@
 import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { lstat, mkdir, open, readFile, realpath, rename, rm, writeFile } from "node:fs/promises";
 import { createServer } from "node:net";
 import { basename, dirname, join } from "node:path";
@@ -16,7 +16,8 @@ const LOCK_PORTS = { first: 28_000, count: 1_000 };
 /**
  * The folder of one release. Its state is stored in two marker files in the folder `.dister`, beside the releases:
  * - `NAME.made` is on disk before the release's folder exists, and identifies the folder that dister has created.
- * - `NAME.done` is written after all files of the release are on disk, and is removed before them.
+ * - `NAME.done` is written after all files of the release are on disk, and is removed before them. It contains the id of
+ *   the fetch.
  *
  * The caller must hold the lock for `create`, `complete`, and `remove`.
  */
@@ -43,6 +44,11 @@ export class ReleaseFolder {
   get state(): "unknown" | "partial" | "complete" {
     if (!existsSync(this.#made)) return "unknown";
     return existsSync(this.#done) && existsSync(this.path) ? "complete" : "partial";
+  }
+
+  /** The id that {@link complete} has received. Undefined unless the release is complete. */
+  get fetchId(): string | undefined {
+    return this.state === "complete" ? readFileSync(this.#done, "utf8") : undefined;
   }
 
   /**
@@ -81,10 +87,10 @@ export class ReleaseFolder {
     await rename(fresh, this.path);
   }
 
-  async complete(): Promise<void> {
+  async complete(fetchId: string): Promise<void> {
     // One call flushes the whole file system, which is much faster than one call for each file.
     await run("sync", ["-f", this.path]);
-    await writeDurably(this.#done, "");
+    await writeDurably(this.#done, fetchId);
   }
 
   /** Removes the marker files, and also the folder if dister has created it. Returns whether the folder was removed. */
@@ -100,8 +106,8 @@ export class ReleaseFolder {
 }
 
 /** Replaces a file atomically, and resolves when the new file would survive a power loss. */
-export async function writeDurably(path: string, text: string): Promise<void> {
-  await writeFile(`${path}.tmp`, text, { flush: true });
+export async function writeDurably(path: string, text: string, mode = 0o666): Promise<void> {
+  await writeFile(`${path}.tmp`, text, { flush: true, mode });
   await rename(`${path}.tmp`, path);
   await syncFolder(dirname(path));
 }

@@ -5,22 +5,13 @@ import { mkdir } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { FetchFailure } from "../core/launcher.ts";
+import type { Proposal } from "../core/program.ts";
 import { ReleaseFolder, writeDurably } from "./release-folder.ts";
 
-/** How a program whose folder contains `$RELEASE` gets and keeps its releases. */
-export interface ReleaseOptions {
-  /** Distinguishes this instance from others that share the folders. It stays the same across restarts. */
-  readonly owner: string;
-  /** A shell command that fills the empty folder of a release. Without it, somebody else provides and removes the folders. */
-  readonly fetch?: string | undefined;
-  readonly fetchTimeoutMs: number;
-  /** How many of the most recent releases that have proved to work are kept on disk. */
-  readonly keepCount: number;
-}
-
 /** The names of the folders that one instance needs, the newest first. They are stored in `.dister/OWNER.uses`. */
-type Uses = Readonly<Record<"saved" | "wanted" | "running", readonly string[]>>;
+type Uses = Readonly<Record<"saved" | "wanted" | "pinned" | "running", readonly string[]>>;
 
+const NO_USES: Uses = { saved: [], wanted: [], pinned: [], running: [] };
 /** The number of releases that can be wanted at the same time: the stored version and a trial. */
 const WANTED_COUNT = 2;
 const LOCK_POLL_MS = 100;
@@ -38,14 +29,15 @@ const ORPHAN_MS = 1_000;
  * complete.
  */
 export class Releases {
-  readonly #options: ReleaseOptions;
+  readonly #owner: string;
   readonly #log: (line: string) => void;
   /** The release of each running process, with one entry per process. */
   readonly #running = new Set<ReleaseFolder>();
   #writes: Promise<unknown> = Promise.resolve();
 
-  constructor(options: ReleaseOptions, log: (line: string) => void) {
-    this.#options = options;
+  /** @param owner - distinguishes this instance from others that share the folders. It stays the same across restarts. */
+  constructor(owner: string, log: (line: string) => void) {
+    this.#owner = owner;
     this.#log = log;
   }
 
@@ -53,36 +45,39 @@ export class Releases {
    * Returns whether a release can be used without calling {@link fetch}. If so, it also records that this instance needs the
    * release, so that no other instance removes it.
    */
-  takeIfReady(folder: ReleaseFolder): boolean {
-    const { state } = folder;
-    const isHeld = state === "complete" && Object.values(this.#ownUses(folder)).flat().includes(folder.name);
-    const isReady = isHeld || (state === "unknown" && this.#options.fetch === undefined);
-    if (isReady) this.#record(folder, "wanted").catch(this.#warn);
+  takeIfReady(folder: ReleaseFolder, proposal: Proposal): boolean {
+    const isHeld = Object.values(this.#ownUses(folder)).flat().includes(folder.name) && isCurrent(folder, proposal);
+    const isReady = isHeld || (folder.state === "unknown" && proposal.program.releases.fetch === undefined);
+    if (isReady) this.#record(folder, "wanted", WANTED_COUNT).catch(this.#warn);
     return isReady;
   }
 
   /**
    * Fetches a release into its folder. It first waits for any other process that is fetching the same release. If the release is
-   * still incomplete then, it empties the folder and calls `fill`.
+   * still missing then, it empties the folder and calls `fill`.
    * @throws the errors of the file system, and an error if the signal aborts while it waits.
    */
   async fetch(
     folder: ReleaseFolder,
+    proposal: Proposal,
     fill: (command: string) => Promise<FetchFailure | undefined>,
     signal: AbortSignal,
   ): Promise<FetchFailure | undefined> {
+    const { fetch: command, fetchTimeoutMs } = proposal.program.releases;
     await mkdir(folder.records, { recursive: true });
-    await this.#record(folder, "wanted");
+    // A release that is on disk can run even if the disk is full, which matters to a rollback.
+    await this.#record(folder, "wanted", WANTED_COUNT).catch((error: Error) => {
+      if (!isCurrent(folder, proposal)) throw error;
+    });
     using _lock = await waitForLock(folder, signal);
-    const { state } = folder;
-    if (state === "complete") return undefined;
-    if (this.#options.fetch === undefined)
-      throw new Error("another instance has left this release partly fetched. Add --fetch here too");
-    if (state === "partial") await delay(ORPHAN_MS, undefined, { signal });
+    if (isCurrent(folder, proposal)) return undefined;
+    if (command === undefined) throw new Error("this release is partly fetched, and this version has no fetch command");
+    if (folder.state === "partial") await delay(ORPHAN_MS, undefined, { signal });
+    await waitUntilIdle(folder, fetchTimeoutMs, signal);
     await this.#removeUnused(folder).catch(this.#warn);
     await folder.create();
-    const failure = await fill(this.#options.fetch);
-    if (failure === undefined) await folder.complete();
+    const failure = await fill(command);
+    if (failure === undefined) await folder.complete(proposal.fetchId ?? "");
     else await folder.remove().catch(this.#warn);
     return failure;
   }
@@ -99,25 +94,30 @@ export class Releases {
 
   /**
    * Records that a release has proved to work, so that it stays on disk among the last `keepCount` such releases. Then removes
-   * the releases that are no longer needed. Never rejects.
+   * the releases that are no longer needed.
+   * @throws the errors of the file system, if the record cannot be written.
    */
-  async keepSaved(folder: ReleaseFolder): Promise<void> {
-    await this.#record(folder, "saved")
-      .then(() => this.#removeUnused(folder))
-      .catch(this.#warn);
+  async keepSaved(folder: ReleaseFolder, { program }: Proposal): Promise<void> {
+    await this.#record(folder, "saved", program.releases.keepCount);
+    if (program.releases.fetch !== undefined) await this.#removeUnused(folder).catch(this.#warn);
+  }
+
+  /** Keeps a release until another one is pinned. @throws as {@link keepSaved}. */
+  async pin(folder: ReleaseFolder): Promise<void> {
+    await this.#record(folder, "pinned", 1);
   }
 
   /**
    * Updates the file that lists which releases this instance uses, so that other instances do not remove them. The file always
-   * lists the releases with running processes. If `list` is given, `folder` also moves to the front of that list in the file.
+   * lists the releases with running processes. If `list` is given, `folder` also moves to the front of that list, which
+   * keeps `count` names.
    */
-  #record(folder: ReleaseFolder, list?: "saved" | "wanted"): Promise<void> {
+  #record(folder: ReleaseFolder, list?: Exclude<keyof Uses, "running">, count?: number): Promise<void> {
     const write = async (): Promise<void> => {
       // If the folder `.dister` does not exist, no instance fetches or removes releases here, so there is nothing to record.
       if (!existsSync(folder.records)) return;
       const before = this.#ownUses(folder);
       const uses = { ...before, running: [...new Set([...this.#running].map(({ name }) => name))] };
-      const count = list === "saved" ? this.#options.keepCount : WANTED_COUNT;
       if (list !== undefined) uses[list] = [...new Set([folder.name, ...before[list]])].slice(0, count);
       const text = JSON.stringify(uses);
       if (text !== JSON.stringify(before)) await writeDurably(this.#usesPath(folder), text);
@@ -132,35 +132,56 @@ export class Releases {
    * releases that it uses in a file, and nothing is removed if one of these files cannot be read.
    */
   async #removeUnused({ records }: ReleaseFolder): Promise<void> {
-    if (this.#options.fetch === undefined) return;
-    const filesOf = (suffix: string): string[] => readdirSync(records).filter((name) => name.endsWith(suffix));
-    for (const marker of filesOf(".made")) {
+    for (const marker of readdirSync(records).filter((name) => name.endsWith(".made"))) {
       const folder = new ReleaseFolder(join(dirname(records), basename(marker, ".made")));
       using lock = await folder.tryLock();
-      const used = filesOf(".uses").flatMap((name) => Object.values(readUses(join(records, name))).flat());
+      const used = allUses(records).flatMap((uses) => Object.values(uses).flat());
       if (lock === undefined || used.includes(folder.name)) continue;
       if (await folder.remove().catch(this.#warn)) this.#log(`removed the old release ${folder.path}`);
     }
   }
 
   #ownUses(folder: ReleaseFolder): Uses {
-    const none = { saved: [], wanted: [], running: [] };
     try {
-      return { ...none, ...readUses(this.#usesPath(folder)) };
+      return readUses(this.#usesPath(folder));
     } catch {
-      return none;
+      return NO_USES;
     }
   }
 
   #usesPath({ records }: ReleaseFolder): string {
-    return join(records, `${encodeURIComponent(this.#options.owner)}.uses`);
+    return join(records, `${encodeURIComponent(this.#owner)}.uses`);
   }
 
   readonly #warn = ({ message }: Error): void => this.#log(`cannot record or remove releases: ${message}`);
 }
 
 function readUses(path: string): Uses {
-  return JSON.parse(readFileSync(path, "utf8")) as Uses;
+  return { ...NO_USES, ...(JSON.parse(readFileSync(path, "utf8")) as Uses) };
+}
+
+function allUses(records: string): Uses[] {
+  const names = readdirSync(records).filter((name) => name.endsWith(".uses"));
+  return names.map((name) => readUses(join(records, name)));
+}
+
+/**
+ * Whether a folder contains the files that a version needs. A release that an earlier deploy has fetched counts only if it has
+ * worked here as a stored version. Otherwise it may have been mended since, under the same name.
+ */
+function isCurrent(folder: ReleaseFolder, { fetchId = "", program }: Proposal): boolean {
+  if (folder.state !== "complete") return false;
+  if (folder.fetchId === fetchId || program.releases.fetch === undefined) return true;
+  return allUses(folder.records).some(({ saved }) => saved.includes(folder.name));
+}
+
+/** Waits until no process of an earlier deploy runs in a folder. @throws Error after the time limit. */
+async function waitUntilIdle(folder: ReleaseFolder, limitMs: number, signal: AbortSignal): Promise<void> {
+  const isInUse = (): boolean => allUses(folder.records).some(({ running }) => running.includes(folder.name));
+  for (let waitedMs = 0; folder.state === "complete" && isInUse(); waitedMs += LOCK_POLL_MS) {
+    if (waitedMs >= limitMs) throw new Error(`a process of an earlier deploy still runs in ${folder.path}`);
+    await delay(LOCK_POLL_MS, undefined, { signal });
+  }
 }
 
 async function waitForLock(folder: ReleaseFolder, signal: AbortSignal): Promise<Disposable> {

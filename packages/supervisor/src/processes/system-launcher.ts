@@ -2,13 +2,14 @@
 
 import { realpathSync, statSync } from "node:fs";
 import { constants } from "node:os";
-import { dirname, resolve } from "node:path";
+import { dirname, relative, resolve } from "node:path";
 import { type ProbeResult, tcpProbe, webProbe } from "@dister/health";
 import {
   durationText,
   isSealed,
   RELEASE_VARIABLE,
   RUN_VARIABLE,
+  releaseFolderName,
   releasePart,
   releaseProblem,
   sleep,
@@ -17,45 +18,26 @@ import {
 import { writtenAddress } from "@dister/types";
 import { assertPrivatePath, pathProblem, systemClock } from "@dister/types/system";
 import type { CheckResult, FetchFailure, Launch, Launcher, RunningProcess } from "../core/launcher.ts";
+import type { Program, Proposal } from "../core/program.ts";
 import { maskedLines } from "./masking.ts";
 import { CapturedOutput, type CaptureOptions } from "./output.ts";
 import { type ClaimedPort, claimPort, listenersAt } from "./ports.ts";
 import { codeOfSignal, type ProcessTree, shellCommand, startTree, type TreeOptions } from "./process-tree.ts";
 import { ReleaseFolder } from "./release-folder.ts";
-import { type ReleaseOptions, Releases } from "./releases.ts";
+import { Releases } from "./releases.ts";
 
-/** How a process shows that it works. */
-export type ProcessCheck =
-  /** A GET of the path must return a status of 2xx. Each header has the form `Name: value`. */
-  | { readonly type: "http"; readonly path: string; readonly headers: readonly string[] }
-  /** The process's port must accept a connection. */
-  | { readonly type: "tcp" }
-  /** A shell command, with the environment and the folder of the process, must exit with code 0. */
-  | { readonly type: "command"; readonly command: string }
-  /** No check: the process must only stay alive for a second. */
-  | { readonly type: "none" };
-
-/** A program, and how to run it. */
-export interface Program {
-  /** The program and its arguments. `$NAME` and `${NAME}` are expanded only for `PORT`, `HOST`, and the extra ports. */
-  readonly command: readonly string[];
-  /** The working directory: an absolute path, which may be a link. `$NAME` and `${NAME}` stand for variables of the version. */
-  readonly cwd: string;
+/** What all processes of one launcher share, whatever their version. */
+export interface LauncherOptions {
   /** The base environment. A version adds variables to it, or overrides them. */
   readonly env: TreeOptions["env"];
-  /** `free`: each process gets a free port in `PORT`. A number: the program always listens there. `none`: it is a worker. */
-  readonly port: "free" | "none" | number;
-  /** Names of variables that get further free ports. */
-  readonly extraPorts: readonly string[];
-  readonly check: ProcessCheck;
-  readonly checkTimeoutMs: number;
-  readonly stopSignal: NodeJS.Signals;
-  /** Milliseconds between the stop signal and SIGKILL. */
-  readonly stopTimeoutMs: number;
+  /** The absolute path from which a relative `cwd` starts. */
+  readonly folder: string;
+  /** If true, a version whose `cwd` does not lie in or below `folder` cannot run. */
+  readonly isConfined?: boolean | undefined;
+  /** Distinguishes this launcher from others that share its releases. It must stay the same across restarts. */
+  readonly owner: string;
   /** Receive the lines of standard output and standard error, marked with `[NUMBER:PID]` or `[fetch RELEASE]`. */
   readonly sinks?: CaptureOptions["sinks"];
-  /** How releases are fetched and kept. Used only if `cwd` contains `$RELEASE`. */
-  readonly releases?: ReleaseOptions | undefined;
   /**
    * Decrypts the encrypted (sealed) values among the variables, as `openVariables` of `@dister/secrets` does. Without this
    * function, a version with such values cannot run.
@@ -84,31 +66,33 @@ const WITHHELD_FROM_FETCH = { DISTER_TOKEN: undefined, DISTER_TOKEN_FILE: undefi
  * supervisor saves or reports contains their plaintext.
  */
 export class SystemLauncher implements Launcher {
-  readonly #program: Program;
+  readonly #options: LauncherOptions;
   readonly #log: (line: string) => void;
   readonly #trees = new Set<ProcessTree>();
   readonly #noted = new Set<string>();
-  readonly #releases: Releases | undefined;
+  readonly #releases: Releases;
   /**
    * The decrypted variables of each version. They are kept so that a crashed process can restart even if the private key has been
    * removed since.
    */
   readonly #opened = new WeakMap<Variables, Variables>();
 
-  constructor(program: Program, log: (line: string) => void) {
-    this.#program = program;
+  constructor(options: LauncherOptions, log: (line: string) => void) {
+    this.#options = options;
     this.#log = log;
-    this.#releases = program.releases && new Releases(program.releases, log);
+    this.#releases = new Releases(options.owner, log);
   }
 
   /**
-   * Fetches the code for the version with these variables. It also decrypts their encrypted (sealed) values, so that a missing
+   * Fetches the code of a version. It also decrypts its encrypted (sealed) values, so that a missing
    * private key fails the version before any running process is stopped for it.
    */
-  fetch(variables: Variables, signal: AbortSignal): Promise<FetchFailure | undefined> | undefined {
-    if (sealedNames(variables).length === 0) return this.#provideRelease(variables, signal);
+  fetch(proposal: Proposal, signal: AbortSignal): Promise<FetchFailure | undefined> | undefined {
+    const { variables, program } = proposal;
+    if (program.command.length === 0) return undefined;
+    if (sealedNames(variables).length === 0) return this.#provideRelease(proposal, signal);
     return this.#open(variables).then(
-      () => (signal.aborted ? undefined : this.#provideRelease(variables, signal)),
+      () => (signal.aborted ? undefined : this.#provideRelease(proposal, signal)),
       ({ message }: Error) => ({ reason: message, output: [] }),
     );
   }
@@ -116,51 +100,67 @@ export class SystemLauncher implements Launcher {
   async #open(variables: Variables): Promise<Variables> {
     const [name] = sealedNames(variables);
     if (name === undefined) return variables;
-    const opened = this.#opened.get(variables) ?? (await this.#program.open?.(variables));
+    const opened = this.#opened.get(variables) ?? (await this.#options.open?.(variables));
     if (opened === undefined) throw new Error(`${name} is sealed, and this launcher has no way to open it`);
     this.#opened.set(variables, opened);
     return opened;
   }
 
-  #provideRelease(variables: Variables, signal: AbortSignal): Promise<FetchFailure | undefined> | undefined {
+  #provideRelease(proposal: Proposal, signal: AbortSignal): Promise<FetchFailure | undefined> | undefined {
     try {
-      const folder = this.#releaseFolder(variables);
+      const folder = this.#releaseFolder(proposal);
       if (folder === undefined) return undefined;
-      if (!this.#releases!.takeIfReady(folder)) return this.#fetch(folder, variables, signal);
+      if (!this.#releases.takeIfReady(folder, proposal)) return this.#fetch(folder, proposal, signal);
       // Called for its error: if nobody has copied the release here, fail before an exclusive process is stopped for it.
-      this.resolveFolder(variables);
+      this.resolveFolder(proposal);
       return undefined;
     } catch (error) {
       return Promise.resolve({ reason: (error as Error).message, output: [] });
     }
   }
 
-  /** Records that the release named in these variables works, so that its folder stays on disk. Removes older releases. */
-  async keepRelease(variables: Variables): Promise<void> {
-    const folder = this.#releaseFolder(variables);
-    if (folder !== undefined) await this.#releases!.keepSaved(folder);
+  /** Records that a version works, so that its release stays on disk, and removes older releases. Rejects if it cannot write. */
+  async keepRelease(proposal: Proposal): Promise<void> {
+    const folder = this.#usableReleaseFolder(proposal);
+    if (folder !== undefined) await this.#releases.keepSaved(folder, proposal);
   }
 
-  resolveFolder(variables: Variables): string {
-    const { cwd } = this.#program;
-    const path = this.#expand(cwd, variables);
-    if (!isFolder(path)) throw new Error(`the folder ${maskedLines([path], variables)[0]} does not exist`);
+  /** Keeps a version's release on disk, however many follow, until another version is pinned. Rejects if it cannot write. */
+  async pinRelease(proposal: Proposal): Promise<void> {
+    const folder = this.#usableReleaseFolder(proposal);
+    if (folder !== undefined) await this.#releases.pin(folder);
+  }
+
+  #usableReleaseFolder(proposal: Proposal): ReleaseFolder | undefined {
+    try {
+      return this.#releaseFolder(proposal);
+    } catch {
+      // A version that cannot have a folder here has nothing to keep.
+      return undefined;
+    }
+  }
+
+  resolveFolder(proposal: Proposal): string {
+    const path = this.#expand(proposal.program.cwd, proposal);
+    if (!isFolder(path)) throw new Error(`the folder ${maskedLines([path], proposal.variables)[0]} does not exist`);
     return realpathSync(path);
   }
 
-  async start({ number, variables, folder }: Launch): Promise<RunningProcess> {
-    const { command, env: inherited, stopTimeoutMs: graceMs } = this.#program;
-    const releaseFolder = this.#releaseFolder(variables);
+  async start({ number, proposal, folder }: Launch): Promise<RunningProcess> {
+    const { program, variables } = proposal;
+    const { command, stopTimeoutMs: graceMs } = program;
+    const inherited = this.#options.env;
+    const releaseFolder = this.#releaseFolder(proposal);
     if (releaseFolder?.state === "partial") throw new Error(`${variables[RELEASE_VARIABLE]} is not completely fetched`);
-    const cwd = isFolder(folder) ? folder : this.resolveFolder(variables);
+    const cwd = isFolder(folder) ? folder : this.resolveFolder(proposal);
     if (cwd !== folder) this.#note(`${folder} no longer exists, so processes start in ${cwd}`);
     const problem = pathProblem(cwd, { isShared: true });
     if (problem !== undefined) this.#note(`warning: other users can replace the code of the program: ${problem}`);
     const opened = await this.#open(variables);
-    const { ports, release } = await this.#claimPorts();
+    const { ports, release } = await claimPorts(program);
     const address: Variables = ports["PORT"] === undefined ? ports : { ...ports, HOST: opened["HOST"] ?? HOST };
     const own: Variables = { ...address, DISTER_PROCESS: String(number) };
-    for (const name of [...OWN_VARIABLES, ...this.#program.extraPorts]) {
+    for (const name of [...OWN_VARIABLES, ...program.extraPorts]) {
       const isOverridden = variables[name] !== undefined && own[name] !== undefined && variables[name] !== own[name];
       if (isOverridden)
         this.#note(`ignoring the variable ${name} of the environment, because dister sets it for each process`);
@@ -175,13 +175,13 @@ export class SystemLauncher implements Launcher {
       throw error;
     });
     const output = this.#capture(tree, `${number}:${tree.pid}`, variables);
-    if (releaseFolder !== undefined) this.#releases!.keepUntil(releaseFolder, tree.ended);
+    if (releaseFolder !== undefined) this.#releases.keepUntil(releaseFolder, tree.ended);
     this.#trees.add(tree);
     void tree.ended.then(() => {
       this.#trees.delete(tree);
       setTimeout(release, PORT_REST_MS).unref();
     });
-    return this.#running({ tree, output }, ports["PORT"] === undefined ? undefined : Number(ports["PORT"]), options);
+    return this.#running({ tree, output, program }, ports["PORT"] === undefined ? undefined : Number(ports["PORT"]), options);
   }
 
   /**
@@ -192,37 +192,42 @@ export class SystemLauncher implements Launcher {
     for (const tree of this.#trees) tree.signalProgram(signal);
   }
 
-  #expand(path: string, variables: Variables): string {
-    const { cwd, env } = this.#program;
-    return path.replace(VARIABLE, (_all, braced, plain) => {
+  /** Returns a part of a version's `cwd` as an absolute path, with its variables replaced. */
+  #expand(path: string, { program: { cwd }, variables }: Proposal): string {
+    const { env, folder, isConfined } = this.#options;
+    const expanded = path.replace(VARIABLE, (_all, braced, plain) => {
       const name: string = braced ?? plain;
       const value = variables[name] ?? env[name];
       if (!value) throw new Error(`the folder ${cwd} needs the variable ${name}`);
       if (isSealed(value)) throw new Error(`the folder ${cwd} cannot use the sealed variable ${name}`);
-      const problem = name === RELEASE_VARIABLE ? releaseProblem(value) : undefined;
+      if (name !== RELEASE_VARIABLE) return value;
+      const problem = releaseProblem(value);
       if (problem !== undefined) throw new Error(problem);
-      return value;
+      return releaseFolderName(value);
     });
+    const absolute = resolve(folder, expanded);
+    if (isConfined && /^\.\.(?:\/|$)/.test(relative(folder, absolute))) {
+      throw new Error(`the folder ${cwd} does not lie below ${folder}. Change cwd, or this machine's --base-dir`);
+    }
+    return absolute;
   }
 
-  /**
-   * Returns the folder for the release that these variables name. Undefined if the program's working directory does not depend on
-   * `RELEASE`.
-   */
-  #releaseFolder(variables: Variables): ReleaseFolder | undefined {
-    const part = this.#releases && releasePart(this.#program.cwd);
+  /** Returns the folder of a version's release. Undefined if its working directory does not depend on `RELEASE`. */
+  #releaseFolder(proposal: Proposal): ReleaseFolder | undefined {
+    const part = releasePart(proposal.program.cwd);
     if (part === undefined) return undefined;
-    const folder = new ReleaseFolder(resolve(this.#expand(part, variables)));
+    const folder = new ReleaseFolder(this.#expand(part, proposal));
     // Check that the folders are private, because another user could otherwise plant a release under the name of the next deploy.
     for (const path of [dirname(folder.path), folder.records]) assertPrivatePath(path, { isShared: true });
     return folder;
   }
 
-  async #fetch(folder: ReleaseFolder, variables: Variables, signal: AbortSignal): Promise<FetchFailure | undefined> {
+  async #fetch(folder: ReleaseFolder, proposal: Proposal, signal: AbortSignal): Promise<FetchFailure | undefined> {
+    const { variables, program } = proposal;
     const release = variables[RELEASE_VARIABLE];
-    const { fetchTimeoutMs } = this.#program.releases!;
+    const { fetchTimeoutMs } = program.releases;
     const plain = Object.fromEntries(Object.entries(variables).filter(([, value]) => !isSealed(value)));
-    const env = { ...this.#program.env, ...plain, PWD: folder.path, ...WITHHELD_FROM_FETCH };
+    const env = { ...this.#options.env, ...plain, PWD: folder.path, ...WITHHELD_FROM_FETCH };
     const options = { env, cwd: folder.path, stdin: "ignore", output: "capture", graceMs: 0 } as const;
     const fill = async (command: string): Promise<FetchFailure | undefined> => {
       this.#log(`fetching ${release} into ${folder.path}`);
@@ -233,17 +238,17 @@ export class SystemLauncher implements Launcher {
       await output.exited;
       if (code === 0) return undefined;
       const end =
-        code === undefined ? `took more than ${durationText(fetchTimeoutMs)} (--fetch-timeout)` : endText(code);
+        code === undefined ? `took more than ${durationText(fetchTimeoutMs)} (fetch-timeout)` : endText(code);
       return { reason: `the fetch of ${release} ${end}`, output: output.lastLines() };
     };
-    return await this.#releases!.fetch(folder, fill, signal).catch(({ message }: Error) => ({
+    return await this.#releases.fetch(folder, proposal, fill, signal).catch(({ message }: Error) => ({
       reason: `cannot fetch ${release}: ${maskedLines([message], variables)[0]}`,
       output: [],
     }));
   }
 
   #capture(tree: ProcessTree, mark: string, variables: Variables): CapturedOutput {
-    const { sinks, env } = this.#program;
+    const { sinks, env } = this.#options;
     return new CapturedOutput(tree, {
       mark,
       sinks,
@@ -253,11 +258,11 @@ export class SystemLauncher implements Launcher {
   }
 
   #running(
-    { tree, output }: { tree: ProcessTree; output: CapturedOutput },
+    { tree, output, program }: { tree: ProcessTree; output: CapturedOutput; program: Program },
     port: number | undefined,
     options: TreeOptions,
   ): RunningProcess {
-    const { stopSignal, stopTimeoutMs } = this.#program;
+    const { stopSignal, stopTimeoutMs } = program;
     let hasPassed = false;
     return {
       pid: tree.pid,
@@ -265,7 +270,7 @@ export class SystemLauncher implements Launcher {
       exited: output.exited.then(endText),
       lastLines: () => output.lastLines(),
       check: async (signal) => {
-        let result = await this.#check({ port, options, hasPassed }, signal);
+        let result = await checkOnce(program, { port, options, hasPassed }, signal);
         if (!hasPassed && result.outcome === "passed" && port !== undefined)
           result = (await this.#checkListener(port, tree)) ?? result;
         hasPassed ||= result.outcome === "passed";
@@ -280,46 +285,6 @@ export class SystemLauncher implements Launcher {
         );
       },
     };
-  }
-
-  async #check(
-    { port = 0, options, hasPassed }: { port: number | undefined; options: TreeOptions; hasPassed: boolean },
-    signal: AbortSignal,
-  ): Promise<CheckResult> {
-    const { check, checkTimeoutMs: timeoutMs } = this.#program;
-    switch (check.type) {
-      case "http": {
-        const url = `http://${writtenAddress(HOST, port)}${check.path}`;
-        return resultOf(await webProbe({ url, headers: check.headers.join("\n"), expect: "2xx", timeoutMs, signal }));
-      }
-      case "tcp":
-        return resultOf(await tcpProbe({ host: HOST, port, timeoutMs, signal }));
-      case "command":
-        return await runCheck(check.command, { ...options, timeoutMs }, signal);
-      case "none":
-        if (!hasPassed) await sleep(systemClock, UNCHECKED_MS, signal);
-        return { outcome: "passed", output: "" };
-    }
-  }
-
-  /** Claims the ports for one process. Returns them as environment variables, with a function that releases them. */
-  async #claimPorts(): Promise<{ ports: Variables; release: () => void }> {
-    const { port, extraPorts, checkTimeoutMs: timeoutMs } = this.#program;
-    // Refuse a fixed port that is in use, because the program listening there would pass the check in place of the new process.
-    if (typeof port === "number" && (await tcpProbe({ host: HOST, port, timeoutMs })).ok) {
-      throw new Error(`another program listens at port ${port}`);
-    }
-    const claims = new Map<string, ClaimedPort>(typeof port === "number" ? [["PORT", { port, release() {} }]] : []);
-    const release = (): void => {
-      for (const claim of claims.values()) claim.release();
-    };
-    try {
-      for (const name of port === "free" ? ["PORT", ...extraPorts] : extraPorts) claims.set(name, await claimPort());
-    } catch (error) {
-      release();
-      throw error;
-    }
-    return { ports: Object.fromEntries([...claims].map(([name, claim]) => [name, String(claim.port)])), release };
   }
 
   /**
@@ -348,6 +313,47 @@ export class SystemLauncher implements Launcher {
     this.#noted.add(line);
   }
 }
+
+  async function checkOnce(
+    program: Program,
+    { port = 0, options, hasPassed }: { port: number | undefined; options: TreeOptions; hasPassed: boolean },
+    signal: AbortSignal,
+  ): Promise<CheckResult> {
+    const { check, checkTimeoutMs: timeoutMs } = program;
+    switch (check.type) {
+      case "http": {
+        const url = `http://${writtenAddress(HOST, port)}${check.path}`;
+        return resultOf(await webProbe({ url, headers: check.headers.join("\n"), expect: "2xx", timeoutMs, signal }));
+      }
+      case "tcp":
+        return resultOf(await tcpProbe({ host: HOST, port, timeoutMs, signal }));
+      case "command":
+        return await runCheck(check.command, { ...options, timeoutMs }, signal);
+      case "none":
+        if (!hasPassed) await sleep(systemClock, UNCHECKED_MS, signal);
+        return { outcome: "passed", output: "" };
+    }
+  }
+
+  /** Claims the ports for one process. Returns them as environment variables, with a function that releases them. */
+  async function claimPorts(program: Program): Promise<{ ports: Variables; release: () => void }> {
+    const { port, extraPorts, checkTimeoutMs: timeoutMs } = program;
+    // Refuse a fixed port that is in use, because the program listening there would pass the check in place of the new process.
+    if (typeof port === "number" && (await tcpProbe({ host: HOST, port, timeoutMs })).ok) {
+      throw new Error(`another program listens at port ${port}`);
+    }
+    const claims = new Map<string, ClaimedPort>(typeof port === "number" ? [["PORT", { port, release() {} }]] : []);
+    const release = (): void => {
+      for (const claim of claims.values()) claim.release();
+    };
+    try {
+      for (const name of port === "free" ? ["PORT", ...extraPorts] : extraPorts) claims.set(name, await claimPort());
+    } catch (error) {
+      release();
+      throw error;
+    }
+    return { ports: Object.fromEntries([...claims].map(([name, claim]) => [name, String(claim.port)])), release };
+  }
 
 async function runCheck(
   command: string,

@@ -1,8 +1,9 @@
 // Splits the requests of one proxy between a canary and the old version, and counts what becomes of them.
 // It has no clock and no socket. docs/internals/canary.md explains the rules, and what goes wrong without each of them.
 
-import { type CanaryComparison, judge, latencyBucket, sumComparisons, sumsAfterFailure } from "@dister/model";
 import type { Rng } from "@dister/types";
+import { type CanaryComparison, latencyBucket, sumComparisons, sumsAfterFailure } from "../core/comparison.ts";
+import type { CanaryRules } from "../core/traffic.ts";
 
 /** The assignment of one request's first attempt to the canary or the old version. */
 export interface Draw {
@@ -57,6 +58,7 @@ const GIVE_UP_MS = 200;
 export class CanarySplit {
   readonly #rng: Pick<Rng, "next">;
   readonly #warmMs: number;
+  readonly #isHarmful: CanaryRules["isHarmful"];
   readonly #tallies = { canary: newTally(), old: newTally() };
   /** The requests that have no outcome yet. */
   readonly #waiting = { canary: new Set<Draw>(), old: new Set<Draw>() };
@@ -77,8 +79,9 @@ export class CanarySplit {
    */
   #streak = 0;
 
-  constructor(rng: Pick<Rng, "next">, nowMs: number) {
+  constructor(rng: Pick<Rng, "next">, nowMs: number, isHarmful?: CanaryRules["isHarmful"]) {
     this.#rng = rng;
+    this.#isHarmful = isHarmful;
     this.#warmMs = nowMs + WARM_UP_MS;
   }
 
@@ -107,7 +110,7 @@ export class CanarySplit {
     if (draw.side === "old" || draw.restCount !== this.#restCount) return;
     // Rest a canary that answers mostly with 4xx, as when it has lost its routes. Otherwise it would keep its full share until
     // the rollout reads the next report.
-    const isLost = tally.clientErrors > tally.requests / 2 && judge(this.comparison(nowMs), -1).kind === "harmful";
+    const isLost = tally.clientErrors > tally.requests / 2 && this.#isHarmful?.(this.comparison(nowMs));
     if (isLost) this.#rest(nowMs);
     else this.#streak = 0;
   }

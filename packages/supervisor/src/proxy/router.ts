@@ -135,7 +135,7 @@ export class Router implements Traffic {
     this.#overflow = overflow;
     this.#trial = trial;
     if (trial !== undefined && trial.share > 0 && trial.id !== this.#compared?.id) {
-      this.#compared = { id: trial.id, split: new CanarySplit(this.#options.rng, this.#clock.nowMs()) };
+      this.#compared = { id: trial.id, split: new CanarySplit(this.#options.rng, this.#clock.nowMs(), trial.isHarmful) };
     }
     // End the drains of a process that is back in use, so that an earlier drain does not cut its requests.
     for (const backend of this.#listed) if (!before.includes(backend)) endDrains(backend);

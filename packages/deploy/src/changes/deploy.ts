@@ -1,0 +1,264 @@
+// Makes a new version: tries it with a rollout, and stores it if it passes.
+
+import type { Client } from "@dister/client";
+import { commandLine, releasePart, releaseProblem } from "@dister/model";
+import { checkFields, checkFunction, DisterError, isDisterError } from "@dister/types";
+import type { RunningInstance } from "../records/application.ts";
+import { checkApplication } from "../records/application.ts";
+import { readWithLists } from "../records/history.ts";
+import { assertAgreement, namesText } from "../records/problems.ts";
+import type { Rollout, Stage } from "../records/rollout.ts";
+import { type Changes, changesBetween, isSameContent, NO_VERSION, type Version } from "../records/version.ts";
+import { RolloutDriver, type RolloutOptions, TRIAL_TTL_MS } from "../rollout/driver.ts";
+import { awaitFollowers, type Following, type FollowOptions } from "../rollout/followers.ts";
+import { Context, isOutage, type OperationOptions, refused } from "../rollout/operation.ts";
+import { activeInstances, previewStages, type RolloutRules, rulesFor, timeLimitsOf } from "../rollout/plan.ts";
+import { closeRollout, headWith, nextVersionNumber, type Stored, storeHead, unchanged } from "../rollout/writes.ts";
+import { pickSettings, type RolloutSettings, type Settings, settingsProblem, valueProblem } from "../settings/settings.ts";
+import { ROLLOUT_SETTINGS } from "../settings/table.ts";
+import { checkEdits, editedVariables, type VariableEdits } from "./variables.ts";
+
+/** What a new version changes. Everything else stays as it is stored. */
+export interface Change extends VariableEdits {
+  readonly service: string;
+  /** The name of the code, such as a Git tag. */
+  readonly release?: string | undefined;
+  /** Replaces all stored settings. `parseDeployFile` of `@dister/deploy/file` reads them from a dister.yaml. */
+  readonly settings?: Settings | undefined;
+}
+
+/** The settings among these options replace the stored ones for this rollout only. Durations are in milliseconds. */
+export interface DeployOptions extends OperationOptions, RolloutSettings, RolloutOptions, FollowOptions {
+  /** Stores the version at once, without trying it. Nothing undoes it then. */
+  readonly force?: boolean | undefined;
+  /** Called before anything is changed. If it throws, nothing is. */
+  readonly onPlan?: ((plan: Plan) => void) | undefined;
+}
+
+/** What a change would do. */
+export interface Plan {
+  readonly service: string;
+  /** The current version; undefined before the first. */
+  readonly before: Version | undefined;
+  readonly version: Version;
+  readonly changes: Changes;
+  /** The stages with the instances that each would add. Empty if the version is stored without a rollout, or nothing changes. */
+  readonly stages: readonly Stage[];
+  readonly soakMs: number;
+  readonly warnings: readonly string[];
+}
+
+export interface DeployResult {
+  /**
+   * - `done`: the version has passed its rollout, and is stored.
+   * - `stored`: it is stored untried, because of `force`, or because the application has no instance.
+   * - `unchanged`: the current version already has this content.
+   * - `planned`: this was a dry run.
+   */
+  readonly status: "done" | "stored" | "unchanged" | "planned";
+  readonly plan: Plan;
+  readonly rollout?: Rollout | undefined;
+  /** For `stored` and `unchanged`: which instances run the version. Check `behind`, which is no error. */
+  readonly following?: Following | undefined;
+}
+
+/** The error of a rollout that has not stored its version. Its code is `DISTER_ERR_ROLLOUT`. */
+export class RolloutError extends DisterError {
+  readonly rollout: Rollout;
+  /** Which instances have returned to the stored version. Those in `behind` may still run the change. */
+  readonly following: Following;
+
+  constructor(service: string, rollout: Rollout, following: Following) {
+    const { instance, reason = "no reason is known" } = rollout.failure ?? {};
+    super("DISTER_ERR_ROLLOUT", { service, status: rollout.status, reason: instance ? `${instance}: ${reason}` : reason });
+    this.rollout = rollout;
+    this.following = following;
+  }
+}
+
+const OPTIONS = [...Object.keys(ROLLOUT_SETTINGS), "verify", "onProgress", "onFollowing", "force", "onPlan"];
+/** The most characters of a version as JSON. The head contains two versions, and a report can contain a head. */
+const VERSION_CHARS_MAX = 131_072;
+/** How long the trial of a dead rollout can last. The cluster ends a lease after about two TTLs at the latest. */
+const DEAD_TRIAL_MS = 2.5 * TRIAL_TTL_MS;
+/** How long a rollout waits for the first report of an instance that has just registered, in milliseconds. */
+const FIRST_REPORT_MS = 5_000;
+/** How long a rollout that its caller has aborted still waits to see the instances return, in milliseconds. */
+const ABORT_WAIT_MS = 2_000;
+const POLL_MS = 200;
+
+/**
+ * Changes the release, the settings, or the variables of an application. The new version is tried on more and more instances, and
+ * is stored once all have stayed healthy. An outage of up to two minutes only pauses it.
+ * @throws RolloutError if the version was undone, after the instances have returned.
+ * @throws DisterError `DISTER_ERR_INVALID` for wrong input, or if there are instances but none can try the version;
+ * `DISTER_ERR_SERVICE_NOT_FOUND` for a release of an unknown application without settings; `DISTER_ERR_LOCK_HELD` while another
+ * rollout runs; `DISTER_ERR_CONFLICT` while a machine and the cluster disagree; `DISTER_ERR_UNKNOWN_OUTCOME` if the version may or
+ * may not be stored; and the errors of the client.
+ */
+export async function deploy(client: Client, change: Change, options: DeployOptions = {}): Promise<DeployResult> {
+  checkFields("change", change, ["service", "release", "settings", "variables", "secret", "prune"]);
+  const { release, settings } = change;
+  const wrongRelease = release === undefined ? undefined : releaseProblem(typeof release === "string" ? release : "");
+  if (wrongRelease !== undefined) throw refused(wrongRelease);
+  const wrongSetting = settings === undefined ? undefined : settingsProblem(settings);
+  if (wrongSetting !== undefined) throw refused(`settings.${wrongSetting.path.join(".")}: ${wrongSetting.message}`);
+  checkEdits(change);
+  return await makeVersion(client, { ...change, kind: (release ?? settings) ? "deploy" : "env" }, options);
+}
+
+/** Replaces all processes of an application with a rollout. Otherwise like {@link deploy}. */
+export async function restart(client: Client, service: string, options: DeployOptions = {}): Promise<DeployResult> {
+  return await makeVersion(client, { service, kind: "restart" }, options);
+}
+
+type Request = Change & Pick<Version, "kind">;
+
+async function makeVersion(client: Client, request: Request, options: DeployOptions): Promise<DeployResult> {
+  checkApplication(request.service);
+  const context = new Context(client, request.service, options, OPTIONS);
+  const wrong = valueProblem(ROLLOUT_SETTINGS, options);
+  if (wrong !== undefined) throw refused(wrong.message);
+  if (options.verify !== undefined) checkFunction("verify", options.verify);
+  // If no node answers at all, the address is probably wrong, and waiting would only hide that.
+  await readWithLists(client, request.service, { signal: options.signal }).catch((error: unknown) => {
+    if (!isOutage(error) || isDisterError(error, "DISTER_ERR_PEER_UNREACHABLE")) throw error;
+  });
+  for (;;) {
+    const stored = await readWhenReady(context, options);
+    assertAgreement(stored);
+    const { plan, rules } = await planChange(context, { stored, request }, options);
+    options.onPlan?.(plan);
+    if (options.dryRun) return { status: "planned", plan };
+    const result = rules ? await tryOut(context, { stored, plan, rules }, options) : await store(context, { stored, plan }, options);
+    if (result !== undefined) return result;
+  }
+}
+
+/** Reads the application, once an earlier rollout has ended and the instances have finished earlier changes. */
+async function readWhenReady(context: Context, options: DeployOptions): Promise<Stored> {
+  const { client, service, clock } = context;
+  let first: Stored | undefined;
+  for (let waitedMs = 0; ; waitedMs += POLL_MS) {
+    const stored = await context.persist((call) => readWithLists(client, service, call));
+    if (options.dryRun) return stored;
+    if (stored.trialIndex !== 0) {
+      const { author = "another command" } = stored.trial?.version ?? {};
+      if (first === undefined) context.onWait(`waiting for the rollout by ${author}, which ends within seconds if its command has died`);
+      // A trial that is written again belongs to a command that is alive.
+      if (waitedMs > DEAD_TRIAL_MS || stored.trialIndex !== (first ?? stored).trialIndex) {
+        const message = `a rollout of ${service} by ${author} is running; see "${commandLine("rollout status", service)}"`;
+        throw new DisterError("DISTER_ERR_LOCK_HELD", { name: service }, { message });
+      }
+    } else {
+      const { stageTimeoutMs } = timeLimitsOf((stored.head?.current ?? NO_VERSION).settings, options);
+      const isAwaited = (instance: RunningInstance): boolean =>
+        instance.report?.headIndex === stored.headIndex
+          ? waitedMs < stageTimeoutMs && options.soak !== 0 && isSettling(instance)
+          : waitedMs < FIRST_REPORT_MS && instance.state !== "absent";
+      if (options.force || !stored.instances.some(isAwaited)) return stored;
+    }
+    first ??= stored;
+    const startMs = clock.nowMs();
+    await context.pause(POLL_MS);
+    waitedMs += Math.min(clock.nowMs() - startMs - POLL_MS, POLL_MS);
+  }
+}
+
+/** Whether an instance is in the middle of a change or a start. A rollout would mistake it for a broken instance. */
+function isSettling({ report }: RunningInstance): boolean {
+  const { isChanging, isHealthy, processes } = report!;
+  return (isChanging && isHealthy) || processes.some(({ state, lastEnd }) => state === "starting" && !lastEnd);
+}
+
+async function planChange(
+  context: Context,
+  { stored, request }: { readonly stored: Stored; readonly request: Request },
+  options: DeployOptions,
+): Promise<{ plan: Plan; rules?: RolloutRules }> {
+  const { service, head, instances, others, versions } = stored;
+  const before = head?.current;
+  if (before === undefined && instances.length === 0 && request.kind !== "env" && request.settings === undefined) {
+    // A pipeline with a mistyped name must fail.
+    const message = `${service} has neither a version nor an instance of dister run. Check the name, or deploy it with a dister.yaml`;
+    throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name: service }, { message });
+  }
+  const current = before ?? NO_VERSION;
+  const earlier = versions.filter(({ number }) => number < current.number).reverse();
+  const { variables, warnings } = await context.persist(() => editedVariables(context, [current, ...earlier], request));
+  const { kind, release = current.release, settings = current.settings } = request;
+  const runId = context.newId();
+  const fetchId = release === current.release ? current.fetchId : runId;
+  const drafted: Version = { number: nextVersionNumber(stored), kind, runId, fetchId, release, variables, settings, ...context.stamp };
+  if (JSON.stringify(drafted).length > VERSION_CHARS_MAX)
+    throw refused(`the variables and settings of a version can have at most ${VERSION_CHARS_MAX} characters in all`);
+  const isUnchanged = kind !== "restart" && isSameContent(current, drafted);
+  const version = isUnchanged ? current : drafted;
+  const changes = changesBetween(current, version);
+  const plan = { service, before, version, changes, stages: [], soakMs: 0, warnings: [...warnings, ...planWarnings(stored, version, changes)] };
+  if (isUnchanged || options.force || instances.length + others.length === 0) return { plan };
+  if (activeInstances(instances).length === 0) {
+    const states = [...instances.map(({ name, state }) => `${name} is ${state}`), ...others.map((name) => `${name} is not under dister run`)];
+    const list = namesText(states.map((name) => ({ name })));
+    throw refused(`no instance of ${service} can try the change: ${list}. To store it untried, add --force`);
+  }
+  const given = { ...pickSettings(ROLLOUT_SETTINGS, options), hasVerification: options.verify !== undefined };
+  const rules = rulesFor(version, given, instances);
+  return { plan: { ...plan, stages: previewStages(rules, instances), soakMs: rules.soakMs }, rules };
+}
+
+function planWarnings({ instances, others }: Stored, { settings }: Version, changes: Changes): string[] {
+  const overriding = instances.filter(({ report }) => report?.overrides.length);
+  const lists = new Set(overriding.map(({ report }) => report!.overrides.join(", ")));
+  const warnings = [...lists].map((list) => {
+    const names = namesText(overriding.filter(({ report }) => report!.overrides.join(", ") === list));
+    return `the command line of dister run on ${names} overrides these settings: ${list}`;
+  });
+  const nowhere = Object.keys(settings.processes).filter((type) => !instances.some((one) => one.type === type));
+  if (instances.length > 0 && nowhere.length > 0) warnings.push(`no machine runs the process type ${nowhere.join(", ")}`);
+  if (others.length > 0)
+    warnings.push(`the change does not reach ${namesText(others.map((name) => ({ name })))}, which dister run has not registered`);
+  const mayUseRelease = releasePart(settings.cwd ?? "") || overriding.some(({ report }) => report!.overrides.includes("cwd"));
+  if (changes.release !== undefined && !mayUseRelease)
+    warnings.push("cwd does not contain $RELEASE, so only that variable changes, and the code stays in the same folder");
+  return warnings;
+}
+
+/** Returns undefined if the application has changed since it was read. */
+async function store(
+  context: Context,
+  { stored, plan }: { readonly stored: Stored; readonly plan: Plan },
+  options: DeployOptions,
+): Promise<DeployResult | undefined> {
+  const { version, before = NO_VERSION } = plan;
+  const isNew = version !== before;
+  if (isNew) {
+    const operations = [...closeRollout(stored, "", version.at), ...storeHead(stored, headWith(stored, version, context.newId()))];
+    if ((await context.write(unchanged(stored), operations)) === undefined) return undefined;
+  }
+  const goal = { runId: version.runId, expected: stored.instances.map(({ name }) => name) };
+  const following = await awaitFollowers(context, goal, { ...options, ...timeLimitsOf(version.settings, options) });
+  return { status: isNew ? "stored" : "unchanged", plan, following };
+}
+
+/** Returns undefined if the application has changed since it was read. */
+async function tryOut(
+  context: Context,
+  { stored, plan, rules }: { readonly stored: Stored; readonly plan: Plan; readonly rules: RolloutRules },
+  options: DeployOptions,
+): Promise<DeployResult | undefined> {
+  const { client, service, clock } = context;
+  const driver = new RolloutDriver(context, { stored, version: plan.version, rules }, options);
+  const rollout = await driver.run();
+  if (rollout === undefined) return undefined;
+  if (rollout.status === "done") return { status: "done", plan, rollout };
+  // After an abort by the caller, or without the cluster, look only briefly.
+  const brief = new AbortController();
+  const isBrief = options.signal?.aborted || rollout.status === "interrupted";
+  const timer = isBrief ? clock.setTimer(ABORT_WAIT_MS, () => brief.abort()) : undefined;
+  const watching = isBrief ? new Context(client, service, { clock, rng: options.rng, signal: brief.signal }, []) : context;
+  const goal = { runId: plan.version.runId, returning: driver.involved };
+  const following = await awaitFollowers(watching, goal, { ...rules, onFollowing: options.onFollowing });
+  timer?.cancel();
+  throw new RolloutError(service, rollout, following);
+}

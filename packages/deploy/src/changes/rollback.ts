@@ -1,0 +1,120 @@
+// A rollback is a decision, and not a trial: it stores the earlier version first, and then only reports who has followed.
+
+import type { Client } from "@dister/client";
+import { checkInteger, checkString, DisterError } from "@dister/types";
+import { readWithLists } from "../records/history.ts";
+import { assertAgreement } from "../records/problems.ts";
+import type { Rollout } from "../records/rollout.ts";
+import { type Changes, changesBetween, NO_VERSION, type Version } from "../records/version.ts";
+import { awaitFollowers, type Following, type FollowOptions } from "../rollout/followers.ts";
+import { Context, type OperationOptions } from "../rollout/operation.ts";
+import { timeLimitsOf } from "../rollout/plan.ts";
+import { closeRollout, headWith, nextVersionNumber, type Stored, storeHead, unchanged } from "../rollout/writes.ts";
+import { type Destination, furtherBack, restoredVersion } from "./way-back.ts";
+
+export interface RollbackOptions extends OperationOptions, Destination, FollowOptions {
+  /** Called before anything is changed. If it throws, nothing is. */
+  readonly onPlan?: ((plan: RollbackPlan) => void) | undefined;
+  /** Called once the rollback is accepted. From then on, the machines follow whatever happens to this program. */
+  readonly onStored?: ((plan: RollbackPlan) => void) | undefined;
+  /** Set it to false to return as soon as the rollback is stored. */
+  readonly wait?: boolean | undefined;
+}
+
+/** What a rollback does. */
+export interface RollbackPlan {
+  readonly service: string;
+  /** The version that is current before the rollback. */
+  readonly before: Version;
+  /** The running rollout that is aborted. */
+  readonly aborts?: Rollout | undefined;
+  /** The new version, which restores an earlier one. Absent if the current version stays. */
+  readonly version?: Version | undefined;
+  readonly changes?: Changes | undefined;
+  /** If the current version stays: the version before it, and the command that restores it. */
+  readonly further?: { readonly version: Version; readonly command: string } | undefined;
+}
+
+export interface RollbackResult {
+  readonly plan: RollbackPlan;
+  /** Which instances run the version. Check `behind`, which is no error. Absent after a dry run, and without `wait`. */
+  readonly following?: Following | undefined;
+}
+
+/**
+ * Returns an application to an earlier version. Without a destination, it undoes the last change that changed something; during a
+ * rollout, it only aborts that rollout. It is safe to repeat: if the last change is already undone, it changes nothing.
+ * @throws DisterError `DISTER_ERR_INVALID` if there is no such version; `DISTER_ERR_SERVICE_NOT_FOUND`; `DISTER_ERR_CONFLICT` while
+ * a machine and the cluster disagree; `DISTER_ERR_UNKNOWN_OUTCOME`, after which the call can be repeated; and the errors of the
+ * client.
+ */
+export async function rollback(client: Client, service: string, options: RollbackOptions = {}): Promise<RollbackResult> {
+  const context = new Context(client, service, options, ["release", "to", "onPlan", "onStored", "onFollowing", "wait"]);
+  if (options.release !== undefined) checkString("release", options.release);
+  if (options.to !== undefined) checkInteger("to", options.to, 1);
+  // The first read does not wait through an outage, so that the caller soon learns that a local rollback is needed.
+  let stored = await readWithLists(client, service, { signal: options.signal });
+  for (;;) {
+    const plan = planRollback(context, stored, options);
+    options.onPlan?.(plan);
+    if (options.dryRun) return { plan };
+    const { version, before } = plan;
+    const { author, at } = context.stamp;
+    const operations = [
+      ...closeRollout(stored, `rolled back by ${author}`, at),
+      ...(version ? storeHead(stored, headWith(stored, version, context.newId())) : []),
+    ];
+    if (operations.length === 0 || (await context.write(unchanged(stored), operations)) !== undefined) {
+      options.onStored?.(plan);
+      if (options.wait === false) return { plan };
+      const { runId, settings } = version ?? before;
+      const expected = stored.instances.map(({ name }) => name);
+      const hasNothingToRun = before === NO_VERSION && plan.aborts !== undefined;
+      const goal = hasNothingToRun ? { runId: plan.aborts.runId, returning: expected } : { runId, expected };
+      return { plan, following: await awaitFollowers(context, goal, { ...options, ...timeLimitsOf(settings, {}) }) };
+    }
+    stored = await context.persist((call) => readWithLists(client, service, call));
+  }
+}
+
+function planRollback(context: Context, stored: Stored, destination: Destination): RollbackPlan {
+  const { service, head, versions, rollouts } = stored;
+  const latest = rollouts.at(-1)?.rollout;
+  const aborts = latest?.status === "running" ? latest : undefined;
+  if (head === undefined && aborts !== undefined) return { service, before: NO_VERSION, aborts };
+  // Aborting a rollout is right whoever wins a disagreement.
+  const isNamed = (destination.release ?? destination.to) !== undefined;
+  if (aborts === undefined || isNamed) assertAgreement(stored);
+  if (head === undefined) {
+    throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name: service }, { message: `${service} has no stored version` });
+  }
+  const before = head.current;
+  const isAttempt = ({ rollout }: Stored["rollouts"][number]): boolean =>
+    rollout.number > before.number && (rollout.kind !== "restart" || rollout.status === "running");
+  const way = { service, head, versions, hasLaterAttempt: rollouts.some(isAttempt) };
+  const restored = restoredVersion(way, destination, context.newId());
+  if (restored === undefined) return { service, before, aborts, further: furtherBack(way) };
+  const { runId, fetchId, release, variables, settings, number: restores } = restored;
+  const number = nextVersionNumber(stored);
+  const version: Version = { number, kind: "rollback", runId, fetchId, release, variables, settings, restores, ...context.stamp };
+  return { service, before, aborts, version, changes: changesBetween(before, version) };
+}
+
+/**
+ * Ends the running rollout of an application, from any program. The instances then return to the stored version.
+ * @throws DisterError `DISTER_ERR_CONFLICT` if no rollout is running.
+ */
+export async function abortRollout(client: Client, service: string, options: OperationOptions = {}): Promise<Rollout> {
+  const context = new Context(client, service, options, []);
+  for (;;) {
+    const stored = await readWithLists(client, service, { signal: options.signal });
+    const latest = stored.rollouts.at(-1);
+    if (!latest?.isOpen) throw new DisterError("DISTER_ERR_CONFLICT", { reason: `no rollout of ${service} is running` });
+    const { author, at } = context.stamp;
+    const reason = `aborted by ${author}`;
+    const isApplied = options.dryRun || (await context.write(unchanged(stored), closeRollout(stored, reason, at)));
+    if (!isApplied) continue;
+    const { rollout } = latest;
+    return rollout.status === "running" ? { ...rollout, status: "aborted", failure: { reason }, comparison: undefined } : rollout;
+  }
+}

@@ -1,0 +1,109 @@
+// `dister rollback --local`: returns the instances of this machine to a saved version, without the cluster.
+
+import { randomUUID } from "node:crypto";
+import { durationText, sleep, WEB } from "@dister/model";
+import { DisterError } from "@dister/types";
+import { systemClock } from "@dister/types/system";
+import { type Destination, furtherBack, restoredVersion } from "../changes/way-back.ts";
+import type { RollbackPlan, RollbackResult } from "../changes/rollback.ts";
+import { changesBetween, NO_VERSION, type Version } from "../records/version.ts";
+import type { Following } from "../rollout/followers.ts";
+import { type OperationOptions, refused } from "../rollout/operation.ts";
+import { timeLimitsOf } from "../rollout/plan.ts";
+import { afterOrder, type Memory, NO_MEMORY, type Order } from "./memory.ts";
+import { findStateFiles, readOrder, readState, writeOrder } from "./state-files.ts";
+import { DONE } from "./state-keeper.ts";
+
+export interface LocalRollbackOptions extends Destination, Pick<OperationOptions, "author" | "message" | "dryRun" | "signal"> {
+  /** The folders with the state files of `dister run`. */
+  readonly folders: readonly string[];
+  /** Called before anything is changed. */
+  readonly onPlan?: ((plan: RollbackPlan) => void) | undefined;
+  /** Called once the order is on disk. From then on, it holds across restarts of `dister run` and of the machine. */
+  readonly onStored?: ((plan: RollbackPlan) => void) | undefined;
+}
+
+/** A running `dister run` takes its order within this many milliseconds. */
+const TAKE_MS = 5_000;
+const POLL_MS = 100;
+
+/**
+ * Decides where a machine goes back to, by the same rules as a rollback in the cluster.
+ * @param stamp - the id of the order, and who gives it.
+ * @throws DisterError `DISTER_ERR_INVALID` if the machine has saved no such version.
+ */
+export function planLocalRollback(
+  service: string,
+  { head, worked, attempt }: Memory,
+  destination: Destination,
+  { id, ...stamp }: Pick<Version, "author" | "at" | "message"> & { readonly id: string },
+): { plan: RollbackPlan; order: Order } {
+  if (head === undefined) throw refused(`this machine has saved no version of ${service}`);
+  const saved = [...worked.map(({ version }) => version), ...(head.previous ? [head.previous] : []), head.current];
+  const versions = saved.filter((version) => version.number > NO_VERSION.number).sort((a, b) => a.number - b.number);
+  const way = { service, head, versions, hasLaterAttempt: attempt !== undefined, isLocal: true };
+  const restored = restoredVersion(way, destination, id);
+  const before = head.current;
+  if (restored === undefined) return { plan: { service, before, further: furtherBack(way) }, order: { id, version: before } };
+  const version: Version = { ...restored, ...stamp, kind: "rollback", restores: restored.number };
+  return { plan: { service, before, version, changes: changesBetween(before, version) }, order: { id, version } };
+}
+
+/**
+ * Returns all process types of an application on this machine to a saved version, and waits until they run it. The machine then
+ * disagrees with the cluster, until `reconcile` decides. Call it as the user of the service, and never as root in its place.
+ * @throws DisterError `DISTER_ERR_SERVICE_NOT_FOUND` if the folders have no state of the application; `DISTER_ERR_INVALID` if
+ * there is no such version; `DISTER_ERR_DISK`.
+ */
+export async function rollbackLocally(service: string, options: LocalRollbackOptions): Promise<RollbackResult> {
+  const { folders, author = "a program", message } = options;
+  const files = findStateFiles(folders, service).map((file) => ({ ...file, name: [file.type, file.name].filter(Boolean).join("+") }));
+  if (files.length === 0) {
+    const text = `no dister run has saved a state of ${service} in ${folders.join(" or ")}. Run this on a machine of the service, with sudo if it is installed`;
+    throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name: service }, { message: text });
+  }
+  const memories = await Promise.all(files.map(async ({ path, type }) => ({ type, memory: await pendingMemory(path) })));
+  // A type that has been stopped for a while knows less than the others.
+  const rank = ({ memory: { head }, type }: (typeof memories)[number]): number =>
+    2 * Date.parse(head?.current.at ?? NO_VERSION.at) + Number(type === WEB);
+  const { memory } = memories.reduce((best, one) => (rank(one) > rank(best) ? one : best));
+  const stamp = { id: randomUUID(), author, message, at: new Date().toISOString() };
+  const { plan, order } = planLocalRollback(service, memory, options, stamp);
+  options.onPlan?.(plan);
+  if (options.dryRun) return { plan };
+  for (const { path } of files) {
+    await writeOrder(path, order).catch((error: Error) => {
+      const text = `cannot save the rollback beside ${path}: ${error.message}. Mend that, and repeat the command`;
+      throw new DisterError("DISTER_ERR_DISK", {}, { message: text, cause: error });
+    });
+  }
+  options.onStored?.(plan);
+  const results = await Promise.all(files.map(async ({ name, path }) => ({ name, reason: await awaitOutcome(path, order, options.signal) })));
+  const following: Following = {
+    followed: results.filter(({ reason }) => reason === DONE).map(({ name }) => name),
+    waiting: [],
+    behind: results.filter(({ reason }) => reason !== DONE),
+  };
+  return { plan, following };
+}
+
+/** Returns the memory of a state file, with the order that its `dister run` has not taken yet. */
+async function pendingMemory(path: string): Promise<Memory> {
+  const order = await readOrder(path);
+  const { memory = NO_MEMORY } = readState(path, () => {});
+  return order === undefined ? memory : afterOrder(memory, order);
+}
+
+async function awaitOutcome(path: string, { version }: Order, signal: AbortSignal | undefined): Promise<string> {
+  const { stageTimeoutMs, fetchTimeoutMs } = timeLimitsOf(version.settings, {});
+  const limitMs = stageTimeoutMs + fetchTimeoutMs;
+  for (const startMs = systemClock.nowMs(); !signal?.aborted; await sleep(systemClock, POLL_MS, signal)) {
+    const waitedMs = systemClock.nowMs() - startMs;
+    const isTaken = (await readOrder(path)) === undefined;
+    const { outcome } = readState(path, () => {});
+    if (isTaken && outcome?.runId === version.runId && outcome.result !== undefined) return outcome.result;
+    if (!isTaken && waitedMs > TAKE_MS) return "is not running, or cannot write its state. It follows when it starts";
+    if (waitedMs > limitMs) return `has not finished within ${durationText(limitMs)}`;
+  }
+  return "was still on its way when the command ended";
+}

@@ -1,0 +1,60 @@
+// Turns the status of a supervisor into what the cluster stores about its instance.
+
+import type { SupervisorStatus } from "@dister/supervisor";
+import type { InstanceReport } from "../records/report.ts";
+import { type Version, versionText } from "../records/version.ts";
+import { DONE, type Outcome } from "./state-keeper.ts";
+
+/** The note of an instance that reports itself as dead only because its processes are still starting. */
+export const STARTING = "starting";
+
+/** What an instance knows besides the status of its processes. */
+export interface Situation {
+  /** The version that the machine takes for current. */
+  readonly current: Version;
+  readonly disagreement: string | undefined;
+  /** Why the state cannot be saved. */
+  readonly unsaved: string | undefined;
+}
+
+export function problemsOf(status: SupervisorStatus, { current, disagreement, unsaved }: Situation): InstanceReport["problems"] {
+  const { refusal, isCrashLooping, processes } = status;
+  const lastEnd = processes.find((process) => process.lastEnd)?.lastEnd;
+  const texts = {
+    crashLoop: isCrashLooping ? `keeps crashing: the last process ${lastEnd?.reason}` : undefined,
+    outdated: refusal && `cannot run ${versionText(current)}: ${refusal.reason}`,
+    disagreement,
+    unsaved: unsaved && `cannot save its state: ${unsaved}`,
+  };
+  return Object.entries(texts).flatMap(([type, text]) => (text ? { type: type as keyof typeof texts, text } : []));
+}
+
+/** Returns how the processes are doing with the current version. */
+export function outcomeOf(status: SupervisorStatus, situation: Situation): Outcome {
+  const { runId } = situation.current;
+  const { target, isChanging, readyCount, count } = status;
+  const isDone = target?.id === runId && !isChanging && readyCount === count;
+  const problem = problemsOf(status, situation).find(({ type }) => type === "outdated" || type === "crashLoop");
+  return { runId, result: isDone ? DONE : problem?.text };
+}
+
+/**
+ * Returns the result of the check named `processes`. The output is designed to change rarely, because each change is a write that
+ * wakes every program that watches the service.
+ * @param hasPort - false for a worker.
+ */
+export function healthOf(
+  { isHealthy, isFetching, processes, refusal, target, count }: SupervisorStatus,
+  hasPort: boolean,
+): { status: 0 | 1 | "warning"; output: string } {
+  if (isHealthy && refusal !== undefined) return { status: "warning", output: "it serves an outdated version" };
+  if (isHealthy) return { status: 1, output: "a process passes its check" };
+  // Nothing is wrong with an idle instance, but callers must not be sent to its port.
+  if (target !== undefined && count === 0 && !isFetching) return { status: hasPort ? 0 : 1, output: "it has no process to run" };
+  const failing = processes.find(({ state }) => state === "failing");
+  if (failing !== undefined) return { status: 0, output: `no process passes its check: ${failing.output}` };
+  const reason = processes.find(({ lastEnd }) => lastEnd)?.lastEnd?.reason;
+  if (reason !== undefined) return { status: 0, output: `no process is running; the last one ${reason}` };
+  const isWaiting = processes.length === 0;
+  return { status: 0, output: (isWaiting && (isFetching ? "fetching a release" : refusal?.reason)) || STARTING };
+}

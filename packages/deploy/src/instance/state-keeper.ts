@@ -1,0 +1,126 @@
+import { sleep } from "@dister/model";
+import { integer, object, optional, parse, text } from "@dister/model/shape";
+import type { Clock } from "@dister/types";
+import { MEMORY, type Memory, NO_MEMORY, type Order } from "./memory.ts";
+
+/** What `dister run` remembers between its starts. */
+export interface RunState {
+  /** The address of this machine in the cluster. */
+  readonly host?: string | undefined;
+  /** The port that `dister run` chose for its proxy. */
+  readonly port?: number | undefined;
+  readonly memory?: Memory | undefined;
+  /** How the processes are doing with the current version, for `dister rollback --local`. */
+  readonly outcome?: Outcome | undefined;
+}
+
+export interface Outcome {
+  /** The `runId` of the version. */
+  readonly runId: string;
+  /** `done`: all processes pass their check with it. Any other text says why they do not. Absent while they are on their way. */
+  readonly result?: string | undefined;
+}
+
+/** The disk of one `dister run`. */
+export interface StateDisk {
+  /** Replaces the state atomically and durably. */
+  write(text: string): Promise<void>;
+  /** Returns the order of `dister rollback --local`, if there is one. Never rejects. */
+  readOrder(): Promise<Order | undefined>;
+  /** Removes the order, unless a later one has replaced it. */
+  removeOrder(id: string): Promise<void>;
+}
+
+export const DONE = "done";
+const RETRY_MS = 1_000;
+
+const STATE = object<RunState>({
+  host: optional(text),
+  port: optional(integer(1, 65_535)),
+  memory: optional(MEMORY),
+  outcome: optional(object<Outcome>({ runId: text, result: optional(text) })),
+});
+
+export function parseRunState(json: string): RunState | undefined {
+  return parse(STATE, json);
+}
+
+/** Keeps the state of one `dister run` on its disk. A write that fails is tried again every second, until the keeper closes. */
+export class StateKeeper {
+  readonly disk: StateDisk;
+  /** Why the last write has failed; undefined after a success. */
+  failure: string | undefined;
+  /** Called when {@link failure} has changed. */
+  onChange: () => void = () => {};
+  /** Further writes that follow from the state. They run after each write, and are tried again with it. */
+  afterWrite: (state: RunState) => Promise<void> = async () => {};
+  readonly #clock: Clock;
+  readonly #log: (line: string) => void;
+  readonly #closed = new AbortController();
+  #state: RunState;
+  /** The text of the last state that was written completely. */
+  #written: string;
+  /** Present while the disk is behind the state. */
+  #writing: Promise<void> | undefined;
+
+  constructor(parts: { readonly disk: StateDisk; readonly clock: Clock; readonly log: (line: string) => void }, state: RunState) {
+    this.disk = parts.disk;
+    this.#clock = parts.clock;
+    this.#log = parts.log;
+    this.#state = state;
+    this.#written = JSON.stringify(state);
+  }
+
+  get state(): RunState {
+    return this.#state;
+  }
+
+  get memory(): Memory {
+    return this.#state.memory ?? NO_MEMORY;
+  }
+
+  /** Whether the disk has the present state. */
+  get isSaved(): boolean {
+    return this.#writing === undefined && this.failure === undefined;
+  }
+
+  /** Changes some fields at once, and writes them in the background. */
+  update(change: RunState): void {
+    this.#state = { ...this.#state, ...change };
+    if (this.#writing === undefined && JSON.stringify(this.#state) !== this.#written) this.#writing = this.#catchUp();
+  }
+
+  /** Resolves when the state is on disk, or one more attempt has failed. */
+  async close(): Promise<void> {
+    this.#closed.abort();
+    await this.#writing;
+  }
+
+  async #catchUp(): Promise<void> {
+    do {
+      const isLastAttempt = this.#closed.signal.aborted;
+      const failure = await this.#write();
+      if (failure !== this.failure) {
+        this.#log(failure === undefined ? "the state is saved again" : `cannot save the state, and keeps trying: ${failure}`);
+        this.failure = failure;
+        this.onChange();
+      }
+      if (failure !== undefined && isLastAttempt) break;
+      if (failure !== undefined) await sleep(this.#clock, RETRY_MS, this.#closed.signal);
+    } while (this.failure !== undefined || JSON.stringify(this.#state) !== this.#written);
+    this.#writing = undefined;
+  }
+
+  async #write(): Promise<string | undefined> {
+    const state = this.#state;
+    const text = JSON.stringify(state);
+    try {
+      await this.disk.write(text);
+      await this.afterWrite(state);
+      this.#written = text;
+      return undefined;
+    } catch (error) {
+      return (error as Error).message;
+    }
+  }
+}

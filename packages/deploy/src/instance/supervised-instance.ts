@@ -1,0 +1,427 @@
+import { setMaxListeners } from "node:events";
+import type { CheckDefinition, RegisterOptions, Registration } from "@dister/client";
+import { backoffMs, instanceReportKey, retry, serviceOfProcess, sleep } from "@dister/model";
+import { type Proposal, Supervisor, type SupervisorComponents } from "@dister/supervisor";
+import { isDisterError, LIMITS, type LogId, type Timer } from "@dister/types";
+import { type InstanceReport, PROCESSES_CHECK } from "../records/report.ts";
+import { scaledCount } from "../records/version.ts";
+import { writtenName } from "../settings/table.ts";
+import { holdTurn } from "./exclusive-turn.ts";
+import { type ClusterParts, Follower, type FollowerOptions } from "./follower.ts";
+import { lacksRelease, type Protocol, proposalOf, protocolOf } from "./proposals.ts";
+import { healthOf, outcomeOf, problemsOf, type Situation } from "./reports.ts";
+import type { RunState, StateKeeper } from "./state-keeper.ts";
+import { watchVerdict } from "./verdict.ts";
+
+/** The dependencies of an instance. The errors of the client's background work should go to the same log. */
+export interface InstanceComponents extends ClusterParts, Pick<SupervisorComponents, "launcher" | "traffic"> {
+  readonly keeper: StateKeeper;
+  /** Keeps the folders of releases, as the methods of `SystemLauncher` with these names do. A rejection is tried again. */
+  readonly releases?: { keepRelease(proposal: Proposal): Promise<void>; pinRelease(proposal: Proposal): Promise<void> };
+  /** Tracks the address of this machine. Default: the address never changes. */
+  readonly machine?: OwnMachine;
+}
+
+/** The options of an instance that depend on the address of its machine. */
+export type InstanceAddress = Pick<InstanceOptions, "host" | "port" | "local" | "reachability">;
+
+/** The machine of an instance, which can get a new address at any time. */
+export interface OwnMachine {
+  hasAddress(address: string): boolean;
+  /** Whether the machine has lost the address that was found for the instance. */
+  hasMoved(): boolean;
+  /**
+   * Finds the machine's new address, and makes the proxy listen there. Rejects if that needs the cluster, and the cluster is
+   * unreachable.
+   */
+  follow(): Promise<InstanceAddress>;
+}
+
+/** An instance of a service, and its processes. All times are in milliseconds. */
+export interface InstanceOptions
+  extends Pick<FollowerOptions, "service" | "type" | "overrides" | "startId" | "protocol">,
+    Pick<RegisterOptions, "tags" | "local" | "installed"> {
+  /** The weight of each process for balancing. */
+  readonly weight: number;
+  readonly id: string;
+  /**
+   * The address at which the instance's proxy listens. A background worker has no proxy; it has the address of its machine, and
+   * no port.
+   */
+  readonly host: string;
+  readonly port: number | null;
+  /** How the cluster checks that it can reach the proxy. */
+  readonly reachability?: CheckDefinition | undefined;
+  /** The TTL of the instance's lease. */
+  readonly ttlMs: number;
+  /** The minimum duration of a drain, which gives callers that use DNS time to notice. */
+  readonly minWaitMs: number;
+}
+
+/** The time between two reports during a trial. A soak counts only time that a later report confirms. */
+const TRIAL_REPORT_MS = 1_000;
+/** The weight of an instance that serves an outdated version. Callers then choose it almost only if there is no other. */
+const OUTDATED_WEIGHT = 1;
+/** How long a drain waits for callers, and how long for a cluster that does not answer. */
+const DRAIN = { waitMs: 15_000, timeoutMs: 3_000 };
+/**
+ * The retry delays after a refused call. They grow longer than usual, because each denied call adds an entry to the audit trail.
+ */
+const REFUSED_BACKOFF = { firstMs: 50, maxMs: 10_000 };
+/** The errors that a report gets after the lease has expired, or an operator has removed the service. */
+const REMOVED = ["DISTER_ERR_SERVICE_NOT_FOUND", "DISTER_ERR_LEASE_NOT_FOUND"];
+/**
+ * The limit on listeners of the instance's abort signal. Each watch and each call adds one, and Node.js 20 would warn of a leak
+ * from the eleventh on.
+ */
+const LISTENERS_MAX = 200;
+
+/**
+ * Connects a {@link Supervisor} to a cluster. It runs what its {@link Follower} wants, registers one instance, and publishes its
+ * report and its health (as the check `processes`). The processes keep running if any of this fails.
+ *
+ * The instance is *running* until `drain` or `stop` aborts `#final`. It is then *draining* for good, and has *ended* once all
+ * processes have stopped and `#ending` aborts.
+ */
+export class SupervisedInstance {
+  readonly supervisor: Supervisor;
+  /**
+   * Resolves with an error if a fresh machine cannot start, because its token lacks a right. If the machine has saved a version,
+   * the promise never resolves, and such errors are only logged.
+   */
+  readonly refused: Promise<Error>;
+  /** Resolves if the version to run needs another protocol. The caller must then stop this instance, and open a new one. */
+  readonly outgrown: Promise<Protocol>;
+  readonly #parts: InstanceComponents;
+  #options: InstanceOptions;
+  readonly #follower: Follower;
+  readonly #wasFresh: boolean;
+  /** Aborts when the instance begins to shut down, which takes it out of use for good. */
+  readonly #final = new AbortController();
+  /** Aborts when all processes have stopped. */
+  readonly #ending = new AbortController();
+  readonly #published: Promise<void>;
+  #refuse!: (error: Error) => void;
+  #outgrow!: (protocol: Protocol) => void;
+  /** Aborts when the state of this instance has changed, which wakes the loop that publishes that state to the cluster. */
+  #change = new AbortController();
+  #registration: Registration | undefined;
+  /**
+   * Aborts when the machine gets a new address or the instance ends. That cancels the calls that are waiting for the current
+   * registration.
+   */
+  #outdated = new AbortController();
+  #watchesVerdict = false;
+  /** Whether the cluster has accepted this instance once. */
+  #isAccepted = false;
+  /**
+   * For a program that must not run twice: the latest replacement of its process, for which instances take turns. The promise
+   * resolves when this instance is back in use.
+   */
+  #turn: Promise<void> | undefined;
+  /** A timer that stops the canary of a rollout if the cluster has accepted no health report from this instance for `ttlMs`. */
+  #silence: Timer | undefined;
+  /** The last line of the log for each subject, so that a lasting problem is logged once. */
+  readonly #noted = new Map<string, string>();
+
+  constructor(parts: InstanceComponents, options: InstanceOptions) {
+    const { signal } = this.#ending;
+    setMaxListeners(LISTENERS_MAX, signal);
+    this.#parts = parts;
+    this.#options = options;
+    this.refused = new Promise((resolve) => (this.#refuse = resolve));
+    this.outgrown = new Promise((resolve) => (this.#outgrow = resolve));
+    this.#follower = new Follower(parts, parts.keeper, {
+      ...options,
+      signal,
+      onChange: () => this.#follow(),
+      onRefusal: (error) => this.#follower.isFresh && this.#refuse(error),
+    });
+    this.#wasFresh = this.#follower.isFresh;
+    const hooks = {
+      onChange: () => this.#changed(),
+      onProven: (proposal: Proposal) => this.#follower.noteProven(proposal),
+      takeTurn: (over: AbortSignal) => this.#takeTurn(over),
+    };
+    this.supervisor = new Supervisor({ ...parts, ...hooks }, this.#follower.saved);
+    parts.keeper.onChange = () => this.#change.abort();
+    parts.keeper.afterWrite = (state) => this.#keepReleases(state);
+    if (parts.machine) void this.#watchAddress(parts.machine);
+    this.#published = this.#publish().catch(() => undefined);
+  }
+
+  /**
+   * Takes the instance out of use for good, and waits until the programs that call it have acknowledged that. The processes keep
+   * serving. Never rejects.
+   */
+  async drain(): Promise<void> {
+    const { log } = this.#parts;
+    this.#final.abort();
+    try {
+      const { pending = [] } = (await this.#registration?.drain(this.#drainLimits())) ?? {};
+      if (pending.length > 0) log(`the drain was not acknowledged in time by ${pending.join(", ")}`);
+    } catch (error) {
+      log(`cannot drain this instance: ${(error as Error).message}`);
+    }
+  }
+
+  /**
+   * Stops all processes, and removes the instance from the cluster. With the option `installed`, the instance stays listed in the
+   * state `absent` instead.
+   */
+  async stop(): Promise<void> {
+    this.#final.abort();
+    await this.supervisor.stop();
+    this.#ending.abort();
+    await Promise.all([this.#published, this.#turn]);
+    this.#silence?.cancel();
+    await this.#registration?.leave();
+  }
+
+  get #registeredName(): string {
+    return serviceOfProcess(this.#options.service, this.#options.type);
+  }
+
+  get #situation(): Situation {
+    const { current, disagreement } = this.#follower;
+    return { current, disagreement, unsaved: this.#parts.keeper.failure };
+  }
+
+  #follow(): void {
+    if (this.#ending.signal.aborted) return;
+    const { service, type } = this.#options;
+    const { wanted, otherProtocol, current, disagreement } = this.#follower;
+    if (otherProtocol !== undefined) return this.#outgrow(otherProtocol);
+    this.#note("disagreement", disagreement && `this machine ${disagreement}. Decide with: dister reconcile ${service}`);
+    if (wanted === undefined) return this.#change.abort();
+    const lacksType = protocolOf(current, this.#options) === undefined;
+    const missing = lacksType && current.number > 0 ? `a version with the process type ${type}` : "the first release";
+    const isIdle = lacksType || lacksRelease(current, this.#options);
+    this.#note("idle", isIdle ? `waiting for ${missing}. Deploy one with: dister deploy ${service} RELEASE` : undefined);
+    if (wanted.trial !== undefined && this.#silence === undefined) this.#restartSilence();
+    this.supervisor.want(wanted);
+    const { worked } = this.#parts.keeper.memory;
+    const inUse = [wanted.stored.id, wanted.trial?.id, this.supervisor.status.target?.id, worked[0]?.version.runId];
+    this.#follower.forgetExcept(inUse);
+  }
+
+  #changed(): void {
+    this.#change.abort();
+    // A stop ends all processes, which says nothing about the version.
+    if (!this.#final.signal.aborted) this.#parts.keeper.update({ outcome: outcomeOf(this.supervisor.status, this.#situation) });
+  }
+
+  /** Protects the release that a rollback would need, and then removes the releases that are too old. */
+  async #keepReleases({ memory }: RunState): Promise<void> {
+    const { releases } = this.#parts;
+    const previous = memory?.head?.previous;
+    const worked = memory?.worked[0]?.version;
+    if (previous !== undefined) await releases?.pinRelease(proposalOf(previous, this.#options));
+    if (worked !== undefined) await releases?.keepRelease(proposalOf(worked, this.#options));
+  }
+
+  /** Notes that the cluster was reached. After `ttlMs` without that, a canary stops until the cluster is back. */
+  #restartSilence(): void {
+    this.#silence?.cancel();
+    this.#silence = this.#parts.clock.setTimer(this.#options.ttlMs, () => (this.#follower.isCutOff = true));
+    this.#follower.isCutOff = false;
+  }
+
+  #drainLimits() {
+    const { minWaitMs } = this.#options;
+    const waitMs = Math.min(minWaitMs + DRAIN.waitMs, LIMITS.propagationWaitMsMax);
+    return { waitMs, minWaitMs, timeoutMs: DRAIN.timeoutMs };
+  }
+
+  get #weight(): number {
+    const { count, refusal } = this.supervisor.status;
+    const { weight } = this.#options;
+    return refusal === undefined ? weight * Math.max(1, count) : Math.min(weight, OUTDATED_WEIGHT);
+  }
+
+  #report(): InstanceReport {
+    const { clock, keeper } = this.#parts;
+    const { startId, type, overrides, protocol } = this.#options;
+    const { status } = this.supervisor;
+    const { target, trial, processes, count, readyCount, isHealthy, isFetching, detectionMs } = status;
+    const { head, counts } = keeper.memory;
+    const situation = this.#situation;
+    return {
+      startId,
+      headIndex: this.#follower.headIndex,
+      wanted: situation.current.runId,
+      running: target?.id,
+      scale: scaledCount(counts, type),
+      count,
+      readyCount,
+      processes,
+      isHealthy,
+      isChanging: status.isChanging || this.#turn !== undefined,
+      isFetching,
+      canCompare: protocol === "http" && target?.program.isExclusive === false,
+      detectionMs,
+      overrides: Object.keys(overrides).map(writtenName),
+      problems: problemsOf(status, situation),
+      trial: trial && { ...trial, beat: Math.floor(clock.nowMs() / TRIAL_REPORT_MS) },
+      kept: situation.disagreement !== undefined && head !== undefined ? { head, counts } : undefined,
+    };
+  }
+
+  /** Registers the instance, and then brings the cluster up to date after each change. Rejects when the instance ends. */
+  async #publish(): Promise<never> {
+    const { clock, rng } = this.#parts;
+    const { signal } = this.#ending;
+    signal.addEventListener("abort", () => this.#change.abort());
+    signal.addEventListener("abort", () => this.#outdated.abort());
+    const sent = { health: "", healthMs: 0, report: "" };
+    for (let failures = 0; ; ) {
+      signal.throwIfAborted();
+      const change = new AbortController();
+      this.#change = change;
+      if (this.#outdated.signal.aborted) this.#outdated = new AbortController();
+      try {
+        if (this.#parts.machine?.hasMoved() && !this.#final.signal.aborted) await this.#move(this.#parts.machine);
+        this.#registration ??= await this.#register();
+        const dueMs = await this.#send(this.#registration, sent);
+        this.#isAccepted = true;
+        failures = 0;
+        await sleep(clock, Math.max(0, dueMs - clock.nowMs()), change.signal);
+      } catch (error) {
+        signal.throwIfAborted();
+        if (error === this.#outdated.signal.reason) continue;
+        const isRemoved = isDisterError(error) && REMOVED.includes(error.code);
+        if (isRemoved) this.#note("verdict", "the cluster no longer lists this instance, so it registers again");
+        else if (isRefusal(error) && !this.#isAccepted && this.#wasFresh && isDisterError(error))
+          this.#refuse(error);
+        else if (isRefusal(error)) this.#note("publish", (error as Error).message);
+        const backoff = isDisterError(error) && isRefusal(error) ? REFUSED_BACKOFF : undefined;
+        await sleep(clock, backoffMs(failures++, rng, backoff), signal);
+      }
+    }
+  }
+
+  async #watchAddress(machine: OwnMachine): Promise<void> {
+    const { signal } = this.#final;
+    while (!signal.aborted) {
+      if (machine.hasMoved()) for (const wait of [this.#outdated, this.#change]) wait.abort();
+      await sleep(this.#parts.clock, this.#options.ttlMs / 3, signal);
+    }
+  }
+
+  /** Gives up the registration at the old address. The processes keep running. */
+  async #move(machine: OwnMachine): Promise<void> {
+    const { host, local, reachability } = await machine.follow();
+    if (this.#final.signal.aborted || (host === this.#options.host && local === this.#options.local)) return;
+    this.#options = { ...this.#options, host, local, reachability };
+    await this.#registration?.leave();
+    this.#registration = undefined;
+  }
+
+  async #register(): Promise<Registration> {
+    const { client, machine } = this.#parts;
+    const { id, host, port, local, installed, tags, ttlMs, reachability } = this.#options;
+    const service = this.#registeredName;
+    const { signal } = this.#ending;
+    // Refuse to register if another machine runs an instance with this id. Cloned machines often have the same host name, and
+    // must not take the instance from each other.
+    const other = (await client.services.get(service, { signal }))?.instances.find((instance) => instance.id === id);
+    const address = other?.local ?? other?.host;
+    // The existing instance is left over from a crash here only if its address really belongs to this machine. A clone has the
+    // same --host too.
+    const isLeftOver = address === (local ?? host) && machine?.hasAddress(address) !== false;
+    if (other?.lease !== undefined && !isLeftOver) {
+      throw new Error(
+        `cannot register, because ${address} already runs ${service} as ${id}. Give one of them a --name`,
+      );
+    }
+    // Check the address again, because it may have changed while the call above waited through an outage.
+    if (machine?.hasMoved())
+      throw new Error(`cannot register yet, because this machine no longer has the address ${local ?? host}`);
+    // The check's TTL is longer than the lease's, so it expires only if renewals arrive and reports do not.
+    const processes = { id: PROCESSES_CHECK, type: "ttl", ttlMs: Math.min(2 * ttlMs, LIMITS.leaseTtlMsMax) } as const;
+    const check = [processes, ...(reachability ? [reachability] : [])];
+    const options = { id, host, local, installed, tags, weight: this.#weight, ttlMs, check };
+    const registration = await client.register(service, { port }, options);
+    const listener = { onState: () => this.#change.abort(), onVerdict: (line: string) => this.#note("verdict", line) };
+    const watch = () => watchVerdict(client, { service, id, signal }, listener);
+    if (!this.#watchesVerdict) void retry(watch, { ...this.#parts, signal }).catch(() => undefined);
+    this.#watchesVerdict = true;
+    return registration;
+  }
+
+  /**
+   * Sends the instance's weight, report, and health to the cluster, if they have changed. The health is also repeated, so that its
+   * check does not expire. Returns the time at which something must be sent again.
+   */
+  async #send(registration: Registration, sent: { health: string; healthMs: number; report: string }): Promise<number> {
+    const { client, clock } = this.#parts;
+    const { id, ttlMs, port } = this.#options;
+    const { signal } = this.#outdated;
+    registration.setWeight(this.#weight);
+    const lease = await registration.written({ signal });
+    const report = this.#report();
+    const health = healthOf(this.supervisor.status, port !== null);
+    await this.#sendReport(report, lease, sent);
+    if (sent.health !== `${lease} ${health.output}` || clock.nowMs() >= sent.healthMs + ttlMs / 3) {
+      const output = health.output.slice(0, LIMITS.reportOutputCharsMax);
+      Object.assign(sent, { health: "", healthMs: clock.nowMs() });
+      const name = this.#registeredName;
+      await client.services.report({ name, id, check: PROCESSES_CHECK, status: health.status, output }, { signal });
+      sent.health = `${lease} ${health.output}`;
+      this.#restartSilence();
+    }
+    const nextBeatMs = report.trial === undefined ? Number.POSITIVE_INFINITY : (report.trial.beat + 1) * TRIAL_REPORT_MS;
+    return Math.min(sent.healthMs + ttlMs / 3, nextBeatMs);
+  }
+
+  /** If the cluster refuses the report, that is logged and the instance keeps running. No rollout counts on it then. */
+  async #sendReport(report: InstanceReport, lease: LogId, sent: { report: string }): Promise<void> {
+    const value = JSON.stringify(report);
+    if (sent.report === `${lease} ${value}`) return;
+    sent.report = "";
+    const key = instanceReportKey(this.#options.service, lease);
+    // A report with a version contains its variables, which must not stay in the history of the key.
+    const put = { op: "put", key, value, lease, ...(report.kept && { autoPurge: true as const }) } as const;
+    await this.#parts.client.txn({ then: [put] }, { signal: this.#ending.signal }).catch((error: unknown) => {
+      if (!isDisterError(error) || !isRefusal(error) || REMOVED.includes(error.code)) throw error;
+      this.#note("report", `this instance cannot report to deploys and to "dister ps": ${error.message}`);
+    });
+    sent.report = `${lease} ${value}`;
+  }
+
+  /**
+   * For a program that must not run twice: resolves when it is this instance's turn to stop its process for a replacement. If an
+   * earlier replacement is still in progress, it first waits until the instance is back in use.
+   */
+  #takeTurn(over: AbortSignal): Promise<void> {
+    return new Promise((begin) => {
+      const turn = (this.#turn ?? Promise.resolve())
+        .then(() =>
+          holdTurn(this.#parts, {
+            ...this.#options,
+            startTimeoutMs: this.supervisor.status.target?.program.startTimeoutMs ?? 0,
+            drain: this.#drainLimits(),
+            over,
+            final: this.#final.signal,
+            begin,
+          }),
+        )
+        .finally(() => {
+          begin();
+          if (this.#turn === turn) this.#turn = undefined;
+          this.#change.abort();
+        });
+      this.#turn = turn;
+    });
+  }
+
+  #note(subject: string, line: string | undefined): void {
+    if (line !== undefined && line !== this.#noted.get(subject) && !this.#ending.signal.aborted) this.#parts.log(line);
+    this.#noted.set(subject, line ?? "");
+  }
+}
+
+/** Whether repeating the call soon would only meet the same error. */
+function isRefusal(error: unknown): boolean {
+  return !isDisterError(error) || !(error.retryable || error.effect === "unknown");
+}

@@ -1,0 +1,40 @@
+import type { Client } from "@dister/client";
+import { reportedNote } from "@dister/model";
+import { PROCESSES_CHECK } from "../records/report.ts";
+import { STARTING } from "./reports.ts";
+
+export interface VerdictListener {
+  /** Called after each change of the instance's state, which may mean that the instance has a new lease. */
+  onState(): void;
+  /** Receives a line for the log. The same line can come again. */
+  onVerdict(line: string): void;
+}
+
+/** Watches the state in which the cluster lists an instance. A firewall can make it differ from what its machine sees. */
+export async function watchVerdict(
+  client: Client,
+  { service, id, signal }: { readonly service: string; readonly id: string; readonly signal: AbortSignal },
+  listener: VerdictListener,
+): Promise<void> {
+  let lastState: string | undefined;
+  for await (const { entries } of client.watchState({ service }, { signal })) {
+    const event = entries.get(`${service}/${id}`);
+    const state = event?.type === "instance" ? event.instance?.state : undefined;
+    if (state !== lastState) listener.onState();
+    lastState = state;
+    // Read the cause each time the watch yields, about every ten seconds, because the cause can change while the state stays
+    // the same.
+    if (state === "critical") {
+      const { instances } = await client.services.checks(service, { signal });
+      const failed = instances.find((one) => one.id === id)?.checks?.findLast((check) => check.state === "critical");
+      const observer = failed?.observers.find((one) => one.state === "critical");
+      const output = reportedNote(observer?.output ?? "");
+      if (failed === undefined || output === STARTING) continue;
+      const cause =
+        failed.id === PROCESSES_CHECK ? output : `it cannot reach the proxy (${output}). Is a firewall in the way?`;
+      listener.onVerdict(`the cluster lists ${id} as critical: ${cause}`);
+    } else if (state !== undefined && state !== "unknown" && state !== "absent") {
+      listener.onVerdict(`the cluster lists ${id} as ${state}`);
+    }
+  }
+}

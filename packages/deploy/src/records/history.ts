@@ -1,0 +1,123 @@
+// The lists of versions and rollouts of an application.
+
+import type { Client, KvRecord, Operation, ReadOptions } from "@dister/client";
+import { deployKeys } from "@dister/model";
+import { type Application, type Now, readApplication, readRecords } from "./application.ts";
+import { interrupted, parseRollout, type Rollout } from "./rollout.ts";
+import { type Changes, changesBetween, NO_VERSION, parseVersion, type Version } from "./version.ts";
+
+/** The record of a rollout, with its place in the list. */
+export interface ListedRollout {
+  readonly key: string;
+  readonly modifyIndex: number;
+  /** Its status is `interrupted` if the record says `running`, but the trial is gone. */
+  readonly rollout: Rollout;
+  /** True if the record says `running`. The command may still come back then, until somebody writes another status. */
+  readonly isOpen: boolean;
+}
+
+/** The lists of an application, both oldest first. */
+export interface Lists {
+  readonly versions: readonly (Version & { readonly token?: string | undefined })[];
+  readonly rollouts: readonly ListedRollout[];
+  /** The keys of both lists, including those of malformed records. */
+  readonly keys: readonly string[];
+}
+
+/** One version, or one attempt that has made none. It contains no values of variables. */
+export interface HistoryEntry extends Pick<Version, "kind" | "release" | "author" | "at" | "message" | "restores"> {
+  /** The number of the version. An attempt has none. */
+  readonly number?: number | undefined;
+  /** `current`, `replaced`, and `rolled back` describe a version. The others are the status of a rollout. */
+  readonly status: "current" | "replaced" | "rolled back" | Exclude<Rollout["status"], "done">;
+  /** The name of the token that stored the version. Unlike `author`, the cluster vouches for it. */
+  readonly token?: string | undefined;
+  /** Absent if the version before is no longer kept. The variables are left out if either version was purged. */
+  readonly changes?: Changes | undefined;
+  readonly isPurged?: true | undefined;
+  readonly failure?: Rollout["failure"];
+}
+
+/** How many versions stay, and how many rollouts. */
+export const KEPT_COUNT = 50;
+const DIGITS = 9;
+
+/** Reads an application with its lists. The lists are read last, so they are at least as new as the head. */
+export async function readWithLists(client: Client, service: string, options: ReadOptions = {}): Promise<Application & Lists> {
+  const keys = deployKeys(service);
+  const application = await readApplication(client, service, options);
+  const lists = await Promise.all([keys.versions, keys.rollouts].map((prefix) => readRecords(client, prefix, options)));
+  return { ...application, ...listsOf(service, application, lists.flat()) };
+}
+
+/** @param records - any records; only those of the two lists count. */
+export function listsOf(service: string, { trial }: Pick<Now, "trial">, records: readonly KvRecord[]): Lists {
+  const keys = deployKeys(service);
+  const below = (prefix: string): KvRecord[] =>
+    records.filter(({ key }) => key.startsWith(prefix) && numberOfKey(key) > 0).sort((a, b) => (a.key < b.key ? -1 : 1));
+  const versions = below(keys.versions).flatMap(({ key, value, author }) => {
+    const version = parseVersion(value);
+    // After a purge, the author of the key is whoever has purged it.
+    return version?.number === numberOfKey(key) ? [{ ...version, token: version.isPurged ? undefined : author }] : [];
+  });
+  const rollouts = below(keys.rollouts).flatMap(({ key, value, modifyIndex }) => {
+    const rollout = parseRollout(value);
+    if (rollout === undefined) return [];
+    const isOpen = rollout.status === "running";
+    const isDead = isOpen && trial?.version.runId !== rollout.runId;
+    return [{ key, modifyIndex, isOpen, rollout: isDead ? interrupted(rollout) : rollout }];
+  });
+  return { versions, rollouts, keys: [...below(keys.versions), ...below(keys.rollouts)].map(({ key }) => key) };
+}
+
+export function listKey(prefix: string, number: number): string {
+  return prefix + String(number).padStart(DIGITS, "0");
+}
+
+/** Returns the number after the highest one in a list. */
+export function nextNumber({ keys }: Lists, prefix: string): number {
+  return Math.max(0, ...keys.filter((key) => key.startsWith(prefix)).map(numberOfKey)) + 1;
+}
+
+/** Returns the deletions that make room for one more record in a list. */
+export function makeRoom({ keys }: Lists, prefix: string): Operation[] {
+  const listed = keys.filter((key) => key.startsWith(prefix));
+  return listed
+    .slice(0, 1 - KEPT_COUNT)
+    .slice(0, KEPT_COUNT)
+    .map((key) => ({ op: "delete", key }));
+}
+
+/** Whether a rollback has gone back past a version, and no later rollback has restored it. */
+export function wasRolledBack({ number }: Version, versions: readonly Version[]): boolean {
+  const last = versions.findLast(({ number: own, restores }) => restores !== undefined && restores <= number && own > number);
+  return last !== undefined && last.restores !== number;
+}
+
+/** Returns the versions and the attempts that were undone or are running, newest first. */
+export function historyOf({ head, versions, rollouts }: Pick<Now, "head"> & Lists): HistoryEntry[] {
+  const stored = versions.map((version, at) => {
+    const { number, kind, release, author, at: time, message, restores, token, isPurged } = version;
+    const before = versions[at - 1] ?? (number === 1 ? NO_VERSION : undefined);
+    const compared = before?.isPurged || isPurged ? { ...before!, variables: version.variables } : before;
+    const changes = before && changesBetween(compared!, version);
+    const earlier = wasRolledBack(version, versions) ? "rolled back" : "replaced";
+    const status = number === head?.current.number ? "current" : earlier;
+    const entry: HistoryEntry = { number, status, kind, release, author, token, at: time, message, restores, isPurged };
+    return { order: number, entry: { ...entry, changes } };
+  });
+  const attempts = rollouts.flatMap(({ rollout }) => {
+    const { number, status, kind, release, author, updatedAt: at, message, changes, failure } = rollout;
+    if (status === "done") return [];
+    return [{ order: number, entry: { status, kind, release, author, at, message, changes, failure } }];
+  });
+  // The sort is stable, so attempts stay before the version that finally got their number.
+  return [...attempts, ...stored]
+    .sort((a, b) => a.order - b.order)
+    .map(({ entry }) => entry)
+    .reverse();
+}
+
+function numberOfKey(key: string): number {
+  return Number(/\/(\d{9})$/.exec(key)?.[1] ?? 0);
+}

@@ -1,0 +1,95 @@
+// What an operator must know about an application, for `dister status`, `dister ps`, and the console.
+
+import { commandLine, type ReportedProblem, serviceOfProcess, shellQuoted } from "@dister/model";
+import { DisterError } from "@dister/types";
+import type { Application, RunningInstance } from "./application.ts";
+import { scaledCount } from "./version.ts";
+
+/** Something that an operator must act on. Its texts contain what machines have reported, so escape them for output. */
+export interface Problem {
+  /** `restored`: a machine has not confirmed the version from a backup. `nowhere`: a process type has no instance. */
+  readonly type: ReportedProblem | "absent" | "restored" | "nowhere";
+  readonly service: string;
+  /** The name of the instance, if the problem has one. */
+  readonly id?: string | undefined;
+  /** A short description, without a final period. */
+  readonly title: string;
+  /** What the operator should do, in whole sentences. */
+  readonly advice: string;
+}
+
+const NAMES_MAX = 10;
+
+/** Returns the instances that keep another version than the present head's. */
+export function dissenters({ instances, headIndex }: Application): RunningInstance[] {
+  return instances.filter(({ report }) => report?.kept !== undefined && report.headIndex === headIndex);
+}
+
+/** Returns the instances that have not said yet whether they run the version from a backup. */
+export function unconfirmed({ instances, headIndex, isRestored }: Application): RunningInstance[] {
+  return isRestored ? instances.filter(({ report }) => report?.headIndex !== headIndex) : [];
+}
+
+/** Says how the machines and the cluster disagree, or returns undefined if they agree. */
+export function disagreementText(application: Application): string | undefined {
+  const { service } = application;
+  const dissenting = dissenters(application);
+  if (dissenting.length > 0) return `the cluster and ${namesText(dissenting)} disagree about the version of ${service}`;
+  const silent = unconfirmed(application);
+  if (silent.length === 0) return undefined;
+  return `the cluster was restored from old data, and ${namesText(silent)} did not confirm its version of ${service}`;
+}
+
+/** @throws DisterError `DISTER_ERR_CONFLICT` if the machines and the cluster disagree. */
+export function assertAgreement(application: Application): void {
+  const text = disagreementText(application);
+  if (text === undefined) return;
+  const message = `${text}, so nothing was changed. ${reconcileAdvice(application.service)}`;
+  throw new DisterError("DISTER_ERR_CONFLICT", { reason: text }, { message });
+}
+
+export function problemsOf(application: Application): Problem[] {
+  const { service, head, counts, instances } = application;
+  const problems = instances.flatMap((instance) => instanceProblems(service, instance));
+  if (unconfirmed(application).length > 0 && dissenters(application).length === 0) {
+    problems.push({ type: "restored", service, title: disagreementText(application)!, advice: reconcileAdvice(service) });
+  }
+  for (const [type, { count }] of Object.entries(head?.current.settings.processes ?? {})) {
+    const isWanted = (scaledCount(counts, type) ?? count) !== 0;
+    if (!isWanted || instances.some((instance) => instance.type === type)) continue;
+    const advice = `Run \`${commandLine(`run --install --process ${type}`, service)}\` on a machine.`;
+    problems.push({ type: "nowhere", service, title: `the process type ${type} of ${service} runs nowhere`, advice });
+  }
+  return problems;
+}
+
+/** Lists the names of the first few instances. */
+export function namesText(instances: readonly { readonly name: string }[]): string {
+  const names = instances.slice(0, NAMES_MAX).map(({ name }) => name);
+  return names.join(", ") + (instances.length > NAMES_MAX ? ", …" : "");
+}
+
+function instanceProblems(service: string, { type, id, name, state, report }: RunningInstance): Problem[] {
+  if (state === "absent") {
+    const removal = commandLine(`service rm --instance=${shellQuoted(id)}`, serviceOfProcess(service, type));
+    const advice = `Start it on that machine. If it is gone for good, run \`${removal}\`.`;
+    return [{ type: "absent", service, id: name, title: `${service} is absent on ${name}`, advice }];
+  }
+  const advice = {
+    crashLoop: `Run \`${commandLine("ps", service)}\` to see why, and read the program's log on that machine.`,
+    outdated: "It keeps trying. Read its log on that machine.",
+    disagreement: reconcileAdvice(service),
+    unsaved: "It keeps trying. Until that works, a start without the cluster may run an older version.",
+  };
+  return (report?.problems ?? []).map((problem) => ({
+    type: problem.type,
+    service,
+    id: name,
+    title: `${service} on ${name} ${problem.text}`,
+    advice: advice[problem.type],
+  }));
+}
+
+function reconcileAdvice(service: string): string {
+  return `Run \`${commandLine("reconcile", service)}\` to see the differences and decide.`;
+}

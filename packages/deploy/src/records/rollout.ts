@@ -1,0 +1,124 @@
+// The records of a rollout: the trial, which instances act on, and the record of its progress, which people read.
+
+import { integer, list, matching, object, oneOf, optional, orNothing, parse, text, time, when } from "@dister/model/shape";
+import { type CanaryComparison, COMPARISON, OUTPUT, type TrialStep } from "@dister/supervisor/reports";
+import { LIMITS } from "@dister/types";
+import type { SettingChange } from "../settings/settings.ts";
+import { type Changes, KIND, RELEASE, VERSION, type Version } from "./version.ts";
+
+/** A version that a rollout is trying. Its key ends with the rollout's lease, and no other rollout starts while it exists. */
+export interface Trial {
+  readonly version: Version;
+  /** The `modifyIndex` of the head that the rollout started from. With any other head, as after a restore, the trial is void. */
+  readonly headIndex: number;
+  /** How far each chosen instance is to go, by the `startId` of its report. */
+  readonly steps: Readonly<Record<string, TrialStep>>;
+  /** What the proxies need to compare a canary with the old version. Absent if the rollout has no canaries. */
+  readonly canary?: { readonly replyTimeoutMs: number; readonly failOn: readonly string[]; readonly hasPreview: boolean };
+}
+
+/**
+ * The status of a rollout. Only a rollout that is `done` has stored its version.
+ * - `failed`: an instance, the comparison, or the verification has failed.
+ * - `interrupted`: the program that ran the rollout has died, or has lost the cluster for too long.
+ */
+export type RolloutStatus = "running" | "done" | "failed" | "aborted" | "interrupted";
+
+/** One attempt to make a version current. It contains no values of variables. */
+export interface Rollout extends Pick<Version, "number" | "kind" | "runId" | "release" | "author" | "message"> {
+  /** ISO 8601, by the clock of the client that runs it. */
+  readonly startedAt: string;
+  readonly updatedAt: string;
+  readonly status: RolloutStatus;
+  readonly changes: Changes;
+  readonly stages: readonly Stage[];
+  /** What the latest stage is doing, or was doing when the rollout ended. */
+  readonly phase: "changing" | "soaking" | "verifying";
+  readonly soakMs: number;
+  /** Why the rollout has not ended as `done`. */
+  readonly failure?: RolloutFailure | undefined;
+  /** The request counts of all canaries when this record was written. The reports of the instances contain the live counts. */
+  readonly comparison?: CanaryComparison | undefined;
+  /** What the user should know although it did not fail the rollout, such as too little traffic, or a machine that was skipped. */
+  readonly warnings?: readonly string[] | undefined;
+}
+
+export interface Stage {
+  readonly step: TrialStep;
+  /** How many instances of each process type have reached the step afterwards: a number, or a percentage such as `50%`. */
+  readonly size: string;
+  /** The names of the instances that this stage adds. The field is missing until the stage begins. */
+  readonly instances?: readonly string[] | undefined;
+}
+
+export interface RolloutFailure {
+  /** The name of the instance, if one is the cause. */
+  readonly instance?: string | undefined;
+  readonly reason: string;
+  /** The last lines that the failing process or fetch has printed, with the values of the variables masked. */
+  readonly output?: readonly string[] | undefined;
+}
+
+const STEPS = ["fetch", "start", "compare", "switch"] as const;
+/** The most stages, warnings, or changes that are read from a record. */
+const ITEMS_MAX = 1_000;
+const TEXTS = list(text, ITEMS_MAX);
+export const STEP = oneOf(...STEPS);
+
+const TRIAL = object<Trial>({
+  version: VERSION,
+  headIndex: integer(),
+  steps: when((steps) => Object.values(steps).every(STEP)),
+  canary: optional(object({ replyTimeoutMs: integer(1), failOn: TEXTS, hasPreview: Boolean })),
+});
+
+const CHANGES = object<Changes>({
+  release: optional(object({ before: RELEASE, after: RELEASE })),
+  variables: object({ added: TEXTS, changed: TEXTS, removed: TEXTS }),
+  settings: list(object<SettingChange>({ name: text, before: optional(text), after: optional(text) }), ITEMS_MAX),
+});
+
+const STAGE = object<Stage>({
+  step: STEP,
+  size: matching(/^\d{1,6}%?$/),
+  instances: optional(list(text, LIMITS.serviceNodesMax)),
+});
+
+const ROLLOUT = object<Rollout>({
+  number: integer(),
+  kind: KIND,
+  runId: text,
+  release: RELEASE,
+  author: text,
+  message: optional(text),
+  startedAt: time,
+  updatedAt: time,
+  status: oneOf("running", "done", "failed", "aborted", "interrupted"),
+  changes: CHANGES,
+  stages: list(STAGE, ITEMS_MAX),
+  phase: oneOf("changing", "soaking", "verifying"),
+  soakMs: integer(),
+  failure: optional(object<RolloutFailure>({ instance: optional(text), reason: text, output: optional(OUTPUT) })),
+  // If instances report huge counts, their sum may be out of range. The rest of the rollout must stay readable then.
+  comparison: orNothing(COMPARISON),
+  warnings: optional(TEXTS),
+});
+
+export const parseTrial = (json: unknown): Trial | undefined => parse(TRIAL, json);
+export const parseRollout = (json: unknown): Rollout | undefined => parse(ROLLOUT, json);
+
+/** Whether `present` is the given step, or a later one. */
+export function hasReached(present: TrialStep | undefined, step: TrialStep): boolean {
+  return STEPS.indexOf(present!) >= STEPS.indexOf(step);
+}
+
+/** Returns the index of the last stage that has begun; -1 before the first. */
+export function currentStage({ stages }: Pick<Rollout, "stages">): number {
+  return stages.findLastIndex(({ instances }) => instances !== undefined);
+}
+
+/** Returns a rollout as it is shown once its trial is gone although its record says `running`. */
+export function interrupted(rollout: Rollout): Rollout {
+  const reason = "the command that ran the rollout died, or lost its connection to the cluster";
+  return { ...rollout, status: "interrupted", failure: { reason } };
+}

@@ -1,0 +1,156 @@
+// A version of an application, and the head, which says which version is current. See docs/internals/rollouts.md.
+
+import {
+  type EnvironmentChanges,
+  environmentChanges,
+  releaseProblem,
+  type Variables,
+  variableProblem,
+} from "@dister/model";
+import { integer, list, object, oneOf, optional, parse, text, time, when } from "@dister/model/shape";
+import { NO_SETTINGS, PROCESS_TYPE, type SettingChange, type Settings, settingChanges, settingsProblem } from "../settings/settings.ts";
+import { PROCESS_SETTINGS } from "../settings/table.ts";
+
+/** What a version consists of. */
+export interface Content {
+  /** The name of the code, which the processes get in the variable `RELEASE`. */
+  readonly release?: string | undefined;
+  /** The environment variables. Sealed values are still sealed. */
+  readonly variables: Variables;
+  readonly settings: Settings;
+}
+
+/** A numbered record that never changes, except that a purge erases its variables. */
+export interface Version extends Content {
+  /** Counts from 1. It is written as `#12`. */
+  readonly number: number;
+  /** The command that made the version. */
+  readonly kind: "deploy" | "env" | "restart" | "rollback" | "reconcile";
+  /** A random id. A rollback takes it over from the version that it restores, so that processes of that version can stay. */
+  readonly runId: string;
+  /** The `runId` of the deploy that introduced the release. A machine fetches the release once for this id. */
+  readonly fetchId?: string | undefined;
+  /** Who made the version, in the words of their client. */
+  readonly author: string;
+  /** When it was made: ISO 8601, by the clock of that client. */
+  readonly at: string;
+  readonly message?: string | undefined;
+  /** For a rollback: the number of the version that it restores. */
+  readonly restores?: number | undefined;
+  readonly isPurged?: true | undefined;
+}
+
+/** Identifies one state of one history of versions. */
+export interface Position {
+  /** A random id. It changes when a restore or a local rollback makes the history branch. */
+  readonly history: string;
+  /** Grows with each write of the head. */
+  readonly revision: number;
+}
+
+/** The pointer to the current version. It contains all that a machine needs, so that one watch shows a consistent state. */
+export interface Head extends Position {
+  /** The other histories that this one continues, each up to a revision. A machine at such a position follows this head. */
+  readonly supersedes: readonly Position[];
+  readonly current: Version;
+  /** The version that a rollback without an argument restores. */
+  readonly previous?: Version | undefined;
+  /** True if the last change that changed something was a rollback. There is no `previous` then. */
+  readonly isUndone?: true | undefined;
+  /** The variables of all versions with a lower number were erased. */
+  readonly purgedBelow?: number | undefined;
+}
+
+/** The counts that `scale` has set, by process type. */
+export type Counts = Readonly<Record<string, number>>;
+
+/** What differs between two versions. It contains no values of variables. */
+export interface Changes {
+  readonly release?: { readonly before?: string | undefined; readonly after?: string | undefined } | undefined;
+  readonly variables: EnvironmentChanges;
+  readonly settings: readonly SettingChange[];
+}
+
+/** What runs before anything is stored: only the command line of `dister run`. */
+export const NO_VERSION: Version = {
+  number: 0,
+  kind: "deploy",
+  runId: "none",
+  author: "",
+  at: new Date(0).toISOString(),
+  variables: {},
+  settings: NO_SETTINGS,
+};
+
+/** The most histories in {@link Head.supersedes}. */
+export const SUPERSEDED_MAX = 100;
+
+export const KIND = oneOf("deploy", "env", "restart", "rollback", "reconcile");
+export const RELEASE = optional(when<string>((name) => releaseProblem(text(name)) === undefined && text(name) === name));
+const TRUE = optional(oneOf(true));
+
+const VARIABLES = when<Variables>((variables) =>
+  Object.entries(variables).every(([name, value]) => typeof value === "string" && !variableProblem(name, value)),
+);
+
+export const VERSION = object<Version>({
+  number: integer(),
+  kind: KIND,
+  runId: text,
+  fetchId: optional(text),
+  release: RELEASE,
+  variables: VARIABLES,
+  settings: when((settings) => settingsProblem(settings) === undefined),
+  author: text,
+  at: time,
+  message: optional(text),
+  restores: optional(integer()),
+  isPurged: TRUE,
+});
+
+export const HEAD = object<Head>({
+  history: text,
+  revision: integer(),
+  supersedes: list(object<Position>({ history: text, revision: integer() }), SUPERSEDED_MAX),
+  current: VERSION,
+  previous: optional(VERSION),
+  isUndone: TRUE,
+  purgedBelow: optional(integer()),
+});
+
+export const COUNTS = when<Counts>((counts) =>
+  Object.entries(counts).every(([type, count]) => PROCESS_TYPE.test(type) && PROCESS_SETTINGS.count.kind.isValid(count)),
+);
+
+/** Each of these returns undefined for a malformed record. Whoever may deploy can write any text there. */
+export const parseVersion = (json: unknown): Version | undefined => parse(VERSION, json);
+export const parseHead = (json: unknown): Head | undefined => parse(HEAD, json);
+export const parseCounts = (json: unknown): Counts | undefined => parse(COUNTS, json);
+
+/** Returns the count that `scale` has set for a process type, if any. */
+export function scaledCount(counts: Counts, type: string): number | undefined {
+  return Object.hasOwn(counts, type) ? counts[type] : undefined;
+}
+
+/** Names a version for people: `v18 (#12)`, or `#12` without a release. */
+export function versionText({ number, release }: Pick<Version, "number" | "release">): string {
+  return release === undefined ? `#${number}` : `${release} (#${number})`;
+}
+
+export function changesBetween(before: Content, after: Content): Changes {
+  return {
+    release: before.release === after.release ? undefined : { before: before.release, after: after.release },
+    variables: environmentChanges(before.variables, after.variables),
+    settings: settingChanges(before.settings, after.settings),
+  };
+}
+
+export function isSameContent(a: Content, b: Content): boolean {
+  const { release, variables, settings } = changesBetween(a, b);
+  return release === undefined && settings.length === 0 && Object.values(variables).flat().length === 0;
+}
+
+/** Returns a version without its variables. */
+export function purged(version: Version): Version {
+  return { ...version, variables: {}, isPurged: true };
+}

@@ -1,0 +1,291 @@
+// Runs a rollout against the cluster: it looks, calls `step`, and writes what has changed.
+
+import type { Condition, Lease, Operation } from "@dister/client";
+import { deployKeys } from "@dister/model";
+import { DisterError, HOST_NAME, isDisterError, logIdIndex, writtenAddress } from "@dister/types";
+import { type RunningInstance, readApplication } from "../records/application.ts";
+import { listKey, makeRoom, nextNumber } from "../records/history.ts";
+import { hasReached, interrupted, parseRollout, type Rollout, type Trial } from "../records/rollout.ts";
+import { changesBetween, NO_VERSION, type Version } from "../records/version.ts";
+import { type Context, isOutage, PAUSE_MS_MAX } from "./operation.ts";
+import type { RolloutRules } from "./plan.ts";
+import { type Observation, type RolloutState, STEP_MS_MAX, startState, step, totalComparison } from "./step.ts";
+import { closeRollout, headWith, type Stored, storeHead, unchanged } from "./writes.ts";
+
+export interface RolloutOptions {
+  /**
+   * Your own test of the new version. It is called when canaries have started, every five seconds during each soak, and at the end
+   * of each soak. If it throws or returns false, the rollout fails.
+   */
+  readonly verify?: ((stage: VerifiedStage) => unknown) | undefined;
+  /** Called several times a second. */
+  readonly onProgress?: ((progress: RolloutProgress) => void) | undefined;
+}
+
+/** What `verify` is to test. */
+export interface VerifiedStage {
+  /** The number of the stage, starting at 1. */
+  readonly stage: number;
+  /**
+   * The instances with a port that already run the new version. A request to an `address` (`host:port`) never reaches the old
+   * version. If it is on loopback, `local` is the address of the only machine that can reach it.
+   */
+  readonly instances: readonly { readonly name: string; readonly address: string; readonly local?: string | undefined }[];
+  /** Aborts when the rollout has ended. */
+  readonly signal: AbortSignal;
+}
+
+export interface RolloutProgress {
+  /** The record of the rollout, with the live request counts. */
+  readonly rollout: Rollout;
+  readonly instances: readonly RunningInstance[];
+  /** Milliseconds for which the changed instances have stayed healthy in this stage. Doubt about a canary extends the soak. */
+  readonly soakedMs: number;
+}
+
+/** Milliseconds after the death of the driver until the instances return to the stored version. */
+export const TRIAL_TTL_MS = 10_000;
+const POLL_MS = 200;
+
+/**
+ * One rollout, from its first write to its last.
+ *
+ * Every write is a transaction that requires the head, the trial, and the rollout's record to be as this driver has left them. So
+ * nothing is stored after an abort, a rollback, or a restore. If only the trial is gone, its lease has ended during an outage: the
+ * instances have returned, and the stages begin again.
+ */
+export class RolloutDriver {
+  readonly #context: Context;
+  readonly #options: RolloutOptions;
+  readonly #stored: Stored;
+  readonly #version: Version;
+  readonly #recordKey: string;
+  readonly #ended = new AbortController();
+  /** The `modifyIndex` of the record and of the trial, after the last write. */
+  #written = { record: 0, trial: 0 };
+  #lease: Lease | undefined;
+  #state: RolloutState;
+  #rollout: Rollout;
+  #instances: readonly RunningInstance[];
+  #verified: Observation["verified"];
+
+  constructor(context: Context, change: { stored: Stored; version: Version; rules: RolloutRules }, options: RolloutOptions) {
+    const { stored, version, rules } = change;
+    const { number, kind, runId, release, author, message, at } = version;
+    const { rollouts } = deployKeys(context.service);
+    this.#context = context;
+    this.#options = options;
+    this.#stored = stored;
+    this.#version = version;
+    this.#recordKey = listKey(rollouts, nextNumber(stored, rollouts));
+    this.#instances = stored.instances;
+    this.#state = startState(rules, context.clock.nowMs());
+    this.#rollout = {
+      number,
+      kind,
+      runId,
+      release,
+      author,
+      message,
+      startedAt: at,
+      updatedAt: at,
+      status: "running",
+      changes: changesBetween(stored.head?.current ?? NO_VERSION, version),
+      stages: rules.stages,
+      phase: "changing",
+      soakMs: rules.soakMs,
+    };
+  }
+
+  /** The names of the instances that were asked to run a process of the version. */
+  get involved(): string[] {
+    return this.#state.chosen.filter(({ step }) => step !== "fetch").map(({ name }) => name);
+  }
+
+  /**
+   * Returns the final record, or undefined if the rollout has not begun, because the application has changed since it was read.
+   * @throws DisterError `DISTER_ERR_UNKNOWN_OUTCOME` if the version may have been stored, and any error of the first write.
+   */
+  async run(): Promise<Rollout | undefined> {
+    try {
+      if (!(await this.#begin())) return undefined;
+      this.#rollout = await this.#drive().catch((error: unknown) => this.#endAfter(error));
+      this.#showProgress();
+      return this.#rollout;
+    } finally {
+      this.#ended.abort();
+      await this.#lease?.release().catch(() => undefined);
+    }
+  }
+
+  /** Offers the version to no instance yet. So a missing right, or a version that is too large, shows before anything is touched. */
+  async #begin(): Promise<boolean> {
+    const stored = this.#stored;
+    const room = makeRoom(stored, deployKeys(stored.service).rollouts);
+    const before = [...closeRollout(stored, "", this.#rollout.startedAt), ...room];
+    return await this.#offer(this.#state, [...unchanged(stored), { key: this.#recordKey, modifyIndex: 0 }], before);
+  }
+
+  async #drive(): Promise<Rollout> {
+    const context = this.#context;
+    const { clock } = context;
+    for (let lastWallMs = clock.wallMs(); ; ) {
+      const startMs = clock.nowMs();
+      const application = await context.persist((call) => readApplication(context.client, context.service, call));
+      // Nobody expects a deploy to go on when a laptop wakes up hours later. Only the wall clock counts that time.
+      const isOverdue = clock.wallMs() - lastWallMs > PAUSE_MS_MAX;
+      lastWallMs = clock.wallMs();
+      this.#instances = application.instances;
+      const isIntact = application.trialIndex === this.#written.trial && application.headIndex === this.#stored.headIndex;
+      const ended = isIntact ? await this.#takeStep() : await this.#recover(application.trialIndex, isOverdue);
+      if (ended !== undefined) return ended;
+      this.#showProgress();
+      // Pause longer if the look was slow, so that polling a large service does not keep a node busy.
+      await context.pause(Math.min(Math.max(POLL_MS, clock.nowMs() - startMs), STEP_MS_MAX / 2));
+    }
+  }
+
+  /** Returns the final record if the rollout has ended. After a write that was not applied, the next look finds the reason. */
+  async #takeStep(): Promise<Rollout | undefined> {
+    const before = this.#state;
+    const next = step(before, { instances: this.#instances, verified: this.#verified }, this.#context.clock.nowMs());
+    if (next.outcome !== undefined) this.#state = next;
+    if (next.outcome?.status === "failed") return await this.#end({ status: "failed", failure: next.outcome.failure });
+    if (next.outcome !== undefined) return await this.#commit(next.outcome.warnings);
+    const visible = ({ stages, phase, dropped }: RolloutState): string => JSON.stringify([stages, phase, dropped]);
+    const isNew = visible(next) !== visible(before) || this.#lease!.signal.aborted;
+    if (isNew && !(await this.#offer(next, this.#guard()))) return await this.#endedByOthers();
+    this.#state = next;
+    if (next.verification.round > before.verification.round) void this.#verify(next);
+    return undefined;
+  }
+
+  async #recover(trialIndex: number, isOverdue: boolean): Promise<Rollout | undefined> {
+    const ended = await this.#endedByOthers();
+    if (ended !== undefined) return ended;
+    const fresh = startState(this.#state.rules, this.#context.clock.nowMs(), this.#state.verification.round);
+    if (trialIndex === 0 && !isOverdue) {
+      this.#written.trial = 0;
+      await this.#lease!.release().catch(() => undefined);
+      this.#context.onWait("the instances have returned during the outage, so the stages begin again");
+      if (await this.#offer(fresh, this.#guard())) {
+        this.#state = fresh;
+        return undefined;
+      }
+    }
+    return await this.#end(interrupted(this.#rollout));
+  }
+
+  /** Returns the final record if somebody else has written the rollout's record, as an abort does. */
+  async #endedByOthers(): Promise<Rollout | undefined> {
+    const context = this.#context;
+    const record = await context.persist((call) => context.client.kv.record(this.#recordKey, call));
+    if (record?.modifyIndex === this.#written.record) return undefined;
+    const found = parseRollout(record?.value);
+    const own = this.#recordOf(this.#state);
+    if (found?.runId !== own.runId || found.status === "running") return interrupted(own);
+    return { ...own, status: found.status, failure: found.failure };
+  }
+
+  #guard(): Condition[] {
+    const keys = deployKeys(this.#context.service);
+    return [
+      { key: keys.head, modifyIndex: this.#stored.headIndex },
+      { key: keys.trial, modifyIndex: this.#written.trial },
+      { key: this.#recordKey, modifyIndex: this.#written.record },
+    ];
+  }
+
+  /** Writes the trial and the record for a state. Returns false if a condition is false. */
+  async #offer(state: RolloutState, compare: Condition[], before: readonly Operation[] = []): Promise<boolean> {
+    const context = this.#context;
+    const { replyTimeoutMs, failOn, hasVerification: hasPreview, stages } = state.rules;
+    const trial: Trial = {
+      version: this.#version,
+      headIndex: this.#stored.headIndex,
+      steps: Object.fromEntries(state.chosen.map((choice) => [choice.startId, choice.step])),
+      ...(stages.some((stage) => stage.step === "compare") && { canary: { replyTimeoutMs, failOn, hasPreview } }),
+    };
+    for (;;) {
+      // The client gives a lease up when it cannot renew it. The trial usually outlasts the outage, and moves to a new lease.
+      if (this.#lease?.signal.aborted !== false)
+        this.#lease = await context.persist((call) => context.client.lease({ ...call, ttlMs: TRIAL_TTL_MS }));
+      const { trial: key } = deployKeys(context.service);
+      const put: Operation = { op: "put", key, value: JSON.stringify(trial), lease: this.#lease.id, autoPurge: true };
+      try {
+        const logId = await context.write(compare, [...before, put, this.#putRecord(this.#recordOf(state))]);
+        if (logId !== undefined) this.#written = { record: logIdIndex(logId), trial: logIdIndex(logId) };
+        return logId !== undefined;
+      } catch (error) {
+        if (!isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND")) throw error;
+        await this.#lease.release().catch(() => undefined);
+      }
+    }
+  }
+
+  async #commit(warnings: readonly string[]): Promise<Rollout | undefined> {
+    const context = this.#context;
+    const done: Rollout = { ...this.#recordOf(this.#state), status: "done", warnings };
+    const head = headWith(this.#stored, { ...this.#version, at: done.updatedAt }, context.newId());
+    const trial: Operation = { op: "delete", key: deployKeys(context.service).trial };
+    const logId = await context.write(this.#guard(), [...storeHead(this.#stored, head), trial, this.#putRecord(done)]);
+    return logId === undefined ? await this.#endedByOthers() : done;
+  }
+
+  /** Stores the outcome of a rollout that has not passed, and ends its trial. If that fails, the end of the lease ends the trial. */
+  async #end({ status, failure }: Pick<Rollout, "status" | "failure">): Promise<Rollout> {
+    const context = this.#context;
+    const ended: Rollout = { ...this.#recordOf(this.#state), status, failure };
+    const own = [{ key: this.#recordKey, modifyIndex: this.#written.record }];
+    // While the record is unchanged, no other rollout has begun, so any trial is this rollout's.
+    const trial: Operation = { op: "delete", key: deployKeys(context.service).trial };
+    try {
+      const logId = await context.write(own, [trial, this.#putRecord(ended)]);
+      return logId === undefined ? ((await this.#endedByOthers()) ?? ended) : ended;
+    } catch {
+      return ended;
+    }
+  }
+
+  async #endAfter(error: unknown): Promise<Rollout> {
+    const isCommitting = this.#state.outcome?.status === "passed";
+    if (isCommitting && isDisterError(error, "DISTER_ERR_UNKNOWN_OUTCOME")) throw error;
+    if (this.#context.signal?.aborted) return await this.#end({ status: "aborted", failure: { reason: "aborted by its caller" } });
+    if (isOutage(error)) return interrupted(this.#recordOf(this.#state));
+    if (error instanceof DisterError) return await this.#end({ status: "failed", failure: { reason: error.message } });
+    throw error;
+  }
+
+  #recordOf(state: RolloutState): Rollout {
+    const { stages, phase } = state;
+    return { ...this.#rollout, stages, phase, comparison: totalComparison(state), updatedAt: this.#context.stamp.at };
+  }
+
+  #putRecord(rollout: Rollout): Operation {
+    return { op: "put", key: this.#recordKey, value: JSON.stringify(rollout) };
+  }
+
+  async #verify({ verification: { round }, at, chosen }: RolloutState): Promise<void> {
+    const running = this.#instances.filter(({ name, port }) =>
+      chosen.some((choice) => choice.name === name && hasReached(choice.step, "start") && port),
+    );
+    try {
+      const stage = { stage: at + 1, instances: running.map(verifiedInstance), signal: this.#ended.signal };
+      const result = await this.#options.verify!(stage);
+      this.#verified = { round, error: result === false ? "it returned false" : undefined };
+    } catch (error) {
+      this.#verified = { round, error: error instanceof Error ? error.message : "it threw a value that is no error" };
+    }
+  }
+
+  #showProgress(): void {
+    const rollout = this.#rollout.status === "running" ? this.#recordOf(this.#state) : this.#rollout;
+    this.#options.onProgress?.({ rollout, instances: this.#instances, soakedMs: this.#state.passedMs });
+  }
+}
+
+/** @throws Error if a command could mistake the instance's host for an option or for code. */
+function verifiedInstance({ name, host = "", port, local, report }: RunningInstance): VerifiedStage["instances"][number] {
+  if (!HOST_NAME.test(host)) throw new Error(`${name} has an invalid host. Remove that instance, or register it again`);
+  return { name, local, address: writtenAddress(host, report?.trial?.previewPort ?? port!) };
+}

@@ -1,0 +1,166 @@
+// Chooses the stages of a rollout, and the instances that take part in each.
+
+import { durationText } from "@dister/model";
+import type { TrialStep } from "@dister/supervisor/reports";
+import { DisterError } from "@dister/types";
+import { type CanaryLimits, SOAK_EXTENSION_MS } from "../judge/judge.ts";
+import type { RunningInstance } from "../records/application.ts";
+import { problemText } from "../records/report.ts";
+import { hasReached, type Stage } from "../records/rollout.ts";
+import type { Version } from "../records/version.ts";
+import { isExclusive, processSettings, type RolloutSettings, type Settings } from "../settings/settings.ts";
+
+/** How one rollout proceeds. Times are in milliseconds. */
+export interface RolloutRules extends CanaryLimits, TimeLimits {
+  /** The version that is tried. */
+  readonly version: Pick<Version, "runId" | "settings">;
+  readonly stages: readonly Stage[];
+  readonly soakMs: number;
+  readonly replyTimeoutMs: number;
+  readonly failOn: readonly string[];
+  readonly hasVerification: boolean;
+}
+
+/** How long the instances may go without progress, in milliseconds. */
+export interface TimeLimits {
+  readonly stageTimeoutMs: number;
+  /** The time that is added while an instance fetches. */
+  readonly fetchTimeoutMs: number;
+}
+
+/** The step that each instance has been asked to reach, by its `startId`. */
+export type StepOf = (startId: string) => TrialStep | undefined;
+
+const DEFAULTS = { stages: ["1", "50%", "100%"], soakMs: 30_000, stageTimeoutMs: 120_000, replyTimeoutMs: 10_000 };
+export const DEFAULT_FETCH_TIMEOUT_MS = 600_000;
+export const DEFAULT_START_TIMEOUT_MS = 60_000;
+
+export function timeLimitsOf(settings: Settings, given: RolloutSettings): TimeLimits {
+  const startsMs = Object.values(settings.processes).map(({ startTimeout }) => startTimeout ?? DEFAULT_START_TIMEOUT_MS);
+  const defaultMs = Math.max(DEFAULTS.stageTimeoutMs, ...startsMs.map((ms) => 2 * ms));
+  return {
+    stageTimeoutMs: given.stageTimeout ?? settings.stageTimeout ?? defaultMs,
+    fetchTimeoutMs: settings.fetchTimeout ?? DEFAULT_FETCH_TIMEOUT_MS,
+  };
+}
+
+/**
+ * Returns the rules for trying a version on these instances.
+ * @param given - settings that replace those of the version for this rollout only.
+ * @throws DisterError `DISTER_ERR_INVALID` if the rollout could not do what the settings ask for.
+ */
+export function rulesFor(
+  version: Version,
+  given: RolloutSettings & { readonly hasVerification: boolean },
+  instances: readonly RunningInstance[],
+): RolloutRules {
+  const settings = { ...version.settings, ...given };
+  const { soak: soakMs = DEFAULTS.soakMs, canary = true, minRequests, maxSlowdown, failOn = [] } = settings;
+  const { stages: sizes = DEFAULTS.stages, replyTimeout: replyTimeoutMs = DEFAULTS.replyTimeoutMs } = settings;
+  const refused = (message: string) => new DisterError("DISTER_ERR_INVALID", {}, { message });
+  const active = activeInstances(instances);
+  const neededMs = Math.max(0, ...active.map(({ report }) => report!.detectionMs));
+  if (soakMs > 0 && soakMs < neededMs) {
+    throw refused(`the soak must be 0, or at least ${durationText(neededMs)}, which a check needs to detect a failure`);
+  }
+  if (replyTimeoutMs > soakMs + SOAK_EXTENSION_MS) {
+    throw refused(`reply-timeout can be at most ${durationText(soakMs + SOAK_EXTENSION_MS)} with this soak`);
+  }
+  const hasCanaries = canary && soakMs > 0 && active.some((instance) => canRunCanary(instance, version));
+  if (!hasCanaries && (given.minRequests || given.maxSlowdown)) {
+    throw refused("a limit on requests or latency needs canaries, and this rollout has none");
+  }
+  const each = (step: TrialStep, all: readonly string[]): Stage[] => all.map((size) => ({ step, size }));
+  // One canary starts first, so that a version that crashes its machine affects only one machine.
+  const canaries = hasCanaries ? [...each("start", ["1", "100%"]), ...each("compare", ["1", "100%"])] : [];
+  const switches = each("switch", sizes.at(-1) === "100%" ? sizes : [...sizes, "100%"]);
+  return {
+    ...timeLimitsOf(version.settings, given),
+    version: { runId: version.runId, settings: version.settings },
+    stages: [...each("fetch", ["100%"]), ...canaries, ...switches],
+    soakMs,
+    replyTimeoutMs,
+    failOn,
+    minRequests,
+    maxSlowdown,
+    hasVerification: given.hasVerification,
+  };
+}
+
+/** Returns the stages with the instances that each would add, if nothing changed meanwhile. */
+export function previewStages(rules: RolloutRules, instances: readonly RunningInstance[]): Stage[] {
+  const steps = new Map<string, TrialStep>();
+  return rules.stages.map((stage) => {
+    const added = chooseFor(stage, rules, instances, (startId) => steps.get(startId));
+    for (const { report } of added) steps.set(report!.startId, stage.step);
+    return { ...stage, instances: added.map(({ name }) => name) };
+  });
+}
+
+/**
+ * Returns the instances that can take part in a rollout. A broken instance can, so that a rollout can repair it. An outdated
+ * instance takes part only if all are outdated, so that one machine's trouble blocks nobody.
+ */
+export function activeInstances(instances: readonly RunningInstance[]): RunningInstance[] {
+  const inUse = instances.filter(({ state, report }) => report && state !== "draining" && state !== "maintenance");
+  const current = inUse.filter((instance) => !isOutdated(instance));
+  return current.length > 0 ? current : inUse;
+}
+
+/** Whether an instance has failed to run the current version, or is still fetching it. */
+export function isOutdated({ report }: RunningInstance): boolean {
+  const isLate = report?.isFetching === true && report.running !== report.wanted && report.trial === undefined;
+  return isLate || problemText(report, "outdated") !== undefined;
+}
+
+/**
+ * Returns the instances that a stage must add, so that its share of each process type has reached its step. At the switch, all
+ * broken instances go at once, because replacing them loses no capacity.
+ */
+export function chooseFor(
+  { step, size }: Stage,
+  { version }: Pick<RolloutRules, "version">,
+  instances: readonly RunningInstance[],
+  stepOf: StepOf,
+): RunningInstance[] {
+  const present = ({ report }: RunningInstance) => report && stepOf(report.startId);
+  const active = new Set(activeInstances(instances));
+  const isEligible = (one: RunningInstance): boolean => {
+    if (step === "start") return present(one) === "fetch" && canRunCanary(one, version);
+    // An instance stays in the rollout once it is chosen, because it already holds a part of the change.
+    return step === "compare" ? present(one) === "start" : active.has(one) || present(one) !== undefined;
+  };
+  return [...new Set(instances.map(({ type }) => type))].flatMap((type) => {
+    const own = instances.filter((one) => one.type === type);
+    const reachedCount = own.filter((one) => hasReached(present(one), step)).length;
+    const candidates = own.filter((one) => isEligible(one) && !hasReached(present(one), step));
+    const broken = step === "switch" ? candidates.filter(isBroken) : [];
+    const number = Number.parseInt(size, 10);
+    const count = size.endsWith("%") ? Math.ceil(((reachedCount + candidates.length) * number) / 100) : number;
+    const others = byTurnOfMachines(candidates.filter((one) => !broken.includes(one)));
+    return [...broken, ...others.slice(0, Math.max(0, count - reachedCount - broken.length))];
+  });
+}
+
+/** Whether an instance should have processes, and none of them passes its check. */
+export function isBroken({ report }: RunningInstance): boolean {
+  return !report!.isHealthy && report!.count > 0;
+}
+
+function canRunCanary({ type, report }: RunningInstance, { settings }: RolloutRules["version"]): boolean {
+  const process = processSettings(settings, type);
+  const hasProgram = process !== undefined || report!.overrides.includes("command");
+  return report!.isHealthy && report!.canCompare && hasProgram && !isExclusive(process ?? {});
+}
+
+/** Orders instances round-robin by machine, so that an early stage does not take all instances of one machine. */
+function byTurnOfMachines(instances: readonly RunningInstance[]): RunningInstance[] {
+  const countsByHost = new Map<string | undefined, number>();
+  const turns = instances.map((instance) => {
+    const host = instance.local ?? instance.host;
+    const turn = countsByHost.get(host) ?? 0;
+    countsByHost.set(host, turn + 1);
+    return { instance, turn };
+  });
+  return turns.sort((a, b) => a.turn - b.turn).map(({ instance }) => instance);
+}

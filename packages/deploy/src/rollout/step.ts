@@ -1,0 +1,331 @@
+// A rollout as a pure function: from its state and one look at the instances to its next state. See docs/internals/rollouts.md.
+
+import { durationText, WEB } from "@dister/model";
+import { type CanaryComparison, sumComparisons, type TrialStep } from "@dister/supervisor/reports";
+import { comparisonWarnings, judge } from "../judge/judge.ts";
+import type { RunningInstance } from "../records/application.ts";
+import { namesText } from "../records/problems.ts";
+import type { TrialReport } from "../records/report.ts";
+import { hasReached, type Rollout, type RolloutFailure, type Stage } from "../records/rollout.ts";
+import { chooseFor, isBroken, isOutdated, type RolloutRules } from "./plan.ts";
+
+/** An instance that the rollout has asked to try the version. */
+export interface Choice {
+  readonly startId: string;
+  readonly name: string;
+  readonly type: string;
+  /** The step that it is to reach. It only grows. */
+  step: TrialStep;
+  /** True if none of its processes passed when it was last given a step. */
+  wasBroken: boolean;
+  /** Its last report on the trial. That is kept if the instance disappears, so that its failed requests still count. */
+  report?: TrialReport | undefined;
+  /** When it last showed that it is alive, or else when it was chosen. */
+  heardMs: number;
+  /** For how long its old processes have been failing beside its canary. */
+  harmedMs: number;
+}
+
+/**
+ * The state of a rollout. Each stage is first `changing`, then `soaking`, and then `verifying`; it skips the phases that it does
+ * not need. Times are in *observed* milliseconds, in which the gap between two steps counts for at most a second. So an outage or
+ * a pause neither completes a soak nor uses up a time limit.
+ */
+export interface RolloutState {
+  readonly rules: RolloutRules;
+  stages: Stage[];
+  /** The index of the present stage. */
+  at: number;
+  phase: Rollout["phase"];
+  chosen: Choice[];
+  /** The start ids of the instances that were given up before they ran the version. */
+  dropped: string[];
+  /** The real time of the last step, and the observed time since the first. */
+  lastNowMs: number;
+  timeMs: number;
+  /** For how long all chosen instances have been complete and healthy in this stage. */
+  passedMs: number;
+  /** The end of that time which no report had confirmed at the last step; undefined if an instance was not ready then. */
+  unconfirmedMs: number | undefined;
+  /** The highest progress in this stage, and the time since it was reached. */
+  progress: number;
+  stalledMs: number;
+  /** The latest run of the user's verification. The driver starts one whenever `round` has grown. */
+  verification: { round: number; isRunning: boolean; sinceMs: number };
+  /** Set at the end. With `passed`, the driver stores the version. */
+  outcome?: { status: "passed"; warnings: string[] } | { status: "failed"; failure: RolloutFailure };
+}
+
+/** One look at the world. */
+export interface Observation {
+  readonly instances: readonly RunningInstance[];
+  /** The result of the last verification that has ended. */
+  readonly verified?: { readonly round: number; readonly error?: string | undefined } | undefined;
+}
+
+/** The most that the gap between two steps counts for, because a longer gap could hide a failure. */
+export const STEP_MS_MAX = 1_000;
+/** An instance that has missed its reports for this long holds up the rollout. */
+const SILENT_MS = 3_000;
+/** After this much silence, an instance that has never run the version is left out, and any other fails the rollout. */
+const LOST_MS = { unused: 20_000, used: 30_000 };
+/** For how long the old version may be unhealthy beside a canary, for example while it restarts after a crash. */
+const OLD_VERSION_GRACE_MS = 10_000;
+const VERIFY_PAUSE_MS = 5_000;
+
+export function startState(rules: RolloutRules, nowMs: number, round = 0): RolloutState {
+  return {
+    rules,
+    stages: [...rules.stages],
+    at: 0,
+    phase: "changing",
+    chosen: [],
+    dropped: [],
+    lastNowMs: nowMs,
+    timeMs: 0,
+    passedMs: 0,
+    unconfirmedMs: undefined,
+    progress: 0,
+    stalledMs: 0,
+    verification: { round, isRunning: false, sinceMs: 0 },
+  };
+}
+
+/** Returns the next state, and leaves the given one unchanged. */
+export function step(before: RolloutState, { instances, verified }: Observation, nowMs: number): RolloutState {
+  const state = structuredClone(before);
+  const elapsedMs = Math.min(nowMs - state.lastNowMs, STEP_MS_MAX);
+  state.lastNowMs = nowMs;
+  state.timeMs += elapsedMs;
+  listen(state, instances, elapsedMs);
+  const waiting = state.chosen.filter((choice) => !isComplete(state, choice, instanceOf(choice, instances)));
+  measure(state, { instances, waiting, elapsedMs });
+  const failure =
+    instanceFailure(state, instances) ??
+    judgeCanaries(state, Number.NEGATIVE_INFINITY).failure ??
+    verificationFailure(state, verified) ??
+    stallFailure(state, waiting, instances);
+  if (failure !== undefined) state.outcome = { status: "failed", failure };
+  else if (waiting.length === 0) advance(state, instances);
+  return state;
+}
+
+/** Returns the request counts of all canaries, added up for display. Undefined until an instance has reported counts. */
+export function totalComparison({ chosen }: RolloutState): CanaryComparison | undefined {
+  const all = chosen.flatMap(({ report }) => report?.comparison ?? []);
+  return all.length === 0 ? undefined : sumComparisons(all);
+}
+
+function instanceOf({ startId, name }: Choice, instances: readonly RunningInstance[]): RunningInstance | undefined {
+  // The name must match too, because another instance could copy the start id, and report success in place of this one.
+  return instances.find((one) => one.name === name && one.report?.startId === startId);
+}
+
+/** Takes in the reports, and drops the instances that are gone without having run the version. */
+function listen(state: RolloutState, instances: readonly RunningInstance[], elapsedMs: number): void {
+  for (const choice of state.chosen) {
+    const { trial, isHealthy } = instanceOf(choice, instances)?.report ?? {};
+    if (trial?.id === state.rules.version.runId) {
+      if (trial.beat !== choice.report?.beat) choice.heardMs = state.timeMs;
+      choice.report = trial;
+    }
+    const hasCanary = choice.step === "start" || choice.step === "compare";
+    choice.harmedMs = hasCanary && isHealthy === false ? choice.harmedMs + elapsedMs : 0;
+    const isUnused = choice.step === "fetch" || choice.report === undefined;
+    const isGone = hasRestarted(choice, instances) || state.timeMs - choice.heardMs > LOST_MS.unused;
+    if (isUnused && isGone) state.dropped.push(choice.startId);
+  }
+  state.chosen = state.chosen.filter(({ startId }) => !state.dropped.includes(startId));
+}
+
+function hasRestarted({ startId, name }: Choice, instances: readonly RunningInstance[]): boolean {
+  return instances.some((one) => one.name === name && one.report !== undefined && one.report.startId !== startId);
+}
+
+function isComplete(state: RolloutState, choice: Choice, instance: RunningInstance | undefined): boolean {
+  const report = instance?.report;
+  if (report?.trial?.id !== state.rules.version.runId || state.timeMs - choice.heardMs > SILENT_MS) return false;
+  if (!hasReached(report.trial.step, choice.step)) return false;
+  if (choice.step === "compare" && report.trial.comparison === undefined) return false;
+  if (choice.step === "fetch" || report.count === 0) return true;
+  // The cluster must reach the proxy too. A firewall can prevent that.
+  const isReached = choice.step !== "switch" || (instance!.state !== "critical" && instance!.state !== "unknown");
+  return report.isHealthy && isReached;
+}
+
+/** Counts the time for the soak, and the time without progress. Progress is counted in processes. */
+function measure(
+  state: RolloutState,
+  { instances, waiting, elapsedMs }: { instances: readonly RunningInstance[]; waiting: Choice[]; elapsedMs: number },
+): void {
+  if (state.unconfirmedMs !== undefined) {
+    state.passedMs = waiting.length === 0 ? state.passedMs + elapsedMs : Math.max(0, state.passedMs - state.unconfirmedMs);
+  }
+  const silences = state.chosen.map(({ heardMs }) => state.timeMs - heardMs);
+  state.unconfirmedMs = waiting.length === 0 ? Math.max(0, ...silences) : undefined;
+
+  const reports = state.chosen.flatMap((choice) => instanceOf(choice, instances)?.report ?? []);
+  const switched = reports.filter(({ running }) => running === state.rules.version.runId);
+  const progress = state.chosen.length - waiting.length + switched.reduce((sum, one) => sum + one.readyCount, 0);
+  state.stalledMs = waiting.length === 0 || progress > state.progress ? 0 : state.stalledMs + elapsedMs;
+  state.progress = Math.max(state.progress, progress);
+}
+
+function instanceFailure(state: RolloutState, instances: readonly RunningInstance[]): RolloutFailure | undefined {
+  for (const choice of state.chosen) {
+    const failure = (reason: string): RolloutFailure => failureAt(state, choice, reason);
+    if (choice.report?.refusal !== undefined) return failure(choice.report.refusal);
+    // A lost instance fails the rollout even if it was stopped on purpose. A harmful version can look the same, and must not take
+    // down one instance after another.
+    if (hasRestarted(choice, instances)) return failure("its dister run was restarted");
+    if (state.timeMs - choice.heardMs > LOST_MS.used) return failure("it stopped, or lost its connection to the cluster");
+    if (choice.harmedMs > OLD_VERSION_GRACE_MS)
+      return failure("the old version became unhealthy beside the canary. If the change is not the cause, try --no-canary");
+  }
+  return undefined;
+}
+
+function failureAt({ chosen }: RolloutState, { name, wasBroken, report }: Choice, reason: string): RolloutFailure {
+  // An instance that is broken while others are not would fail every rollout.
+  const isExceptional = wasBroken && chosen.some((other) => !other.wasBroken);
+  const advice = ". It was already unhealthy before the change; to skip this instance, put it into maintenance";
+  return { instance: name, reason: isExceptional ? reason + advice : reason, output: report?.output };
+}
+
+function stallFailure(state: RolloutState, waiting: readonly Choice[], instances: readonly RunningInstance[]) {
+  const { stageTimeoutMs, fetchTimeoutMs } = state.rules;
+  const stalled = waiting.find(({ report }) => report?.step !== undefined);
+  const limitMs = stalled === undefined ? stageTimeoutMs + fetchTimeoutMs : stageTimeoutMs;
+  const choice = stalled ?? waiting[0];
+  if (choice === undefined || state.stalledMs <= limitMs) return undefined;
+  const instance = instanceOf(choice, instances);
+  const isUnreachable = instance?.state === "critical" && instance.report!.isHealthy;
+  const cause = isUnreachable ? ": the cluster cannot reach its port" : "";
+  return failureAt(state, choice, `it did not become healthy with the change within ${durationText(limitMs)}${cause}`);
+}
+
+function verificationFailure(state: RolloutState, verified: Observation["verified"]): RolloutFailure | undefined {
+  const { verification, timeMs, rules } = state;
+  if (!verification.isRunning) return undefined;
+  if (verified?.round === verification.round) {
+    state.verification = { round: verification.round, isRunning: false, sinceMs: timeMs };
+    return verified.error === undefined ? undefined : { reason: `the verification failed: ${verified.error}` };
+  }
+  if (timeMs - verification.sinceMs <= rules.stageTimeoutMs) return undefined;
+  return { reason: `the verification failed: no result within ${durationText(rules.stageTimeoutMs)}` };
+}
+
+/** Each process type is judged by itself, because in a sum a healthy type could hide one that fails. */
+function comparisonsByType({ chosen }: RolloutState) {
+  const counted = chosen.filter(({ report }) => report?.comparison !== undefined);
+  return [...new Set(counted.map(({ type }) => type))].map((type) => {
+    const reports = counted.filter((choice) => choice.type === type).map(({ report }) => report!);
+    const comparison = sumComparisons(reports.map((report) => report.comparison!));
+    return { prefix: type === WEB ? "" : `${type}: `, reports, comparison };
+  });
+}
+
+/** @param overtimeMs - the time since the planned end of the soak. Proof of harm ends the rollout at any moment. */
+function judgeCanaries(state: RolloutState, overtimeMs: number): { failure?: RolloutFailure; isDoubtful: boolean } {
+  const types = comparisonsByType(state);
+  const isMoreToCome = state.chosen.some((choice) => choice.step === "start");
+  let isDoubtful = false;
+  for (const { prefix, reports, comparison } of types) {
+    // `minRequests` applies when all canaries get requests, and only to `web` if that has canaries.
+    const isCounted = !isMoreToCome && (prefix === "" || types.every((type) => type.prefix !== ""));
+    const { maxSlowdown, minRequests } = state.rules;
+    const verdict = judge(comparison, overtimeMs, { maxSlowdown, minRequests: isCounted ? minRequests : 0 });
+    isDoubtful ||= verdict.kind === "doubtful";
+    if (verdict.kind !== "harmful") continue;
+    const failuresOf = (report: TrialReport): number => report.comparison!.canary.failures;
+    const [worst] = reports.filter(({ output }) => output).sort((a, b) => failuresOf(b) - failuresOf(a));
+    return { failure: { reason: prefix + verdict.reason, output: worst?.output }, isDoubtful };
+  }
+  return { isDoubtful };
+}
+
+/** Moves on, now that all chosen instances have completed their steps. */
+function advance(state: RolloutState, instances: readonly RunningInstance[]): void {
+  const { soakMs, hasVerification } = state.rules;
+  if (state.phase === "changing") {
+    // This also replaces the instances that were dropped.
+    if (choose(state, instances)) return;
+    const stage = state.stages[state.at]!;
+    if (!state.chosen.some((choice) => hasReached(choice.step, stage.step))) {
+      state.outcome = { status: "failed", failure: { reason: "no instance is left to try the change" } };
+      return;
+    }
+    if (stage.step === "fetch" || stage.instances!.length === 0) return nextStage(state, instances);
+    state.passedMs = 0;
+    state.verification.sinceMs = state.timeMs;
+    state.phase = "soaking";
+    if (soakMs > 0 && stage.step !== "start") return;
+  } else if (state.phase === "soaking" && !isSoaked(state)) return;
+  if (state.verification.isRunning) return;
+  if (state.phase === "verifying" || !hasVerification) return nextStage(state, instances);
+  state.phase = "verifying";
+  startVerification(state);
+}
+
+/** Whether the soak is over. Otherwise it starts the verifications that are due, or ends the rollout with a verdict. */
+function isSoaked(state: RolloutState): boolean {
+  const { passedMs, unconfirmedMs, rules, verification, timeMs } = state;
+  const overtimeMs = passedMs - unconfirmedMs! - rules.soakMs;
+  const isComparing = state.stages[state.at]!.step === "compare";
+  const { failure, isDoubtful } = isComparing ? judgeCanaries(state, overtimeMs) : { isDoubtful: false };
+  if (failure !== undefined) state.outcome = { status: "failed", failure };
+  else if (overtimeMs >= 0 && !isDoubtful) return true;
+  else if (rules.hasVerification && !verification.isRunning && timeMs - verification.sinceMs >= VERIFY_PAUSE_MS)
+    startVerification(state);
+  return false;
+}
+
+function startVerification(state: RolloutState): void {
+  state.verification = { round: state.verification.round + 1, isRunning: true, sinceMs: state.timeMs };
+}
+
+function nextStage(state: RolloutState, instances: readonly RunningInstance[]): void {
+  if (state.at < state.stages.length - 1) {
+    state.at++;
+    state.phase = "changing";
+    return advance(state, instances);
+  }
+  // Instances that have started during the last stage must run the version too, before it is stored.
+  if (!choose(state, instances)) state.outcome = { status: "passed", warnings: warningsOf(state, instances) };
+}
+
+/** Adds the instances that the present stage still needs. Returns whether there were any. */
+function choose(state: RolloutState, instances: readonly RunningInstance[]): boolean {
+  const stage = state.stages[state.at]!;
+  const choiceOf = (startId: string) => state.chosen.find((choice) => choice.startId === startId);
+  const isUsable = ({ name, report }: RunningInstance): boolean =>
+    report !== undefined && !state.dropped.includes(report.startId) && (choiceOf(report.startId)?.name ?? name) === name;
+  const added = chooseFor(stage, state.rules, instances.filter(isUsable), (startId) => choiceOf(startId)?.step);
+  for (const instance of added) {
+    const { name, type } = instance;
+    const { startId } = instance.report!;
+    const asked = { step: stage.step, wasBroken: isBroken(instance) };
+    const known = choiceOf(startId);
+    if (known?.name === name) Object.assign(known, asked);
+    else state.chosen.push({ startId, name, type, ...asked, heardMs: state.timeMs, harmedMs: 0 });
+  }
+  state.stages[state.at] = { ...stage, instances: [...(stage.instances ?? []), ...added.map(({ name }) => name)] };
+  if (added.length === 0) return false;
+  state.progress = 0;
+  state.unconfirmedMs = undefined;
+  return true;
+}
+
+function warningsOf(state: RolloutState, instances: readonly RunningInstance[]): string[] {
+  const warnings = comparisonsByType(state).flatMap(({ prefix, comparison }) =>
+    comparisonWarnings(comparison).map((text) => prefix + text),
+  );
+  const skipped = instances
+    .filter(({ name }) => !state.chosen.some((choice) => choice.name === name))
+    .map((one) => ({ name: `${one.name} (${isOutdated(one) ? "outdated" : one.state})` }));
+  if (skipped.length > 0)
+    warnings.push(`skipped ${namesText(skipped)}; a skipped instance switches to the new version as soon as it can`);
+  if (state.rules.soakMs > 0 && !state.stages.some((stage) => stage.step === "compare"))
+    warnings.push("this rollout had no canaries, so failed requests would not have undone it");
+  return warnings;
+}

@@ -1,0 +1,77 @@
+// The operations with which a transaction stores a version, or ends a rollout.
+
+import type { Condition, Operation } from "@dister/client";
+import { deployKeys } from "@dister/model";
+import type { Application } from "../records/application.ts";
+import { type Lists, listKey, makeRoom, nextNumber } from "../records/history.ts";
+import type { Rollout } from "../records/rollout.ts";
+import { type Head, isSameContent, type Position, SUPERSEDED_MAX, type Version } from "../records/version.ts";
+
+/** All that a change is decided on. */
+export type Stored = Application & Lists;
+
+/** Returns the conditions under which the head, the trial, and the latest rollout are still as they were read. */
+export function unchanged({ service, headIndex, trialIndex, rollouts }: Stored): Condition[] {
+  const keys = deployKeys(service);
+  const latest = rollouts.slice(-1).map(({ key, modifyIndex }) => ({ key, modifyIndex }));
+  return [{ key: keys.head, modifyIndex: headIndex }, { key: keys.trial, modifyIndex: trialIndex }, ...latest];
+}
+
+export function nextVersionNumber(stored: Stored): number {
+  return Math.max(nextNumber(stored, deployKeys(stored.service).versions), (stored.head?.current.number ?? 0) + 1);
+}
+
+/**
+ * Returns the position of the next head. After a restore, the history gets a new identity, because other machines may have seen
+ * other heads at the same revisions.
+ * @param overruled - the positions of machines that a person has decided about.
+ */
+export function nextPosition(
+  { head, isRestored }: Pick<Stored, "head" | "isRestored">,
+  newId: string,
+  overruled?: readonly Position[],
+): Pick<Head, "history" | "revision" | "supersedes"> {
+  const revision = (head?.revision ?? 0) + 1;
+  if (head !== undefined && !isRestored && overruled === undefined) {
+    return { history: head.history, revision, supersedes: head.supersedes };
+  }
+  const all = [...(head ? [head] : []), ...(overruled ?? []), ...(head?.supersedes ?? [])];
+  const highest = new Map<string, number>();
+  for (const one of all) highest.set(one.history, Math.max(one.revision, highest.get(one.history) ?? 0));
+  const supersedes = [...highest].map(([history, upTo]) => ({ history, revision: upTo })).slice(0, SUPERSEDED_MAX);
+  return { history: newId, revision, supersedes };
+}
+
+/** Returns the head after a new version. A version that changes nothing, such as a restart, is not what a rollback undoes. */
+export function headWith(stored: Pick<Stored, "head" | "isRestored">, version: Version, newId: string): Head {
+  const { head } = stored;
+  const next = { ...nextPosition(stored, newId), current: version, purgedBelow: head?.purgedBelow };
+  if (version.kind === "rollback") return { ...next, isUndone: true };
+  if (head === undefined || !isSameContent(head.current, version)) return { ...next, previous: head?.current };
+  return { ...next, previous: head.previous, isUndone: head.isUndone };
+}
+
+/** Returns the operations that store a head, and its current version if that is new. */
+export function storeHead(stored: Stored, head: Head): Operation[] {
+  const keys = deployKeys(stored.service);
+  // With `autoPurge`, a record leaves no variables in the history of its key.
+  const put = (key: string, value: object): Operation => ({ op: "put", key, value: JSON.stringify(value), autoPurge: true });
+  const pointer: Operation[] = [{ op: "delete", key: keys.head }, put(keys.head, head)];
+  if (head.current.number === stored.head?.current.number) return pointer;
+  return [...makeRoom(stored, keys.versions), put(listKey(keys.versions, head.current.number), head.current), ...pointer];
+}
+
+/**
+ * Returns the operations that end the latest rollout for good, if its record is still open. Its command can then neither go on
+ * nor come back.
+ */
+export function closeRollout(stored: Stored, reason: string, at: string): Operation[] {
+  const latest = stored.rollouts.at(-1);
+  const trial: Operation[] = stored.trialIndex === 0 ? [] : [{ op: "delete", key: deployKeys(stored.service).trial }];
+  if (!latest?.isOpen) return trial;
+  const { rollout, key } = latest;
+  const aborted = { status: "aborted", failure: { reason }, updatedAt: at } as const;
+  // The stored counts date from the start of the last phase. Only the rollout's own command knows the final ones.
+  const ended: Rollout = { ...rollout, comparison: undefined, ...(rollout.status === "running" && aborted) };
+  return [...trial, { op: "put", key, value: JSON.stringify(ended) }];
+}

@@ -1,0 +1,84 @@
+// The kinds of values that a setting can have. Each kind reads the text of an option or a file, and validates a stored value.
+
+import { formatDuration, parseDuration } from "@dister/model";
+
+export interface Kind<Value> {
+  /** The valid values, to complete the sentence "Expected …". */
+  readonly expected: string;
+  /** The JSON Schema of the value in a file. */
+  readonly schema: object;
+  /** Converts the text that a person has written. The result must still pass {@link isValid}. */
+  fromText(text: string): unknown;
+  isValid(value: unknown): value is Value;
+  toText(value: Value): string;
+}
+
+/** The longest text in a setting, in characters. */
+const TEXT_CHARS_MAX = 4_096;
+
+export const FLAG: Kind<boolean> = {
+  expected: "true or false",
+  schema: { type: "boolean" },
+  fromText: (text) => (text === "true" || text === "false" ? text === "true" : undefined),
+  isValid: (value) => typeof value === "boolean",
+  toText: String,
+};
+
+export function integer(min: number, max: number): Kind<number> {
+  return {
+    expected: `an integer from ${min} to ${max}`,
+    schema: { type: "integer", minimum: min, maximum: max },
+    fromText: (text) => (/^\d{1,16}$/.test(text) ? Number(text) : undefined),
+    isValid: (value): value is number => Number.isInteger(value) && Number(value) >= min && Number(value) <= max,
+    toText: String,
+  };
+}
+
+export const FACTOR: Kind<number> = {
+  expected: "a factor above 1",
+  schema: { type: "number", exclusiveMinimum: 1 },
+  fromText: Number,
+  isValid: (value): value is number => Number.isFinite(value) && Number(value) > 1,
+  toText: String,
+};
+
+/** A duration, which is stored in milliseconds. */
+export function duration(minMs: number, maxMs: number): Kind<number> {
+  return {
+    ...integer(minMs, maxMs),
+    expected: `a duration with a unit, from ${formatDuration(minMs)} to ${formatDuration(maxMs)}`,
+    schema: { anyOf: [{ type: "string", pattern: "^([0-9.]+(ms|s|m|h|d))+$" }, { const: 0 }] },
+    fromText: (text) => Math.round(parseDuration(text) ?? Number.NaN),
+    toText: formatDuration,
+  };
+}
+
+/** @param pattern - default: any text that is not blank. */
+export function text(expected: string, pattern = /\S/): Kind<string> {
+  return {
+    expected,
+    schema: { type: ["string", "number"], pattern: pattern.source },
+    fromText: (given) => given,
+    isValid: (value): value is string =>
+      typeof value === "string" && value.length <= TEXT_CHARS_MAX && !value.includes("\0") && pattern.test(value),
+    toText: (value) => value,
+  };
+}
+
+export function choice<const Value extends string>(...choices: readonly Value[]): Kind<Value> {
+  return {
+    expected: `one of ${choices.join(", ")}`,
+    schema: { enum: choices },
+    fromText: (given) => given,
+    isValid: (value): value is Value => choices.includes(value as Value),
+    toText: (value) => value,
+  };
+}
+
+const SIGNALS = choice("SIGTERM", "SIGINT", "SIGQUIT", "SIGHUP", "SIGUSR1", "SIGUSR2", "SIGWINCH", "SIGKILL");
+
+export const SIGNAL: typeof SIGNALS = {
+  ...SIGNALS,
+  schema: { type: "string" },
+  fromText: (given) => `SIG${given.toUpperCase().replace(/^SIG/, "")}`,
+};

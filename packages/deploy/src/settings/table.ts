@@ -1,0 +1,139 @@
+// Declares each setting once, for dister.yaml, for the options of the command line, and for the stored versions.
+// A setting `stopTimeout` is `stop-timeout` in the file, and `--stop-timeout` on the command line.
+
+import { choice, duration, FACTOR, FLAG, integer, type Kind, SIGNAL, text } from "./kinds.ts";
+
+export interface Setting<Value = unknown> {
+  readonly kind: Kind<Value>;
+  /** The name of the option's argument in the help. A flag has none. */
+  readonly argument?: string;
+  /** How an option takes several values: it is repeated, or the values are separated by commas. A file has a list for both. */
+  readonly list?: "repeated" | "commas";
+  /** What the setting means, with its default. */
+  readonly description: string;
+}
+
+export type SettingTable = Readonly<Record<string, Setting>>;
+
+/** The values of a table's settings. Each is optional, and durations are in milliseconds. */
+export type ValuesOf<Table extends SettingTable> = {
+  readonly [Name in keyof Table]?:
+    | (Table[Name]["kind"] extends Kind<infer Value>
+        ? Table[Name] extends { readonly list: string }
+          ? readonly Value[]
+          : Value
+        : never)
+    | undefined;
+};
+
+/** The most processes of one type on one machine. */
+export const COUNT_MAX = 256;
+const DAY_MS = 86_400_000;
+const COMMAND = text("a shell command");
+
+function time(description: string, minMs: number, maxMs = DAY_MS) {
+  return { kind: duration(minMs, maxMs), argument: "duration", description };
+}
+
+/** The settings that all process types of an application share. */
+export const RELEASE_SETTINGS = {
+  cwd: {
+    kind: text("a path. For a folder named -, write ./-", /^(?!-$)[^\n\r]+$/),
+    argument: "folder",
+    description: "Working directory, which may contain $RELEASE; a link is resolved once for each version",
+  },
+  fetch: { kind: COMMAND, argument: "command", description: "Shell command that fills the empty folder of a release" },
+  fetchTimeout: time("Time limit of the fetch command (default: 10m)", 1_000),
+  keepReleases: {
+    kind: integer(2, 1_000),
+    argument: "n",
+    description: "Number of deployed releases whose folders are kept (default: 5)",
+  },
+} as const satisfies SettingTable;
+
+/** The settings of one process type, apart from its command. */
+export const PROCESS_SETTINGS = {
+  protocol: {
+    kind: choice("http", "tcp", "none"),
+    argument: "name",
+    description: "http, tcp, or none for a worker without a port (default: http)",
+  },
+  count: { kind: integer(0, COUNT_MAX), argument: "n", description: "Number of processes on each machine (default: 1)" },
+  maxSurge: {
+    kind: integer(1, COUNT_MAX),
+    argument: "n",
+    description: "Most extra processes during a change (default: half of the count, rounded up)",
+  },
+  exclusive: { kind: FLAG, description: "Stop the old process before the new one starts, and hold requests meanwhile" },
+  port: {
+    kind: integer(1, 65_535),
+    argument: "port",
+    description: "The fixed port of a program that ignores $PORT; implies exclusive",
+  },
+  extraPort: {
+    kind: text("the name of a variable other than PORT and HOST, such as METRICS_PORT", /^(?!(PORT|HOST)$)[A-Za-z_]\w*$/),
+    argument: "name",
+    list: "repeated",
+    description: "Variable to set to an additional free port",
+  },
+  stopSignal: { kind: SIGNAL, argument: "signal", description: "Signal that asks the program to stop (default: SIGTERM)" },
+  stopTimeout: time("Time between the stop signal and SIGKILL (default: 30s)", 0),
+  drainTimeout: time("Time that an old process gets to finish its open requests (default: 30s, or 5s if exclusive)", 0),
+  check: {
+    kind: text("a path that starts with /, or tcp, or none", /^(\/(?!\/)[!-~]*|tcp|none)$/),
+    argument: "path",
+    description: "Path that must answer with a status of 2xx; or tcp, or none (default: tcp)",
+  },
+  checkHeader: {
+    kind: text("a name, a colon, and a value, such as 'Host: shop.example'", /^[\w-]+:[ -~]*$/),
+    argument: "header",
+    list: "repeated",
+    description: "Header to send with the check, such as 'Host: shop.example'",
+  },
+  checkCommand: { kind: COMMAND, argument: "command", description: "Check with a shell command, which must exit with 0" },
+  checkInterval: time("Time between two checks (default: 1s; 10s for a command)", 100, 60_000),
+  checkTimeout: time("Time limit of one check (default: 5s; 20s for a command)", 100, 600_000),
+  startTimeout: time("Time for a new process to pass its check (default: 1m)", 1_000),
+  hangTimeout: time("Replace a process that does not answer its check for this long (default: 30s)", 1_000),
+} as const satisfies SettingTable;
+
+/** The settings that say how a new version is tried. */
+export const ROLLOUT_SETTINGS = {
+  stages: {
+    kind: text("a number of instances, or a percentage from 1% to 100%", /^([1-9]\d{0,5}|[1-9]\d?%|100%)$/),
+    argument: "sizes",
+    list: "commas",
+    description: "How many instances run the change after each stage (default: 1,50%,100%)",
+  },
+  soak: time("How long the change must stay healthy in each stage; 0 also skips the canaries (default: 30s)", 0),
+  stageTimeout: time("Fail a stage that makes no progress for this long (default: 2m, or twice start-timeout)", 1_000),
+  canary: { kind: FLAG, description: "Compare the change with the old version before the switch (default: true)" },
+  minRequests: {
+    kind: integer(0, Number.MAX_SAFE_INTEGER),
+    argument: "count",
+    description: "Fail if the canaries get fewer requests than this",
+  },
+  maxSlowdown: {
+    kind: FACTOR,
+    argument: "factor",
+    description: "Fail if the median latency grows by more than this factor",
+  },
+  failOn: {
+    kind: text("a status such as 429, or a class such as 4xx", /^[2-5](\d\d|xx)$/),
+    argument: "statuses",
+    list: "commas",
+    description: "Statuses below 500 that also count as failures, such as 429 or 4xx",
+  },
+  replyTimeout: time("Count a request as failed if it gets no reply for this long (default: 10s)", 100),
+} as const satisfies SettingTable;
+
+/** Returns the name of a setting in a file and in an option: `stop-timeout` for `stopTimeout`. */
+export function writtenName(name: string): string {
+  return name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+}
+
+/** Reads the text of one value, or of one item of a list. Returns undefined if it is invalid. */
+export function readSetting({ kind }: Setting, given: string): unknown {
+  const value = kind.fromText(given);
+  return kind.isValid(value) ? value : undefined;
+}

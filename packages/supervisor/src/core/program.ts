@@ -1,0 +1,86 @@
+import type { Variables } from "@dister/model";
+
+/** The times that apply to each process, in milliseconds. */
+export interface Timing {
+  /** The time between two checks of a process, once it has started. */
+  readonly checkIntervalMs: number;
+  /** The time after which the launcher gives up on one check. */
+  readonly checkTimeoutMs: number;
+  /** The time that a new process gets to pass its check. */
+  readonly startTimeoutMs: number;
+  /** The time after which a process that answers neither health checks nor requests is replaced. */
+  readonly hangTimeoutMs: number;
+  /** The time that a process gets to finish its open requests before it is stopped. */
+  readonly drainTimeoutMs: number;
+  /** The time between the stop signal and SIGKILL. */
+  readonly stopTimeoutMs: number;
+}
+
+/** How a process shows that it works. */
+export type ProcessCheck =
+  /** A GET of the path must return a status of 2xx. Each header has the form `Name: value`. */
+  | { readonly type: "http"; readonly path: string; readonly headers: readonly string[] }
+  /** The process's port must accept a connection. */
+  | { readonly type: "tcp" }
+  /** A shell command, with the environment and the folder of the process, must exit with code 0. */
+  | { readonly type: "command"; readonly command: string }
+  /** No check: the process must only stay alive for a second. */
+  | { readonly type: "none" };
+
+/** A program, and how to run it. */
+export interface Program extends Timing {
+  /**
+   * The program and its arguments. `$NAME` and `${NAME}` are expanded only for `PORT`, `HOST`, and the extra ports. With an empty
+   * list, no process runs.
+   */
+  readonly command: readonly string[];
+  /** The working directory, which may be a link. `$NAME` and `${NAME}` stand for variables. */
+  readonly cwd: string;
+  /** The number of processes, unless the supervisor is asked for another number. */
+  readonly count: number;
+  /** The most processes beyond the count while they are replaced, at least 1. Default: half of the count, rounded up. */
+  readonly maxSurge?: number | undefined;
+  /** The program must not run twice, so it has one process, which stops before the next one starts. */
+  readonly isExclusive: boolean;
+  /** `free`: each process gets a free port in `PORT`. A number: the program always listens there. `none`: it is a worker. */
+  readonly port: "free" | "none" | number;
+  /** Names of variables that get further free ports. */
+  readonly extraPorts: readonly string[];
+  readonly check: ProcessCheck;
+  readonly stopSignal: NodeJS.Signals;
+  /** How releases are fetched and kept. Used only if `cwd` contains `$RELEASE`. */
+  readonly releases: ReleaseRules;
+}
+
+/** How a program whose folder contains `$RELEASE` gets and keeps its releases. */
+export interface ReleaseRules {
+  /** A shell command that fills the empty folder of a release. Without it, somebody else provides and removes the folders. */
+  readonly fetch?: string | undefined;
+  readonly fetchTimeoutMs: number;
+  /** How many of the most recent releases that have proved to work are kept on disk. */
+  readonly keepCount: number;
+}
+
+/** A version that a supervisor is asked to run. */
+export interface Proposal {
+  /** Proposals with the same id are run by the same processes. Any other id replaces them. */
+  readonly id: string;
+  /** The name for display, such as `#7`. */
+  readonly label: string;
+  readonly program: Program;
+  readonly variables: Variables;
+  /** A release that has never worked on this machine is fetched again, unless it was fetched with this id. */
+  readonly fetchId?: string | undefined;
+  /** The working directory in which this version has run before, with links resolved. */
+  readonly folder?: string | undefined;
+  /** The version undoes a harmful one. Once one of its processes has passed, the supervisor never returns to another version. */
+  readonly isRollback?: boolean | undefined;
+  /** Why no process can be started with this version. */
+  readonly problem?: string | undefined;
+}
+
+/** Returns the number of processes for a program. @param wanted - replaces the program's own count. */
+export function countOf({ command, count, isExclusive }: Program, wanted: number | undefined): number {
+  if (command.length === 0) return 0;
+  return Math.min(wanted ?? count, isExclusive ? 1 : Number.POSITIVE_INFINITY);
+}

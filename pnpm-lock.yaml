@@ -104,6 +104,9 @@ importers:
       '@dister/consul':
         specifier: workspace:*
         version: link:../../packages/consul
+      '@dister/deploy':
+        specifier: workspace:*
+        version: link:../../packages/deploy
       '@dister/model':
         specifier: workspace:*
         version: link:../../packages/model
@@ -443,6 +446,43 @@ importers:
         specifier: 'catalog:'
         version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(yaml@2.9.1))
 
+  packages/deploy:
+    dependencies:
+      '@dister/client':
+        specifier: workspace:*
+        version: link:../client
+      '@dister/model':
+        specifier: workspace:*
+        version: link:../model
+      '@dister/secrets':
+        specifier: workspace:*
+        version: link:../secrets
+      '@dister/supervisor':
+        specifier: workspace:*
+        version: link:../supervisor
+      '@dister/types':
+        specifier: workspace:*
+        version: link:../types
+      yaml:
+        specifier: 'catalog:'
+        version: 2.9.1
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+    devDependencies:
+      '@dister/build':
+        specifier: workspace:*
+        version: link:../../tools/build
+      '@dister/testing':
+        specifier: workspace:*
+        version: link:../testing
+      tsup:
+        specifier: 'catalog:'
+        version: 9.0.0(postcss@8.5.33)(typescript@7.0.2)(yaml@2.9.1)
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(yaml@2.9.1))
+
   packages/dns:
     dependencies:
       '@dister/model':
@@ -702,9 +742,6 @@ importers:
 
   packages/supervisor:
     dependencies:
-      '@dister/client':
-        specifier: workspace:*
-        version: link:../client
       '@dister/health':
         specifier: workspace:*
         version: link:../health

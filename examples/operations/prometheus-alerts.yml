@@ -124,12 +124,33 @@ groups:
           summary: "Service {{ $labels.service }} is installed on a machine where it does not run"
           description: "`dister ps {{ $labels.service }}` names the machine. Start the service there, or remove the instance."
       - alert: DisterCrashLoop
-        expr: max by (cluster, service) (dister_service_crash_loops and on (instance) dister_raft_has_leader == 1) > 0
+        expr: max by (cluster, service) (dister_service_problems{type="crashLoop"} and on (instance) dister_raft_has_leader == 1) > 0
         for: 1m
         labels: { severity: ticket }
         annotations:
           summary: "A process of service {{ $labels.service }} keeps crashing"
           description: "`dister ps {{ $labels.service }}` shows on which machine, and why the process ended."
+      - alert: DisterInstanceOutdated
+        expr: max by (cluster, service) (dister_service_problems{type="outdated"} and on (instance) dister_raft_has_leader == 1) > 0
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: "An instance of service {{ $labels.service }} cannot run the current version"
+          description: "`dister ps {{ $labels.service }}` shows on which machine, and why."
+      - alert: DisterVersionDisagreement
+        expr: max by (cluster, service) (dister_service_problems{type="disagreement"} and on (instance) dister_raft_has_leader == 1) > 0
+        for: 1m
+        labels: { severity: ticket }
+        annotations:
+          summary: "A machine and the cluster disagree on the version of service {{ $labels.service }}"
+          description: "This follows a restore or a local rollback. Decide which version is right, with `dister reconcile`."
+      - alert: DisterStateUnsaved
+        expr: max by (cluster, service) (dister_service_problems{type="unsaved"} and on (instance) dister_raft_has_leader == 1) > 0
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: "An instance of service {{ $labels.service }} cannot write its state file"
+          description: "`dister ps {{ $labels.service }}` names the machine. Check the free space and the permissions there."
       - alert: DisterChecksLate
         expr: rate(dister_checks_late_total[5m]) > 0.1 * rate(dister_checks_total[5m])
         for: 5m

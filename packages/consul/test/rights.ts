@@ -23,6 +23,7 @@ export function rightsOf(store: Store, secret: string | undefined): Omit<Backend
       return undefined;
     },
     allows,
+    names: () => [],
     prefixes: (right) => (secret === undefined && store.access().tokens.size > 0 ? [] : prefixes(right)),
   };
 }

@@ -1,6 +1,6 @@
 export { isLoopback } from "@dister/types";
 export { isExpired, nodeOfToken, rulesOf, storedRequestId, tokenOfNode } from "./access/access.ts";
-export { grantedPrefixes } from "./access/granted-prefixes.ts";
+export { applicationsOf, grantedNames, grantedPrefixes } from "./access/granted-prefixes.ts";
 export { type OpenRequest, parseRequestId, type RequestIdParts, RequestNumbers } from "./access/request-id.ts";
 export { fullestOwners, sharesByOwner } from "./access/shares.ts";
 export { fromBase64, toBase64 } from "./basics/base64.ts";
@@ -43,6 +43,7 @@ export {
 export { afterFolder, folderOf, type KvPage, type KvPageQuery, readPage } from "./keys/folder-page.ts";
 export { changedNameLines, hiddenLines, isEnvironment } from "./keys/hidden-values.ts";
 export { exportLine, isExported } from "./keys/key-export.ts";
+export { prefixIncludes, skipsDeployKeys } from "./keys/reserved-prefix.ts";
 export {
   isSealed,
   parseSealed,

@@ -32,7 +32,7 @@ import { getAccess } from "./access/table.ts";
 import { ChangeFeed } from "./change-feed.ts";
 import { encodeCommand } from "./commands.ts";
 import { StateDigests } from "./digest.ts";
-import { rangeOf } from "./keys/key-range.ts";
+import { listedRanges, rangeOf } from "./keys/key-range.ts";
 import type { PageQuery } from "./keys/key-view.ts";
 import type { State } from "./state.ts";
 import { applyTxn } from "./txn/apply-txn.ts";
@@ -78,7 +78,7 @@ export class StoreReader implements StateReader {
     const { prefix, after } = query;
     checkString("prefix", prefix, 0);
     checkString("after", after, 0);
-    return this.#keys.count(rangeOf(prefix, after), 0) > 0;
+    return listedRanges(prefix, after).some((range) => this.#keys.count(range, 0) > 0);
   }
 
   kvFrozen(prefix: string): Pick<StateReader, "kvPage"> {
@@ -89,8 +89,9 @@ export class StoreReader implements StateReader {
   kvModifyIndex(prefix: string, keysMax: number): number | undefined {
     checkString("prefix", prefix, 0);
     checkLimit("keysMax", keysMax);
-    const range = rangeOf(prefix, "");
-    return this.#keys.count(range, keysMax) > keysMax ? undefined : this.#keys.modifyIndex(range);
+    const ranges = listedRanges(prefix, "");
+    const count = ranges.reduce((sum, range) => sum + this.#keys.count(range, keysMax), 0);
+    return count > keysMax ? undefined : Math.max(...ranges.map((range) => this.#keys.modifyIndex(range)));
   }
 
   get #keys(): State["keys"] {
@@ -98,8 +99,9 @@ export class StoreReader implements StateReader {
     return this.state.keys;
   }
 
-  kvCount(): number {
-    return this.state.keys.size;
+  kvCount(prefix = ""): number {
+    checkString("prefix", prefix, 0);
+    return prefix === "" ? this.state.keys.size : this.#keys.count(rangeOf(prefix, ""), Number.POSITIVE_INFINITY);
   }
 
   readTxn(txn: TxnCommand): CommandOutcome {

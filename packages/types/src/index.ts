@@ -69,7 +69,16 @@ export {
   type NodeId,
 } from "./base/ids.ts";
 export { LIMITS } from "./base/limits.ts";
-export { leaseNeeds, machineNeeds, type Permission, PREFIX_RIGHTS, RIGHTS, type Right } from "./base/permission.ts";
+export {
+  APPLICATION_RIGHTS,
+  type ApplicationRight,
+  leaseNeeds,
+  machineNeeds,
+  type Permission,
+  PREFIX_RIGHTS,
+  RIGHTS,
+  type Right,
+} from "./base/permission.ts";
 export { REDACTED } from "./base/redacted.ts";
 export type { ApiReply, Propagation, ReplyMetadata } from "./base/reply.ts";
 export {

@@ -1,5 +1,4 @@
 import type { Client, NewToken } from "@dister/client";
-import { environmentKey, keypairsOf } from "@dister/model";
 import type { TokenView } from "@dister/types";
 import { type Amounts, DisterError, RESOURCE_NAMES, type Rule } from "@dister/types";
 import { type Command, InvalidArgumentError } from "commander";
@@ -12,11 +11,11 @@ import { done, type Reply } from "../terminal/output.ts";
 import { formatTable } from "../terminal/table.ts";
 import { sinceText } from "../terminal/units.ts";
 import { listAudit } from "./audit.ts";
-import { deployRules, overlapWarning, runRules } from "./run-rules.ts";
+import { deployRule, runRule } from "./run-rules.ts";
 import { ownersTable } from "./usage-table.ts";
 
 const RULES =
-  "kv:read, kv:write, service:read, service:write, agent, each optionally with a prefix; checks, observe, operate, admin";
+  "kv:read, kv:write, service:read, service:write, agent, each optionally with a prefix; checks, observe, operate, admin; run SERVICE, deploy SERVICE";
 const SHARE = `Override the default limits of the owner, such as bytes=200MiB,leases=20000. Resources: ${RESOURCE_NAMES.join(", ")}`;
 
 interface ShareOption {
@@ -26,9 +25,8 @@ interface ShareOption {
 interface CreateOptions extends ShareOption {
   readonly roles?: readonly string[];
   readonly ttl?: number;
-  readonly run?: string;
-  readonly deploy?: string;
-  readonly env?: readonly string[];
+  readonly run?: readonly string[];
+  readonly deploy?: readonly string[];
 }
 
 export function addToken(program: Command, session: Session): void {
@@ -46,13 +44,8 @@ export function addToken(program: Command, session: Session): void {
     .option("--roles <names>", "Roles, comma-separated", readList)
     .addOption(durationOption("--ttl", "Time until it expires, such as 90d (default: never)", 1_000, 3_650 * DAY_MS))
     .option("--share <amounts>", SHARE, accumulating(readShare))
-    .option("--run <service>", "Add the minimal rules that dister run needs for this service", readNonEmpty)
-    .option("--deploy <service>", "Add the minimal rules that a pipeline needs to deploy this service", readNonEmpty)
-    .option(
-      "--env <key>",
-      "With --run or --deploy: a key that holds the service's environment; repeatable (default: SERVICE/env)",
-      repeatable(readNonEmpty),
-    )
+    .option("--run <service>", "Let a machine run this service; repeatable", repeatable(readNonEmpty))
+    .option("--deploy <service>", "Let a pipeline deploy this service; repeatable", repeatable(readNonEmpty))
     .option("--with-keys", "With --run: add the private keys of the service, for dister run --install --stdin")
     .addHelpText(
       "after",
@@ -63,14 +56,10 @@ export function addToken(program: Command, session: Session): void {
       ),
     )
     .action((name: string, rules: Rule[], { withKeys, ...options }: CreateOptions & { withKeys?: boolean }) => {
-      if (options.env && !options.run && !options.deploy)
-        throw new InvalidArgumentError("--env requires --run or --deploy");
       if (options.run && options.deploy) throw new InvalidArgumentError("--run and --deploy need separate tokens");
       if (withKeys && !options.run) throw new InvalidArgumentError("--with-keys requires --run");
       return session.write(async ({ client }) => {
-        const keys =
-          withKeys &&
-          (await keyLine(keypairsOf(options.env ?? [environmentKey(options.run!)]), session.io.env, client));
+        const keys = withKeys && (await keyLine(options.run!, session.io.env, client));
         const reply = await createToken(client, name, rules, options);
         return keys ? { ...reply, data: { ...(reply.data as NewToken), keys }, text: `${reply.text} ${keys}` } : reply;
       });
@@ -165,13 +154,9 @@ export function addAudit(program: Command, session: Session): void {
 }
 
 async function createToken(client: Client, name: string, given: Rule[], options: CreateOptions): Promise<Reply> {
-  const { roles = [], ttl, run, deploy, env, ...share } = options;
-  const service = run ?? deploy;
-  const scope = service === undefined ? undefined : { service, keys: env ?? [environmentKey(service)] };
-  const rules = scope === undefined ? given : [...(run ? runRules : deployRules)(scope), ...given];
-  const reply = created(await client.tokens.create({ name, rules, roles, ...share, ...(ttl && { ttlMs: ttl }) }));
-  const warning = scope && (await overlapWarning(client, scope, run ? "run" : "deploy"));
-  return warning === undefined ? reply : { ...reply, note: `${reply.note}\n${warning}` };
+  const { roles = [], ttl, run = [], deploy = [], ...share } = options;
+  const rules = [...run.map(runRule), ...deploy.map(deployRule), ...given];
+  return created(await client.tokens.create({ name, rules, roles, ...share, ...(ttl && { ttlMs: ttl }) }));
 }
 
 /** Parses one `--share` option, and merges it with earlier ones. The node validates the ranges of the amounts. */

@@ -1,8 +1,9 @@
 // Decides which token the unit of `dister run --install` gets. It never gets a token with the right `admin`.
 
 import type { Client } from "@dister/client";
-import { isDisterError, LIMITS } from "@dister/types";
-import { overlapWarning, type RunScope, runRules } from "../access/run-rules.ts";
+import { deployKeys, grantedPrefixes } from "@dister/model";
+import { isDisterError, LIMITS, type Right, type Rule } from "@dister/types";
+import { runRule } from "../access/run-rules.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError } from "../terminal/failure.ts";
 
@@ -33,12 +34,12 @@ export interface TokenSources {
  */
 export async function chooseToken(
   sources: TokenSources,
-  scope: RunScope & { readonly instance: string },
+  scope: { readonly service: string; readonly instance: string },
   report: (line: string) => void,
 ): Promise<UnitToken | undefined> {
   const { given, root, stored } = sources;
-  const needed = runRules(scope);
-  const missingIn = (rules: readonly string[]) => needed.filter((one) => !rules.some((rule) => one.startsWith(rule)));
+  const needed = [runRule(scope.service)];
+  const missingIn = (rules: readonly Rule[]) => (allowsRunning(rules, scope.service) ? [] : needed);
 
   const secret = given ?? root ?? "";
   await using client = sources.connect(secret);
@@ -47,7 +48,7 @@ export async function chooseToken(
   const canCreate = own?.rules.includes("admin") === true;
   if (given !== undefined && own?.id && !canCreate) {
     const missing = missingIn(own.rules);
-    if (missing.length > 0) throw noToken(`the token ${own.name} lacks the rules ${missing.join(", ")}`, scope);
+    if (missing.length > 0) throw noToken(`the token ${own.name} lacks the rule ${missing.join(", ")}`, scope);
     return stored?.id === own.id ? stored : { id: own.id, secret, isCreated: false };
   }
 
@@ -63,9 +64,15 @@ export async function chooseToken(
   const name = `run:${scope.service}@${scope.instance}`.replace(/[^\w.:@-]/g, "_").slice(0, LIMITS.nameCharsMax);
   const created = await client.tokens.create({ name, rules: needed });
   report(`created token ${created.id} for ${name}`);
-  const warning = await overlapWarning(client, scope);
-  if (warning !== undefined) report(warning);
   return { id: created.id, secret: created.secret, isCreated: true };
+}
+
+/** Whether rules contain the rule `run` for a service, or wider rules that allow the same. */
+function allowsRunning(rules: readonly Rule[], service: string): boolean {
+  const has = (right: Right, name: string) => grantedPrefixes(rules, right).some((prefix) => name.startsWith(prefix));
+  const { all, reports, turns } = deployKeys(service);
+  const hasKeys = has("kv:read", all) && has("kv:write", reports) && has("kv:write", turns);
+  return rules.includes(runRule(service)) || (hasKeys && has("service:read", service) && has("service:write", service));
 }
 
 /** Returns the description of the client's own token, or undefined if the cluster does not accept that token. */
@@ -76,11 +83,10 @@ function selfIfValid(client: Client) {
   });
 }
 
-function noToken(problem: string, { service, keys }: RunScope): CommandError {
-  const env = keys.map((key) => ` --env ${key}`).join("");
+function noToken(problem: string, { service }: { readonly service: string }): CommandError {
   const lines = [
     `${problem}; nothing was changed. Create a token on the machine that has the root token:`,
-    `  dister token create NAME --run ${service}${env}`,
+    `  dister token create NAME --run ${service}`,
     "Add --with-keys if the service has sealed values. Then repeat this command with --stdin, and paste the line.",
   ];
   return new CommandError("DISTER_ERR_TOKEN", lines.join("\n"), EXIT.denied);

@@ -1,5 +1,5 @@
 import { connect, type HealthReport } from "@dister/client";
-import { grantedPrefixes } from "@dister/model";
+import { grantedNames, grantedPrefixes } from "@dister/model";
 import { ANONYMOUS, isDisterError, RIGHTS, type Right, type Rule } from "@dister/types";
 import { signal } from "@preact/signals";
 import { missingRight } from "../model/rights.ts";
@@ -34,6 +34,7 @@ export const tokenPrompt = signal<string>();
 
 export const denied = (right: Right, name?: string) => missingRight(caller.value?.rules ?? [], right, name);
 export const prefixes = (right: Right) => grantedPrefixes(caller.value?.rules ?? [], right);
+export const wholeNames = (right: Right) => grantedNames(caller.value?.rules ?? [], right);
 
 /** Reads the readiness of the node and the rules of the token. Rejects if the node is unreachable or rejects this page. */
 export async function refreshSession(): Promise<void> {

@@ -2,7 +2,7 @@ import type { Service, WatchEvent, Watched } from "@dister/client";
 import { signal } from "@preact/signals";
 import { useMemo } from "preact/hooks";
 import { ALL, mergeServices } from "../model/merge-services.ts";
-import { client, denied, health, prefixes } from "./session.ts";
+import { client, denied, health, prefixes, wholeNames } from "./session.ts";
 import { type Reading, useRead } from "./use-read.ts";
 import { batched, useWatches } from "./use-watches.ts";
 
@@ -13,7 +13,13 @@ import { batched, useWatches } from "./use-watches.ts";
 export function useServices(): Reading<Service[]> {
   const readable = prefixes("service:read");
   const hasAll = readable.includes("");
-  const list = async () => (await Promise.all(readable.map((prefix) => client.services.list({ prefix })))).flat();
+  const list = async () => {
+    const lists = await Promise.all([
+      ...wholeNames("service:read").map(async (name) => (await client.services.get(name)) ?? []),
+      ...readable.map((prefix) => client.services.list({ prefix })),
+    ]);
+    return lists.flat();
+  };
   const { data: listed, error } = useRead(list, [], hasAll && health.value?.ready ? 60_000 : 10_000);
   const { mirrors, version, follow } = useMemo(mirrorSet, []);
   useWatches(serviceTargets(listed), follow);

@@ -1,4 +1,4 @@
-import { grantedPrefixes } from "@dister/model";
+import { grantedNames, grantedPrefixes } from "@dister/model";
 import type { Right, Rule } from "@dister/types";
 
 /**
@@ -7,5 +7,6 @@ import type { Right, Rule } from "@dister/types";
  */
 export function missingRight(rules: readonly Rule[], right: Right, name?: string): string | undefined {
   if (grantedPrefixes(rules, right).some((prefix) => name?.startsWith(prefix) ?? true)) return undefined;
+  if (name !== undefined && grantedNames(rules, right).includes(name)) return undefined;
   return `Needs the right ${right}${name ? ` for ${name}` : ""}`;
 }

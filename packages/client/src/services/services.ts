@@ -1,4 +1,4 @@
-import { grantedPrefixes } from "@dister/model";
+import { compareText, grantedNames, grantedPrefixes } from "@dister/model";
 import { type InstanceMode, isDisterError, LIMITS, type OperationBody, type OperationReply } from "@dister/types";
 import {
   type Caller,
@@ -128,8 +128,12 @@ export function servicesClient(caller: Caller): ServicesClient {
     },
     async listReadable(options = {}) {
       const { rules } = await caller.call("token.self", {}, options, READ_OPTIONS);
-      const list = (prefix: string) => servicesClient(caller).list({ ...options, prefix });
-      return (await Promise.all(grantedPrefixes(rules, "service:read").map(list))).flat();
+      const services = servicesClient(caller);
+      const lists = await Promise.all([
+        ...grantedPrefixes(rules, "service:read").map((prefix) => services.list({ ...options, prefix })),
+        ...grantedNames(rules, "service:read").map(async (name) => (await services.get(name, options)) ?? []),
+      ]);
+      return lists.flat().sort((a, b) => compareText(a.name, b.name));
     },
     async get(name, options = {}) {
       const query = { name: checkedName(name), consistency: options.consistency };

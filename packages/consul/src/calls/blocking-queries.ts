@@ -103,10 +103,10 @@ export class BlockingQueries {
    * the query's `X-Consul-Index` identifies the content. For a catalog query, some fields can change without raising that index,
    * so the node's applied log index is used instead.
    */
-  #bodyName({ targets }: Query, url: string, index: number, { prefixes }: VisibleNames): string {
+  #bodyName({ targets }: Query, url: string, index: number, { prefixes, names }: VisibleNames): string {
     const isExact = targets.every(({ type }) => type === "key" || type === "prefix");
     const common = url.replaceAll(/(?<=[?&])(?:index|wait|token)=[^&]*&?/g, "");
-    return JSON.stringify([isExact ? index : this.indexes.applied, common, prefixes]);
+    return JSON.stringify([isExact ? index : this.indexes.applied, common, prefixes, names]);
   }
 
   stop(): void {

@@ -1,5 +1,13 @@
 import { isDeepStrictEqual } from "node:util";
-import { type CatalogNode, type CatalogNodes, NODE_CHECKS_SERVICE, nodeNameOf, SERVERS_SERVICE } from "@dister/model";
+import {
+  type CatalogNode,
+  type CatalogNodes,
+  isDeployKey,
+  NODE_CHECKS_SERVICE,
+  nodeNameOf,
+  prefixIncludes,
+  SERVERS_SERVICE,
+} from "@dister/model";
 import { type BackendState, type ChangeEvent, logIdIndex, type ServiceChange } from "@dister/types";
 import { foldedName } from "../base/ids.ts";
 import { checksOfEntry } from "../definitions/checks.ts";
@@ -33,7 +41,7 @@ export class ChangeIndexes {
 
   /**
    * The log index of the last change of each kind of data. A change of `definitions` (what is registered) or of `nodes` also
-   * counts as a change of `health`.
+   * counts as a change of `health`. `keys` leaves out the reserved keys of deploys.
    */
   get last(): Readonly<Record<"keys" | "leases" | "definitions" | "nodes" | "health", number>> {
     return this.#known.last;
@@ -50,7 +58,8 @@ export class ChangeIndexes {
 
   #scan(prefix: string): number {
     const index = this.#state.kvModifyIndex(prefix, SCANNED_KEYS_MAX);
-    return index === undefined ? this.last.keys : Math.max(index, this.#known.keys.ofPrefix(prefix));
+    if (index !== undefined) return Math.max(index, this.#known.keys.ofPrefix(prefix));
+    return isDeployKey(prefix) ? this.applied : this.last.keys;
   }
 
   /** Returns the index of the last change of a service, including changes of the nodes of its instances. */
@@ -90,8 +99,8 @@ export class ChangeIndexes {
     const { last, keys } = this.#known;
     const index = logIdIndex(event.logId);
     if (event.type === "kv") {
-      last.keys = index;
-      if (this.#scanned && event.key.startsWith(this.#scanned.prefix)) this.#scanned.index = index;
+      if (!isDeployKey(event.key)) last.keys = index;
+      if (this.#scanned && prefixIncludes(this.#scanned.prefix, event.key)) this.#scanned.index = index;
       if (event.record === null) keys.add(event.key, index);
     } else if (event.type === "lease") last.leases = index;
     else if (event.type === "service") this.#serviceChanged(event, index);
@@ -181,7 +190,7 @@ class Tombstones {
 
   ofPrefix(prefix: string): number {
     let newest = this.#floor;
-    for (const [name, index] of this.#indexes) if (name.startsWith(prefix)) newest = index;
+    for (const [name, index] of this.#indexes) if (prefixIncludes(prefix, name)) newest = index;
     return newest;
   }
 }

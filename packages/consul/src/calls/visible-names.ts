@@ -1,16 +1,19 @@
-import { compareText } from "@dister/model";
+import { compareText, prefixIncludes } from "@dister/model";
 import type { BackendCall, Right } from "@dister/types";
 
 /** The names that a caller can see in a list. The rights are captured at construction, because the reply is generated later. */
 export class VisibleNames {
   /** The prefixes of the visible names, sorted. No prefix starts with another. */
   readonly prefixes: string[] = [];
+  /** Further visible names, which are whole names and not prefixes. */
+  readonly names: readonly string[];
 
   /**
    * Collects the name prefixes for which the caller has `right`.
    * @throws DisterError if the caller's token is no longer valid.
    */
   constructor(access: BackendCall, right: Right) {
+    this.names = access.names(right);
     for (const prefix of access.prefixes(right).toSorted(compareText)) {
       const last = this.prefixes.at(-1);
       if (last === undefined || !prefix.startsWith(last)) this.prefixes.push(prefix);
@@ -18,11 +21,15 @@ export class VisibleNames {
   }
 
   has(name: string): boolean {
-    return this.prefixes.some((prefix) => name.startsWith(prefix));
+    return this.#hasAll(name) || this.names.includes(name);
   }
 
-  /** Returns the sorted prefixes that cover the visible names below `prefix`. */
+  /** Returns the sorted prefixes that cover the visible keys below `prefix`. Keys that are visible only by their whole name are left out. */
   below(prefix: string): string[] {
-    return this.has(prefix) ? [prefix] : this.prefixes.filter((one) => one.startsWith(prefix));
+    return this.#hasAll(prefix) ? [prefix] : this.prefixes.filter((one) => prefixIncludes(prefix, one));
+  }
+
+  #hasAll(prefix: string): boolean {
+    return this.prefixes.some((one) => prefix.startsWith(one));
   }
 }

@@ -3,7 +3,6 @@ import {
   type CatalogNode,
   definitionOf,
   escapedId,
-  isReportMeta,
   NODE_CHECKS_SERVICE,
   nodeInstanceId,
   redactNode,
@@ -177,7 +176,6 @@ export class Draft {
     for (const [name, value] of meta) {
       if (name.startsWith(CATALOG_META.prefix))
         throw new ConsulError(400, `Invalid meta: the prefix ${CATALOG_META.prefix} is reserved`);
-      if (isReportMeta(name)) throw new ConsulError(400, "Invalid meta: the prefix dister.config. is reserved");
       this.meta.set(name, value);
     }
     this.meta.set(CATALOG_META.node, node.name);

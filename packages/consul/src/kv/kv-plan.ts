@@ -1,5 +1,5 @@
 import { isUtf8 } from "node:buffer";
-import { compareText } from "@dister/model";
+import { compareText, DEPLOY_PREFIX, prefixIncludes, skipsDeployKeys } from "@dister/model";
 import { type BackendState, type Comparison, type KvRecord, LIMITS, type TxnOperation } from "@dister/types";
 import { ConsulError } from "../base/errors.ts";
 import { leaseIdOf } from "../base/session-id.ts";
@@ -39,6 +39,8 @@ export interface KvError {
   readonly isInvalidSession?: boolean;
 }
 
+type PlanState = Pick<BackendState, "kv" | "kvCount" | "kvPage" | "lease">;
+
 /** A placeholder in results for the log index of the transaction, which is not known until it is written. */
 export const PENDING = -1;
 
@@ -52,12 +54,12 @@ export class KvPlan {
   readonly writes: TxnOperation[] = [];
   readonly results: KvRecord[] = [];
   readonly errors: KvError[] = [];
-  readonly #state: Pick<BackendState, "kv" | "kvPage" | "lease">;
+  readonly #state: PlanState;
   readonly #written = new Map<string, KvRecord | undefined>();
   readonly #deletedTrees: string[] = [];
   #treeKeys = 0;
 
-  constructor(state: Pick<BackendState, "kv" | "kvPage" | "lease">, operations: readonly KvOperation[]) {
+  constructor(state: PlanState, operations: readonly KvOperation[]) {
     this.#state = state;
     for (const [OpIndex, operation] of operations.entries()) {
       const What = this.#run(operation);
@@ -169,7 +171,7 @@ export class KvPlan {
   #deleteTree(prefix: string): undefined {
     this.writes.push({ type: "deletePrefix", prefix });
     this.#deletedTrees.push(prefix);
-    for (const key of this.#written.keys()) if (key.startsWith(prefix)) this.#written.delete(key);
+    for (const key of this.#written.keys()) if (prefixIncludes(prefix, key)) this.#written.delete(key);
   }
 
   #getTree(prefix: string): undefined {
@@ -179,9 +181,14 @@ export class KvPlan {
     if (this.#treeKeys > max) throw new ConsulError(413, `get-tree reads more than ${max} keys`);
     // Compare each key and the count. If all of these keys still exist, an equal count proves that no key was added.
     for (const { key, modifyIndex } of stored) this.#expect("modifyIndex", key, modifyIndex);
-    this.#expect("count", prefix, stored.length);
+    if (skipsDeployKeys(prefix)) {
+      // The state machine also counts the reserved keys, which the page leaves out.
+      const reserved = this.#state.kvCount(DEPLOY_PREFIX);
+      this.#expect("count", DEPLOY_PREFIX, reserved);
+      this.#expect("count", prefix, stored.length + reserved);
+    } else this.#expect("count", prefix, stored.length);
     const keys = new Set(
-      [...stored.map(({ key }) => key), ...this.#written.keys()].filter((key) => key.startsWith(prefix)),
+      [...stored.map(({ key }) => key), ...this.#written.keys()].filter((key) => prefixIncludes(prefix, key)),
     );
     this.results.push(...[...keys].sort(compareText).flatMap((key) => this.#peek(key) ?? []));
   }
@@ -208,7 +215,7 @@ export class KvPlan {
   }
 
   #isChanged(key: string): boolean {
-    return this.#written.has(key) || this.#deletedTrees.some((prefix) => key.startsWith(prefix));
+    return this.#written.has(key) || this.#deletedTrees.some((prefix) => prefixIncludes(prefix, key));
   }
 
   #expect(field: Comparison["field"], name: string, to: Comparison["to"]): void {

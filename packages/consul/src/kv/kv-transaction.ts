@@ -45,7 +45,11 @@ export async function transact(
 
 function needsOf({ verb, key: name, session }: KvOperation): Permission[] {
   const usesSession = verb === "lock" || verb === "unlock";
-  return [...VERBS[verb].map((right) => ({ right, name })), ...(usesSession ? leaseNeeds(leaseIdOf(session)) : [])];
+  const isPrefix = verb === "get-tree" || verb === "delete-tree";
+  return [
+    ...VERBS[verb].map((right) => ({ right, name, isPrefix })),
+    ...(usesSession ? leaseNeeds(leaseIdOf(session)) : []),
+  ];
 }
 
 /** Writes the transaction of a plan. @returns undefined if the plan is outdated. */

@@ -1,4 +1,5 @@
 import { type ChangeEvent, type Clock, DisterError, type LogId, type Timer, type WatchTarget } from "@dister/types";
+import { prefixIncludes } from "../keys/reserved-prefix.ts";
 
 /** What a watch or a blocking query waits for. */
 export type WaitTarget = WatchTarget | { readonly type: "leases" | "machines" };
@@ -127,7 +128,9 @@ export class WaitingWatches {
 
   #wakePrefixes(type: "prefix" | "locks", name: string, logId: LogId): void {
     for (const length of this.#prefixLengths.keys()) {
-      if (length <= name.length) this.#wake(type, name.slice(0, length), logId);
+      if (length > name.length) continue;
+      const prefix = name.slice(0, length);
+      if (type === "locks" || prefixIncludes(prefix, name)) this.#wake(type, prefix, logId);
     }
   }
 

@@ -9,10 +9,9 @@ import {
   type Permission,
   PREFIX_RIGHTS,
   type StateReader,
-  type Token,
   tokenIdOf,
 } from "@dister/types";
-import { type LeaseOwners, Policy } from "./policy.ts";
+import { describeCaller, type LeaseOwners, Policy } from "./policy.ts";
 import { tokenOf } from "./token-secret.ts";
 
 /** Decides what callers may do. */
@@ -155,10 +154,6 @@ function invalidToken(got: keyof typeof TOKEN_PROBLEMS): DisterError {
   return new DisterError("DISTER_ERR_TOKEN", details, { message: TOKEN_PROBLEMS[got] });
 }
 
-export function describeCaller(token: Token | undefined): string {
-  return token === undefined ? `the role ${ANONYMOUS}` : `token '${token.name}' (${token.id})`;
-}
-
 function describe(need: Permission): string {
   if (need.right === "lease") {
     return need.id === undefined ? "kv:write or service:write" : `the ownership of lease ${need.id}`;
@@ -167,5 +162,6 @@ function describe(need: Permission): string {
     return "the right checks, for a script, a loopback address, or another address than that of the instance";
   if (!PREFIX_RIGHTS.some((right) => right === need.right)) return `the right ${need.right}`;
   const other = need.or === undefined ? "" : `the right ${need.or}, or `;
-  return `${other}${need.right} for ${need.name ? `'${need.name.slice(0, 200)}'` : "all names"}`;
+  if (!need.name) return `${other}${need.right} for all names`;
+  return `${other}${need.right} for ${need.isPrefix ? "the prefix " : ""}'${need.name.slice(0, 200)}'`;
 }

@@ -1,4 +1,4 @@
-import { isOfAgent, nodeOfToken, rulesOf } from "@dister/model";
+import { applicationsOf, grantedNames, grantedPrefixes, isOfAgent, nodeOfToken, rulesOf } from "@dister/model";
 import {
   type Access,
   ANONYMOUS,
@@ -12,11 +12,12 @@ import {
   type StateReader,
   type Token,
 } from "@dister/types";
+import { RunRights } from "./run-rights.ts";
 
 export type LeaseOwners = Pick<StateReader, "lease" | "leaseHoldings" | "appliedLogId" | "instance" | "machine">;
 
 /** Rights that the token of a node never gets from a role, because the node could then change other machines. */
-const NOT_FOR_NODES = /^(?:admin|operate|agent)\b/;
+const NOT_FOR_NODES = /^(?:admin|operate|agent|run|deploy)\b/;
 
 /** The rights of one caller, computed from one version of the tokens and roles. */
 export class Policy {
@@ -24,8 +25,12 @@ export class Policy {
   /** The rules of the token, including the rules of its roles. */
   readonly rules: readonly Rule[];
   readonly authorization: Authorization;
+  /** Present if the caller has a rule `run`. */
+  readonly run: RunRights | undefined;
   /** For each right, the name prefixes for which it is granted. */
-  readonly #prefixes = new Map<string, string[]>();
+  readonly #prefixes = new Map<Right, readonly string[]>();
+  /** For each right, the whole names for which it is granted. */
+  readonly #names = new Map<Right, readonly string[]>();
   /** If the token belongs to a node, the name of that node. */
   readonly #node: string | undefined;
 
@@ -43,12 +48,18 @@ export class Policy {
       prefixRules = rulesOf({ ...token, rules: [] }, access).filter((rule) => !NOT_FOR_NODES.test(rule));
       this.rules = [...token.rules, ...prefixRules];
     }
-    for (const rule of prefixRules) {
-      const [right] = rule.split(" ", 1) as [string];
-      const prefixes = this.#prefixes.get(right) ?? [];
-      prefixes.push(rule.slice(right.length + 1));
-      this.#prefixes.set(right, prefixes);
+    for (const right of RIGHTS) {
+      this.#prefixes.set(right, grantedPrefixes(prefixRules, right));
+      this.#names.set(right, grantedNames(prefixRules, right));
     }
+    const applications = applicationsOf(prefixRules, "run");
+    if (applications.length === 0) return;
+    this.run = new RunRights({
+      applications,
+      owner: token?.name ?? ANONYMOUS,
+      description: describeCaller(token),
+      has: (right, name) => (name === undefined ? this.#hasAny(right) : this.#has(right, name)),
+    });
   }
 
   /**
@@ -70,8 +81,12 @@ export class Policy {
   allows(need: Permission, leases: LeaseOwners): boolean {
     if (need.right !== "lease" && need.or !== undefined && this.#has(need.or)) return true;
     if (this.#node !== undefined) return this.#allowsNode(this.#node, need, leases);
-    if (need.right !== "lease") return this.#has(need.right, need.name);
-    const canCreate = this.#prefixes.has("kv:write") || this.#prefixes.has("service:write");
+    if (need.right !== "lease") {
+      if (this.#has(need.right, need.name)) return true;
+      if (!need.isPrefix && this.names(need.right).includes(need.name ?? "")) return true;
+      return this.run?.allows(need, leases) ?? false;
+    }
+    const canCreate = this.#hasAny("kv:write") || this.#hasAny("service:write") || this.run !== undefined;
     if (need.id === undefined) return canCreate;
     if (this.#has("admin")) return true;
     const lease = leases.lease(need.id);
@@ -92,6 +107,10 @@ export class Policy {
 
   prefixes(right: Right): readonly string[] {
     return this.#prefixes.get(right) ?? [];
+  }
+
+  names(right: Right): readonly string[] {
+    return this.#names.get(right) ?? [];
   }
 
   /**
@@ -116,4 +135,12 @@ export class Policy {
   #has(right: Right, name = ""): boolean {
     return this.prefixes(right).some((prefix) => name.startsWith(prefix));
   }
+
+  #hasAny(right: Right): boolean {
+    return this.prefixes(right).length > 0;
+  }
+}
+
+export function describeCaller(token: Token | undefined): string {
+  return token === undefined ? `the role ${ANONYMOUS}` : `token '${token.name}' (${token.id})`;
 }

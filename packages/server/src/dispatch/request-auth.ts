@@ -1,6 +1,5 @@
 import {
   type AccountName,
-  type Authorization,
   type Caller,
   type Clock,
   DisterError,
@@ -139,16 +138,16 @@ export class RequestAuth {
   }
 
   /**
-   * Runs a write after checking the caller's rights. The write receives the caller's token id, and the version of the access
-   * rules that allowed it. If the access rules change before the write is applied, this checks the rights again and retries once.
+   * Runs a write after checking the caller's rights. The write receives the policy that
+   * allowed it. If the access rules change before the write is applied, this checks the rights again and retries once.
    */
-  async write<T>(write: (authorization: Authorization) => Promise<T>): Promise<T> {
+  async write<T>(write: (policy: Policy) => Promise<T>): Promise<T> {
     invariant(this.#needs.length > 0, "a write declares its needs");
     try {
-      return await write(this.confirm().authorization);
+      return await write(this.confirm());
     } catch (error) {
       if (!isDisterError(error, "DISTER_ERR_RULES_CHANGED")) throw error;
-      return write(this.confirm().authorization);
+      return write(this.confirm());
     }
   }
 

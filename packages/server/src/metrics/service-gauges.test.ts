@@ -1,4 +1,3 @@
-import { CRASH_LOOP_META } from "@dister/model";
 import { LIMITS, type Service } from "@dister/types";
 import { Registry } from "prom-client";
 import { describe, expect, it } from "vitest";
@@ -53,12 +52,10 @@ describe("service metrics", () => {
     expect(exportedValue(text, 'dister_service_protected{service="db"}')).toBe("0");
   });
 
-  it("count absent instances, and crash loops on those that are present", async () => {
-    const service = web(["a", "b", "c"]);
-    const meta = { [CRASH_LOOP_META]: "" };
-    const changes = [{ meta }, { meta, installed: "true" }, {}];
+  it("count absent instances", async () => {
+    const service = web(["a", "b"]);
+    const changes = [{ installed: "true" }, {}];
     const text = await exported([{ ...service, node: service.node.map((one, at) => ({ ...one, ...changes[at] })) }]);
-    expect(exportedValue(text, 'dister_service_crash_loops{service="web"}')).toBe("1");
     expect(exportedValue(text, 'dister_service_instances{service="web",state="absent"}')).toBe("1");
   });
 

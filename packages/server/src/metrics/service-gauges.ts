@@ -1,7 +1,8 @@
-import { hasCrashLoop, stateOf } from "@dister/model";
+import { stateOf } from "@dister/model";
 import { type InstanceState, LIMITS, type Service } from "@dister/types";
 import { Counter, Gauge, type Registry } from "prom-client";
 import { gauge } from "./gauges.ts";
+import { ProblemCounts, type ReportKeys } from "./problem-counts.ts";
 
 /** Statistics of the checks that a member runs. */
 export interface CheckStats {
@@ -21,6 +22,8 @@ const NO_CHECKS: CheckStats = { targets: 0, checks: 0, late: 0, worstMs: 0 };
 export interface ServiceMetricsSource {
   /** Services in the local state, sorted by name. */
   services(): readonly Service[];
+  /** The keys in the local state. Absent on a client node, which has no metrics of services. */
+  readonly keys?: ReportKeys;
   /** Returns statistics of the health checks that this node runs, or null if it runs none. */
   checks(): CheckStats | null;
   /**
@@ -60,28 +63,29 @@ export function serviceGauges(registry: Registry, source: ServiceMetricsSource):
       }
     },
   });
-  const perService = (name: string, help: string, read: (service: Service) => number): void => {
-    new Gauge({
-      name,
-      help,
-      labelNames: ["service"],
-      registers,
-      collect() {
-        this.reset();
-        for (const service of shown()) this.set({ service: service.name }, read(service));
-      },
-    });
-  };
-  perService(
-    "dister_service_protected",
-    "1 while critical instances of a service stay in use during a mass failure.",
-    ({ protectedMs }) => (protectedMs > 0 ? 1 : 0),
-  );
-  perService(
-    "dister_service_crash_loops",
-    "Instances of a service in which a process keeps failing soon after each start.",
-    ({ node }) => node.filter(hasCrashLoop).length,
-  );
+  new Gauge({
+    name: "dister_service_protected",
+    help: "1 while critical instances of a service stay in use during a mass failure.",
+    labelNames: ["service"],
+    registers,
+    collect() {
+      this.reset();
+      for (const { name: service, protectedMs } of shown()) this.set({ service }, protectedMs > 0 ? 1 : 0);
+    },
+  });
+  const problems = source.keys && new ProblemCounts(source.keys);
+  new Gauge({
+    name: "dister_service_problems",
+    help: "Instances of dister run that report a problem, by its type.",
+    labelNames: ["service", "type"],
+    registers,
+    collect() {
+      this.reset();
+      for (const [service, counts] of problems?.of(shown()) ?? []) {
+        for (const [type, count] of counts) this.set({ service, type }, count);
+      }
+    },
+  });
   gauge(registry, "dister_services_left_out", "Services without metrics because of the limit.", () =>
     Math.max(0, source.services().length - LIMITS.metricServicesMax),
   );

@@ -1,4 +1,4 @@
-import { type Authorization, type CommandOutcome, logIdIndex, type NodeId, type NodeProblem } from "@dister/types";
+import { type CommandOutcome, logIdIndex, type NodeId, type NodeProblem } from "@dister/types";
 import type { Discovery } from "../cluster/discovery/discovery.ts";
 import type { OtherClusters } from "../cluster/discovery/other-clusters.ts";
 import type { PeerDirectory } from "../cluster/discovery/peer-directory.ts";
@@ -8,8 +8,10 @@ import type { Accounts } from "../dispatch/accounts.ts";
 import { MemberAuthorizer } from "../dispatch/authorizer.ts";
 import type { Handlers, Writes } from "../dispatch/call.ts";
 import { Dispatcher } from "../dispatch/dispatcher.ts";
+import type { Policy } from "../dispatch/policy.ts";
 import { RecentAudit } from "../dispatch/recent-audit.ts";
 import type { AccessControl } from "../dispatch/request-auth.ts";
+import { changesInstances } from "../dispatch/run-rights.ts";
 import { UnappliedRules } from "../dispatch/unapplied-rules.ts";
 import { Backups } from "../features/admin/backups.ts";
 import { adminHandlers } from "../features/admin/handlers.ts";
@@ -22,6 +24,7 @@ import { healthHandlers } from "../features/health/handlers.ts";
 import type { HealthMonitor } from "../features/health/health-monitor.ts";
 import { withCheckingMember } from "../features/health/loopback-checks.ts";
 import { keyHandlers } from "../features/keys/handlers.ts";
+import { hasWideDeletion, sparingDeployKeys } from "../features/keys/wide-deletions.ts";
 import { leaseHandlers } from "../features/leases/handlers.ts";
 import type { LeaseKeeper } from "../features/leases/lease-keeper.ts";
 import { LockClaims } from "../features/leases/lock-claims.ts";
@@ -78,7 +81,7 @@ export function memberApi(components: NodeComponents, cluster: ClusterParts, opt
   const { member, peers, metrics, accounts } = cluster;
 
   const reads = new Reads({ state, member });
-  const writes = memberWrites(self.id, member);
+  const writes = memberWrites(self.id, { member, state, reads });
   const recentAudit = new RecentAudit();
   const control = memberControl(components, { member, reads, recentAudit }, options);
 
@@ -194,7 +197,10 @@ function memberControl(
   };
 }
 
-function memberWrites(self: NodeId, member: ClusterParts["member"]): Writes {
+function memberWrites(
+  self: NodeId,
+  { member, state, reads }: { member: ClusterParts["member"]; state: NodeComponents["state"]; reads: Reads },
+): Writes {
   /** Returns the member that runs on the machine of a caller. */
   const memberAt = (address: string): NodeId | undefined =>
     OWN_MACHINE.has(address)
@@ -202,8 +208,17 @@ function memberWrites(self: NodeId, member: ClusterParts["member"]): Writes {
       : member.services.raft.membership.members.find((one) => one.address.host === address)?.id;
   return {
     write(command, { address, requestId, auth } = { address: "" }) {
-      const write = (authorization?: Authorization): Promise<CommandOutcome> =>
-        member.services.gateway.write(withCheckingMember(command, memberAt(address)), requestId, authorization);
+      const propose = (policy?: Policy): Promise<CommandOutcome> => {
+        const confined = policy?.run?.confine(command, state) ?? command;
+        const narrowed = hasWideDeletion(confined) ? sparingDeployKeys(confined, state) : confined;
+        const final = withCheckingMember(narrowed, memberAt(address));
+        return member.services.gateway.write(final, requestId, policy?.authorization);
+      };
+      const write = (policy?: Policy): Promise<CommandOutcome> => {
+        const needsCurrentState = hasWideDeletion(command) || (policy?.run !== undefined && changesInstances(command));
+        if (!needsCurrentState) return propose(policy);
+        return Promise.resolve(reads.ready("linearizable")).then(() => propose(policy));
+      };
       return auth === undefined ? Promise.resolve(undefined).then(write) : auth.write(write);
     },
   };

@@ -20,7 +20,7 @@ import {
 import type { ServiceReport } from "@dister/types/schemas";
 import type { MemberState } from "../cluster/member-state.ts";
 import type { Writes } from "../dispatch/call.ts";
-import type { LeaseOwners } from "../dispatch/policy.ts";
+import type { LeaseOwners, Policy } from "../dispatch/policy.ts";
 import { type AccessControl, RequestAuth } from "../dispatch/request-auth.ts";
 import { sendReports } from "../features/health/handlers.ts";
 import type { LeaseKeeper } from "../features/leases/lease-keeper.ts";
@@ -97,19 +97,22 @@ export class MemberBackend implements Backend {
       },
     };
     const auth = new RequestAuth(control, caller, name);
+    /** Returns the caller's policy, or undefined for a caller without a token that has no rights. */
+    const policyIfAny = (): Policy | undefined => {
+      try {
+        return auth.confirm();
+      } catch (error) {
+        if (secret === undefined && isDisterError(error, "DISTER_ERR_TOKEN")) return undefined;
+        throw error;
+      }
+    };
     let logId: LogId | undefined;
     return {
       identify: () => auth.identify(),
       require: (needs) => auth.require(needs),
       allows: (need) => auth.confirm().allows(need, this.#parts.state),
-      prefixes: (right) => {
-        try {
-          return auth.confirm().prefixes(right);
-        } catch (error) {
-          if (secret === undefined && isDisterError(error, "DISTER_ERR_TOKEN")) return [];
-          throw error;
-        }
-      },
+      prefixes: (right) => policyIfAny()?.prefixes(right) ?? [],
+      names: (right) => policyIfAny()?.names(right) ?? [],
       write: async (command) => {
         auth.isAudited = true;
         const outcome = await writes.write(command, { address, auth });

@@ -1,4 +1,4 @@
-import { compareText } from "@dister/model";
+import { compareText, DEPLOY_PREFIX, skipsDeployKeys } from "@dister/model";
 
 /**
  * A range of sorted keys. It starts at `from`, or after `from` if `exclusive` is true. It ends before `to`, or has no upper bound
@@ -14,6 +14,18 @@ export interface KeyRange {
 export function rangeOf(prefix: string, after: string): KeyRange {
   const isExclusive = compareText(after, prefix) >= 0;
   return { from: isExclusive ? after : prefix, exclusive: isExclusive, to: afterPrefix(prefix) };
+}
+
+/**
+ * Like {@link rangeOf}, but leaves out the reserved keys of deploys unless the prefix names them. The ranges are sorted. They are
+ * for reads only: commands use the whole range, as they do in every release of this state version.
+ */
+export function listedRanges(prefix: string, after: string): KeyRange[] {
+  const whole = rangeOf(prefix, after);
+  const reservedEnd = afterPrefix(DEPLOY_PREFIX)!;
+  if (!skipsDeployKeys(prefix) || compareText(whole.from, reservedEnd) >= 0) return [whole];
+  const behind = { from: reservedEnd, exclusive: false, to: whole.to };
+  return compareText(whole.from, DEPLOY_PREFIX) < 0 ? [{ ...whole, to: DEPLOY_PREFIX }, behind] : [behind];
 }
 
 /** Returns the first text after all texts with the prefix; undefined if there is none. */

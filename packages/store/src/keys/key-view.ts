@@ -2,7 +2,7 @@ import { compareText } from "@dister/model";
 import { checkInteger, checkNumber, checkObject, checkString, type KvRecord, type StateReader } from "@dister/types";
 import { messageBytes } from "../core/ledger.ts";
 import type { KeyBlock } from "./key-block.ts";
-import { type KeyRange, rangeOf } from "./key-range.ts";
+import { type KeyRange, listedRanges } from "./key-range.ts";
 
 /** Selects a page of keys. Without `after`, it is the first page. */
 export interface PageQuery {
@@ -70,12 +70,14 @@ export class KeyView implements Pick<StateReader, "kvPage"> {
     const page: KvRecord[] = [];
     let bytes = 0;
     if (limit === 0) return page;
-    for (const record of this.range(rangeOf(prefix, after))) {
-      page.push(record);
-      if (query.bytesMax !== undefined) {
-        bytes += Buffer.byteLength(record.key) + Buffer.byteLength(record.value) + messageBytes(record.message);
+    for (const range of listedRanges(prefix, after)) {
+      for (const record of this.range(range)) {
+        page.push(record);
+        if (query.bytesMax !== undefined) {
+          bytes += Buffer.byteLength(record.key) + Buffer.byteLength(record.value) + messageBytes(record.message);
+        }
+        if (page.length === limit || bytes >= bytesMax) return page;
       }
-      if (page.length === limit || bytes >= bytesMax) break;
     }
     return page;
   }

@@ -1,9 +1,9 @@
-import type { PREFIX_RIGHTS, Right } from "../base/permission.ts";
+import type { ApplicationRight, PREFIX_RIGHTS, Right } from "../base/permission.ts";
 import type { Role } from "../cluster/node-info.ts";
 import type { Amounts } from "./shares.ts";
 
-/** A right, optionally with a space and a prefix: `kv:read app/`. */
-export type Rule = Right | `${(typeof PREFIX_RIGHTS)[number]} ${string}`;
+/** A right, optionally with a space and a prefix or an application: `kv:read app/`, `run shop`. */
+export type Rule = Right | `${(typeof PREFIX_RIGHTS)[number] | ApplicationRight} ${string}`;
 
 /** The name for callers without a token, and of the role that holds their rules. */
 export const ANONYMOUS = "anonymous";

@@ -1,16 +1,21 @@
 import * as z from "zod";
 import { isHexId } from "../base/ids.ts";
 import { LIMITS } from "../base/limits.ts";
-import { PREFIX_RIGHTS, RIGHTS } from "../base/permission.ts";
+import { APPLICATION_RIGHTS, PREFIX_RIGHTS, RIGHTS } from "../base/permission.ts";
 import { chars } from "../schema/chars.ts";
 import { ANONYMOUS, type Rule } from "./records.ts";
 import { ShareSchema } from "./share-schemas.ts";
 
-const RULE = new RegExp(`^(?:${RIGHTS.join("|")}|(?:${PREFIX_RIGHTS.join("|")}) \\S.*)$`);
+const PREFIX_RULE = `(?:${PREFIX_RIGHTS.join("|")}) \\S.*`;
+/** An application has the name of a service, without a colon. Names that start with `consul.` stand for Consul's nodes. */
+const APPLICATION_RULE = `(?:${APPLICATION_RIGHTS.join("|")}) (?!consul\\.)[\\w.@%-]+`;
+const RULE = new RegExp(`^(?:${RIGHTS.join("|")}|${PREFIX_RULE}|${APPLICATION_RULE})$`);
 const TEN_YEARS_MS = 3_650 * 86_400_000;
 
 export const RuleSchema = chars(LIMITS.keyBytesMax)
-  .regex(RULE, { error: `one of ${RIGHTS.join(", ")}; the first five optionally with a space and a prefix` })
+  .regex(RULE, {
+    error: `one of ${RIGHTS.join(", ")}; the first five optionally with a space and a prefix; or run or deploy with a space and the name of an application, which has no colon`,
+  })
   .refine((rule) => rule.isWellFormed() && !rule.endsWith("*"), { error: "a prefix of well-formed text, without *" })
   .transform((rule) => rule as Rule);
 

@@ -10,16 +10,27 @@ export const RIGHTS = Object.freeze([...PREFIX_RIGHTS, "checks", "observe", "ope
 /** What a rule allows; see docs/reference/access.md. */
 export type Right = (typeof RIGHTS)[number];
 
+/** The rights that name exactly one application. A server expands each into rights for the application's keys and services. */
+export const APPLICATION_RIGHTS = Object.freeze(["run", "deploy"] as const);
+export type ApplicationRight = (typeof APPLICATION_RIGHTS)[number];
+
 /** What a call requires of its caller. */
 export type Permission =
   /**
    * A right, for one name or for all.
    * @param name - a name, or a prefix of names; default: all.
+   * @param isPrefix - true if `name` is a prefix, so that a right for exactly this name is not enough.
    * @param or - another right that is also sufficient.
    * @param instance - the id of the instance that the call changes, for calls that write no command, so that the state machine
    * cannot check who owns the instance. Null if the call identifies the instance by its address.
    */
-  | { readonly right: Right; readonly name?: string; readonly or?: Right; readonly instance?: string | null }
+  | {
+      readonly right: Right;
+      readonly name?: string;
+      readonly isPrefix?: boolean;
+      readonly or?: Right;
+      readonly instance?: string | null;
+    }
   /** Ownership of a lease; without an id, the right to create one. */
   | { readonly right: "lease"; readonly id?: LogId };
 
@@ -39,6 +50,11 @@ export function machineNeeds(name: string, or: Right = "operate"): Permission[] 
 /** Returns one permission for each name, all with the same right. */
 export function each(right: Right, names: readonly string[]): Permission[] {
   return names.map((name) => ({ right, name }));
+}
+
+/** Returns the permission for all names with a prefix. */
+export function allBelow(right: Right, prefix = ""): Permission[] {
+  return [{ right, name: prefix, isPrefix: true }];
 }
 
 /** Returns the `needs` function of an operation that always requires the same right, whatever the request. */

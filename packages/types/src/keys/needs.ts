@@ -1,4 +1,4 @@
-import { each, leaseNeeds, type Permission } from "../base/permission.ts";
+import { allBelow, each, leaseNeeds, type Permission } from "../base/permission.ts";
 import type { TxnCommand, TxnOperation } from "./commands.ts";
 import type { KvWriteQuery } from "./txn-schema.ts";
 
@@ -30,5 +30,6 @@ export function operationName(operation: TxnOperation): string {
 function operationNeeds(operation: TxnOperation): Permission[] {
   const name = operationName(operation);
   const lease = "lease" in operation ? operation.lease : undefined;
+  if (operation.type === "deletePrefix") return allBelow("kv:write", name);
   return [{ right: operation.type === "get" ? "kv:read" : "kv:write", name }, ...leaseNeeds(lease)];
 }

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { LIMITS } from "../base/limits.ts";
-import { each } from "../base/permission.ts";
+import { allBelow, each } from "../base/permission.ts";
 import { jsonBody, KEYS_BODY, operation } from "../schema/operation.ts";
 import { pollMs } from "../schema/query.ts";
 import { count, listOf, next, WrittenSchema } from "../schema/reply.ts";
@@ -67,14 +67,14 @@ export const KEY_OPERATIONS = {
       error: "no value with separator",
     }),
     reply: z.object({ items: listOf(KeyItemSchema), folders: listOf(z.string()).exactOptional(), next }),
-    needs: ({ query }) => each("kv:read", [query.prefix ?? ""]),
+    needs: ({ query }) => allBelow("kv:read", query.prefix),
     waitMs: pollMs,
   }),
   "kv.all": operation({
     summary: "Reads all keys",
     query: KvQuerySchema.omit({ k: true, prefix: true, limit: true, after: true, separator: true, contains: true }),
     reply: z.record(z.string(), z.string()),
-    needs: () => each("kv:read", [""]),
+    needs: () => allBelow("kv:read"),
     waitMs: pollMs,
   }),
   "kv.set": operation({

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import type { LeaseId } from "../base/ids.ts";
-import { each, leaseNeeds, only, type Permission } from "../base/permission.ts";
+import { allBelow, each, leaseNeeds, only, type Permission } from "../base/permission.ts";
 import { jsonBody, operation } from "../schema/operation.ts";
 import { integerText } from "../schema/query.ts";
 import { count, listOf, logid, WrittenSchema } from "../schema/reply.ts";
@@ -52,7 +52,7 @@ export const LEASE_OPERATIONS = {
     summary: "Returns the locks that are in use",
     query: LockQuerySchema.omit({ name: true }),
     reply: listOf(LockViewSchema),
-    needs: ({ query }) => each("kv:read", [query.prefix ?? ""]),
+    needs: ({ query }) => allBelow("kv:read", query.prefix),
   }),
   "lock.acquire": operation({
     summary: "Acquires a lock",

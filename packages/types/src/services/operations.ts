@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { LIMITS } from "../base/limits.ts";
-import { each, leaseNeeds, type Permission } from "../base/permission.ts";
+import { allBelow, each, leaseNeeds, type Permission } from "../base/permission.ts";
 import { jsonBody, operation } from "../schema/operation.ts";
 import { integerText, pollMs } from "../schema/query.ts";
 import { count, listOf, next, WrittenSchema } from "../schema/reply.ts";
@@ -47,7 +47,7 @@ const readsNamed = ({ query }: { query: { name: string } }) => each("service:rea
 type ServiceQuery = z.output<typeof ServiceQuerySchema>;
 const readsMany = {
   query: ServiceQuerySchema,
-  needs: ({ query }: { query: ServiceQuery }) => each("service:read", [query.prefix ?? ""]),
+  needs: ({ query }: { query: ServiceQuery }) => allBelow("service:read", query.prefix),
   waitMs: pollMs,
 };
 const chooses = { query: BalanceQuerySchema, needs: readsNamed };
@@ -58,7 +58,7 @@ export const SERVICE_OPERATIONS = {
     ...readsMany,
     summary: "Returns instances as targets for Prometheus",
     when: ({ format }) => format !== undefined,
-    needs: ({ query }) => each("service:read", [query.name || query.prefix || ""]),
+    needs: ({ query }) => (query.name ? each("service:read", [query.name]) : allBelow("service:read", query.prefix)),
     reply: listOf(z.object({ targets: listOf(z.string()), labels: z.record(z.string(), z.string()) })),
     bare: "application/json; charset=utf-8",
   }),

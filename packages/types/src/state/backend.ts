@@ -32,6 +32,7 @@ export type BackendState = Pick<
   | "appliedLogId"
   | "kv"
   | "kvPage"
+  | "kvCount"
   | "kvFrozen"
   | "kvModifyIndex"
   | "service"
@@ -64,6 +65,8 @@ export interface BackendCall {
    * @throws DisterError as {@link require}, but not for the lack of a token.
    */
   prefixes(right: Right): readonly string[];
+  /** As {@link prefixes}, but returns the whole names for which the caller has a right. */
+  names(right: Right): readonly string[];
   /**
    * Writes a command, if the caller still has the permissions last passed to `require`. After any error except
    * `DISTER_ERR_UNKNOWN_OUTCOME`, the command had no effect.

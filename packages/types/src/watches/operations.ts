@@ -1,5 +1,5 @@
 import * as z from "zod";
-import type { Permission } from "../base/permission.ts";
+import { allBelow, type Permission } from "../base/permission.ts";
 import { MemberSchema } from "../cluster/schemas.ts";
 import { KeyRecordSchema } from "../keys/replies.ts";
 import { LockViewSchema } from "../leases/replies.ts";
@@ -63,6 +63,7 @@ const watches = {
   needs: ({ query: { target } }: { query: WatchQuery }): Permission[] => {
     if (target.type === "members") return [{ right: "observe" }];
     if (target.type === "services") return [{ right: "service:read" }];
+    if (target.type === "prefix" || target.type === "locks") return allBelow("kv:read", target.name);
     return [{ right: target.type === "service" ? "service:read" : "kv:read", name: target.name }];
   },
 };

@@ -91,7 +91,6 @@ test.each([
   ["disterd --Peers a.invalid --peers b.invalid", /--peers is given twice/],
   ["disterd --Ports.api=0", /Did you mean --apiport/],
   ["disterd --State.bytesMax=1", /DISTER_STATE_BYTESMAX/],
-  ["dister token create ci --deploy a --deploy b", /--deploy is given twice/],
 ])("`%s` is refused", async (line, error) => {
   expect((await run(line, folderWith())).stderr).toMatch(error);
 });

@@ -13,7 +13,10 @@ export function ownerHandlers({
   readonly state: StateReader;
   readonly reads: Reads;
 }): Handlers<"owner"> {
-  /** Generates the keys of an owner in batches. It reads all keys, a page in each turn. */
+  /**
+   * Generates the keys of an owner in batches. It reads all keys, a page in each turn. The pages leave out the records of deploys,
+   * which belong to their service and must outlast the token that wrote them.
+   */
   async function* keysOf(owner: string, call: Call): AsyncGenerator<string[]> {
     let keys: string[] = [];
     for (let after: string | undefined = ""; after !== undefined; ) {

@@ -4,7 +4,6 @@ import type { MemberWatches } from "../watches/member-watches.ts";
 import type { ModeChanges, PropagationTracker } from "../watches/propagation.ts";
 import { type BalanceParts, balanceHandlers } from "./balance-handlers.ts";
 import { serviceReadHandlers } from "./read-handlers.ts";
-import { withAllowedReports } from "./report-rights.ts";
 
 interface ServiceParts extends BalanceParts {
   readonly watches: Pick<MemberWatches, "beforeRead">;
@@ -15,15 +14,9 @@ export function serviceHandlers(parts: ServiceParts): Handlers<"service" | "inst
   return {
     ...serviceReadHandlers(parts.reads, parts.watches),
     ...balanceHandlers(parts),
-    "service.set": ({ body }, call) =>
-      call.writeAndReply({ type: "serviceSet", services: withAllowedReports(body, call.auth.confirm().rules) }),
+    "service.set": ({ body }, call) => call.writeAndReply({ type: "serviceSet", services: body }),
     "service.delete": ({ body }, call) => call.writeAndReply({ type: "serviceDelete", names: body }),
-    "instance.set": ({ query, body }, call) =>
-      call.writeAndReply({
-        type: "instanceSet",
-        services: withAllowedReports(body, call.auth.confirm().rules),
-        ...query,
-      }),
+    "instance.set": ({ query, body }, call) => call.writeAndReply({ type: "instanceSet", services: body, ...query }),
     "instance.delete": ({ body }, call) =>
       call.writeAndReply({ type: "instanceDelete", instances: body.map(({ name, id }) => ({ service: name, id })) }),
     "instance.setMode": async ({ query, body }, call) => {

@@ -17,8 +17,8 @@ import {
   type Token,
   writtenAddress,
 } from "@dister/types";
-import { describeCaller } from "../../dispatch/authorizer.ts";
 import type { Handler, Handlers, Writes } from "../../dispatch/call.ts";
+import { describeCaller } from "../../dispatch/policy.ts";
 import { newToken, tokenWith } from "../../dispatch/token-secret.ts";
 import type { Reads } from "../../gateway/reads.ts";
 import { forbidden, viewToken } from "./handlers.ts";

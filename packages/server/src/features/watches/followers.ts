@@ -1,3 +1,4 @@
+import { prefixIncludes } from "@dister/model";
 import {
   type Clock,
   DisterError,
@@ -292,7 +293,8 @@ function* targetsWith(target: ListedTarget): Generator<WatchTarget> {
   yield target;
   if (target.type === "service") return yield { type: "services" };
   for (let length = 0; length <= target.name.length; length++) {
-    yield { type: "prefix", name: target.name.slice(0, length) };
+    const prefix = target.name.slice(0, length);
+    if (prefixIncludes(prefix, target.name)) yield { type: "prefix", name: prefix };
   }
 }
 

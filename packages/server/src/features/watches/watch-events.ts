@@ -1,5 +1,15 @@
 import { isDeepStrictEqual } from "node:util";
-import { isAbsent, listed, redactNode, stateOf, viewInstance, viewSettings } from "@dister/model";
+import {
+  isAbsent,
+  isDeployKey,
+  listed,
+  prefixIncludes,
+  redactNode,
+  skipsDeployKeys,
+  stateOf,
+  viewInstance,
+  viewSettings,
+} from "@dister/model";
 import type {
   ChangeEvent,
   ChangeGap,
@@ -39,7 +49,7 @@ export function isWatched({ target, records }: WatchQuery, event: ChangeEvent): 
 }
 
 export function isWatchedKey(target: WatchTarget, key: string): boolean {
-  return target.type === "key" ? key === target.name : target.type === "prefix" && key.startsWith(target.name);
+  return target.type === "key" ? key === target.name : target.type === "prefix" && prefixIncludes(target.name, key);
 }
 
 const CHANGE_TYPES = { key: "kv", prefix: "kv", service: "service", services: "service", lock: "lock", locks: "lock" };
@@ -53,7 +63,11 @@ export function isInGap(target: WatchTarget, { of, ranges }: ChangeGap): boolean
   if (target.type === "services") return true;
   const { type, name } = target;
   const isPrefix = type === "prefix" || type === "locks";
-  return ranges.some(([first, last]) => (first <= name && name <= last) || (isPrefix && first.startsWith(name)));
+  const skipsReserved = type === "prefix" && skipsDeployKeys(name);
+  return ranges.some(([first, last]) => {
+    if (skipsReserved && isDeployKey(first) && isDeployKey(last)) return false;
+    return (first <= name && name <= last) || (isPrefix && first.startsWith(name));
+  });
 }
 
 /** The events that a watch receives for a change. */

@@ -1,0 +1,287 @@
+// Attacks the rules `run APP` and `deploy APP` with the token of the machine vm2, and with the token of a pipeline.
+
+import type { Rule } from "@dister/types";
+import { afterAll, describe, expect, test } from "vitest";
+import { type Caller, ENTRANCES, securedPair } from "./secured-pair.ts";
+
+type Request = readonly [line: string, body?: unknown];
+
+const pair = await securedPair();
+const { client: admin } = pair.root;
+afterAll(() => pair.close());
+
+const TTL_MS = 600_000;
+const CHECK = { id: "processes", type: "ttl", ttl: TTL_MS };
+const reportOf = (lease: number | string) => `@deploy/shop/reports/${lease}`;
+const instance = (name: string, id: string, fields: object = {}) => [
+  { name, node: [{ id, host: "127.0.0.9", port: 80, checks: [CHECK], ...fields }] },
+];
+const txn = (operation: object): Request => ["POST /txn", { then: [operation] }];
+const consulTxn = (KV: object): Request => ["PUT /v1/txn", [{ KV }]];
+
+async function accepted(caller: Caller, ...request: Request) {
+  const { status, text } = await caller.send(...request);
+  expect(status, `${request[0]}: ${text}`).toBe(200);
+  return text.startsWith("{") ? JSON.parse(text).data : text;
+}
+
+async function newLease(caller: Caller): Promise<number> {
+  return (await accepted(caller, "POST /lease", { ttl: TTL_MS })).id;
+}
+
+/** Returns all that an attack could change. */
+async function everything() {
+  const keys = await Promise.all(["", "@deploy/"].map((prefix) => admin.kv.page(prefix)));
+  return { keys, services: await admin.services.list(), locks: await admin.locks() };
+}
+
+async function expectRefused(attacker: Caller, attacks: readonly Request[]): Promise<void> {
+  const before = await everything();
+  for (const attack of attacks) {
+    const { status, text } = await attacker.send(...attack);
+    expect.soft(status, `${JSON.stringify(attack)}: ${text}`).toBe(403);
+  }
+  expect(await everything()).toEqual(before);
+}
+
+const vm1 = await pair.caller("vm1", ["run shop"]);
+const vm1Lease = await newLease(vm1);
+await accepted(vm1, "POST /service/instance", instance("shop", "vm1", { lease: vm1Lease, installed: true }));
+await accepted(vm1, "POST /service/instance", instance("shop:mailer", "vm1", { lease: vm1Lease }));
+await vm1.client.kv.set(reportOf(vm1Lease), "{}", { lease: vm1Lease });
+await accepted(vm1, "POST /lock", { name: "@deploy/shop/turns/web", lease: vm1Lease });
+for (const name of ["shop-db", "shopx"]) await accepted(pair.root, "POST /service/instance", instance(name, "db"));
+await accepted(pair.root, "PUT /v1/catalog/register", {
+  Node: "outside",
+  Address: "127.0.0.8",
+  Service: { ID: "legacy", Service: "shop" },
+});
+await accepted(pair.root, "PUT /v1/agent/service/register", { ID: "local", Name: "shop", Check: { TTL: "1h" } });
+await admin.kv.set({ "@deploy/shop/now/head": "1", "shop/@public-key": "1", "shop/@public-key2": "1" });
+
+/** What neither a machine nor a pipeline can do. */
+const COMMON_ATTACKS: readonly Request[] = [
+  ...["shop-db", "shopx", "sho"].flatMap((name): Request[] => [
+    [`GET /service?name=${name}`],
+    [`GET /service/checks?name=${name}`],
+    [`GET /balance?name=${name}`],
+    [`GET /watch?service=${name}&wait=0`],
+    [`GET /kv?k=@deploy/${name}/now/head`],
+    ["POST /kv", { [`@deploy/${name}/now/head`]: "x" }],
+    ["DELETE /service/instance", [{ name, id: "db" }]],
+  ]),
+  ...["", "&limit=5", "&format=prometheus-sd"].map((more): Request => [`GET /service?prefix=shop${more}`]),
+  ...["", "@deploy/", "@deploy/shop", "shop/@public-key"].flatMap((prefix): Request[] => [
+    [`GET /kv?prefix=${prefix}`],
+    [`GET /watch?prefix=${prefix}&wait=0`],
+    [`GET /watch?locks=${prefix}&wait=0`],
+    [`GET /lock?prefix=${prefix}`],
+    consulTxn({ Verb: "get-tree", Key: prefix }),
+  ]),
+  ...["", "@deploy/shop/", "@deploy/shop/r", "@deploy/shop/reports/"].flatMap((prefix): Request[] => [
+    txn({ op: "deletePrefix", prefix }),
+    [`DELETE /v1/kv/${prefix}?recurse`],
+  ]),
+  ["GET /service"],
+  ["GET /watch?service=*&wait=0"],
+  ["GET /cluster/status"],
+  ["GET /token"],
+  ["GET /kv?k=shop/@public-key2"],
+  ["POST /kv", { "shop/@public-key": "x" }],
+  ["POST /kv", { "@deploy/shop/turns/web": "x" }],
+  ["POST /kv", { [reportOf(vm1Lease)]: "x" }],
+  [`POST /kv?lease=${vm1Lease}`, { [reportOf(vm1Lease)]: "x" }],
+  ["DELETE /kv", [reportOf(vm1Lease)]],
+  ["POST /purge", [reportOf(vm1Lease)]],
+  [`PUT /v1/kv/${reportOf(vm1Lease)}`, "x"],
+  ["DELETE /lease", [vm1Lease]],
+  ["DELETE /lock", [{ name: "@deploy/shop/turns/web", lease: vm1Lease }]],
+  ["DELETE /service", ["shop"]],
+  ["DELETE /service/instance", [{ name: "shop", id: "vm1" }]],
+  ["DELETE /service/instance", [{ name: "shop:mailer", id: "vm1" }]],
+  ["POST /service/instance", instance("shop", "vm1", { lease: vm1Lease })],
+  ["POST /service/instance", instance("shop", "permanent")],
+  ["POST /service/mode", [{ name: "shop", id: "vm1", mode: "maintenance" }]],
+  ["POST /service/report", [{ name: "shop", id: "vm1", status: 1 }]],
+  ["POST /service/report", [{ name: "shop", host: "127.0.0.9", port: 80, status: 1 }]],
+  ["PUT /v1/agent/service/register", { ID: "another", Name: "shop" }],
+  [
+    "PUT /v1/catalog/register",
+    { Node: "outside", SkipNodeUpdate: true, Service: { ID: "legacy", Service: "shop", Port: 9 } },
+  ],
+  ["PUT /v1/catalog/deregister", { Node: "outside", ServiceID: "legacy" }],
+  ["PUT /v1/catalog/deregister", { Node: "outside" }],
+];
+
+/** Attacks on an instance that was registered at the server's own Consul agent. */
+const AGENT_ATTACKS: readonly Request[] = [
+  ["PUT /v1/agent/service/deregister/local"],
+  ["PUT /v1/agent/service/maintenance/local?enable=true"],
+  ["PUT /v1/agent/check/pass/service:local"],
+  ["PUT /v1/agent/check/deregister/service:local"],
+  ["PUT /v1/agent/check/register", { Name: "more", ServiceID: "local", TTL: "1h" }],
+];
+
+describe.each(ENTRANCES)("at a %s", (entrance) => {
+  const attacks = entrance === "server" ? [...COMMON_ATTACKS, ...AGENT_ATTACKS] : COMMON_ATTACKS;
+
+  test("the rule run allows what dister run does", async () => {
+    const { client } = await pair.caller("vm2", ["run shop"], entrance);
+    expect(await client.ownAddress()).toBeTypeOf("string");
+    expect((await client.kv.page("@deploy/shop/now/")).items).toHaveLength(1);
+    for (const name of ["shop", "shop:mailer"]) {
+      const check = { id: "processes", type: "ttl", ttlMs: TTL_MS } as const;
+      const options = { id: "vm2", host: "127.0.0.2", installed: true, ttlMs: TTL_MS, check } as const;
+      const registration = await client.register(name, { port: 80 }, options);
+      const lease = await registration.written();
+      await client.kv.set(reportOf(lease), "{}", { lease });
+      await client.services.report({ name, id: "vm2", status: 1 });
+      expect((await client.services.checks(name)).instances.map(({ id }) => id)).toContain("vm2");
+      await client.withLock("@deploy/shop/turns/mailer", () => undefined);
+      expect((await client.services.setMode({ name, id: "vm2", mode: "draining", lease })).changed).toBe(1);
+      await client.kv.delete(reportOf(lease));
+      await registration.leave();
+      expect((await client.services.removeInstances({ name, id: "vm2" })).changed).toBe(1);
+    }
+  });
+
+  test("the token of vm2 changes nothing that belongs to others", async () => {
+    const vm2 = await pair.caller("vm2", ["run shop"], entrance);
+    const lease = await newLease(vm2);
+    const own = instance("shop", "vm2", { lease });
+    await expectRefused(vm2, [
+      ...attacks,
+      ...["shop-db", "shopx"].map((name): Request => ["POST /service/instance", instance(name, "vm2", { lease })]),
+      ["POST /service/instance", instance("shop", "vm1", { lease })],
+      [`POST /service/instance?ifLease=${vm1Lease}`, [...own, ...instance("shop:mailer", "vm1", { lease })]],
+      ["POST /service/instance", instance("shop", "vm2", { installed: true })],
+      ...[{ protect: "off" }, { forget: 60_000 }, { slowstart: 9 }, { type: "tcp" }].map(
+        (settings): Request => ["POST /service/instance", [{ ...own[0], ...settings }]],
+      ),
+      ["POST /service", own],
+      ["POST /service/mode", [{ name: "shop", id: "vm1", mode: "draining", lease }]],
+      ...["now/head", "versions/9", "rollouts/9", "turns/web"].map(
+        (name): Request => [`POST /kv?lease=${lease}`, { [`@deploy/shop/${name}`]: "x" }],
+      ),
+      ...[vm1Lease, `0${lease}`, `${lease}/x`, `x/${lease}`, lease * 10, 1].map(
+        (name): Request => [`POST /kv?lease=${lease}`, { [reportOf(name)]: "x" }],
+      ),
+      ["POST /kv", { [reportOf(lease)]: "permanent" }],
+      ["POST /kv?ttl=60000", { [reportOf(lease)]: "x" }],
+      ["POST /counter", { key: reportOf(lease) }],
+      txn({ op: "deletePrefix", prefix: reportOf(lease) }),
+      txn({ op: "deletePrefix", prefix: reportOf(String(vm1Lease).slice(0, -1)) }),
+      ["POST /lock", { name: "@deploy/shop/now/trial", lease }],
+      ["POST /lock", { name: reportOf(lease), lease }],
+      ["PUT /v1/session/create", {}],
+      ["GET /kv?k=shop/@public-key"],
+    ]);
+  });
+
+  test("the rule deploy allows writing the records of deploys", async () => {
+    const { client } = await pair.caller("pipeline", ["deploy shop"], entrance);
+    const keys = ["now/scale", "versions/1", "rollouts/1"].map((name) => `@deploy/shop/${name}`);
+    for (const key of keys) await client.kv.set(key, "1", { ifAbsent: true, ttlMs: TTL_MS });
+    await client.kv.delete(keys);
+    await client.kv.purge(keys);
+    expect(await client.kv.get("shop/@public-key")).toBe("1");
+    expect(await client.kv.get(reportOf(vm1Lease))).toBe("{}");
+  });
+
+  test("the token of a pipeline changes no instance, report, or turn", async () => {
+    const pipeline = await pair.caller("pipeline", ["deploy shop"], entrance);
+    const lease = await newLease(pipeline);
+    await expectRefused(pipeline, [
+      ...attacks,
+      ["POST /service/instance", instance("shop", "new", { lease })],
+      [`POST /kv?lease=${lease}`, { [reportOf(lease)]: "x" }],
+      ["POST /lock", { name: "@deploy/shop/turns/mailer", lease }],
+    ]);
+  });
+
+  test.each<Rule>(["run shop", "deploy shop"])("a token with %s sees exactly its services", async (rule) => {
+    const caller = await pair.caller("reader", [rule], entrance);
+    expect((await caller.client.services.listReadable()).map(({ name }) => name)).toEqual(["shop", "shop:mailer"]);
+    const { text } = await caller.send("GET /v1/catalog/services");
+    expect(Object.keys(JSON.parse(text))).toEqual(["shop", "shop:mailer"]);
+    expect((await caller.send("GET /v1/kv/shop/?keys")).text).not.toContain("public-key2");
+  });
+});
+
+describe("an installed instance that is absent", () => {
+  /** Registers an instance with a new token, and ends its lease. Returns the reply to the registration. */
+  async function install(tokenName: string, id: string) {
+    const machine = await pair.caller(tokenName, ["run blog"]);
+    const lease = await newLease(machine);
+    const reply = await machine.send("POST /service/instance", instance("blog", id, { lease, installed: true }));
+    await accepted(machine, "DELETE /lease", [lease]);
+    return reply;
+  }
+
+  test("goes to a new token of the same name, and to another name only after its removal", async () => {
+    expect((await install("first", "vm3")).status).toBe(200);
+    expect((await install("first", "vm3")).status).toBe(200);
+    const { status, text } = await install("second", "vm3");
+    expect(status).toBe(403);
+    expect(text).toContain("a token named 'first'");
+    expect(text).toContain("dister service rm --instance=vm3 blog");
+    await admin.services.removeInstances({ name: "blog", id: "vm3" });
+    expect((await install("second", "vm3")).status).toBe(200);
+  });
+
+  test("goes to the first machine that registers it, if it was registered without a token", async () => {
+    await admin.roles.set({ name: "anonymous", rules: ["service:write blog"] });
+    const { client } = pair.withoutToken();
+    await client.services.registerInstances({
+      name: "blog",
+      instances: [
+        { id: "absent", installed: true, checks: [] },
+        { id: "running", checks: [] },
+      ],
+    });
+    await admin.roles.remove(["anonymous"]);
+    expect((await install("first", "absent")).status).toBe(200);
+    expect((await install("first", "running")).text).toContain("registered without a token");
+  });
+});
+
+test("of two machines that register the same new id at once, one is refused", async () => {
+  const machines = await Promise.all(["a", "b"].map((name) => pair.caller(name, ["run race"])));
+  const leases = await Promise.all(machines.map(newLease));
+  for (let round = 0; round < 10; round++) {
+    const replies = await Promise.all(
+      machines.map((machine, at) =>
+        machine.send("POST /service/instance", instance("race", `vm${round}`, { lease: leases[at] })),
+      ),
+    );
+    expect(replies.filter(({ status }) => status === 200)).toHaveLength(1);
+  }
+});
+
+test("a machine learns that its lease has ended when it writes its report or its instance", async () => {
+  const lease = await newLease(vm1);
+  await accepted(vm1, "DELETE /lease", [lease]);
+  const report = await vm1.send(`POST /kv?lease=${lease}`, { [reportOf(lease)]: "{}" });
+  const registration = await vm1.send("POST /service/instance", instance("shop", "late", { lease }));
+  for (const { text } of [report, registration]) expect(JSON.parse(text).code).toBe("DISTER_ERR_LEASE_NOT_FOUND");
+});
+
+test("the rule run takes nothing from the other rules of a token", async () => {
+  const caller = await pair.caller("wide", ["run wiki", "service:write wiki", "kv:write @deploy/wiki/"]);
+  await accepted(caller, "POST /service", instance("wiki", "permanent"));
+  await accepted(caller, "POST /kv", { "@deploy/wiki/reports/any": "1" });
+});
+
+test.each(["run", "run ", "run shop:mailer", "deploy shop/x", "run a b", "run consul."])(
+  "no token can have the rule '%s'",
+  async (rule) => {
+    expect((await pair.root.send("POST /token", { name: "bad", rules: [rule] })).status).toBe(400);
+  },
+);
+
+test("the metrics count the problems that a machine reports", async () => {
+  await vm1.client.kv.setJson(reportOf(vm1Lease), { problems: [{ type: "outdated" }] }, { lease: vm1Lease });
+  expect((await pair.root.send("GET /metrics")).text).toContain(
+    'dister_service_problems{service="shop",type="outdated"} 1',
+  );
+});

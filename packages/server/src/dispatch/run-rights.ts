@@ -1,0 +1,194 @@
+// The writes that the rule `run APP` allows: a machine's own instances, their reports, and their turns.
+// They are checked in two steps. `allows` answers for the permissions of a request, which are only names. `confine` then examines
+// the command that the request writes, so it covers every API.
+
+import { commandLine, deployKeys, instanceReportKey, isAbsent, processOfService, shellQuoted } from "@dister/model";
+import {
+  ANONYMOUS,
+  type Command,
+  DisterError,
+  hasSettings,
+  type InstanceName,
+  type InstanceSetCommand,
+  type LeaseId,
+  logIdIndex,
+  type ModeChange,
+  NEW_LEASE,
+  type Permission,
+  type Right,
+  type ServiceInstance,
+  type StateReader,
+  type TxnOperation,
+} from "@dister/types";
+
+type State = Pick<StateReader, "lease" | "appliedLogId" | "instance">;
+
+interface Runner {
+  /** The applications that the caller's rules name with `run`. */
+  readonly applications: readonly string[];
+  /** The name of the caller's token. */
+  readonly owner: string;
+  /** Describes the caller in a denial. */
+  readonly description: string;
+  /** Whether another rule of the caller grants a right for a name, or for any name. Such writes are not confined. */
+  readonly has: (right: Right, name?: string) => boolean;
+}
+
+/** The rights of one caller with at least one rule `run`. */
+export class RunRights {
+  readonly #runner: Runner;
+
+  constructor(runner: Runner) {
+    this.#runner = runner;
+  }
+
+  allows(need: Exclude<Permission, { right: "lease" }>, state: State): boolean {
+    const { right, name, isPrefix, instance: id } = need;
+    if (name === undefined || isPrefix || id === null) return false;
+    if (right === "kv:write") return this.#isTurn(name) || this.#isOwnReport(name, state);
+    if (right !== "service:write" || !this.#runner.applications.includes(processOfService(name).application))
+      return false;
+    const instance = id === undefined ? undefined : state.instance({ service: name, id });
+    return instance === undefined || holderOf(instance, state) === this.#runner.owner;
+  }
+
+  /**
+   * Returns the command to write for a request that {@link allows} has accepted. For a command about instances, the state must be
+   * current. The result cannot change an instance that another caller registers before the command is applied.
+   * @throws DisterError `DISTER_ERR_DENIED`; `DISTER_ERR_INSTANCE_NOT_FOUND` for a change of the mode of a missing instance.
+   */
+  confine(command: Command, state: State): Command {
+    switch (command.type) {
+      case "instanceSet":
+        return this.#confineRegistration(command, state);
+      case "instanceDelete":
+        return { ...command, instances: command.instances.filter((name) => this.#mayChange(name, state)) };
+      case "instanceMode":
+        return { ...command, changes: command.changes.filter((change) => this.#maySetMode(change, state)) };
+      default:
+        this.#assertOther(command);
+        return command;
+    }
+  }
+
+  #assertOther(command: Command): void {
+    const { has } = this.#runner;
+    if (command.type === "serviceSet") for (const { name } of command.services) this.#assertWholeService(name);
+    if (command.type === "serviceDelete") for (const name of command.names) this.#assertWholeService(name);
+    if (command.type === "kvSet") for (const [key] of command.pairs) this.#assertPut(key, undefined);
+    if (command.type === "kvAdd") this.#assertPut(command.key, undefined);
+    if (command.type === "txn") for (const one of [...command.then, ...command.else]) this.#assertOperation(one);
+    // A session can last forever, and can leave its keys behind when it ends.
+    if (command.type === "leaseAdd" && !has("kv:write") && !has("service:write")) {
+      throw this.#denial("kv:write or service:write. The rule run allows leases, but no sessions of Consul");
+    }
+  }
+
+  #assertOperation(operation: TxnOperation): void {
+    if (operation.type === "put") this.#assertPut(operation.key, operation.lease);
+    if (operation.type !== "lock" || this.#runner.has("kv:write", operation.name) || this.#isTurn(operation.name))
+      return;
+    throw this.#denial(`kv:write for the lock '${operation.name}'`);
+  }
+
+  /** A report must be attached to the lease after which it is named, so that it cannot outlast its instance. */
+  #assertPut(key: string, lease: LeaseId | undefined): void {
+    const { applications, has } = this.#runner;
+    if (has("kv:write", key)) return;
+    if (lease !== undefined && applications.some((application) => key === instanceReportKey(application, lease)))
+      return;
+    throw this.#denial(
+      `kv:write for '${key}'. The rule run allows only a report that is attached to the lease in its name`,
+    );
+  }
+
+  #assertWholeService(name: string): void {
+    if (this.#runner.has("service:write", name)) return;
+    throw this.#denial(`service:write for '${name}'. The rule run allows no change of a whole service or its settings`);
+  }
+
+  #confineRegistration(command: InstanceSetCommand, state: State): InstanceSetCommand {
+    let { ifLease } = command;
+    for (const given of command.services) {
+      const { name: service } = given;
+      if (this.#runner.has("service:write", service)) continue;
+      if (given.type !== undefined || hasSettings(given)) this.#assertWholeService(service);
+      for (const { id, lease } of given.node) {
+        const stored = state.instance({ service, id });
+        const isFree = stored === undefined || isAbandoned(stored);
+        if (!isFree) this.#assertOwn({ service, id }, stored, state);
+        if (lease === undefined || !this.#ownsLease(Number(lease), state)) {
+          throw this.#denial(
+            `service:write for '${service}'. The rule run allows only instances with a lease of the token`,
+          );
+        }
+        // With this condition, the state machine refuses to replace an instance that another caller has registered meanwhile.
+        if (isFree) ifLease = Number(lease);
+      }
+    }
+    return ifLease === undefined ? command : { ...command, ifLease };
+  }
+
+  #maySetMode(change: ModeChange, state: State): boolean {
+    if (this.#mayChange(change, state)) return true;
+    if (change.lease !== undefined) return false;
+    throw new DisterError("DISTER_ERR_INSTANCE_NOT_FOUND", { name: change.service, id: change.id });
+  }
+
+  /** Returns false for a missing instance, whose id another caller may take at any moment. Throws for an instance of another owner. */
+  #mayChange(name: InstanceName, state: State): boolean {
+    if (this.#runner.has("service:write", name.service)) return true;
+    const stored = state.instance(name);
+    if (stored !== undefined) this.#assertOwn(name, stored, state);
+    return stored !== undefined;
+  }
+
+  #assertOwn({ service, id }: InstanceName, stored: ServiceInstance, state: State): void {
+    const holder = holderOf(stored, state);
+    if (holder === this.#runner.owner) return;
+    const origin = holder === ANONYMOUS ? "without a token" : `with a token named '${holder}'`;
+    const removal = commandLine(`service rm --instance=${shellQuoted(id)}`, service);
+    throw this.#denial(
+      `the ownership of the instance ${id} of ${service}, which was registered ${origin}. ` +
+        `If this machine replaces that instance, first run \`${removal}\` with an administrator's token`,
+    );
+  }
+
+  #isTurn(name: string): boolean {
+    return this.#runner.applications.some((application) => name.startsWith(deployKeys(application).turns));
+  }
+
+  #isOwnReport(key: string, state: State): boolean {
+    const lease = Number(key.slice(key.lastIndexOf("/") + 1));
+    if (!Number.isSafeInteger(lease) || lease <= NEW_LEASE) return false;
+    const isReport = this.#runner.applications.some((application) => key === instanceReportKey(application, lease));
+    return isReport && this.#ownsLease(lease, state);
+  }
+
+  /** A lease that has ended counts as owned. Nothing can be attached to it, and its former owner must learn that it has ended. */
+  #ownsLease(id: LeaseId, state: State): boolean {
+    const lease = state.lease(id);
+    return lease === undefined
+      ? logIdIndex(id) <= logIdIndex(state.appliedLogId())
+      : lease.owner === this.#runner.owner;
+  }
+
+  #denial(need: string): DisterError {
+    return new DisterError("DISTER_ERR_DENIED", { caller: this.#runner.description, need });
+  }
+}
+
+/** Whether the result of {@link RunRights.confine} depends on who has registered an instance. */
+export function changesInstances({ type }: Command): boolean {
+  return type === "instanceSet" || type === "instanceDelete" || type === "instanceMode";
+}
+
+/** Returns the token name to which an instance belongs: the owner of its lease or, without a lease, the name that first wrote it. */
+function holderOf({ lease, owner }: ServiceInstance, state: State): string {
+  return (lease === undefined ? owner : state.lease(Number(lease))?.owner) ?? ANONYMOUS;
+}
+
+/** Whether any machine can take the id of an instance. It does not run, and is either no longer listed or has no owner. */
+function isAbandoned(instance: ServiceInstance): boolean {
+  return isAbsent(instance) && (instance.expired !== undefined || (instance.owner ?? ANONYMOUS) === ANONYMOUS);
+}

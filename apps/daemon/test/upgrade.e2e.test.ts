@@ -236,3 +236,26 @@ test("a changed rule that ignores the state version leads to different states", 
   await stored(cluster, 0, "ungated/rule");
   expect((await stateHashes(cluster, [0, 1])).size).toBe(2);
 });
+
+test("a member of 0.2.0 follows a deletion that spares @deploy/, and grants nothing for the rule run", async (context) => {
+  context.skip(!hasCommitOf("0.2.0"), NO_HISTORY);
+  const folder = join(builds.path, "before-deploys");
+  mkdirSync(folder);
+  const cluster = await found(3, await buildRelease("0.2.0", folder));
+  await roll(cluster, [0], PRESENT);
+  await ask(cluster, 0, "POST /kv", { "@deploy/shop/now/head": "1", "@other": "1", other: "1" });
+  await ask(cluster, 0, "POST /txn", { then: [{ op: "deletePrefix", prefix: "" }] });
+  expect((await ask(cluster, 1, "GET /kv")).data).toEqual({ "@deploy/shop/now/head": "1" });
+  expect((await stateHashes(cluster, SERVERS)).size).toBe(1);
+
+  const bearerOf = ({ data }: { data: unknown }) => ({
+    authorization: `Bearer ${(data as { secret: string }).secret}`,
+  });
+  const root = bearerOf(await ask(cluster, 0, "POST /token/bootstrap"));
+  const vm1 = bearerOf(await api(cluster.url(0), "POST", "/token", { name: "vm1", rules: ["run shop"] }, root));
+  const read = (node: number, token: Record<string, string>) =>
+    api(cluster.url(node), "GET", "/kv?k=@deploy/shop/now/head", undefined, token);
+  expect(await read(0, vm1)).toMatchObject({ status: 200 });
+  expect(await read(1, root)).toMatchObject({ status: 200 });
+  expect(await read(1, vm1)).toMatchObject({ status: 403 });
+});

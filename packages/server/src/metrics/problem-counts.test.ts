@@ -17,7 +17,7 @@ function setUp() {
   });
   let index = 0;
   return {
-    write(name: number, value: string, lease = name): void {
+    write: (name: number, value: string, lease = name): void => {
       const key = `@deploy/shop/reports/${name}`;
       records.set(key, { key, value, lease, createIndex: 1, modifyIndex: ++index, version: 1 });
     },

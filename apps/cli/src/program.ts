@@ -5,15 +5,15 @@ import { addBackups } from "./backup/commands.ts";
 import { addCluster, addNode } from "./cluster/commands.ts";
 import { addNodes, listNodes, removeNodes } from "./cluster/nodes.ts";
 import { completeLine, completionText, namesOf, SCRIPTS, SHELLS, type Shell, type Word } from "./completion.ts";
+import { addDailyCommands, addDeploy, addRareCommands } from "./deploy/commands.ts";
+import { addEnv } from "./deploy/env-commands.ts";
 import { addKv } from "./kv/commands.ts";
 import { SHOW_VALUES, type ShowFlag } from "./kv/hidden.ts";
 import { allPairs, deleteKeys, getValue, setValue } from "./kv/kv.ts";
 import { addLock } from "./lock/commands.ts";
 import { addMigrate } from "./migrate/migrate.ts";
-import { addRollout } from "./rollout/commands.ts";
-import { addDeploy } from "./rollout/deploy-commands.ts";
 import { addRun } from "./run/commands.ts";
-import { addPs, addService } from "./service/commands.ts";
+import { addService } from "./service/commands.ts";
 import { getService, listServices, removeServices, replaceServices } from "./service/services.ts";
 import { accumulating, durationOption, filled, readList, refuseRepeatedOptions } from "./session/arguments.ts";
 import { type Connection, readApi } from "./session/connection.ts";
@@ -63,9 +63,10 @@ export function buildProgram(session: Session, prepare: (program: Command) => vo
     );
   program.commandsGroup("Run and deploy:");
   addDeploy(program, session);
-  addPs(program, session);
+  addEnv(program, session);
+  addDailyCommands(program, session);
   addRun(program, session);
-  addRollout(program, session);
+  addRareCommands(program, session);
   program.commandsGroup("Keys and services:");
   addKv(program, session);
   addService(program, session);
@@ -176,11 +177,11 @@ function addOriginal(program: Command, session: Session): void {
     .addArgument(filled("<key>"))
     .argument("<value>")
     .action((key: string, value: string) =>
-      session.write(({ client, write }) => setValue(client, { key, value, ...write }, session)),
+      session.write(({ client, write }) => setValue(client, { key, value, ...write })),
     );
   add("delkv color,size", "Same as kv del")
     .addArgument(list("<keys>", "KEY,..."))
-    .action((names: string[]) => session.write((connection) => deleteKeys(connection, names, session).then(justOk)));
+    .action((names: string[]) => session.write((connection) => deleteKeys(connection, names).then(justOk)));
   add("services", "Same as service ls, as JSON").action(() => session.read(({ client }) => listServices(client)));
   add("getservice web", "Same as service get")
     .addArgument(filled("<name>"))

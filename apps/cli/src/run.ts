@@ -2,7 +2,6 @@ import { systemClock } from "@dister/types/system";
 import { type Command, CommanderError } from "commander";
 import { runDaemonCommand } from "./backup/daemon-command.ts";
 import { buildProgram } from "./program.ts";
-import { beforeWrite } from "./rollout/plain-writes.ts";
 import { apiUrls, connect, type GlobalOptions } from "./session/connection.ts";
 import { EXIT } from "./terminal/exit-code.ts";
 import { describeError, withoutValues } from "./terminal/failure.ts";
@@ -61,8 +60,10 @@ export async function run(argv: readonly string[], io: Io, options: RunOptions =
         request.change = true;
         return this.read(work);
       },
-      beforeWrite(client, write) {
-        return beforeWrite(client, write, this);
+      async local(work) {
+        const reply = await work();
+        show(reply);
+        exitCode = reply.exitCode ?? EXIT.done;
       },
       follow(watched, flag) {
         return this.run(

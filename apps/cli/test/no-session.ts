@@ -15,6 +15,6 @@ export const noSession: Session = {
   up: nothing,
   daemon: nothing,
   daemonScript: () => "",
-  beforeWrite: async () => undefined,
+  local: async () => undefined,
   show: () => {},
 };

@@ -1,10 +1,30 @@
 /** Reads applications, and rolls them back. This entry also works in a browser, and loads nothing large. */
-export { purge, type PurgeOptions } from "./changes/purge.ts";
-export { type Decision, type Differences, differencesOf, type ReconcileResult, reconcile } from "./changes/reconcile.ts";
-export { abortRollout, type RollbackOptions, type RollbackPlan, type RollbackResult, rollback } from "./changes/rollback.ts";
+
+export {
+  type CanaryComparison,
+  latencyMs,
+  type ProcessReport,
+  sumComparisons,
+  type Tally,
+  type TrialStep,
+} from "@dister/supervisor/reports";
+export { type PurgeOptions, purge } from "./changes/purge.ts";
+export {
+  type Decision,
+  type Differences,
+  differencesOf,
+  type ReconcileResult,
+  reconcile,
+} from "./changes/reconcile.ts";
+export {
+  abortRollout,
+  type RollbackOptions,
+  type RollbackPlan,
+  type RollbackResult,
+  rollback,
+} from "./changes/rollback.ts";
 export { type ScaleResult, scale } from "./changes/scale.ts";
 export type { Destination } from "./changes/way-back.ts";
-export { type CanaryComparison, latencyMs, type ProcessReport, sumComparisons, type Tally, type TrialStep } from "@dister/supervisor/reports";
 export { comparisonWarnings, evidenceOf, judge, latencyText, SOAK_EXTENSION_MS } from "./judge/judge.ts";
 export {
   type Application,
@@ -16,10 +36,24 @@ export {
   type RunningInstance,
   readApplication,
 } from "./records/application.ts";
-export { type HistoryEntry, historyOf, type ListedRollout, type Lists, listsOf, readWithLists } from "./records/history.ts";
+export {
+  type HistoryEntry,
+  historyOf,
+  type ListedRollout,
+  type Lists,
+  listsOf,
+  readWithLists,
+} from "./records/history.ts";
 export { namesText, type Problem, problemsOf } from "./records/problems.ts";
 export { type InstanceReport, PROCESSES_CHECK, parseReport, type TrialReport } from "./records/report.ts";
-export { currentStage, type Rollout, type RolloutFailure, type RolloutStatus, type Stage, type Trial } from "./records/rollout.ts";
+export {
+  currentStage,
+  type Rollout,
+  type RolloutFailure,
+  type RolloutStatus,
+  type Stage,
+  type Trial,
+} from "./records/rollout.ts";
 export {
   type Changes,
   type Content,
@@ -47,4 +81,12 @@ export {
   type Settings,
   settingChanges,
 } from "./settings/settings.ts";
-export { PROCESS_SETTINGS, RELEASE_SETTINGS, ROLLOUT_SETTINGS, readSetting, type Setting, type SettingTable, writtenName } from "./settings/table.ts";
+export {
+  PROCESS_SETTINGS,
+  RELEASE_SETTINGS,
+  ROLLOUT_SETTINGS,
+  readSetting,
+  type Setting,
+  type SettingTable,
+  writtenName,
+} from "./settings/table.ts";

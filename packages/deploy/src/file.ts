@@ -18,7 +18,17 @@ export interface DeployFile {
 
 const FILE_CHARS_MAX = 65_536;
 /** Names that belong on the command line of `dister run`, because they describe one machine. */
-const OF_THE_MACHINE = ["user", "listen", "host", "trust-proxy", "base-dir", "state-dir", "pass-token", "tag", "weight"];
+const OF_THE_MACHINE = [
+  "user",
+  "listen",
+  "host",
+  "trust-proxy",
+  "base-dir",
+  "state-dir",
+  "pass-token",
+  "tag",
+  "weight",
+];
 
 const PROCESS = z.strictObject(
   {
@@ -108,14 +118,19 @@ function closed(required: readonly string[], properties: object): object {
 
 function propertiesOf(table: SettingTable): object {
   const entries = Object.entries(table).map(([name, { kind, list, description }]) => {
-    const schema = list ? { anyOf: [{ type: "array", items: kind.schema }, { type: ["string", "number"] }] } : kind.schema;
+    const schema = list
+      ? { anyOf: [{ type: "array", items: kind.schema }, { type: ["string", "number"] }] }
+      : kind.schema;
     return [writtenName(name), { description, ...schema }];
   });
   return Object.fromEntries(entries);
 }
 
 function fieldsOf(table: SettingTable): Record<string, z.ZodType> {
-  const entries = Object.entries(table).map(([name, setting]) => [writtenName(name), fieldOf(writtenName(name), setting)]);
+  const entries = Object.entries(table).map(([name, setting]) => [
+    writtenName(name),
+    fieldOf(writtenName(name), setting),
+  ]);
   return Object.fromEntries(entries);
 }
 
@@ -144,7 +159,8 @@ function contentOf(document: Document, invalid: (offset: number, problem: string
 }
 
 function withStoredNames(values: object): object {
-  const storedName = (name: string): string => name.replace(/-([a-z])/g, (_all, letter: string) => letter.toUpperCase());
+  const storedName = (name: string): string =>
+    name.replace(/-([a-z])/g, (_all, letter: string) => letter.toUpperCase());
   return Object.fromEntries(Object.entries(values).map(([name, value]) => [storedName(name), value]));
 }
 

@@ -33,7 +33,6 @@ export function addOwner(program: Command, session: Session): void {
     .addHelpText("after", examples("dister owner end shop --dry-run"))
     .action((name: string, { dryRun, yes }: { dryRun?: boolean; yes?: boolean }) =>
       session.write(async ({ client }) => {
-        await session.beforeWrite(client, { owner: name });
         if (dryRun || (!yes && session.io.stdin.isTTY)) {
           const data = await client.owners.end({ name, dryRun: true }, END_OPTIONS);
           const text = holdingsText(`${name} holds`, data);

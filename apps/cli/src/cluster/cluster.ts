@@ -1,6 +1,7 @@
 import type { Client, WriteOptions } from "@dister/client";
-import { type InstanceProblem, instanceProblems } from "@dister/model";
+import { type Problem, problemsOf } from "@dister/deploy/browser";
 import { DisterError, isHexId } from "@dister/types";
+import { readAllLocally } from "../deploy/applications.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import type { Reply } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
@@ -46,9 +47,8 @@ export async function showStatus(client: Client): Promise<Reply> {
   }
 }
 
-async function readProblems(client: Client): Promise<InstanceProblem[]> {
-  const services = await client.services.listReadable();
-  return services.flatMap(({ name, instances }) => instanceProblems(name, instances));
+async function readProblems(client: Client): Promise<Problem[]> {
+  return (await readAllLocally(client)).flatMap(({ application }) => problemsOf(application));
 }
 
 /**

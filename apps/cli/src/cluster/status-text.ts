@@ -1,4 +1,5 @@
-import { bytesText, countText, durationText, type InstanceProblem, UNITS_MS } from "@dister/model";
+import type { Problem } from "@dister/deploy/browser";
+import { bytesText, countText, durationText, UNITS_MS } from "@dister/model";
 import { type ClientStatus, type MemberStatus, STATUS } from "@dister/types";
 import { callersTable, ownersTable } from "../access/usage-table.ts";
 import { type Column, formatTable, printable } from "../terminal/table.ts";
@@ -49,7 +50,7 @@ export function clientText(report: ClientStatus): string {
 }
 
 /** Formats problems, each with what to do about it. */
-export function problemsText(problems: readonly Pick<InstanceProblem, "title" | "advice">[]): string {
+export function problemsText(problems: readonly Pick<Problem, "title" | "advice">[]): string {
   const texts = problems.slice(0, PROBLEMS_SHOWN).map(({ title, advice }) => `${title}. ${advice}`);
   if (problems.length > PROBLEMS_SHOWN) texts.push(`${problems.length - PROBLEMS_SHOWN} more; --json lists all`);
   return factLines(texts.map((text) => ["problem", text]));

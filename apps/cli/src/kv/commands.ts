@@ -25,8 +25,6 @@ import {
 import { PURGE, purgeAfter, purgeKeys } from "./purge.ts";
 import { readValue } from "./value.ts";
 
-const YES = ["--yes", "Write at once, without being offered a rollout when a service watches the key"] as const;
-
 /** Adds `kv` and `txn`. */
 export function addKv(program: Command, session: Session): void {
   const kv = program.command("kv").description("Read and write keys");
@@ -96,7 +94,6 @@ function addPut(kv: Command, session: Session): void {
     )
     .addOption(new Option("--if-absent", "Only if the key does not exist").conflicts("ifVersion"))
     .option("--fence <lock:token>", "Only while this lock is held with this fencing token")
-    .option(...YES)
     .addOption(messageOption())
     .addHelpText(
       "after",
@@ -119,7 +116,7 @@ function addPut(kv: Command, session: Session): void {
         if (value.length === 0 && argument !== "")
           session.io.stderr.write("warning: the input is empty, so the value will be empty\n");
         const options = { ...write, ...conditions, ...(ttl === undefined ? {} : { ttlMs: ttl }) };
-        return setValue(client, { key, value, ...options }, session);
+        return setValue(client, { key, value, ...options });
       });
     });
 }
@@ -143,7 +140,6 @@ function addIncrement(kv: Command, session: Session): void {
     .addHelpText("after", examples("dister kv incr builds", "dister kv incr stock -5"))
     .action((key: string, by: number) =>
       session.write(async ({ client, write }) => {
-        await session.beforeWrite(client, { keys: [key] });
         const data = await client.kv.increment(key, by, write);
         return { data, text: String(data.value) };
       }),
@@ -167,20 +163,19 @@ function addRemove(kv: Command, session: Session): void {
       }
       if (prefix === undefined) {
         return session.write(async (connection) => {
-          const reply = await deleteKeys(connection, keys, session);
+          const reply = await deleteKeys(connection, keys);
           return purge ? purgeAfter(reply, connection.client, keys, session.io) : reply;
         });
       }
       return session.write(async ({ client, write }) => {
         assertNoRequestId(write);
-        await session.beforeWrite(client, { prefixes: [prefix] });
         return deletePrefix(client, { prefix, yes: yes === true }, session.io);
       });
     });
   kv.command("purge")
     .description("Erase the earlier versions of keys, also of deleted keys; the current values stay")
     .argument("<key...>")
-    .addHelpText("after", examples("dister kv purge shop/env"))
+    .addHelpText("after", examples("dister kv purge db/password"))
     .action((keys: string[]) => session.write(({ client, write }) => purgeKeys(client, keys, write)));
 }
 
@@ -228,11 +223,10 @@ function addHistory(kv: Command, session: Session): void {
     .description("Set a key to an earlier value, unless it has changed in the meantime")
     .addArgument(filled("<key>"))
     .addArgument(index())
-    .option(...YES)
     .addOption(messageOption())
     .addHelpText("after", examples("dister kv rollback app/config", "dister kv rollback app/config 4821"))
     .action((key: string, at: number | undefined, flags: MessageFlag) =>
-      session.write(({ client, write }) => rollBack(client, { key, index: at, ...write, ...flags }, session)),
+      session.write(({ client, write }) => rollBack(client, { key, index: at, ...write, ...flags })),
     );
 }
 
@@ -253,10 +247,7 @@ function addTransfer(kv: Command, session: Session): void {
     .description("Show how a folder or an export differs from the stored keys, and write the changes; safe to repeat")
     .argument("[path]", "Folder with one file per key, file from kv export, or - for standard input", "-")
     .option("--prefix <prefix>", "Key prefix: put before each path of a folder, or used to filter an export")
-    .option(
-      "--prune",
-      "Remove keys under the prefix that are not in the source, except keys with a lease and keys of rollouts",
-    )
+    .option("--prune", "Remove keys under the prefix that are not in the source, except keys with a lease")
     .option("--dry-run", "Only show the difference")
     .option("--check", "Only show the difference, and exit with 8 if there is one")
     .option("--force", "Allow --prune to remove more than half of the keys")

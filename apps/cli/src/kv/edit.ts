@@ -5,7 +5,6 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import type { Client, KvRecord, Value } from "@dister/client";
 import { isDisterError } from "@dister/types";
-import { assertStaysSealed } from "../secrets/sealed-edits.ts";
 import { repeatable } from "../session/repeatable.ts";
 import type { Session } from "../session/session.ts";
 import { confirm } from "../terminal/confirm.ts";
@@ -32,7 +31,7 @@ export interface EditOptions extends ShowFlag {
  * edited file is kept, so that the user can continue.
  */
 export async function editKey(client: Client, options: EditOptions, session: Session): Promise<Reply> {
-  const { key, file, message, yes } = options;
+  const { key, file, message } = options;
   const { io } = session;
   const before = await client.kv.record(key);
   const old = before?.value ?? "";
@@ -52,10 +51,7 @@ export async function editKey(client: Client, options: EditOptions, session: Ses
     const value = typeof edited === "string" && !old.endsWith("\n") ? edited.replace(/\r?\n$/, "") : edited;
     if (isSameValue(old, value)) return { data: { changed: 0 }, text: "no changes" };
     await review({ before, value }, options, io);
-    assertStaysSealed(key, before?.value, value);
-    const rolledOut = await session.beforeWrite(client, { keys: [key], value, stored: before, message, yes });
-    isKept = Boolean(rolledOut?.exitCode);
-    return rolledOut ?? (await save(client, { before, value }, options, io));
+    return await save(client, { before, value }, options, io);
   } catch (error) {
     isKept = !isSameValue(old, await readFile(path).catch(() => old));
     throw error;

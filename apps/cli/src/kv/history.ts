@@ -1,6 +1,5 @@
 import type { Client, KeyHistory, KvRecord, SetOptions } from "@dister/client";
 import { DisterError } from "@dister/types";
-import type { Session } from "../session/session.ts";
 import type { Io } from "../terminal/io.ts";
 import { done, type Reply } from "../terminal/output.ts";
 import { firstCharacters, formatTable } from "../terminal/table.ts";
@@ -58,23 +57,12 @@ export async function showDifference(
 }
 
 /** Writes an earlier value again, unless the key has changed in the meantime. */
-export async function rollBack(
-  client: Client,
-  { key, index, yes, ...write }: Version & SetOptions & { readonly yes?: boolean },
-  session: Session,
-): Promise<Reply> {
+export async function rollBack(client: Client, { key, index, ...write }: Version & SetOptions): Promise<Reply> {
   const { current, versions } = await readHistory(client, key);
   const { value, flags, modifyIndex } = versionAt(versions, key, index);
   const { message = `rollback to index ${modifyIndex}` } = write;
   const condition = current === null ? { ifAbsent: true } : { ifModifyIndex: current.modifyIndex };
-  const rolledOut = await session.beforeWrite(client, {
-    keys: [key],
-    value,
-    stored: current ?? undefined,
-    message,
-    yes,
-  });
-  return rolledOut ?? done(await client.kv.set(key, value, { ...write, ...condition, flags, message }));
+  return done(await client.kv.set(key, value, { ...write, ...condition, flags, message }));
 }
 
 async function readHistory(client: Client, key: string): Promise<KeyHistory> {

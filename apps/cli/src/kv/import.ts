@@ -1,8 +1,7 @@
 import { stat } from "node:fs/promises";
 import type { Client, Condition, KvRecord, Operation } from "@dister/client";
-import { countText, isRolloutKey } from "@dister/model";
+import { countText, isDeployKey } from "@dister/model";
 import { DisterError, LIMITS } from "@dister/types";
-import { assertStaysSealed } from "../secrets/sealed-edits.ts";
 import { repeatable } from "../session/repeatable.ts";
 import type { Session } from "../session/session.ts";
 import { confirm } from "../terminal/confirm.ts";
@@ -64,7 +63,6 @@ const CHANGE_BYTES_MAX = LIMITS.httpBodyBytesMax - 1024;
 export async function importKeys(client: Client, options: ImportOptions, session: Session): Promise<Reply> {
   const { io, json } = session;
   const { changes, unchanged } = await planImport(client, await readSource(options, io), options);
-  for (const { key, before, after } of changes) if (before && after) assertStaysSealed(key, before.value, after.value);
   const batches = batchesOf({ changes, unchanged }, options);
   if (!json) for (const change of changes) io.stdout.write(changeText(change, options, io));
 
@@ -91,10 +89,6 @@ export async function importKeys(client: Client, options: ImportOptions, session
       EXIT.failed,
     );
   }
-  const only = changes.length === 1 && !options.dryRun ? changes[0] : undefined;
-  const offer = { value: only?.after?.value, stored: only?.before, message: options.message, yes: options.yes };
-  const rolledOut = await session.beforeWrite(client, { keys: changes.map(({ key }) => key), ...offer });
-  if (rolledOut !== undefined) return rolledOut;
   if (options.dryRun) return dryRun;
   if (!options.yes && changes.length > added.length) await confirm(`${summary}. Write this?`, io);
   await writeBatches(client, batches, io);
@@ -111,12 +105,12 @@ async function readSource({ path, prefix = "", prune }: ImportOptions, io: Io): 
       skipped++;
       continue;
     }
-    if (isRolloutKey(item.key))
+    if (isDeployKey(item.key))
       throw invalidInput(
         "key",
         item.key,
-        "a name that rollouts do not use",
-        `cannot import ${item.key}, because rollouts use that key`,
+        "a name that deploys do not use",
+        `cannot import ${item.key}, because deploys use that prefix`,
       );
     const first = source.get(item.key);
     if (first !== undefined) {
@@ -155,7 +149,7 @@ export async function planImport(
     const after = source.get(key);
     missing.delete(key);
     if (after === undefined) {
-      if (prune && lease === undefined && !isRolloutKey(key)) removed.push({ type: "removed", key, before });
+      if (prune && lease === undefined && !isDeployKey(key)) removed.push({ type: "removed", key, before });
     } else if (isSameValue(value, after.value) && (after.flags ?? flags) === flags)
       unchanged.push({ key, modifyIndex });
     else changed.push({ type: "changed", key, before, after });

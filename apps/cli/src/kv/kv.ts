@@ -1,9 +1,6 @@
 import type { Client, KvRecord, Page, SetOptions, Value } from "@dister/client";
-import { isEnvironment } from "@dister/model";
 import { DisterError } from "@dister/types";
-import { assertStaysSealed } from "../secrets/sealed-edits.ts";
 import type { Connection } from "../session/connection.ts";
-import type { Session } from "../session/session.ts";
 import { withMetadata } from "../session/with-metadata.ts";
 import { EXIT, type ExitCode } from "../terminal/exit-code.ts";
 import type { Io } from "../terminal/io.ts";
@@ -37,26 +34,11 @@ export async function writeRawValue(client: Client, key: string, { stdout }: Pic
   return EXIT.done;
 }
 
-export async function setValue(
-  client: Client,
-  { key, value, yes, ...options }: Pair & SetOptions & { readonly yes?: boolean },
-  session: Session,
-): Promise<Reply> {
-  // Offer a rollout only if the write has no condition, lease, or request id.
-  const { message, ...demands } = options;
-  const offered = Object.keys(demands).length === 0 ? value : undefined;
-  // Ignore a failure to read the old value, because the token may be allowed to write but not to read.
-  if (isEnvironment(key, value)) assertStaysSealed(key, await client.kv.get(key).catch(() => undefined), value);
-  const rolledOut = await session.beforeWrite(client, { keys: [key], value: offered, message, yes });
-  return rolledOut ?? done(await client.kv.set(key, value, options));
+export async function setValue(client: Client, { key, value, ...options }: Pair & SetOptions): Promise<Reply> {
+  return done(await client.kv.set(key, value, options));
 }
 
-export async function deleteKeys(
-  { client, write }: Connection,
-  keys: readonly string[],
-  session: Session,
-): Promise<Reply> {
-  await session.beforeWrite(client, { keys });
+export async function deleteKeys({ client, write }: Connection, keys: readonly string[]): Promise<Reply> {
   return removed(await client.kv.delete(keys, write), new Set(keys).size);
 }
 

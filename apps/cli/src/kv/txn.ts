@@ -31,11 +31,6 @@ export async function runTransaction(
   const { ttl: ttlMs, ...lists } = read.value as OperationBody<"txn.run">;
   const decoded = Object.entries(lists).map(([name, steps]) => [name, steps?.map(decodedStep)]);
   const writes = [...(lists.then ?? []), ...(lists.else ?? [])].filter(({ op }) => !op.startsWith("get"));
-  const keys = writes.flatMap((step) => ("key" in step ? step.key : []));
-  await session.beforeWrite(client, {
-    keys,
-    prefixes: writes.flatMap((step) => ("prefix" in step ? step.prefix : [])),
-  });
   const result = await client.txn({ ...Object.fromEntries(decoded), ttlMs }, write).catch((error: unknown) => {
     // A transaction that only reads has changed nothing, so it must not end with the exit code of an unknown outcome.
     if (writes.length > 0 || ttlMs !== undefined || !isDisterError(error, "DISTER_ERR_TIMEOUT")) throw error;

@@ -1,6 +1,5 @@
 import type { Client } from "@dister/client";
-import { durationText } from "@dister/model";
-import { formatDuration } from "../session/arguments.ts";
+import { durationText, formatDuration } from "@dister/model";
 import type { Reply } from "../terminal/output.ts";
 import { simpleTable } from "../terminal/table.ts";
 

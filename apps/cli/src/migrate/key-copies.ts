@@ -1,5 +1,5 @@
 import type { Client, KvRecord } from "@dister/client";
-import { isRolloutKey } from "@dister/model";
+import { isDeployKey } from "@dister/model";
 import { LIMITS } from "@dister/types";
 import { KeySchema } from "@dister/types/schemas";
 import { type Batch, batchesOf, planImport } from "../kv/import.ts";
@@ -58,7 +58,7 @@ function refusalReason(key: string, value: Buffer): string | undefined {
   if (problem !== undefined) return `its name has ${Buffer.byteLength(key)} bytes, expected ${problem.message}`;
   // Consul replaces bytes that are not valid UTF-8 with this character.
   if (key.includes("\uFFFD")) return "its name is not UTF-8";
-  if (isRolloutKey(key)) return "rollouts use this name";
+  if (isDeployKey(key)) return "deploys use this prefix";
   if (value.length <= LIMITS.valueBytesMax) return undefined;
   return `its value has ${value.length} bytes, expected at most ${LIMITS.valueBytesMax}`;
 }

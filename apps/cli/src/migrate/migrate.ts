@@ -41,8 +41,6 @@ async function migrate(client: Client, options: MigrateOptions, session: Session
   const { difference, refused, locked, batches } = await planKeys(client, keys);
   const report: Report = { keys: difference, refused, notCopied: { ...others, lockedKeys: locked } };
   if (!json) io.stdout.write(`${reportText(report)}\n\n`);
-  const written = batches.flatMap(({ then }) => then.flatMap((step) => ("key" in step ? step.key : [])));
-  await session.beforeWrite(client, { keys: written });
   if (!options.dryRun) await writeBatches(client, batches, io);
   const text = options.dryRun ? "dry run: nothing was written" : "copied";
   if (refused.length === 0) return { data: report, text };

@@ -3,13 +3,12 @@
 
 import { networkInterfaces } from "node:os";
 import type { Client } from "@dister/client";
+import type { InstanceAddress, OwnMachine, Protocol, StateKeeper } from "@dister/deploy/instance";
 import { isLoopback, retry } from "@dister/model";
 import {
   claimPort,
   HEALTH_PATH,
-  type InstanceAddress,
   type LocalProxy,
-  type OwnMachine,
   PROXY_PORTS,
   type ProxyOptions,
   startProxy,
@@ -17,11 +16,13 @@ import {
 import { DisterError, isDisterError, writtenAddress } from "@dister/types";
 import { systemClock, systemRng } from "@dister/types/system";
 import { LOOPBACK, OWN_ADDRESS, type RunRequest } from "./request.ts";
-import type { StateFile } from "./state-file.ts";
+
+/** The options of `dister run`, and what its port speaks. */
+type AddressRequest = RunRequest & { readonly protocol: Protocol };
 
 export interface AddressParts extends Pick<ProxyOptions, "log" | "isHealthy"> {
   readonly client: Client;
-  readonly file: StateFile;
+  readonly keeper: StateKeeper;
   /** Aborts the wait for the cluster. */
   readonly signal: AbortSignal;
 }
@@ -35,8 +36,10 @@ export interface OpenAddress extends OwnMachine {
   readonly proxy: LocalProxy | undefined;
 }
 
-/** How long to ask the cluster for this machine's address before the remembered address is used, in milliseconds. */
-const LOOKUP_MS = 2_000;
+/** How long to ask the cluster for this machine's address, in milliseconds. A remembered address is used after the shorter time. */
+const LOOKUP_MS = { first: 2_000, later: 300 };
+/** How long a request waits for the first process, in milliseconds. From then on, the setting `start-timeout` applies. */
+const HOLD_MS = 60_000;
 const WILDCARDS = ["0.0.0.0", "::"];
 const LISTEN_PROBLEMS: Readonly<Record<string, readonly [reason: string, advice?: string]>> = {
   EADDRINUSE: ["another program listens there", "Stop it, or choose another port"],
@@ -49,8 +52,8 @@ const LISTEN_PROBLEMS: Readonly<Record<string, readonly [reason: string, advice?
  * @throws DisterError if the proxy cannot listen, or if the cluster refuses the token and no earlier run has saved this machine's
  * address.
  */
-export async function openAddress(request: RunRequest, parts: AddressParts): Promise<OpenAddress> {
-  const { client, file, signal, log } = parts;
+export async function openAddress(request: AddressRequest, parts: AddressParts): Promise<OpenAddress> {
+  const { client, keeper, signal, log } = parts;
   let machine = request.host ?? (await machineAddress(request, parts));
   const { proxy, port } = await openProxy(request, boundHost(request, machine), parts);
   const current = (): InstanceAddress => instanceAddress(request, machine, port);
@@ -60,27 +63,29 @@ export async function openAddress(request: RunRequest, parts: AddressParts): Pro
     log(`the address of this machine has changed from ${machine} to ${found}`);
     if (boundHost(request, found) !== boundHost(request, machine)) await proxy?.move(found);
     machine = found;
-    await file.update({ host: found });
+    keeper.update({ host: found });
     return current();
   };
   return { proxy, current, follow, hasAddress, hasMoved: () => request.host === undefined && !hasAddress(machine) };
 }
 
-function boundHost({ listen }: RunRequest, machine: string): string {
+function boundHost({ listen }: AddressRequest, machine: string): string {
   return listen === undefined || listen.host === OWN_ADDRESS ? machine : (listen.host ?? LOOPBACK);
 }
 
-async function openProxy(request: RunRequest, bound: string, parts: AddressParts) {
-  const { protocol, listen, trustProxy: trustedPeers = [], startTimeout: holdMs } = request;
+async function openProxy(request: AddressRequest, bound: string, parts: AddressParts) {
+  const { protocol, listen, trustProxy: trustedPeers = [] } = request;
   if (protocol === "none") return { proxy: undefined, port: null };
   // Listen on both IPv4 and IPv6 loopback, because nginx tries both addresses of `localhost`.
   const hosts = listen !== undefined && listen.host === undefined ? [LOOPBACK, "::1"] : [bound];
   const open = (port: number): Promise<LocalProxy> =>
-    startProxy({ protocol, hosts, port, trustedPeers, holdMs, ...parts }).catch((error: NodeJS.ErrnoException) => {
-      const [reason, ...advice] = LISTEN_PROBLEMS[error.code ?? ""] ?? [error.message];
-      const problem = `cannot listen on ${writtenAddress(bound, port)}: ${reason}`;
-      throw new DisterError("DISTER_ERR_INVALID", { problem }, { message: [problem, ...advice].join(". ") });
-    });
+    startProxy({ protocol, hosts, port, trustedPeers, holdMs: HOLD_MS, ...parts }).catch(
+      (error: NodeJS.ErrnoException) => {
+        const [reason, ...advice] = LISTEN_PROBLEMS[error.code ?? ""] ?? [error.message];
+        const problem = `cannot listen on ${writtenAddress(bound, port)}: ${reason}`;
+        throw new DisterError("DISTER_ERR_INVALID", { problem }, { message: [problem, ...advice].join(". ") });
+      },
+    );
   const { proxy, port } = listen
     ? { proxy: await open(listen.port), port: listen.port }
     : await openAnyPort(open, parts);
@@ -88,7 +93,7 @@ async function openProxy(request: RunRequest, bound: string, parts: AddressParts
   return { proxy, port };
 }
 
-function instanceAddress(request: RunRequest, machine: string, port: number | null): InstanceAddress {
+function instanceAddress(request: AddressRequest, machine: string, port: number | null): InstanceAddress {
   if (port === null) return { host: machine, port };
   const [{ protocol }, bound] = [request, boundHost(request, machine)];
   // Behind NAT, callers use the address from --host.
@@ -111,16 +116,18 @@ function hasAddress(host: string): boolean {
   }
 }
 
-async function machineAddress(request: RunRequest, { client, file, signal, log }: AddressParts): Promise<string> {
-  const old = file.state.host;
+async function machineAddress(request: AddressRequest, { client, keeper, signal, log }: AddressParts): Promise<string> {
+  const old = keeper.state.host;
   const lookUp = (): Promise<string> =>
-    client.ownAddress({ signal, timeoutMs: LOOKUP_MS }).catch((error: unknown) => {
-      if (old === undefined || signal.aborted) throw error;
-      // Fall back on the remembered address, unless the machine has lost it and the proxy must listen there. A lost address is
-      // never registered.
-      if (hasAddress(old) || request.protocol === "none" || boundHost(request, old) !== old) return old;
-      throw error;
-    });
+    client
+      .ownAddress({ signal, timeoutMs: old !== undefined && hasAddress(old) ? LOOKUP_MS.later : LOOKUP_MS.first })
+      .catch((error: unknown) => {
+        if (old === undefined || signal.aborted) throw error;
+        // Fall back on the remembered address, unless the machine has lost it and the proxy must listen there. A lost address is
+        // never registered.
+        if (hasAddress(old) || request.protocol === "none" || boundHost(request, old) !== old) return old;
+        throw error;
+      });
   const host = await lookUp().catch((error: Error) => {
     signal.throwIfAborted();
     if (!isDisterError(error) || !error.retryable) throw error;
@@ -128,18 +135,18 @@ async function machineAddress(request: RunRequest, { client, file, signal, log }
     log(`waiting for the cluster, because ${reason}: ${error.message}`);
     return retry(lookUp, { clock: systemClock, rng: systemRng, signal });
   });
-  await file.update({ host });
+  keeper.update({ host });
   return host;
 }
 
 /** Opens the remembered port if it is still free, and otherwise a new one. */
-async function openAnyPort(open: (port: number) => Promise<LocalProxy>, { file, log }: AddressParts) {
-  const remembered = file.state.port;
+async function openAnyPort(open: (port: number) => Promise<LocalProxy>, { keeper, log }: AddressParts) {
+  const remembered = keeper.state.port;
   const proxy =
     remembered && (await open(remembered).catch(({ details }: DisterError) => log(String(details["problem"]))));
   if (proxy) return { proxy, port: remembered };
   const { port } = await claimPort(PROXY_PORTS);
   const opened = await open(port);
-  await file.update({ port });
+  keeper.update({ port });
   return { proxy: opened, port };
 }

@@ -1,22 +1,27 @@
-// Assembles `dister run` from the parts of `@dister/supervisor`, and takes it down in the right order.
+// Assembles `dister run` from the parts of `@dister/deploy` and `@dister/supervisor`, and takes it down in the right order.
 
 import { createHash, randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { resolve } from "node:path";
-import { durationText, RUN_VARIABLE, type RunInstance, releasePart } from "@dister/model";
-import { keyFolders, openVariables } from "@dister/secrets";
+import type { Client } from "@dister/client";
+import { NO_VERSION } from "@dister/deploy/browser";
 import {
-  type InstanceOptions,
-  type Launcher,
-  lossySink,
-  type Program,
+  likelyProtocol,
+  openState,
+  type Protocol,
+  protocolOf,
+  type StateKeeper,
   SupervisedInstance,
-  SystemLauncher,
-} from "@dister/supervisor";
+  statePath,
+} from "@dister/deploy/instance";
+import { durationText, RUN_VARIABLE, type RunInstance, releasePart, serviceOfProcess } from "@dister/model";
+import { keyFolders, openVariables } from "@dister/secrets";
+import { type Launcher, type LauncherOptions, lossySink, SystemLauncher } from "@dister/supervisor";
 import { codeOfSignal, StartError } from "@dister/supervisor/processes";
 import { DisterError } from "@dister/types";
 import { shrinkHeap, systemClock, systemRng } from "@dister/types/system";
+import { stateFolder } from "../files/state-folder.ts";
 import { DAY_MS } from "../session/arguments.ts";
 import { type Connection, inheritedVariables } from "../session/connection.ts";
 import { currentFolder } from "../setup/linux-process.ts";
@@ -25,7 +30,6 @@ import type { Io } from "../terminal/io.ts";
 import { printable } from "../terminal/table.ts";
 import { openAddress } from "./address.ts";
 import type { RunRequest } from "./request.ts";
-import { StateFile, statePath } from "./state-file.ts";
 
 const PASSED_SIGNALS: readonly NodeJS.Signals[] = ["SIGHUP", "SIGQUIT", "SIGUSR1", "SIGUSR2"];
 /** A second SIGINT within this time is the same Ctrl-C, which `npm` or `sudo` has passed on. */
@@ -37,114 +41,140 @@ const SHRINK_AFTER_MS = 5_000;
 /** Variables that systemd sets, and that the program does not inherit, because they point to the files of `dister run` itself. */
 const UNIT_VARIABLES = ["STATE_DIRECTORY", "CREDENTIALS_DIRECTORY"];
 
+/** What lasts as long as `dister run`, even if its instance is opened again with another protocol. */
+interface Lasting {
+  readonly client: Client;
+  readonly keeper: StateKeeper;
+  readonly launcher: SystemLauncher;
+  /** The base environment of the processes. */
+  readonly env: object;
+  readonly startId: string;
+  readonly signal: AbortSignal;
+  readonly log: (line: string) => void;
+}
+
 /**
- * Runs a program as an instance of a service until a signal arrives.
- * @throws if the very first start shows a mistake of the user, such as a wrong token, key, or command.
+ * Runs one process type of a service until a signal arrives.
+ * @throws if the very first start shows a mistake of the user, such as a wrong token or command.
  */
-export async function supervise(request: RunRequest, { client, urls }: Connection, io: Io): Promise<number> {
+export async function supervise(given: RunRequest, { client, urls }: Connection, io: Io): Promise<number> {
+  const request = withAbsoluteFolder(given, io);
   const sinks = [lossySink(io.stdout), lossySink(io.stderr)] as const;
   const log = (line: string): void => sinks[1](Buffer.from(`dister: ${printable(line)}\n`));
-  const program = programOf(request, io);
-  // DISTER_RUN is added to this environment once the address of the instance is known.
-  const env = { ...program.env };
-  const launcher = new SystemLauncher({ ...program, env, sinks }, log);
+  const options = launcherOptions(request, io);
+  const launcher = new SystemLauncher({ ...options, sinks }, log);
   const ending = new AbortController();
-  const { signal } = ending;
-  const ended = once(signal, "abort");
   // This timer keeps Node.js running while there is no process and no port. Neither the client nor a signal handler would.
   using _alive = setInterval(() => {}, DAY_MS);
   using _shrinking = setTimeout(shrinkHeap, SHRINK_AFTER_MS);
   using _signals = handleSignals(io, ending, launcher);
   using _claim = await claimInstance(request, urls);
 
-  const file = StateFile.open(statePath(request, io.env), log);
-  const source = JSON.stringify([urls.toSorted(), request.keys, program.cwd, program.command]);
-  const saved = file.state.source === source ? file.state.version : undefined;
-  let instance: SupervisedInstance | undefined;
-  const isHealthy = (): boolean => instance?.supervisor.status.isHealthy === true;
-  const address = await openAddress(request, { client, file, signal, log, isHealthy }).catch((error: unknown) => {
-    if (!signal.aborted) throw error;
-  });
-  if (address === undefined) return EXIT.done;
-
-  const { proxy } = address;
-  const options = { ...instanceOptions(request), ...address.current(), saved };
-  const { service, id, port } = options;
-  const describe = (): RunInstance => ({ service, id, host: address.current().host, port });
-  // Use a getter, so that each new process gets the address that the machine has at that time.
-  Object.defineProperty(env, RUN_VARIABLE, { enumerable: true, get: () => JSON.stringify(describe()) });
-  const first = watchFirstStart(launcher);
-  instance = new SupervisedInstance(
-    {
-      ...{ client, clock: systemClock, rng: systemRng, log, launcher: first.launcher, traffic: proxy },
-      machine: address,
-      save: (version) =>
-        void file
-          .update({ version, source })
-          .then(() => launcher.keepRelease(version.variables))
-          .catch(({ message }: Error) => log(message)),
-    },
-    options,
-  );
-  // A failed first start ends `dister run`, with three exceptions: a saved version has run before; it is a systemd unit, which
-  // stays so that `dister ps` shows the cause; or it uses releases, where a deploy can fix the problem.
-  const mistakes = saved || request.installed || releasePart(program.cwd) ? [] : [first.failed];
-  const error = await Promise.race([ended.then(() => undefined), instance.refused, ...mistakes]);
-
-  if (error === undefined) {
-    if (proxy) log(`stopping when the open requests have finished, or after ${durationText(request.drainTimeout)}`);
-    await instance.drain();
+  const keeper = openState(statePath(request.stateDir ?? stateFolder(io.env), request), log);
+  const lasting = { client, keeper, launcher, env: options.env, startId: randomUUID(), signal: ending.signal, log };
+  const current = keeper.memory.head?.current ?? NO_VERSION;
+  let protocol: Protocol | undefined =
+    protocolOf(current, request) ?? likelyProtocol(request, request.listen !== undefined);
+  try {
+    while (protocol !== undefined && !ending.signal.aborted)
+      protocol = await runInstance({ ...request, protocol }, lasting);
+  } finally {
+    await keeper.close();
+    // Force an exit after a while if output is still buffered, because a stuck reader would keep this process alive.
+    if (process.stdout.writableLength + process.stderr.writableLength > 0)
+      setTimeout(() => process.exit(), FLUSH_MS).unref();
   }
-  await proxy?.close(error === undefined ? request.drainTimeout : 0);
-  await instance.stop();
-  await file.update({});
-  // Force an exit after a while if output is still buffered, because a stuck reader would keep this process alive.
-  if (process.stdout.writableLength + process.stderr.writableLength > 0)
-    setTimeout(() => process.exit(), FLUSH_MS).unref();
-  if (error !== undefined) throw error;
   return EXIT.done;
 }
 
-function programOf(request: RunRequest, io: Io): Program {
-  const { command, cwd = ".", protocol, port = "free", extraPort: extraPorts = [], check, stopSignal } = request;
-  const inherited = inheritedVariables(io.env, request).filter(([name]) => !UNIT_VARIABLES.includes(name));
-  return {
-    ...{ command, extraPorts, check, stopSignal },
-    // Leave a path that starts with a variable unresolved, because the variable can expand to an absolute path.
-    cwd: cwd.startsWith("$") ? cwd : resolve(currentFolder(io), cwd),
-    env: { ...Object.fromEntries(inherited), DISTER_INSTANCE: request.instance },
-    port: protocol === "none" ? "none" : port,
-    open: (variables) => openVariables(request.keys, variables, { folders: keyFolders(io.env) }),
-    checkTimeoutMs: request.checkTimeout,
-    stopTimeoutMs: request.stopTimeout,
-    releases: {
-      owner: request.name === undefined ? request.service : `${request.service}+${request.name}`,
-      fetch: request.fetch,
-      fetchTimeoutMs: request.fetchTimeout,
-      keepCount: request.keepReleases,
-    },
+/** Runs an instance until the signal aborts, or a version needs another protocol. Returns that protocol. */
+async function runInstance(
+  request: RunRequest & { readonly protocol: Protocol },
+  lasting: Lasting,
+): Promise<Protocol | undefined> {
+  const { client, keeper, launcher, startId, signal, log } = lasting;
+  const { service, type, overrides, protocol, instance: id, installed, weight } = request;
+  const ended = once(signal, "abort").then(() => undefined);
+  let instance: SupervisedInstance | undefined;
+  const isHealthy = (): boolean => instance?.supervisor.status.isHealthy === true;
+  const address = await openAddress(request, { client, keeper, signal, log, isHealthy }).catch((error: unknown) => {
+    if (!signal.aborted) throw error;
+  });
+  if (address === undefined) return undefined;
+
+  const { proxy } = address;
+  const describe = (): RunInstance => {
+    const { host, port } = address.current();
+    return { service: serviceOfProcess(service, type), id, host, port };
   };
+  // Use a getter, so that each new process gets the address that the machine has at that time.
+  Object.defineProperty(lasting.env, RUN_VARIABLE, {
+    enumerable: true,
+    configurable: true,
+    get: () => JSON.stringify(describe()),
+  });
+  // A failed first start ends `dister run` only if the user is there to mend the command line. In all other cases it stays, so
+  // that `dister ps` shows the cause, and a deploy can fix it.
+  const isTyped = overrides.command !== undefined && !installed && releasePart(overrides.cwd ?? "") === undefined;
+  const first = watchFirstStart(launcher);
+  const mistakes = isTyped && keeper.memory.worked.length === 0 ? [first.failed] : [];
+  instance = new SupervisedInstance(
+    {
+      client,
+      clock: systemClock,
+      rng: systemRng,
+      log,
+      keeper,
+      launcher: first.launcher,
+      releases: launcher,
+      traffic: proxy,
+      machine: address,
+    },
+    {
+      ...address.current(),
+      service,
+      type,
+      overrides,
+      protocol,
+      id,
+      startId,
+      installed,
+      weight,
+      tags: request.tag,
+      ttlMs: request.ttl,
+      minWaitMs: request.minWait,
+    },
+  );
+  const cause = await Promise.race([ended, instance.outgrown, instance.refused, ...mistakes]);
+
+  const { target, isHealthy: isServing } = instance.supervisor.status;
+  const drainMs = cause instanceof Error ? 0 : (target?.program.drainTimeoutMs ?? 0);
+  if (typeof cause === "string" && isServing) log(`starting again with the protocol ${cause}`);
+  if (cause === undefined && proxy)
+    log(`stopping when the open requests have finished, or after ${durationText(drainMs)}`);
+  if (cause === undefined || isServing) await instance.drain();
+  await proxy?.close(drainMs);
+  await instance.stop();
+  if (cause instanceof Error) throw cause;
+  return cause;
 }
 
-function instanceOptions(request: RunRequest): Omit<InstanceOptions, "host" | "port"> {
-  const { service, count, installed } = request;
+function withAbsoluteFolder(request: RunRequest, io: Io): RunRequest {
+  const { cwd } = request.overrides;
+  // Leave a path that starts with a variable unresolved, because the variable can expand to an absolute path.
+  if (cwd === undefined || cwd.startsWith("$")) return request;
+  return { ...request, overrides: { ...request.overrides, cwd: resolve(currentFolder(io), cwd) } };
+}
+
+function launcherOptions(request: RunRequest, io: Io): LauncherOptions {
+  const { service, type, name, baseDir, overrides } = request;
+  const inherited = inheritedVariables(io.env, request).filter(([variable]) => !UNIT_VARIABLES.includes(variable));
   return {
-    ...{ service, count, installed },
-    id: request.instance,
-    startId: randomUUID(),
-    envKeys: request.env ?? [],
-    needsRelease: releasePart(request.cwd ?? "") !== undefined,
-    tags: request.tag,
-    weight: request.weight * count,
-    isHttp: request.protocol === "http",
-    isExclusive: request.exclusive,
-    ttlMs: request.ttl,
-    minWaitMs: request.minWait,
-    checkIntervalMs: request.checkInterval,
-    checkTimeoutMs: request.checkTimeout,
-    startTimeoutMs: request.startTimeout,
-    hangTimeoutMs: request.hangTimeout,
-    drainTimeoutMs: request.drainTimeout,
+    env: { ...Object.fromEntries(inherited), DISTER_INSTANCE: request.instance },
+    folder: resolve(currentFolder(io), baseDir ?? "."),
+    isConfined: baseDir !== undefined && overrides.cwd === undefined,
+    owner: serviceOfProcess(service, type) + (name === undefined ? "" : `+${name}`),
+    open: (variables) => openVariables(service, variables, { folders: keyFolders(io.env) }),
   };
 }
 
@@ -165,12 +195,14 @@ function handleSignals(io: Io, ending: AbortController, launcher: SystemLauncher
  * Keeps a second `dister run` on this machine from using the same instance id, by listening on an abstract socket. Linux frees
  * the socket when the process ends.
  */
-async function claimInstance({ service, instance }: RunRequest, urls: readonly string[]): Promise<Disposable | null> {
+async function claimInstance(request: RunRequest, urls: readonly string[]): Promise<Disposable | null> {
+  const { instance } = request;
+  const service = serviceOfProcess(request.service, request.type);
   if (process.platform !== "linux") return null;
   const hash = createHash("sha256").update(JSON.stringify([urls.toSorted(), service, instance]));
   const server = createServer((socket) => socket.destroy()).unref();
   await once(server.listen(`\0dister-run-${hash.digest("hex")}`), "listening").catch(() => {
-    const message = `${service} already runs on this machine as ${instance}. For a second instance, use --name; for more processes, --count`;
+    const message = `${service} already runs on this machine as ${instance}. For a second instance, use --name; for more processes, dister scale`;
     throw new DisterError("DISTER_ERR_CONFLICT", {}, { message });
   });
   return { [Symbol.dispose]: () => void server.close() };
@@ -187,10 +219,10 @@ function watchFirstStart(inner: Launcher): { launcher: Launcher; failed: Promise
     throw error;
   };
   const launcher: Launcher = {
-    fetch: (variables, signal) => inner.fetch?.(variables, signal),
-    resolveFolder(variables) {
+    fetch: (proposal, signal) => inner.fetch?.(proposal, signal),
+    resolveFolder(proposal) {
       try {
-        return inner.resolveFolder(variables);
+        return inner.resolveFolder(proposal);
       } catch (error) {
         return fail(error as Error);
       }

@@ -5,13 +5,13 @@ import { join } from "node:path";
 import { unescape as decodePercents } from "node:querystring";
 import { replaceFile } from "@dister/certificates";
 import type { Client } from "@dister/client";
+import { publishedKeys } from "@dister/deploy";
 import { keyFileName, keyFiles, keyFolders, keyIdOf, publicKeyOf, readPrivateKey } from "@dister/secrets";
 import { assertPrivatePath, onDisk } from "@dister/types/system";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError, usageError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
 import { readSecretInput } from "../terminal/secret-input.ts";
-import { publishedKeys } from "./sealed-edits.ts";
 
 export interface PrivateKey {
   readonly keypair: string;

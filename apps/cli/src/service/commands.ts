@@ -1,4 +1,5 @@
 import { BALANCE_POLICIES, type CheckDefinition, type InstanceDefinition } from "@dister/client";
+import { formatDuration } from "@dister/model";
 import {
   CHECK_TYPE_NAMES,
   CHECK_TYPES,
@@ -11,12 +12,10 @@ import {
 } from "@dister/types";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { listFollowers } from "../kv/followers.ts";
-import { addRestart } from "../rollout/commands.ts";
 import {
   accumulating,
   durationOption,
   filled,
-  formatDuration,
   readInteger,
   readList,
   readNonEmpty,
@@ -32,7 +31,6 @@ import { checksTable } from "./checks-table.ts";
 import { type ImportOptions, importConsulServices } from "./consul-import.ts";
 import { instanceTable } from "./instance-table.ts";
 import { addInstances, addressOfInstance, removeInstances, setMode } from "./instances.ts";
-import { processTable } from "./process-table.ts";
 import { serviceTable } from "./service-table.ts";
 import { getService, removeServices, replaceServices } from "./services.ts";
 
@@ -51,17 +49,7 @@ export function addService(program: Command, session: Session): void {
   addAdd(service, session);
   addRegistration(service, session);
   addDrain(service, session);
-  addRestart(service, session);
   addBalance(program, session);
-}
-
-export function addPs(program: Command, session: Session): void {
-  program
-    .command("ps")
-    .description("List the processes that dister run keeps alive, on all machines")
-    .argument("[service]", "Default: all services that the token can read", readNonEmpty)
-    .addHelpText("after", examples("dister ps", "dister ps shop --json"))
-    .action((name: string | undefined) => session.read(({ client }) => processTable(client, name)));
 }
 
 function addReadCommands(service: Command, session: Session): void {

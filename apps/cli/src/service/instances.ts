@@ -1,7 +1,7 @@
 import type { Client, ModeResult, WriteOptions } from "@dister/client";
+import { formatDuration } from "@dister/model";
 import type { InstanceMode } from "@dister/types";
 import { writtenAddress } from "@dister/types";
-import { formatDuration } from "../session/arguments.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { done, type Reply, removed } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";

@@ -1,5 +1,6 @@
+import { formatDuration } from "@dister/model";
 import { expect, test } from "vitest";
-import { formatDuration, readDuration } from "./arguments.ts";
+import { readDuration } from "./arguments.ts";
 
 const read = (text: string): number => readDuration(text, 0, 86_400_000);
 

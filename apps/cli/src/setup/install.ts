@@ -4,16 +4,8 @@ import { chownSync, mkdirSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@dister/client";
-import {
-  configReports,
-  durationText,
-  type InstanceReport,
-  isLoopback,
-  keypairsOf,
-  NO_RELEASE,
-  releasePart,
-  reportKey,
-} from "@dister/model";
+import { readApplication } from "@dister/deploy/browser";
+import { durationText, isLoopback, releasePart } from "@dister/model";
 import { keyFiles, SYSTEM_KEY_FOLDER } from "@dister/secrets";
 import { exists } from "../files/files.ts";
 import { ownKeys, readKeyLine } from "../secrets/key-line.ts";
@@ -94,7 +86,7 @@ export async function install(request: InstallRequest, globals: GlobalOptions, i
       throw setupError(`the user ${user} cannot create releases in ${releases}. Run: chown ${user} ${releases}`);
     });
   }
-  const keypairs = keypairsOf(request.keys);
+  const keypairs = [service];
   const input = request.stdin ? await readKeyLine(io) : undefined;
   const tokens = { ...installed.tokens, given: input?.token ?? installed.tokens.given };
   const keys = [...ownKeys(keypairs, {}), ...ownKeys(keypairs, io.env), ...(input?.keys ?? [])];
@@ -211,7 +203,6 @@ async function waitUntilPassing(
     let seen = await observe(client, request, unit).catch((error: Error): Observation => ({ problem: error.message }));
     if ((await restarts()) - restartsBefore >= RESTARTS_MAX)
       seen = { problem: "dister run keeps ending", isFinal: true };
-    if (seen.problem === NO_RELEASE) return "waiting for its first release";
     const nowMs = performance.now();
     const { pids = "", problem = "its processes keep changing" } = seen;
     if (pids !== steady.pids) steady = { pids, sinceMs: nowMs };
@@ -233,15 +224,9 @@ interface Observation {
 }
 
 async function observe(client: Client, { service, instance }: ServiceName, unit: string): Promise<Observation> {
-  const { processes = [] } = ((await client.kv.getJson(reportKey(service, instance))) ?? {}) as Partial<InstanceReport>;
+  const { processes = [] } =
+    (await readApplication(client, service)).instances.find(({ id }) => id === instance)?.report ?? {};
   const unready = processes.find(({ state }) => state !== "serving");
-  if (unready?.state === "waiting" && unready.lastEnd === undefined) {
-    // No process has been started yet. If the instance reports that it has refused its environment, there is either no release,
-    // or fetching the release has failed.
-    const own = (await client.services.get(service))?.instances.find(({ id }) => id === instance);
-    const refused = configReports(own?.meta).find((report) => report.refused)?.refused;
-    if (refused !== undefined) return { problem: refused.reason, isFinal: true };
-  }
   if (unready !== undefined) {
     const { number, state, output, lastEnd, restarts } = unready;
     const problem = `process ${number}: ${output ?? lastEnd?.reason ?? `still ${state}`}`;

@@ -2,12 +2,12 @@
 
 import { rmSync } from "node:fs";
 import type { Client } from "@dister/client";
-import { publicKeyKey, sealedText } from "@dister/model";
+import { publishedKeys, readApplication } from "@dister/deploy";
+import { parseSealed, publicKeyKey } from "@dister/model";
 import { createPrivateKey, keyFiles, keyFolders, keyIdOf, publicKeyOf, SYSTEM_KEY_FOLDER } from "@dister/secrets";
 import { onDisk } from "@dister/types/system";
 import type { Command } from "commander";
 import { keyLine, readKeyLine, storeKey } from "../secrets/key-line.ts";
-import { publishedKeys } from "../secrets/sealed-edits.ts";
 import { filled } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import { repeatable } from "../session/repeatable.ts";
@@ -33,7 +33,7 @@ export function addKeypair(program: Command, session: Session): void {
     keypair
       .command(name)
       .description(description)
-      .addArgument(filled("<service>", "The service, or another folder that contains an environment"))
+      .addArgument(filled("<service>"))
       .addHelpText("after", examples(`dister keypair ${name} shop`))
       .action((service: string) => session.read(({ client }) => work(client, service, io)));
   add("create", "Store a new private key on this machine, and its public key in the cluster", create);
@@ -106,8 +106,8 @@ async function importKeys(io: Io): Promise<Reply> {
 
 /**
  * Removes old private keys from this machine. Only keys that this cluster has replaced are removed, because an unknown key may
- * belong to another cluster. A key is kept if any value under `KEYPAIR/` is still encrypted for it, including the new value of a
- * running rollout.
+ * belong to another cluster. A key is kept if the current version has a value that is sealed for it, or the version of a
+ * running rollout has.
  */
 async function purge(client: Client, keypair: string, io: Io): Promise<Reply> {
   const files = keyFiles(keypair, keyFolders(io.env).slice(0, 1));
@@ -118,9 +118,10 @@ async function purge(client: Client, keypair: string, io: Io): Promise<Reply> {
   const old = files.filter(({ keyId }) => keyId !== current && replaced.includes(keyId));
   const unknown = files.filter(({ keyId }) => keyId !== current && !replaced.includes(keyId));
   const users = new Map<string, string>();
-  for await (const { key, value } of client.kv.list(`${keypair}/`)) {
-    for (const { keyId } of old)
-      if (String(value).includes(sealedText({ keyId, ciphertext: "" }))) users.set(keyId, key);
+  const { head, trial } = await readApplication(client, keypair);
+  for (const [name, value] of [head?.current, trial?.version].flatMap((one) => Object.entries(one?.variables ?? {}))) {
+    const keyId = parseSealed(value)?.keyId;
+    if (old.some((file) => file.keyId === keyId)) users.set(keyId!, name);
   }
   const unused = old.filter(({ keyId }) => !users.has(keyId));
   for (const { path } of unused) onDisk("remove", path, () => rmSync(path));
@@ -128,7 +129,7 @@ async function purge(client: Client, keypair: string, io: Io): Promise<Reply> {
   const lines = [
     ...unused.map(({ keyId }) => `removed the key ${keyId}; a rollback to values that were sealed for it now fails`),
     ...[...users].map(
-      ([keyId, key]) => `kept the key ${keyId}, because ${key} needs it. Run "dister env reseal" first`,
+      ([keyId, name]) => `kept the key ${keyId}, because ${name} needs it. Run "dister env reseal" first`,
     ),
     ...unknown.map(({ path }) => `kept ${path}, because this cluster does not know that key`),
   ];

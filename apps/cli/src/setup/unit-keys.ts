@@ -3,7 +3,7 @@
 
 import { chmodSync, chownSync, readdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { layeredVariables, parseEnvironment, parseSealed } from "@dister/model";
+import { parseEnvironment, parseSealed } from "@dister/model";
 import { keyFileName, SYSTEM_KEY_FOLDER } from "@dister/secrets";
 import { onDisk } from "@dister/types/system";
 import { exists, readText } from "../files/files.ts";
@@ -26,7 +26,7 @@ export async function assertKeysSuffice(
   await using client = tokens.connect(tokens.given ?? tokens.root ?? tokens.stored?.secret ?? "");
   // Read errors are ignored here, because `chooseToken` reports missing rights more clearly.
   const texts = await Promise.all(envKeys.map((key) => client.kv.get(key).catch(() => undefined)));
-  const variables = layeredVariables(texts.map((text) => parseEnvironment(text ?? "").variables ?? {}));
+  const variables = parseEnvironment(texts[0] ?? "").variables ?? {};
   for (const [name, value] of Object.entries(variables)) {
     const keyId = parseSealed(value)?.keyId;
     if (keyId === undefined || keys.some((key) => key.keyId === keyId)) continue;

@@ -20,14 +20,16 @@ export const EXIT = Object.freeze({
   conflict: 8,
   /** The token is missing or invalid, or lacks a right. */
   denied: 9,
-  /** `rollout`, `service restart`: an instance or the verification has failed; the key is unchanged. */
+  /** `deploy`, `env`, `restart`: an instance or the verification has failed; no version was stored. */
   rolloutFailed: 10,
-  /** `rollout`, `service restart`: aborted, or interrupted by the loss of the cluster; the key is unchanged. */
+  /** `deploy`, `env`, `restart`: aborted, or interrupted by the loss of the cluster; no version was stored. */
   rolloutAborted: 11,
   /** `migrate`: some keys were refused. All other keys were copied, unless `--dry-run` was given. */
   incomplete: 12,
-  /** `status`: the node is ready, but reports a problem, such as a second cluster of its group. */
+  /** `status`: the node is ready, but reports a problem, such as a second cluster. `reconcile`: a machine disagrees. */
   problem: 13,
+  /** `rollback`, `scale`, `reconcile`, `--force`: the decision is stored, but an instance has not followed it. */
+  notFollowed: 14,
   /**
    * The command succeeded, and any write was applied, but standard output could not be written. This is `EX_IOERR` of sysexits.h.
    */

@@ -57,7 +57,8 @@ export function describeError(error: unknown, request: RequestContext): Failure 
     return { message, code: "DISTER_ERR_INTERNAL", exitCode: EXIT.failed, text: `ERROR: ${message}` };
   }
   if (error.code === "DISTER_ERR_PEER_UNREACHABLE" && isLocal(error) && request.urls.length > 0) {
-    return unreachableFailure(error, request.urls);
+    const failure = unreachableFailure(error, request.urls);
+    return { ...failure, text: failure.text + hintText(error, request) };
   }
   // An unreachable node is not reported as an unknown outcome, because the write was either not sent or is safe to repeat.
   const isUnknown = error.effect === "unknown" && error.code !== "DISTER_ERR_PEER_UNREACHABLE";
@@ -84,12 +85,23 @@ const CA_HINT =
 const NO_TOKEN_HINT =
   "\nSet DISTER_TOKEN_FILE or DISTER_TOKEN. dister init saved the root token in /etc/dister/root.token on the first server;" +
   '\nthere, "dister token create" creates more tokens.';
+/** The errors that a command gets from a cluster without a majority. */
+const NO_MAJORITY: readonly ErrorCode[] = [
+  "DISTER_ERR_NO_LEADER",
+  "DISTER_ERR_TIMEOUT",
+  "DISTER_ERR_BEHIND",
+  "DISTER_ERR_PEER_UNREACHABLE",
+];
+const OF_APPLICATIONS = ["deploy", "env", "rollback", "history", "scale", "restart", "ps", "rollout", "reconcile"];
+const LOCAL_HINT =
+  '\nThe cluster may have no majority; check with "dister status". To roll back without it, run "dister rollback SERVICE --local" on each machine.';
 /** The codes with which Node.js rejects a certificate whose CA it does not know. */
 const UNKNOWN_CA = /^(?:UNABLE_TO_VERIFY_LEAF_SIGNATURE|UNABLE_TO_GET_ISSUER_CERT|SELF_SIGNED_CERT_IN_CHAIN)/;
 
 /** Returns advice for an error, as further lines of its message; empty if there is none. */
-export function hintText(error: DisterError, { change }: RequestContext): string {
+export function hintText(error: DisterError, { change, command = [] }: RequestContext): string {
   const { code, details } = error;
+  if (NO_MAJORITY.includes(code) && OF_APPLICATIONS.includes(command[0]!)) return LOCAL_HINT;
   if (code === "DISTER_ERR_TOKEN") {
     return details["isAnonymous"] === true
       ? NO_TOKEN_HINT

@@ -14,7 +14,13 @@ import { awaitFollowers, type Following, type FollowOptions } from "../rollout/f
 import { Context, isOutage, type OperationOptions, refused } from "../rollout/operation.ts";
 import { activeInstances, previewStages, type RolloutRules, rulesFor, timeLimitsOf } from "../rollout/plan.ts";
 import { closeRollout, headWith, nextVersionNumber, type Stored, storeHead, unchanged } from "../rollout/writes.ts";
-import { pickSettings, type RolloutSettings, type Settings, settingsProblem, valueProblem } from "../settings/settings.ts";
+import {
+  pickSettings,
+  type RolloutSettings,
+  type Settings,
+  settingsProblem,
+  valueProblem,
+} from "../settings/settings.ts";
 import { ROLLOUT_SETTINGS } from "../settings/table.ts";
 import { checkEdits, editedVariables, type VariableEdits } from "./variables.ts";
 
@@ -70,7 +76,11 @@ export class RolloutError extends DisterError {
 
   constructor(service: string, rollout: Rollout, following: Following) {
     const { instance, reason = "no reason is known" } = rollout.failure ?? {};
-    super("DISTER_ERR_ROLLOUT", { service, status: rollout.status, reason: instance ? `${instance}: ${reason}` : reason });
+    super("DISTER_ERR_ROLLOUT", {
+      service,
+      status: rollout.status,
+      reason: instance ? `${instance}: ${reason}` : reason,
+    });
     this.rollout = rollout;
     this.following = following;
   }
@@ -130,7 +140,9 @@ async function makeVersion(client: Client, request: Request, options: DeployOpti
     const { plan, rules } = await planChange(context, { stored, request }, options);
     options.onPlan?.(plan);
     if (options.dryRun) return { status: "planned", plan };
-    const result = rules ? await tryOut(context, { stored, plan, rules }, options) : await store(context, { stored, plan }, options);
+    const result = rules
+      ? await tryOut(context, { stored, plan, rules }, options)
+      : await store(context, { stored, plan }, options);
     if (result !== undefined) return result;
   }
 }
@@ -144,7 +156,8 @@ async function readWhenReady(context: Context, options: DeployOptions): Promise<
     if (options.dryRun) return stored;
     if (stored.trialIndex !== 0) {
       const { author = "another command" } = stored.trial?.version ?? {};
-      if (first === undefined) context.onWait(`waiting for the rollout by ${author}, which ends within seconds if its command has died`);
+      if (first === undefined)
+        context.onWait(`waiting for the rollout by ${author}, which ends within seconds if its command has died`);
       // A trial that is written again belongs to a command that is alive.
       if (waitedMs > DEAD_TRIAL_MS || stored.trialIndex !== (first ?? stored).trialIndex) {
         const message = `a rollout of ${service} by ${author} is running; see "${commandLine("rollout status", service)}"`;
@@ -189,16 +202,36 @@ async function planChange(
   const { kind, release = current.release, settings = current.settings } = request;
   const runId = context.newId();
   const fetchId = release === current.release ? current.fetchId : runId;
-  const drafted: Version = { number: nextVersionNumber(stored), kind, runId, fetchId, release, variables, settings, ...context.stamp };
+  const drafted: Version = {
+    number: nextVersionNumber(stored),
+    kind,
+    runId,
+    fetchId,
+    release,
+    variables,
+    settings,
+    ...context.stamp,
+  };
   if (JSON.stringify(drafted).length > VERSION_CHARS_MAX)
     throw refused(`the variables and settings of a version can have at most ${VERSION_CHARS_MAX} characters in all`);
   const isUnchanged = kind !== "restart" && isSameContent(current, drafted);
   const version = isUnchanged ? current : drafted;
   const changes = changesBetween(current, version);
-  const plan = { service, before, version, changes, stages: [], soakMs: 0, warnings: [...warnings, ...planWarnings(stored, version, changes)] };
+  const plan = {
+    service,
+    before,
+    version,
+    changes,
+    stages: [],
+    soakMs: 0,
+    warnings: [...warnings, ...planWarnings(stored, version, changes)],
+  };
   if (isUnchanged || options.force || instances.length + others.length === 0) return { plan };
   if (activeInstances(instances).length === 0) {
-    const states = [...instances.map(({ name, state }) => `${name} is ${state}`), ...others.map((name) => `${name} is not under dister run`)];
+    const states = [
+      ...instances.map(({ name, state }) => `${name} is ${state}`),
+      ...others.map((name) => `${name} is not under dister run`),
+    ];
     const list = namesText(states.map((name) => ({ name })));
     throw refused(`no instance of ${service} can try the change: ${list}. To store it untried, add --force`);
   }
@@ -215,12 +248,18 @@ function planWarnings({ instances, others }: Stored, { settings }: Version, chan
     return `the command line of dister run on ${names} overrides these settings: ${list}`;
   });
   const nowhere = Object.keys(settings.processes).filter((type) => !instances.some((one) => one.type === type));
-  if (instances.length > 0 && nowhere.length > 0) warnings.push(`no machine runs the process type ${nowhere.join(", ")}`);
+  if (instances.length > 0 && nowhere.length > 0)
+    warnings.push(`no machine runs the process type ${nowhere.join(", ")}`);
   if (others.length > 0)
-    warnings.push(`the change does not reach ${namesText(others.map((name) => ({ name })))}, which dister run has not registered`);
-  const mayUseRelease = releasePart(settings.cwd ?? "") || overriding.some(({ report }) => report!.overrides.includes("cwd"));
+    warnings.push(
+      `the change does not reach ${namesText(others.map((name) => ({ name })))}, which dister run has not registered`,
+    );
+  const mayUseRelease =
+    releasePart(settings.cwd ?? "") || overriding.some(({ report }) => report!.overrides.includes("cwd"));
   if (changes.release !== undefined && !mayUseRelease)
-    warnings.push("cwd does not contain $RELEASE, so only that variable changes, and the code stays in the same folder");
+    warnings.push(
+      "cwd does not contain $RELEASE, so only that variable changes, and the code stays in the same folder",
+    );
   return warnings;
 }
 
@@ -233,7 +272,10 @@ async function store(
   const { version, before = NO_VERSION } = plan;
   const isNew = version !== before;
   if (isNew) {
-    const operations = [...closeRollout(stored, "", version.at), ...storeHead(stored, headWith(stored, version, context.newId()))];
+    const operations = [
+      ...closeRollout(stored, "", version.at),
+      ...storeHead(stored, headWith(stored, version, context.newId())),
+    ];
     if ((await context.write(unchanged(stored), operations)) === undefined) return undefined;
   }
   const goal = { runId: version.runId, expected: stored.instances.map(({ name }) => name) };
@@ -256,7 +298,9 @@ async function tryOut(
   const brief = new AbortController();
   const isBrief = options.signal?.aborted || rollout.status === "interrupted";
   const timer = isBrief ? clock.setTimer(ABORT_WAIT_MS, () => brief.abort()) : undefined;
-  const watching = isBrief ? new Context(client, service, { clock, rng: options.rng, signal: brief.signal }, []) : context;
+  const watching = isBrief
+    ? new Context(client, service, { clock, rng: options.rng, signal: brief.signal }, [])
+    : context;
   const goal = { runId: plan.version.runId, returning: driver.involved };
   const following = await awaitFollowers(watching, goal, { ...rules, onFollowing: options.onFollowing });
   timer?.cancel();

@@ -26,7 +26,11 @@ export async function purge(client: Client, service: string, options: PurgeOptio
     const { head } = stored;
     assertAgreement(stored);
     if (head === undefined) {
-      throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name: service }, { message: `${service} has no stored version` });
+      throw new DisterError(
+        "DISTER_ERR_SERVICE_NOT_FOUND",
+        { name: service },
+        { message: `${service} has no stored version` },
+      );
     }
     if (stored.trial !== undefined) {
       const message = `a rollout of ${service} is running. Repeat the purge when it has ended`;
@@ -41,7 +45,12 @@ export async function purge(client: Client, service: string, options: PurgeOptio
     const rewrites = lost.map((version): Operation => {
       return { op: "put", key: listKey(deployKeys(service).versions, version.number), value: JSON.stringify(version) };
     });
-    const next = { ...head, ...nextPosition(stored, context.newId()), previous: head.previous && purged(head.previous), purgedBelow };
+    const next = {
+      ...head,
+      ...nextPosition(stored, context.newId()),
+      previous: head.previous && purged(head.previous),
+      purgedBelow,
+    };
     if ((await context.write(unchanged(stored), [...rewrites, ...storeHead(stored, next)])) !== undefined) return lost;
   }
 }

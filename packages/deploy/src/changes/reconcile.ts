@@ -56,14 +56,20 @@ export async function reconcile(
   const context = new Context(client, service, options, ["onFollowing"]);
   for (;;) {
     const stored = await readWithLists(client, service, { signal: options.signal });
-    if (disagreementText(stored) === undefined) throw refused(`the machines and the cluster agree about ${service}, so there is nothing to decide`);
-    const { head, more } = decision === "cluster" ? clustersHead(context, stored) : machinesHead(context, stored, decision.machine);
+    if (disagreementText(stored) === undefined)
+      throw refused(`the machines and the cluster agree about ${service}, so there is nothing to decide`);
+    const { head, more } =
+      decision === "cluster" ? clustersHead(context, stored) : machinesHead(context, stored, decision.machine);
     const overruled = dissenters(stored).map(({ report }) => report!.kept!.head);
     const next: Head = { ...head, ...nextPosition(stored, context.newId(), overruled) };
     const { current: version } = next;
     if (options.dryRun) return { version };
     const { author, at } = context.stamp;
-    const operations = [...closeRollout(stored, `ended by the decision of ${author}`, at), ...storeHead(stored, next), ...more];
+    const operations = [
+      ...closeRollout(stored, `ended by the decision of ${author}`, at),
+      ...storeHead(stored, next),
+      ...more,
+    ];
     if ((await context.write(unchanged(stored), operations)) === undefined) continue;
     const limits = timeLimitsOf(version.settings, {});
     return { version, following: await awaitFollowers(context, { runId: version.runId }, { ...options, ...limits }) };
@@ -73,7 +79,12 @@ export async function reconcile(
 type Chosen = { readonly head: Omit<Head, "history" | "revision" | "supersedes">; readonly more: Operation[] };
 
 function clustersHead(context: Context, stored: Stored): Chosen {
-  const empty = { ...NO_VERSION, number: nextVersionNumber(stored), kind: "reconcile", runId: context.newId() } as const;
+  const empty = {
+    ...NO_VERSION,
+    number: nextVersionNumber(stored),
+    kind: "reconcile",
+    runId: context.newId(),
+  } as const;
   return { head: stored.head ?? { current: { ...empty, ...context.stamp } }, more: [] };
 }
 
@@ -81,7 +92,8 @@ function machinesHead(context: Context, stored: Stored, machine: string): Chosen
   const all = dissenters(stored);
   const chosen = all.find(({ name }) => name === machine) ?? all.find(({ id }) => id === machine);
   if (chosen === undefined) {
-    const choices = all.length === 0 ? "No machine has offered one" : `Choose one of: ${all.map(({ name }) => name).join(", ")}`;
+    const choices =
+      all.length === 0 ? "No machine has offered one" : `Choose one of: ${all.map(({ name }) => name).join(", ")}`;
     throw refused(`${machine} reports no other version of ${stored.service} than the cluster's. ${choices}`);
   }
   const { head, counts } = chosen.report!.kept!;

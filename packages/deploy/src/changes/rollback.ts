@@ -48,7 +48,11 @@ export interface RollbackResult {
  * a machine and the cluster disagree; `DISTER_ERR_UNKNOWN_OUTCOME`, after which the call can be repeated; and the errors of the
  * client.
  */
-export async function rollback(client: Client, service: string, options: RollbackOptions = {}): Promise<RollbackResult> {
+export async function rollback(
+  client: Client,
+  service: string,
+  options: RollbackOptions = {},
+): Promise<RollbackResult> {
   const context = new Context(client, service, options, ["release", "to", "onPlan", "onStored", "onFollowing", "wait"]);
   if (options.release !== undefined) checkString("release", options.release);
   if (options.to !== undefined) checkInteger("to", options.to, 1);
@@ -86,7 +90,11 @@ function planRollback(context: Context, stored: Stored, destination: Destination
   const isNamed = (destination.release ?? destination.to) !== undefined;
   if (aborts === undefined || isNamed) assertAgreement(stored);
   if (head === undefined) {
-    throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name: service }, { message: `${service} has no stored version` });
+    throw new DisterError(
+      "DISTER_ERR_SERVICE_NOT_FOUND",
+      { name: service },
+      { message: `${service} has no stored version` },
+    );
   }
   const before = head.current;
   const isAttempt = ({ rollout }: Stored["rollouts"][number]): boolean =>
@@ -96,7 +104,17 @@ function planRollback(context: Context, stored: Stored, destination: Destination
   if (restored === undefined) return { service, before, aborts, further: furtherBack(way) };
   const { runId, fetchId, release, variables, settings, number: restores } = restored;
   const number = nextVersionNumber(stored);
-  const version: Version = { number, kind: "rollback", runId, fetchId, release, variables, settings, restores, ...context.stamp };
+  const version: Version = {
+    number,
+    kind: "rollback",
+    runId,
+    fetchId,
+    release,
+    variables,
+    settings,
+    restores,
+    ...context.stamp,
+  };
   return { service, before, aborts, version, changes: changesBetween(before, version) };
 }
 
@@ -109,12 +127,15 @@ export async function abortRollout(client: Client, service: string, options: Ope
   for (;;) {
     const stored = await readWithLists(client, service, { signal: options.signal });
     const latest = stored.rollouts.at(-1);
-    if (!latest?.isOpen) throw new DisterError("DISTER_ERR_CONFLICT", { reason: `no rollout of ${service} is running` });
+    if (!latest?.isOpen)
+      throw new DisterError("DISTER_ERR_CONFLICT", { reason: `no rollout of ${service} is running` });
     const { author, at } = context.stamp;
     const reason = `aborted by ${author}`;
     const isApplied = options.dryRun || (await context.write(unchanged(stored), closeRollout(stored, reason, at)));
     if (!isApplied) continue;
     const { rollout } = latest;
-    return rollout.status === "running" ? { ...rollout, status: "aborted", failure: { reason }, comparison: undefined } : rollout;
+    return rollout.status === "running"
+      ? { ...rollout, status: "aborted", failure: { reason }, comparison: undefined }
+      : rollout;
   }
 }

@@ -41,7 +41,10 @@ export async function scale(
     const counts = Object.fromEntries(entries.filter(([, count]) => count !== undefined)) as Counts;
     const concerned = application.instances.filter(({ type }) => Object.hasOwn(changes, type));
     const overriding = concerned.filter(({ report }) => report?.overrides.includes("count"));
-    const warnings = overriding.length === 0 ? [] : [`--count on the command line of dister run still applies on ${namesText(overriding)}`];
+    const warnings =
+      overriding.length === 0
+        ? []
+        : [`--count on the command line of dister run still applies on ${namesText(overriding)}`];
     if (options.dryRun) return { counts, warnings };
     const { scale: key } = deployKeys(service);
     const put = { op: "put", key, value: JSON.stringify(counts), message: options.message } as const;
@@ -52,9 +55,16 @@ export async function scale(
   }
 }
 
-function checkTypes({ service, head, counts, instances }: Application, changes: Readonly<Record<string, number | undefined>>): void {
+function checkTypes(
+  { service, head, counts, instances }: Application,
+  changes: Readonly<Record<string, number | undefined>>,
+): void {
   const { settings } = head?.current ?? NO_VERSION;
-  const known = new Set([...Object.keys(settings.processes), ...instances.map(({ type }) => type), ...Object.keys(counts)]);
+  const known = new Set([
+    ...Object.keys(settings.processes),
+    ...instances.map(({ type }) => type),
+    ...Object.keys(counts),
+  ]);
   if (known.size === 0) {
     const message = `${service} has neither settings nor an instance of dister run`;
     throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name: service }, { message });

@@ -1,7 +1,14 @@
 // Applies edits to the variables of a version, and seals the secret ones. That needs only the public key, so a pipeline can do it.
 
 import type { Client } from "@dister/client";
-import { isSealed, publicKeyKey, RELEASE_VARIABLE, sortedVariables, type Variables, variableProblem } from "@dister/model";
+import {
+  isSealed,
+  publicKeyKey,
+  RELEASE_VARIABLE,
+  sortedVariables,
+  type Variables,
+  variableProblem,
+} from "@dister/model";
 import { keyIdOf, seal } from "@dister/secrets";
 import type { Version } from "../records/version.ts";
 import { refused } from "../rollout/operation.ts";
@@ -30,7 +37,8 @@ export async function publishedKeys(client: Client, service: string) {
 export function checkEdits({ variables = {}, secret = [] }: VariableEdits): void {
   for (const [name, value] of Object.entries(variables)) {
     if (name === RELEASE_VARIABLE) throw refused(`${RELEASE_VARIABLE} names the release, and only a deploy changes it`);
-    const problem = typeof (value ?? "") === "string" ? variableProblem(name, value) : "the value of a variable must be text";
+    const problem =
+      typeof (value ?? "") === "string" ? variableProblem(name, value) : "the value of a variable must be text";
     if (problem !== undefined) throw refused(problem);
   }
   const missing = secret.filter((name) => !Object.hasOwn(variables, name));
@@ -77,10 +85,15 @@ export async function editedVariables(
  * Returns the edits whose values must be sealed: the named ones, and those that have been sealed at any time since they were
  * added. An import that forgets a name therefore stores no password as plain text, not even after a rollback to a plain value.
  */
-function secretsAmong({ variables = {}, secret = [] }: VariableEdits, versions: readonly Version[]): Map<string, string> {
+function secretsAmong(
+  { variables = {}, secret = [] }: VariableEdits,
+  versions: readonly Version[],
+): Map<string, string> {
   const secrets = new Map<string, string>();
   for (const [name, value] of Object.entries(variables)) {
-    const newestNotPlain = versions.find((one) => !Object.hasOwn(one.variables, name) || isSealed(one.variables[name]!));
+    const newestNotPlain = versions.find(
+      (one) => !Object.hasOwn(one.variables, name) || isSealed(one.variables[name]!),
+    );
     const isSecret = secret.includes(name) || Object.hasOwn(newestNotPlain?.variables ?? {}, name);
     if (isSecret && value !== undefined && !isSealed(value)) secrets.set(name, value);
   }

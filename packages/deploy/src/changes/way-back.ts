@@ -33,12 +33,15 @@ export function restoredVersion(way: WayBack, { release, to }: Destination, newI
   const { service, head, versions } = way;
   const { current, previous } = head;
   const saved = [...new Set(versions.map(versionText))].join(", ");
-  const listed = way.isLocal ? `this machine has saved ${saved}` : `"${commandLine("history", service)}" lists the versions`;
+  const listed = way.isLocal
+    ? `this machine has saved ${saved}`
+    : `"${commandLine("history", service)}" lists the versions`;
   const withTodaysVariables = (version: Version): Version => {
     const combined = { ...version, variables: current.variables, isPurged: undefined };
     return isSameContent(combined, version) && !version.isPurged ? version : { ...combined, runId: newId };
   };
-  if (release !== undefined && to !== undefined) throw refused("give a release or the number of a version, but not both");
+  if (release !== undefined && to !== undefined)
+    throw refused("give a release or the number of a version, but not both");
   if (to !== undefined) {
     const found = versions.find(({ number }) => number === to);
     if (found === undefined) throw refused(`${service} has no version #${to} to return to; ${listed}`);
@@ -50,22 +53,35 @@ export function restoredVersion(way: WayBack, { release, to }: Destination, newI
     const all = versions.filter((version) => version.release === release);
     const found = all.findLast((version) => !wasRolledBack(version, versions)) ?? all.at(-1);
     if (found !== undefined) return withTodaysVariables(found);
-    const hint = /^v?\d+$/.test(release) ? `. For the version with that number, write --to ${release.replace("v", "")}` : "";
+    const hint = /^v?\d+$/.test(release)
+      ? `. For the version with that number, write --to ${release.replace("v", "")}`
+      : "";
     throw refused(`no kept version of ${service} has the release ${release}; ${listed}${hint}`);
   }
   if (way.hasLaterAttempt || head.isUndone) return undefined;
-  if (previous === undefined) throw refused(`${versionText(current)} is the first version of ${service}, so there is none to return to`);
+  if (previous === undefined)
+    throw refused(`${versionText(current)} is the first version of ${service}, so there is none to return to`);
   if (!previous.isPurged) return previous;
   const combined = withTodaysVariables(previous);
   if (!isSameContent(combined, current)) return combined;
-  throw refused(`the last change of ${service} was one of variables, and a purge has erased their earlier values; ${listed}`);
+  throw refused(
+    `the last change of ${service} was one of variables, and a purge has erased their earlier values; ${listed}`,
+  );
 }
 
 /** Returns the newest version before the current content that was never rolled back, and the command that restores it. */
-export function furtherBack({ service, head, versions, isLocal }: WayBack): { version: Version; command: string } | undefined {
+export function furtherBack({
+  service,
+  head,
+  versions,
+  isLocal,
+}: WayBack): { version: Version; command: string } | undefined {
   const { current } = head;
-  const differs = (one: Version): boolean => (one.isPurged ? one.release !== current.release : !isSameContent(one, current));
-  const version = versions.findLast((one) => one.number < current.number && differs(one) && !wasRolledBack(one, versions));
+  const differs = (one: Version): boolean =>
+    one.isPurged ? one.release !== current.release : !isSameContent(one, current);
+  const version = versions.findLast(
+    (one) => one.number < current.number && differs(one) && !wasRolledBack(one, versions),
+  );
   if (version === undefined) return undefined;
   const isOtherRelease = version.release !== undefined && version.release !== current.release;
   const command = isOtherRelease

@@ -93,8 +93,11 @@ export class Follower {
     if (trial === undefined) return stored;
     const { version, steps, canary } = trial;
     const proposal = this.#propose(version);
-    const otherProtocol = this.#fits(version) ? undefined : "it changes the protocol, which only a deploy with --force can do";
-    const problem = version.runId === rejected ? "it was rolled back on that machine" : (otherProtocol ?? proposal.problem);
+    const otherProtocol = this.#fits(version)
+      ? undefined
+      : "it changes the protocol, which only a deploy with --force can do";
+    const problem =
+      version.runId === rejected ? "it was rolled back on that machine" : (otherProtocol ?? proposal.problem);
     // Without the cluster, nobody can judge or stop a canary. An instance that has switched keeps the version.
     const step = this.#isCutOff && steps[startId] !== "switch" ? "fetch" : steps[startId];
     const rules = canary && this.#options.protocol === "http" ? { ...canary, isHarmful } : undefined;
@@ -124,7 +127,10 @@ export class Follower {
   get disagreement(): string | undefined {
     const now = this.#now;
     if (now === undefined || relationTo(this.#keeper.memory, now) !== "disagree") return undefined;
-    const cluster = now.head === undefined ? "has no version" : `${now.isRestored ? "was restored to" : "has"} ${versionText(now.head.current)}`;
+    const cluster =
+      now.head === undefined
+        ? "has no version"
+        : `${now.isRestored ? "was restored to" : "has"} ${versionText(now.head.current)}`;
     return `keeps ${versionText(this.current)}, but the cluster ${cluster}`;
   }
 
@@ -169,7 +175,11 @@ export class Follower {
     void this.#watch();
     await sleep(clock, START_MS, signal);
     if (!this.#hasStarted && !signal.aborted) {
-      log(this.#isFresh ? "waiting for the cluster, because no version is saved on this machine" : "starting with the saved version");
+      log(
+        this.#isFresh
+          ? "waiting for the cluster, because no version is saved on this machine"
+          : "starting with the saved version",
+      );
       this.#hasStarted = true;
       this.#options.onChange();
     }
@@ -212,7 +222,8 @@ export class Follower {
     this.#now = now;
     this.#hasStarted = true;
     if (this.#isFresh && isFirst) void this.#awaitAgreement();
-    if (!this.#isFresh && relationTo(this.#keeper.memory, now) === "follow") this.#remember(afterFollowing(this.#keeper.memory, now));
+    if (!this.#isFresh && relationTo(this.#keeper.memory, now) === "follow")
+      this.#remember(afterFollowing(this.#keeper.memory, now));
     this.#options.onChange();
   }
 
@@ -220,10 +231,13 @@ export class Follower {
     const { client, clock, log } = this.#parts;
     const { service, signal } = this.#options;
     for (let last: string | undefined; !signal.aborted; await sleep(clock, FRESH_POLL_MS, signal)) {
-      const obstacle = await readApplication(client, service, { signal, consistency: "local" }).then(disagreementText, (error: Error) => {
-        if (!isOutage(error) && !signal.aborted) this.#options.onRefusal(error);
-        return `it cannot read the other instances: ${error.message}`;
-      });
+      const obstacle = await readApplication(client, service, { signal, consistency: "local" }).then(
+        disagreementText,
+        (error: Error) => {
+          if (!isOutage(error) && !signal.aborted) this.#options.onRefusal(error);
+          return `it cannot read the other instances: ${error.message}`;
+        },
+      );
       if (signal.aborted) return;
       if (obstacle === undefined) {
         this.#isFresh = false;

@@ -4,8 +4,8 @@ import { randomUUID } from "node:crypto";
 import { durationText, sleep, WEB } from "@dister/model";
 import { DisterError } from "@dister/types";
 import { systemClock } from "@dister/types/system";
-import { type Destination, furtherBack, restoredVersion } from "../changes/way-back.ts";
 import type { RollbackPlan, RollbackResult } from "../changes/rollback.ts";
+import { type Destination, furtherBack, restoredVersion } from "../changes/way-back.ts";
 import { changesBetween, NO_VERSION, type Version } from "../records/version.ts";
 import type { Following } from "../rollout/followers.ts";
 import { type OperationOptions, refused } from "../rollout/operation.ts";
@@ -14,7 +14,9 @@ import { afterOrder, type Memory, NO_MEMORY, type Order } from "./memory.ts";
 import { findStateFiles, readOrder, readState, writeOrder } from "./state-files.ts";
 import { DONE } from "./state-keeper.ts";
 
-export interface LocalRollbackOptions extends Destination, Pick<OperationOptions, "author" | "message" | "dryRun" | "signal"> {
+export interface LocalRollbackOptions
+  extends Destination,
+    Pick<OperationOptions, "author" | "message" | "dryRun" | "signal"> {
   /** The folders with the state files of `dister run`. */
   readonly folders: readonly string[];
   /** Called before anything is changed. */
@@ -44,7 +46,8 @@ export function planLocalRollback(
   const way = { service, head, versions, hasLaterAttempt: attempt !== undefined, isLocal: true };
   const restored = restoredVersion(way, destination, id);
   const before = head.current;
-  if (restored === undefined) return { plan: { service, before, further: furtherBack(way) }, order: { id, version: before } };
+  if (restored === undefined)
+    return { plan: { service, before, further: furtherBack(way) }, order: { id, version: before } };
   const version: Version = { ...restored, ...stamp, kind: "rollback", restores: restored.number };
   return { plan: { service, before, version, changes: changesBetween(before, version) }, order: { id, version } };
 }
@@ -57,12 +60,17 @@ export function planLocalRollback(
  */
 export async function rollbackLocally(service: string, options: LocalRollbackOptions): Promise<RollbackResult> {
   const { folders, author = "a program", message } = options;
-  const files = findStateFiles(folders, service).map((file) => ({ ...file, name: [file.type, file.name].filter(Boolean).join("+") }));
+  const files = findStateFiles(folders, service).map((file) => ({
+    ...file,
+    name: [file.type, file.name].filter(Boolean).join("+"),
+  }));
   if (files.length === 0) {
     const text = `no dister run has saved a state of ${service} in ${folders.join(" or ")}. Run this on a machine of the service, with sudo if it is installed`;
     throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name: service }, { message: text });
   }
-  const memories = await Promise.all(files.map(async ({ path, type }) => ({ type, memory: await pendingMemory(path) })));
+  const memories = await Promise.all(
+    files.map(async ({ path, type }) => ({ type, memory: await pendingMemory(path) })),
+  );
   // A type that has been stopped for a while knows less than the others.
   const rank = ({ memory: { head }, type }: (typeof memories)[number]): number =>
     2 * Date.parse(head?.current.at ?? NO_VERSION.at) + Number(type === WEB);
@@ -78,7 +86,9 @@ export async function rollbackLocally(service: string, options: LocalRollbackOpt
     });
   }
   options.onStored?.(plan);
-  const results = await Promise.all(files.map(async ({ name, path }) => ({ name, reason: await awaitOutcome(path, order, options.signal) })));
+  const results = await Promise.all(
+    files.map(async ({ name, path }) => ({ name, reason: await awaitOutcome(path, order, options.signal) })),
+  );
   const following: Following = {
     followed: results.filter(({ reason }) => reason === DONE).map(({ name }) => name),
     waiting: [],

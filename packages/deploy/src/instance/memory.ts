@@ -2,7 +2,17 @@
 
 import { integer, list, object, optional, text } from "@dister/model/shape";
 import type { Now } from "../records/application.ts";
-import { COUNTS, type Counts, HEAD, type Head, type Position, purged, SUPERSEDED_MAX, VERSION, type Version } from "../records/version.ts";
+import {
+  COUNTS,
+  type Counts,
+  HEAD,
+  type Head,
+  type Position,
+  purged,
+  SUPERSEDED_MAX,
+  VERSION,
+  type Version,
+} from "../records/version.ts";
 
 /** What one `dister run` saves, so that it can start and roll back without the cluster. */
 export interface Memory {
@@ -52,7 +62,10 @@ export const MEMORY = object<Memory>({
 });
 export const ORDER = object<Order>({ id: text, version: VERSION });
 
-export function relationTo({ head: own, rejected }: Memory, { head, isRestored }: Pick<Now, "head" | "isRestored">): Relation {
+export function relationTo(
+  { head: own, rejected }: Memory,
+  { head, isRestored }: Pick<Now, "head" | "isRestored">,
+): Relation {
   if (head === undefined) return own === undefined ? "follow" : "disagree";
   if (own === undefined) return head.current.runId === rejected ? "disagree" : "follow";
   const isSameVersion = head.current.runId === own.current.runId;
@@ -78,7 +91,8 @@ export function afterFollowing(memory: Memory, { head, counts, trial }: Now): Me
     if (one.version.runId === head?.current.runId) return { ...one, version: head.current };
     return one.version.number < purgedBelow ? { ...one, version: purged(one.version) } : one;
   });
-  const seen = trial && trial.version.kind !== "restart" && { runId: trial.version.runId, number: trial.version.number };
+  const seen = trial &&
+    trial.version.kind !== "restart" && { runId: trial.version.runId, number: trial.version.number };
   const attempt = seen || (hasMovedOn ? undefined : memory.attempt);
   return { head, counts, worked, attempt, rejected: hasMovedOn ? undefined : memory.rejected };
 }
@@ -87,7 +101,10 @@ export function afterFollowing(memory: Memory, { head, counts, trial }: Now): Me
 export function afterWorking(memory: Memory, proven: WorkedVersion): Memory {
   const isPurged = proven.version.number < (memory.head?.purgedBelow ?? 0);
   const others = memory.worked.filter(({ version }) => version.runId !== proven.version.runId);
-  return { ...memory, worked: [isPurged ? { ...proven, version: purged(proven.version) } : proven, ...others].slice(0, WORKED_MAX) };
+  return {
+    ...memory,
+    worked: [isPurged ? { ...proven, version: purged(proven.version) } : proven, ...others].slice(0, WORKED_MAX),
+  };
 }
 
 /** Returns the memory after a local rollback. Applying the same order twice changes nothing more. */
@@ -96,6 +113,13 @@ export function afterOrder(memory: Memory, { id, version }: Order): Memory {
   const rejected = attempt?.runId ?? memory.rejected;
   if (head === undefined || head.current.runId === version.runId) return { ...memory, rejected };
   const supersedes = [{ history: head.history, revision: head.revision }, ...head.supersedes].slice(0, SUPERSEDED_MAX);
-  const own: Head = { history: id, revision: 0, supersedes, current: version, isUndone: true, purgedBelow: head.purgedBelow };
+  const own: Head = {
+    history: id,
+    revision: 0,
+    supersedes,
+    current: version,
+    isUndone: true,
+    purgedBelow: head.purgedBelow,
+  };
   return { ...memory, head: own, attempt: undefined, rejected };
 }

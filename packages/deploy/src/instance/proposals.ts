@@ -25,6 +25,9 @@ export interface Role {
   readonly overrides: Overrides;
 }
 
+/** One program with its arguments. The shell can make way for it, instead of staying as its parent. */
+const SIMPLE_COMMAND = /^(?!exec\b)[\w./-]+(?: [^;&|()`\n]*)?$/;
+
 /** Returns the settings of a version for one process type, with the overrides. Without a command, no process runs. */
 export function effectiveSettings({ settings }: Version, { type, overrides }: Role): Overrides {
   const { cwd, fetch, fetchTimeout, keepReleases } = settings;
@@ -80,7 +83,8 @@ function programOf(settings: Overrides): Program {
   const check = checkOf(settings);
   const exclusive = isExclusive(settings);
   return {
-    command: typeof command === "string" ? shellCommand(command) : command,
+    command:
+      typeof command === "string" ? shellCommand(SIMPLE_COMMAND.test(command) ? `exec ${command}` : command) : command,
     cwd: command.length === 0 ? "." : (settings.cwd ?? "."),
     count: settings.count ?? 1,
     maxSurge: settings.maxSurge,

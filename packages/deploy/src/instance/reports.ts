@@ -17,7 +17,10 @@ export interface Situation {
   readonly unsaved: string | undefined;
 }
 
-export function problemsOf(status: SupervisorStatus, { current, disagreement, unsaved }: Situation): InstanceReport["problems"] {
+export function problemsOf(
+  status: SupervisorStatus,
+  { current, disagreement, unsaved }: Situation,
+): InstanceReport["problems"] {
   const { refusal, isCrashLooping, processes } = status;
   const lastEnd = processes.find((process) => process.lastEnd)?.lastEnd;
   const texts = {
@@ -50,7 +53,8 @@ export function healthOf(
   if (isHealthy && refusal !== undefined) return { status: "warning", output: "it serves an outdated version" };
   if (isHealthy) return { status: 1, output: "a process passes its check" };
   // Nothing is wrong with an idle instance, but callers must not be sent to its port.
-  if (target !== undefined && count === 0 && !isFetching) return { status: hasPort ? 0 : 1, output: "it has no process to run" };
+  if (target !== undefined && count === 0 && !isFetching)
+    return { status: hasPort ? 0 : 1, output: "it has no process to run" };
   const failing = processes.find(({ state }) => state === "failing");
   if (failing !== undefined) return { status: 0, output: `no process passes its check: ${failing.output}` };
   const reason = processes.find(({ lastEnd }) => lastEnd)?.lastEnd?.reason;

@@ -29,7 +29,10 @@ export function statePath(folder: string, { service, type, name }: RunName): str
 export function findStateFiles(folders: readonly string[], service: string): (RunName & { readonly path: string })[] {
   return folders.flatMap((folder) =>
     namesIn(folder).flatMap((file) => {
-      const [registered = "", name] = file.replace(/\.json$/, "").split("+").map((part) => decodePercents(part));
+      const [registered = "", name] = file
+        .replace(/\.json$/, "")
+        .split("+")
+        .map((part) => decodePercents(part));
       const found = { service, type: processOfService(registered).type, name };
       return statePath(folder, found) === join(folder, file) ? [{ ...found, path: join(folder, file) }] : [];
     }),

@@ -63,7 +63,10 @@ export class StateKeeper {
   /** Present while the disk is behind the state. */
   #writing: Promise<void> | undefined;
 
-  constructor(parts: { readonly disk: StateDisk; readonly clock: Clock; readonly log: (line: string) => void }, state: RunState) {
+  constructor(
+    parts: { readonly disk: StateDisk; readonly clock: Clock; readonly log: (line: string) => void },
+    state: RunState,
+  ) {
     this.disk = parts.disk;
     this.#clock = parts.clock;
     this.#log = parts.log;
@@ -101,7 +104,9 @@ export class StateKeeper {
       const isLastAttempt = this.#closed.signal.aborted;
       const failure = await this.#write();
       if (failure !== this.failure) {
-        this.#log(failure === undefined ? "the state is saved again" : `cannot save the state, and keeps trying: ${failure}`);
+        this.#log(
+          failure === undefined ? "the state is saved again" : `cannot save the state, and keeps trying: ${failure}`,
+        );
         this.failure = failure;
         this.onChange();
       }

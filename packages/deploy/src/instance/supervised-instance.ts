@@ -192,12 +192,18 @@ export class SupervisedInstance {
     const { service, type } = this.#options;
     const { wanted, otherProtocol, current, disagreement } = this.#follower;
     if (otherProtocol !== undefined) return this.#outgrow(otherProtocol);
-    this.#note("disagreement", disagreement && `this machine ${disagreement}. Decide with: dister reconcile ${service}`);
+    this.#note(
+      "disagreement",
+      disagreement && `this machine ${disagreement}. Decide with: dister reconcile ${service}`,
+    );
     if (wanted === undefined) return this.#change.abort();
     const lacksType = protocolOf(current, this.#options) === undefined;
     const missing = lacksType && current.number > 0 ? `a version with the process type ${type}` : "the first release";
     const isIdle = lacksType || lacksRelease(current, this.#options);
-    this.#note("idle", isIdle ? `waiting for ${missing}. Deploy one with: dister deploy ${service} RELEASE` : undefined);
+    this.#note(
+      "idle",
+      isIdle ? `waiting for ${missing}. Deploy one with: dister deploy ${service} RELEASE` : undefined,
+    );
     if (wanted.trial !== undefined && this.#silence === undefined) this.#restartSilence();
     this.supervisor.want(wanted);
     const { worked } = this.#parts.keeper.memory;
@@ -208,7 +214,8 @@ export class SupervisedInstance {
   #changed(): void {
     this.#change.abort();
     // A stop ends all processes, which says nothing about the version.
-    if (!this.#final.signal.aborted) this.#parts.keeper.update({ outcome: outcomeOf(this.supervisor.status, this.#situation) });
+    if (!this.#final.signal.aborted)
+      this.#parts.keeper.update({ outcome: outcomeOf(this.supervisor.status, this.#situation) });
   }
 
   /** Protects the release that a rollback would need, and then removes the releases that are too old. */
@@ -291,8 +298,7 @@ export class SupervisedInstance {
         if (error === this.#outdated.signal.reason) continue;
         const isRemoved = isDisterError(error) && REMOVED.includes(error.code);
         if (isRemoved) this.#note("verdict", "the cluster no longer lists this instance, so it registers again");
-        else if (isRefusal(error) && !this.#isAccepted && this.#wasFresh && isDisterError(error))
-          this.#refuse(error);
+        else if (isRefusal(error) && !this.#isAccepted && this.#wasFresh && isDisterError(error)) this.#refuse(error);
         else if (isRefusal(error)) this.#note("publish", (error as Error).message);
         const backoff = isDisterError(error) && isRefusal(error) ? REFUSED_BACKOFF : undefined;
         await sleep(clock, backoffMs(failures++, rng, backoff), signal);
@@ -370,7 +376,8 @@ export class SupervisedInstance {
       sent.health = `${lease} ${health.output}`;
       this.#restartSilence();
     }
-    const nextBeatMs = report.trial === undefined ? Number.POSITIVE_INFINITY : (report.trial.beat + 1) * TRIAL_REPORT_MS;
+    const nextBeatMs =
+      report.trial === undefined ? Number.POSITIVE_INFINITY : (report.trial.beat + 1) * TRIAL_REPORT_MS;
     return Math.min(sent.healthMs + ttlMs / 3, nextBeatMs);
   }
 

@@ -143,4 +143,3 @@ function slowdownText({ canary, old }: CanaryComparison): string {
 function repliesOf({ requests, failures }: Tally): number {
   return requests - failures;
 }
-

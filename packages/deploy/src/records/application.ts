@@ -23,7 +23,12 @@ export interface Now {
 }
 
 /** One `dister run`. */
-export interface RunningInstance extends Pick<Instance, "id" | "state" | "since" | "host" | "port" | "local"> {
+export interface RunningInstance extends Pick<Instance, "id" | "state"> {
+  /** These are the fields of the instance in its service. */
+  readonly since?: string | undefined;
+  readonly host?: string | undefined;
+  readonly port?: number | undefined;
+  readonly local?: string | undefined;
   /** The process type. */
   readonly type: string;
   /** For people: the id for the type `web`, and otherwise `ID/TYPE`. */
@@ -106,7 +111,11 @@ export function isSupervised({ installed, checks = [] }: Pick<Instance, "install
  * Reads the current version of an application, its instances, and their reports. An unknown name gives an empty application.
  * @throws the errors of the client.
  */
-export async function readApplication(client: Client, service: string, options: ReadOptions = {}): Promise<Application> {
+export async function readApplication(
+  client: Client,
+  service: string,
+  options: ReadOptions = {},
+): Promise<Application> {
   checkApplication(service);
   const keys = deployKeys(service);
   const read = { consistency: "linearizable", ...options } as const;

@@ -43,7 +43,11 @@ export const KEPT_COUNT = 50;
 const DIGITS = 9;
 
 /** Reads an application with its lists. The lists are read last, so they are at least as new as the head. */
-export async function readWithLists(client: Client, service: string, options: ReadOptions = {}): Promise<Application & Lists> {
+export async function readWithLists(
+  client: Client,
+  service: string,
+  options: ReadOptions = {},
+): Promise<Application & Lists> {
   const keys = deployKeys(service);
   const application = await readApplication(client, service, options);
   const lists = await Promise.all([keys.versions, keys.rollouts].map((prefix) => readRecords(client, prefix, options)));
@@ -54,7 +58,9 @@ export async function readWithLists(client: Client, service: string, options: Re
 export function listsOf(service: string, { trial }: Pick<Now, "trial">, records: readonly KvRecord[]): Lists {
   const keys = deployKeys(service);
   const below = (prefix: string): KvRecord[] =>
-    records.filter(({ key }) => key.startsWith(prefix) && numberOfKey(key) > 0).sort((a, b) => (a.key < b.key ? -1 : 1));
+    records
+      .filter(({ key }) => key.startsWith(prefix) && numberOfKey(key) > 0)
+      .sort((a, b) => (a.key < b.key ? -1 : 1));
   const versions = below(keys.versions).flatMap(({ key, value, author }) => {
     const version = parseVersion(value);
     // After a purge, the author of the key is whoever has purged it.
@@ -90,7 +96,9 @@ export function makeRoom({ keys }: Lists, prefix: string): Operation[] {
 
 /** Whether a rollback has gone back past a version, and no later rollback has restored it. */
 export function wasRolledBack({ number }: Version, versions: readonly Version[]): boolean {
-  const last = versions.findLast(({ number: own, restores }) => restores !== undefined && restores <= number && own > number);
+  const last = versions.findLast(
+    ({ number: own, restores }) => restores !== undefined && restores <= number && own > number,
+  );
   return last !== undefined && last.restores !== number;
 }
 

@@ -52,7 +52,12 @@ export function problemsOf(application: Application): Problem[] {
   const { service, head, counts, instances } = application;
   const problems = instances.flatMap((instance) => instanceProblems(service, instance));
   if (unconfirmed(application).length > 0 && dissenters(application).length === 0) {
-    problems.push({ type: "restored", service, title: disagreementText(application)!, advice: reconcileAdvice(service) });
+    problems.push({
+      type: "restored",
+      service,
+      title: disagreementText(application)!,
+      advice: reconcileAdvice(service),
+    });
   }
   for (const [type, { count }] of Object.entries(head?.current.settings.processes ?? {})) {
     const isWanted = (scaledCount(counts, type) ?? count) !== 0;

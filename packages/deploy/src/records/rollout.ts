@@ -1,6 +1,18 @@
 // The records of a rollout: the trial, which instances act on, and the record of its progress, which people read.
 
-import { integer, list, matching, object, oneOf, optional, orNothing, parse, text, time, when } from "@dister/model/shape";
+import {
+  integer,
+  list,
+  matching,
+  object,
+  oneOf,
+  optional,
+  orNothing,
+  parse,
+  text,
+  time,
+  when,
+} from "@dister/model/shape";
 import { type CanaryComparison, COMPARISON, OUTPUT, type TrialStep } from "@dister/supervisor/reports";
 import { LIMITS } from "@dister/types";
 import type { SettingChange } from "../settings/settings.ts";
@@ -14,7 +26,11 @@ export interface Trial {
   /** How far each chosen instance is to go, by the `startId` of its report. */
   readonly steps: Readonly<Record<string, TrialStep>>;
   /** What the proxies need to compare a canary with the old version. Absent if the rollout has no canaries. */
-  readonly canary?: { readonly replyTimeoutMs: number; readonly failOn: readonly string[]; readonly hasPreview: boolean };
+  readonly canary?: {
+    readonly replyTimeoutMs: number;
+    readonly failOn: readonly string[];
+    readonly hasPreview: boolean;
+  };
 }
 
 /**

@@ -8,7 +8,14 @@ import {
   variableProblem,
 } from "@dister/model";
 import { integer, list, object, oneOf, optional, parse, text, time, when } from "@dister/model/shape";
-import { NO_SETTINGS, PROCESS_TYPE, type SettingChange, type Settings, settingChanges, settingsProblem } from "../settings/settings.ts";
+import {
+  NO_SETTINGS,
+  PROCESS_TYPE,
+  type SettingChange,
+  type Settings,
+  settingChanges,
+  settingsProblem,
+} from "../settings/settings.ts";
 import { PROCESS_SETTINGS } from "../settings/table.ts";
 
 /** What a version consists of. */
@@ -86,7 +93,9 @@ export const NO_VERSION: Version = {
 export const SUPERSEDED_MAX = 100;
 
 export const KIND = oneOf("deploy", "env", "restart", "rollback", "reconcile");
-export const RELEASE = optional(when<string>((name) => releaseProblem(text(name)) === undefined && text(name) === name));
+export const RELEASE = optional(
+  when<string>((name) => releaseProblem(text(name)) === undefined && text(name) === name),
+);
 const TRUE = optional(oneOf(true));
 
 const VARIABLES = when<Variables>((variables) =>
@@ -119,7 +128,9 @@ export const HEAD = object<Head>({
 });
 
 export const COUNTS = when<Counts>((counts) =>
-  Object.entries(counts).every(([type, count]) => PROCESS_TYPE.test(type) && PROCESS_SETTINGS.count.kind.isValid(count)),
+  Object.entries(counts).every(
+    ([type, count]) => PROCESS_TYPE.test(type) && PROCESS_SETTINGS.count.kind.isValid(count),
+  ),
 );
 
 /** Each of these returns undefined for a malformed record. Whoever may deploy can write any text there. */

@@ -30,7 +30,11 @@ export interface VerifiedStage {
    * The instances with a port that already run the new version. A request to an `address` (`host:port`) never reaches the old
    * version. If it is on loopback, `local` is the address of the only machine that can reach it.
    */
-  readonly instances: readonly { readonly name: string; readonly address: string; readonly local?: string | undefined }[];
+  readonly instances: readonly {
+    readonly name: string;
+    readonly address: string;
+    readonly local?: string | undefined;
+  }[];
   /** Aborts when the rollout has ended. */
   readonly signal: AbortSignal;
 }
@@ -69,7 +73,11 @@ export class RolloutDriver {
   #instances: readonly RunningInstance[];
   #verified: Observation["verified"];
 
-  constructor(context: Context, change: { stored: Stored; version: Version; rules: RolloutRules }, options: RolloutOptions) {
+  constructor(
+    context: Context,
+    change: { stored: Stored; version: Version; rules: RolloutRules },
+    options: RolloutOptions,
+  ) {
     const { stored, version, rules } = change;
     const { number, kind, runId, release, author, message, at } = version;
     const { rollouts } = deployKeys(context.service);
@@ -136,7 +144,8 @@ export class RolloutDriver {
       const isOverdue = clock.wallMs() - lastWallMs > PAUSE_MS_MAX;
       lastWallMs = clock.wallMs();
       this.#instances = application.instances;
-      const isIntact = application.trialIndex === this.#written.trial && application.headIndex === this.#stored.headIndex;
+      const isIntact =
+        application.trialIndex === this.#written.trial && application.headIndex === this.#stored.headIndex;
       const ended = isIntact ? await this.#takeStep() : await this.#recover(application.trialIndex, isOverdue);
       if (ended !== undefined) return ended;
       this.#showProgress();
@@ -250,7 +259,8 @@ export class RolloutDriver {
   async #endAfter(error: unknown): Promise<Rollout> {
     const isCommitting = this.#state.outcome?.status === "passed";
     if (isCommitting && isDisterError(error, "DISTER_ERR_UNKNOWN_OUTCOME")) throw error;
-    if (this.#context.signal?.aborted) return await this.#end({ status: "aborted", failure: { reason: "aborted by its caller" } });
+    if (this.#context.signal?.aborted)
+      return await this.#end({ status: "aborted", failure: { reason: "aborted by its caller" } });
     if (isOutage(error)) return interrupted(this.#recordOf(this.#state));
     if (error instanceof DisterError) return await this.#end({ status: "failed", failure: { reason: error.message } });
     throw error;
@@ -285,7 +295,13 @@ export class RolloutDriver {
 }
 
 /** @throws Error if a command could mistake the instance's host for an option or for code. */
-function verifiedInstance({ name, host = "", port, local, report }: RunningInstance): VerifiedStage["instances"][number] {
+function verifiedInstance({
+  name,
+  host = "",
+  port,
+  local,
+  report,
+}: RunningInstance): VerifiedStage["instances"][number] {
   if (!HOST_NAME.test(host)) throw new Error(`${name} has an invalid host. Remove that instance, or register it again`);
   return { name, local, address: writtenAddress(host, report?.trial?.previewPort ?? port!) };
 }

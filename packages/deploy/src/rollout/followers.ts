@@ -44,7 +44,9 @@ const UNHEARD_MS = 30_000;
 /** Sorts the instances by how far they have followed. */
 export function followingOf(application: Application, goal: Goal): Following {
   const { returning, types, expected = returning ?? [] } = goal;
-  const instances = application.instances.filter(({ name, type }) => (returning?.includes(name) ?? true) && (types?.includes(type) ?? true));
+  const instances = application.instances.filter(
+    ({ name, type }) => (returning?.includes(name) ?? true) && (types?.includes(type) ?? true),
+  );
   const standings = instances.map((instance) => ({ ...instance, standing: standingOf(instance, application, goal) }));
   const gone = expected.filter((name) => !instances.some((instance) => instance.name === name));
   return {
@@ -101,7 +103,11 @@ function standingOf(
  * Watches the instances until each has followed or cannot, or none makes progress any more. It does not reject for an outage or an
  * abort, because the decision stands: the instances that were still awaited are then listed as behind.
  */
-export async function awaitFollowers(context: Context, goal: Goal, options: TimeLimits & FollowOptions): Promise<Following> {
+export async function awaitFollowers(
+  context: Context,
+  goal: Goal,
+  options: TimeLimits & FollowOptions,
+): Promise<Following> {
   const { client, service, clock } = context;
   const waiting = (goal.expected ?? goal.returning ?? []).map((name) => ({ name, readyCount: 0, count: 0 }));
   let following: Following = { followed: [], waiting, behind: [] };
@@ -135,6 +141,7 @@ export async function awaitFollowers(context: Context, goal: Goal, options: Time
 
 function stallLimitMs({ instances, headIndex }: Application, { waiting }: Following, limits: TimeLimits): number {
   const awaited = instances.filter(({ name }) => waiting.some((one) => one.name === name));
-  if (awaited.every(({ report }) => report?.headIndex !== headIndex)) return Math.min(UNHEARD_MS, limits.stageTimeoutMs);
+  if (awaited.every(({ report }) => report?.headIndex !== headIndex))
+    return Math.min(UNHEARD_MS, limits.stageTimeoutMs);
   return limits.stageTimeoutMs + (awaited.some(({ report }) => report?.isFetching) ? limits.fetchTimeoutMs : 0);
 }

@@ -2,7 +2,16 @@
 
 import type { Client, Condition, Operation } from "@dister/client";
 import { backoffMs, sleep } from "@dister/model";
-import { type Clock, checkFields, checkString, DisterError, drawHexId, isDisterError, LIMITS, type Rng } from "@dister/types";
+import {
+  type Clock,
+  checkFields,
+  checkString,
+  DisterError,
+  drawHexId,
+  isDisterError,
+  LIMITS,
+  type Rng,
+} from "@dister/types";
 
 /** The options of every operation that changes an application. */
 export interface OperationOptions {

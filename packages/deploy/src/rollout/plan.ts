@@ -36,7 +36,9 @@ export const DEFAULT_FETCH_TIMEOUT_MS = 600_000;
 export const DEFAULT_START_TIMEOUT_MS = 60_000;
 
 export function timeLimitsOf(settings: Settings, given: RolloutSettings): TimeLimits {
-  const startsMs = Object.values(settings.processes).map(({ startTimeout }) => startTimeout ?? DEFAULT_START_TIMEOUT_MS);
+  const startsMs = Object.values(settings.processes).map(
+    ({ startTimeout }) => startTimeout ?? DEFAULT_START_TIMEOUT_MS,
+  );
   const defaultMs = Math.max(DEFAULTS.stageTimeoutMs, ...startsMs.map((ms) => 2 * ms));
   return {
     stageTimeoutMs: given.stageTimeout ?? settings.stageTimeout ?? defaultMs,

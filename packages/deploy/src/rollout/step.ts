@@ -159,7 +159,8 @@ function measure(
   { instances, waiting, elapsedMs }: { instances: readonly RunningInstance[]; waiting: Choice[]; elapsedMs: number },
 ): void {
   if (state.unconfirmedMs !== undefined) {
-    state.passedMs = waiting.length === 0 ? state.passedMs + elapsedMs : Math.max(0, state.passedMs - state.unconfirmedMs);
+    state.passedMs =
+      waiting.length === 0 ? state.passedMs + elapsedMs : Math.max(0, state.passedMs - state.unconfirmedMs);
   }
   const silences = state.chosen.map(({ heardMs }) => state.timeMs - heardMs);
   state.unconfirmedMs = waiting.length === 0 ? Math.max(0, ...silences) : undefined;
@@ -178,9 +179,12 @@ function instanceFailure(state: RolloutState, instances: readonly RunningInstanc
     // A lost instance fails the rollout even if it was stopped on purpose. A harmful version can look the same, and must not take
     // down one instance after another.
     if (hasRestarted(choice, instances)) return failure("its dister run was restarted");
-    if (state.timeMs - choice.heardMs > LOST_MS.used) return failure("it stopped, or lost its connection to the cluster");
+    if (state.timeMs - choice.heardMs > LOST_MS.used)
+      return failure("it stopped, or lost its connection to the cluster");
     if (choice.harmedMs > OLD_VERSION_GRACE_MS)
-      return failure("the old version became unhealthy beside the canary. If the change is not the cause, try --no-canary");
+      return failure(
+        "the old version became unhealthy beside the canary. If the change is not the cause, try --no-canary",
+      );
   }
   return undefined;
 }
@@ -299,7 +303,9 @@ function choose(state: RolloutState, instances: readonly RunningInstance[]): boo
   const stage = state.stages[state.at]!;
   const choiceOf = (startId: string) => state.chosen.find((choice) => choice.startId === startId);
   const isUsable = ({ name, report }: RunningInstance): boolean =>
-    report !== undefined && !state.dropped.includes(report.startId) && (choiceOf(report.startId)?.name ?? name) === name;
+    report !== undefined &&
+    !state.dropped.includes(report.startId) &&
+    (choiceOf(report.startId)?.name ?? name) === name;
   const added = chooseFor(stage, state.rules, instances.filter(isUsable), (startId) => choiceOf(startId)?.step);
   for (const instance of added) {
     const { name, type } = instance;

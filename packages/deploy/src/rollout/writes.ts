@@ -55,10 +55,19 @@ export function headWith(stored: Pick<Stored, "head" | "isRestored">, version: V
 export function storeHead(stored: Stored, head: Head): Operation[] {
   const keys = deployKeys(stored.service);
   // With `autoPurge`, a record leaves no variables in the history of its key.
-  const put = (key: string, value: object): Operation => ({ op: "put", key, value: JSON.stringify(value), autoPurge: true });
+  const put = (key: string, value: object): Operation => ({
+    op: "put",
+    key,
+    value: JSON.stringify(value),
+    autoPurge: true,
+  });
   const pointer: Operation[] = [{ op: "delete", key: keys.head }, put(keys.head, head)];
   if (head.current.number === stored.head?.current.number) return pointer;
-  return [...makeRoom(stored, keys.versions), put(listKey(keys.versions, head.current.number), head.current), ...pointer];
+  return [
+    ...makeRoom(stored, keys.versions),
+    put(listKey(keys.versions, head.current.number), head.current),
+    ...pointer,
+  ];
 }
 
 /**

@@ -90,7 +90,8 @@ export function valueProblem(table: SettingTable, values: object): SettingsProbl
     const isValid = (item: unknown): boolean => kind.isValid(item);
     const isList = Array.isArray(value) && value.length <= LIST_ITEMS_MAX && value.every(isValid);
     if (value === undefined || (list === undefined ? isValid(value) : isList)) continue;
-    const expected = list === undefined ? kind.expected : `a list of up to ${LIST_ITEMS_MAX} items, each ${kind.expected}`;
+    const expected =
+      list === undefined ? kind.expected : `a list of up to ${LIST_ITEMS_MAX} items, each ${kind.expected}`;
     return { path: [name], message: `${writtenName(name)} must be ${expected}` };
   }
   return undefined;
@@ -121,7 +122,8 @@ export function processContradiction(process: Partial<ProcessSettings>): Setting
     return at("check", "check needs a port. For a worker, use check-command");
   if (check !== undefined && checkCommand !== undefined)
     return at("checkCommand", "check and check-command exclude each other");
-  if (checkHeader !== undefined && !check?.startsWith("/")) return at("checkHeader", "check-header needs a path in check");
+  if (checkHeader !== undefined && !check?.startsWith("/"))
+    return at("checkHeader", "check-header needs a path in check");
   return undefined;
 }
 

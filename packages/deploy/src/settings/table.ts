@@ -58,7 +58,11 @@ export const PROCESS_SETTINGS = {
     argument: "name",
     description: "http, tcp, or none for a worker without a port (default: http)",
   },
-  count: { kind: integer(0, COUNT_MAX), argument: "n", description: "Number of processes on each machine (default: 1)" },
+  count: {
+    kind: integer(0, COUNT_MAX),
+    argument: "n",
+    description: "Number of processes on each machine (default: 1)",
+  },
   maxSurge: {
     kind: integer(1, COUNT_MAX),
     argument: "n",
@@ -71,12 +75,19 @@ export const PROCESS_SETTINGS = {
     description: "The fixed port of a program that ignores $PORT; implies exclusive",
   },
   extraPort: {
-    kind: text("the name of a variable other than PORT and HOST, such as METRICS_PORT", /^(?!(PORT|HOST)$)[A-Za-z_]\w*$/),
+    kind: text(
+      "the name of a variable other than PORT and HOST, such as METRICS_PORT",
+      /^(?!(PORT|HOST)$)[A-Za-z_]\w*$/,
+    ),
     argument: "name",
     list: "repeated",
     description: "Variable to set to an additional free port",
   },
-  stopSignal: { kind: SIGNAL, argument: "signal", description: "Signal that asks the program to stop (default: SIGTERM)" },
+  stopSignal: {
+    kind: SIGNAL,
+    argument: "signal",
+    description: "Signal that asks the program to stop (default: SIGTERM)",
+  },
   stopTimeout: time("Time between the stop signal and SIGKILL (default: 30s)", 0),
   drainTimeout: time("Time that an old process gets to finish its open requests (default: 30s, or 5s if exclusive)", 0),
   check: {
@@ -90,7 +101,11 @@ export const PROCESS_SETTINGS = {
     list: "repeated",
     description: "Header to send with the check, such as 'Host: shop.example'",
   },
-  checkCommand: { kind: COMMAND, argument: "command", description: "Check with a shell command, which must exit with 0" },
+  checkCommand: {
+    kind: COMMAND,
+    argument: "command",
+    description: "Check with a shell command, which must exit with 0",
+  },
   checkInterval: time("Time between two checks (default: 1s; 10s for a command)", 100, 60_000),
   checkTimeout: time("Time limit of one check (default: 5s; 20s for a command)", 100, 600_000),
   startTimeout: time("Time for a new process to pass its check (default: 1m)", 1_000),

@@ -53,7 +53,8 @@ export function isCrashLooping({ failureCount }: Seat): boolean {
  */
 export function routeOf(seats: readonly Seat[], target: Candidate | undefined, trial: RunningTrial | undefined): Route {
   const seated = seats.map(({ current }) => current);
-  const isUndone = ({ version }: Child): boolean => version !== target && (version.isTrial || target?.proposal.isRollback === true);
+  const isUndone = ({ version }: Child): boolean =>
+    version !== target && (version.isTrial || target?.proposal.isRollback === true);
   const forwardTo = (isChosen: (child: Child) => boolean): Route | undefined => {
     const wanted = portsOf(seated, (child) => isChosen(child) && !isUndone(child));
     const undone = portsOf(seated, (child) => isChosen(child) && isUndone(child));
@@ -66,7 +67,9 @@ export function routeOf(seats: readonly Seat[], target: Candidate | undefined, t
   return (
     forwardTo(({ state }) => state === "serving") ??
     forwardTo(({ state, result }) => state === "failing" && result?.outcome === "failed") ??
-    (target !== undefined && seats.some(isExpected) ? { kind: "hold" } : undefined) ??
+    (target !== undefined && seats.some(isExpected)
+      ? { kind: "hold", limitMs: target.proposal.program.startTimeoutMs }
+      : undefined) ??
     forwardTo(({ state }) => state === "failing") ?? { kind: "refuse" }
   );
 }

@@ -297,7 +297,9 @@ export class Supervisor {
     const target = this.#target;
     if (target === undefined || nowMs < this.#successors.notBeforeMs || this.#isBlocked(target)) return;
     const maxSurge = target.proposal.program.maxSurge ?? Math.ceil(this.#count / 2);
-    const beside = this.#seats.flatMap(({ successor, canary, standby }) => [successor, canary, standby]).filter(Boolean);
+    const beside = this.#seats
+      .flatMap(({ successor, canary, standby }) => [successor, canary, standby])
+      .filter(Boolean);
     const leaving = [...this.#children].filter((child) => child.isRetired && nowMs < child.retiredAtMs + LEAVING_MS);
     const outdated = this.#keptSeats.filter((seat) => this.#isOutdated(seat) && seat.successor === undefined);
     // A failing process goes first, because replacing it costs nothing.
@@ -320,7 +322,8 @@ export class Supervisor {
       else this.#turn ??= this.#requestTurn();
       return;
     }
-    const isComing = (seat: Seat): boolean => (seat.current?.state ?? "starting") === "starting" && !isCrashLooping(seat);
+    const isComing = (seat: Seat): boolean =>
+      (seat.current?.state ?? "starting") === "starting" && !isCrashLooping(seat);
     if (this.#turn?.state === "taken" && this.#keptSeats.some(isComing)) return;
     this.#turn?.end.abort();
     this.#turn = undefined;
@@ -396,7 +399,10 @@ export class Supervisor {
   #announceFallback(): void {
     const { fallback } = this.#versions;
     // A rollback can give the same processes another label.
-    if (fallback === undefined || (fallback.proposal.id === this.#proven?.id && fallback.proposal.label === this.#proven.label))
+    if (
+      fallback === undefined ||
+      (fallback.proposal.id === this.#proven?.id && fallback.proposal.label === this.#proven.label)
+    )
       return;
     this.#proven = { ...fallback.proposal, folder: fallback.folder };
     this.#components.onProven?.(this.#proven);

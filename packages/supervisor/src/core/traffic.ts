@@ -33,8 +33,8 @@ export type Route =
       readonly overflow?: readonly number[] | undefined;
       readonly trial?: TrialRoute | undefined;
     }
-  /** Hold the requests: a process is starting, and they wait for it. */
-  | { readonly kind: "hold" }
+  /** Hold the requests: a process is starting, and they wait for it. `limitMs` replaces the proxy's time limit for that. */
+  | { readonly kind: "hold"; readonly limitMs?: number }
   /**
    * Refuse the requests, because no process is expected soon. The proxy closes its port, because a balancer in front of it tries
    * another machine after a refused connection, but not after a status of 503.

@@ -181,7 +181,11 @@ export class SystemLauncher implements Launcher {
       this.#trees.delete(tree);
       setTimeout(release, PORT_REST_MS).unref();
     });
-    return this.#running({ tree, output, program }, ports["PORT"] === undefined ? undefined : Number(ports["PORT"]), options);
+    return this.#running(
+      { tree, output, program },
+      ports["PORT"] === undefined ? undefined : Number(ports["PORT"]),
+      options,
+    );
   }
 
   /**
@@ -237,8 +241,7 @@ export class SystemLauncher implements Launcher {
       const code = await finish(tree, fetchTimeoutMs, signal);
       await output.exited;
       if (code === 0) return undefined;
-      const end =
-        code === undefined ? `took more than ${durationText(fetchTimeoutMs)} (fetch-timeout)` : endText(code);
+      const end = code === undefined ? `took more than ${durationText(fetchTimeoutMs)} (fetch-timeout)` : endText(code);
       return { reason: `the fetch of ${release} ${end}`, output: output.lastLines() };
     };
     return await this.#releases.fetch(folder, proposal, fill, signal).catch(({ message }: Error) => ({
@@ -314,46 +317,46 @@ export class SystemLauncher implements Launcher {
   }
 }
 
-  async function checkOnce(
-    program: Program,
-    { port = 0, options, hasPassed }: { port: number | undefined; options: TreeOptions; hasPassed: boolean },
-    signal: AbortSignal,
-  ): Promise<CheckResult> {
-    const { check, checkTimeoutMs: timeoutMs } = program;
-    switch (check.type) {
-      case "http": {
-        const url = `http://${writtenAddress(HOST, port)}${check.path}`;
-        return resultOf(await webProbe({ url, headers: check.headers.join("\n"), expect: "2xx", timeoutMs, signal }));
-      }
-      case "tcp":
-        return resultOf(await tcpProbe({ host: HOST, port, timeoutMs, signal }));
-      case "command":
-        return await runCheck(check.command, { ...options, timeoutMs }, signal);
-      case "none":
-        if (!hasPassed) await sleep(systemClock, UNCHECKED_MS, signal);
-        return { outcome: "passed", output: "" };
+async function checkOnce(
+  program: Program,
+  { port = 0, options, hasPassed }: { port: number | undefined; options: TreeOptions; hasPassed: boolean },
+  signal: AbortSignal,
+): Promise<CheckResult> {
+  const { check, checkTimeoutMs: timeoutMs } = program;
+  switch (check.type) {
+    case "http": {
+      const url = `http://${writtenAddress(HOST, port)}${check.path}`;
+      return resultOf(await webProbe({ url, headers: check.headers.join("\n"), expect: "2xx", timeoutMs, signal }));
     }
+    case "tcp":
+      return resultOf(await tcpProbe({ host: HOST, port, timeoutMs, signal }));
+    case "command":
+      return await runCheck(check.command, { ...options, timeoutMs }, signal);
+    case "none":
+      if (!hasPassed) await sleep(systemClock, UNCHECKED_MS, signal);
+      return { outcome: "passed", output: "" };
   }
+}
 
-  /** Claims the ports for one process. Returns them as environment variables, with a function that releases them. */
-  async function claimPorts(program: Program): Promise<{ ports: Variables; release: () => void }> {
-    const { port, extraPorts, checkTimeoutMs: timeoutMs } = program;
-    // Refuse a fixed port that is in use, because the program listening there would pass the check in place of the new process.
-    if (typeof port === "number" && (await tcpProbe({ host: HOST, port, timeoutMs })).ok) {
-      throw new Error(`another program listens at port ${port}`);
-    }
-    const claims = new Map<string, ClaimedPort>(typeof port === "number" ? [["PORT", { port, release() {} }]] : []);
-    const release = (): void => {
-      for (const claim of claims.values()) claim.release();
-    };
-    try {
-      for (const name of port === "free" ? ["PORT", ...extraPorts] : extraPorts) claims.set(name, await claimPort());
-    } catch (error) {
-      release();
-      throw error;
-    }
-    return { ports: Object.fromEntries([...claims].map(([name, claim]) => [name, String(claim.port)])), release };
+/** Claims the ports for one process. Returns them as environment variables, with a function that releases them. */
+async function claimPorts(program: Program): Promise<{ ports: Variables; release: () => void }> {
+  const { port, extraPorts, checkTimeoutMs: timeoutMs } = program;
+  // Refuse a fixed port that is in use, because the program listening there would pass the check in place of the new process.
+  if (typeof port === "number" && (await tcpProbe({ host: HOST, port, timeoutMs })).ok) {
+    throw new Error(`another program listens at port ${port}`);
   }
+  const claims = new Map<string, ClaimedPort>(typeof port === "number" ? [["PORT", { port, release() {} }]] : []);
+  const release = (): void => {
+    for (const claim of claims.values()) claim.release();
+  };
+  try {
+    for (const name of port === "free" ? ["PORT", ...extraPorts] : extraPorts) claims.set(name, await claimPort());
+  } catch (error) {
+    release();
+    throw error;
+  }
+  return { ports: Object.fromEntries([...claims].map(([name, claim]) => [name, String(claim.port)])), release };
+}
 
 async function runCheck(
   command: string,

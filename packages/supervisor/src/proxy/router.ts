@@ -121,21 +121,27 @@ export class Router implements Traffic {
    */
   #slowest = { presentMs: 0, beforeMs: 0, sinceMs: 0 };
   #turn = 0;
+  #holdMs: number;
 
   constructor(clock: Clock, options: RouterOptions) {
     this.#clock = clock;
     this.#options = options;
+    this.#holdMs = options.holdMs;
   }
 
   route(route: Route): void {
     const before = this.#listed;
     this.#kind = route.kind;
+    if (route.kind === "hold") this.#holdMs = route.limitMs ?? this.#holdMs;
     this.#listed = route.kind === "forward" ? route.ports.map((port) => this.#backendAt(port)) : [];
     const { overflow = [], trial } = route.kind === "forward" ? route : {};
     this.#overflow = overflow;
     this.#trial = trial;
     if (trial !== undefined && trial.share > 0 && trial.id !== this.#compared?.id) {
-      this.#compared = { id: trial.id, split: new CanarySplit(this.#options.rng, this.#clock.nowMs(), trial.isHarmful) };
+      this.#compared = {
+        id: trial.id,
+        split: new CanarySplit(this.#options.rng, this.#clock.nowMs(), trial.isHarmful),
+      };
     }
     // End the drains of a process that is back in use, so that an earlier drain does not cut its requests.
     for (const backend of this.#listed) if (!before.includes(backend)) endDrains(backend);
@@ -373,7 +379,7 @@ export class Router implements Traffic {
 
   #hold(request: RoutedRequest, progress: Progress): void {
     const nowMs = this.#clock.nowMs();
-    progress.deadlineMs ??= nowMs + this.#options.holdMs;
+    progress.deadlineMs ??= nowMs + this.#holdMs;
     const leftMs = progress.deadlineMs - nowMs;
     if (this.#kind === "refuse" || leftMs <= 0 || this.#held.size >= HELD_COUNT_MAX) {
       this.finish(request);

@@ -1,4 +1,4 @@
-import type { RolloutProgress } from "@dister/client";
+import type { Following, RolloutProgress } from "@dister/deploy";
 import { colored } from "../terminal/colors.ts";
 import type { Io, TextOutput } from "../terminal/io.ts";
 import { printable } from "../terminal/table.ts";
@@ -7,9 +7,11 @@ import { comparisonTable, countsText, type StageRow, stageRows } from "./rollout
 /** The escape sequence that erases the terminal from the cursor to the end of the screen. */
 const TO_SCREEN_END = "\u001b[J";
 /** Disable and enable the wrapping of long lines. */
-const [CUT, WRAP] = ["\u001b[?7l", "\u001b[?7h"];
+const CUT = "\u001b[?7l";
+const WRAP = "\u001b[?7h";
 /** If the output is not a terminal, the request counts of a canary comparison are printed at this interval, in milliseconds. */
 const COUNTS_MS = 10_000;
+const WAITING_SHOWN = 10;
 
 /** Shows the progress of a rollout. On a terminal, it redraws a block of lines. Otherwise, it prints a line for each step. */
 export class RolloutDisplay {
@@ -19,16 +21,33 @@ export class RolloutDisplay {
   readonly #printed = new Set<string>();
   /** The progress lines that are currently on the terminal, and that the next redraw replaces. */
   #block: readonly string[] = [];
+  #stageLines: readonly string[] = [];
 
   constructor(io: Pick<Io, "env" | "stderr">, output: TextOutput) {
     this.#io = io;
     this.#output = output;
   }
 
+  get #canDraw(): boolean {
+    return this.#output.isTTY === true && (this.#io.env["TERM"] ?? "dumb") !== "dumb";
+  }
+
   show(progress: RolloutProgress): void {
     const rows = stageRows(progress);
-    if (this.#output.isTTY && (this.#io.env["TERM"] ?? "dumb") !== "dumb") this.#draw(blockOf(rows, progress));
+    this.#stageLines = blockOf(rows, progress);
+    if (this.#canDraw) this.#draw(this.#stageLines);
     else this.#print(rows, progress);
+  }
+
+  /** Shows the instances that are still on their way to a stored version, below the stages of any rollout. */
+  showFollowing({ waiting }: Following): void {
+    const lines = waiting
+      .slice(0, WAITING_SHOWN)
+      .map(({ name, readyCount, count }) =>
+        printable(`waiting for ${name}: ${readyCount} of ${count} processes are ready`),
+      );
+    if (this.#canDraw) return this.#draw([...this.#stageLines, ...lines]);
+    for (const line of lines) if (this.#isNew(line)) this.#output.write(`${line}\n`);
   }
 
   /**

@@ -1,0 +1,56 @@
+// The texts that all changes share: what differs, and who has followed.
+
+import { type Content, changesBetween, type Following, type Version } from "@dister/deploy/browser";
+import { countText, isSealed } from "@dister/model";
+import { EXIT } from "../terminal/exit-code.ts";
+import type { Reply } from "../terminal/output.ts";
+import { printable } from "../terminal/table.ts";
+
+export const DRY_RUN = "Dry run: nothing was changed.";
+
+/** Returns a line for each difference between two versions. The values of variables are left out unless the user asks for them. */
+export function changeLines(
+  before: Content,
+  after: Content,
+  { showValues }: { readonly showValues?: boolean },
+): string[] {
+  const { release, variables, settings } = changesBetween(before, after);
+  const arrow = (name: string, from: string | undefined, to: string | undefined): string =>
+    `${name}: ${from === undefined ? "" : `${from} -> `}${to ?? "(none)"}`;
+  const valueIn = ({ variables: all }: Content, name: string): string | undefined => {
+    if (!Object.hasOwn(all, name)) return undefined;
+    return isSealed(all[name]!) ? "(sealed)" : JSON.stringify(all[name]);
+  };
+  const variableLines = Object.entries(variables).flatMap(([kind, names]: [string, readonly string[]]) => {
+    if (showValues) return names.map((name) => arrow(name, valueIn(before, name), valueIn(after, name)));
+    return names.length > 0 ? `${kind}: ${names.join(", ")}` : [];
+  });
+  return [
+    ...(release ? [arrow("release", release.before, release.after)] : []),
+    ...settings.map((change) => arrow(change.name, change.before, change.after)),
+    ...variableLines,
+  ].map(printable);
+}
+
+/** Returns a version for `--json`, without its variables. */
+export function shownVersion({ number, release, kind, restores }: Version) {
+  return { number, release, kind, restores };
+}
+
+/**
+ * Returns the result of a command that has stored a decision, and has watched the instances follow.
+ * @param decided - what was stored, without a final period.
+ */
+export function followedReply(data: object, decided: string, following: Following): Reply {
+  const { followed, behind } = following;
+  const all = countText(followed.length + behind.length, "instance");
+  const reply = { data: { ...data, following }, hasStates: true };
+  if (behind.length === 0) {
+    const who = followed.length === 0 ? "no instance is running" : `${followed.length} of ${all} followed`;
+    return { ...reply, text: printable(`${decided}; ${who}`) };
+  }
+  const message = `${decided}, but ${behind.length} of ${all} did not follow`;
+  const lines = [message, ...behind.map(({ name, reason }) => `failed: ${name} ${reason}`)];
+  const failure = { code: "DISTER_ERR_ROLLOUT", message } as const;
+  return { ...reply, text: lines.map(printable).join("\n"), exitCode: EXIT.notFollowed, failure };
+}

@@ -1,0 +1,198 @@
+// Runs a change for a command: shows its plan, its progress, and its outcome.
+
+import { networkInterfaces } from "node:os";
+import type { Client } from "@dister/client";
+import type {
+  Change,
+  DeployResult,
+  Following,
+  OperationOptions,
+  Plan,
+  RolloutSettings,
+  VerifiedStage,
+} from "@dister/deploy";
+import { type Content, NO_VERSION, pickSettings, ROLLOUT_SETTINGS, versionText } from "@dister/deploy/browser";
+import type { Variables } from "@dister/model";
+import { shellCommand, startTree } from "@dister/supervisor/processes";
+import { isDisterError } from "@dister/types";
+import { readValue } from "../kv/value.ts";
+import { clientName } from "../session/connection.ts";
+import type { Session } from "../session/session.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { CommandError, usageError } from "../terminal/failure.ts";
+import type { Io } from "../terminal/io.ts";
+import { type Reply, warn } from "../terminal/output.ts";
+import { printable } from "../terminal/table.ts";
+import { changeLines, DRY_RUN, followedReply, shownVersion } from "./change-text.ts";
+import { RolloutDisplay } from "./display.ts";
+import { outcomeText, plainLine, planText, verdictText } from "./rollout-text.ts";
+
+/** The options of all commands that store a decision. */
+export interface DecisionFlags {
+  readonly message?: string;
+  readonly dryRun?: boolean;
+  readonly showValues?: boolean;
+}
+
+/** The options of all commands that make a version with a rollout. */
+export interface ChangeFlags extends DecisionFlags, RolloutSettings {
+  readonly force?: boolean;
+  readonly verify?: string | undefined;
+}
+
+interface Watching extends Disposable {
+  readonly display: RolloutDisplay;
+  readonly options: Pick<OperationOptions, "author" | "message" | "dryRun"> & { readonly signal: AbortSignal };
+  readonly onWait: (reason: string) => void;
+  readonly onFollowing: (following: Following) => void;
+}
+
+/** Milliseconds between SIGTERM and SIGKILL for a verification that is no longer needed. */
+const VERIFY_GRACE_MS = 2_000;
+
+/** Returns the name under which others see who has made a change. */
+export function authorOf({ env }: Io): string {
+  return clientName(env["SUDO_USER"] || env["USER"] || env["USERNAME"] || "dister");
+}
+
+/** Runs work with a client that keeps its connection through an election, and prints the result. */
+export function showDecided(session: Session, work: (client: Client) => Promise<Reply>): Promise<void> {
+  const run = async ({ client }: { readonly client: Client }): Promise<number> => {
+    const reply = await work(client);
+    session.show(reply);
+    return reply.exitCode ?? EXIT.done;
+  };
+  return session.run(run, { client: { transport: "websocket", retries: undefined, name: authorOf(session.io) } });
+}
+
+/**
+ * Returns what every operation of `@dister/deploy` gets from a command: the options that show its progress, and a signal that
+ * aborts at SIGINT and SIGTERM. Dispose of it to stop listening.
+ */
+export function watching({ io, json }: Session, { message, dryRun }: DecisionFlags): Watching {
+  const display = new RolloutDisplay(io, json ? io.stderr : io.stdout);
+  const ending = new AbortController();
+  return {
+    display,
+    options: { author: authorOf(io), message, dryRun, signal: ending.signal },
+    onWait: (reason: string) => display.note([reason]),
+    onFollowing: display.showFollowing.bind(display),
+    [Symbol.dispose]: io.onSignal(() => ending.abort()),
+  };
+}
+
+/** Prints how two versions differ. With `--json`, the result contains that instead. */
+export function showChanges(before: Content, after: Content, flags: DecisionFlags, { io, json }: Session): void {
+  const lines = changeLines(before, after, flags);
+  if (!json && lines.length > 0) io.stdout.write(`${lines.join("\n")}\n\n`);
+}
+
+export async function runChange(
+  client: Client,
+  { isRestart, ...change }: Change & { readonly isRestart?: boolean },
+  flags: ChangeFlags,
+  session: Session,
+): Promise<Reply> {
+  const { deploy, restart, RolloutError } = await import("@dister/deploy");
+  const { io } = session;
+  const { service } = change;
+  using watch = watching(session, flags);
+  const { display, onWait, onFollowing } = watch;
+  let planned: Plan | undefined;
+  let verifying: Promise<unknown> = Promise.resolve();
+  const runVerify = (stage: VerifiedStage) =>
+    (verifying = verify(flags.verify!, stage, { io, display, masked: planned!.version.variables }));
+  const options = {
+    ...watch.options,
+    ...pickSettings(ROLLOUT_SETTINGS, flags),
+    force: flags.force,
+    verify: flags.verify === undefined ? undefined : runVerify,
+    onWait,
+    onFollowing,
+    onProgress: display.show.bind(display),
+    onPlan(plan: Plan) {
+      planned = plan;
+      for (const warning of plan.warnings) warn(io, warning);
+      showChanges(plan.before ?? NO_VERSION, plan.version, flags, session);
+    },
+  };
+  try {
+    return replyTo(await (isRestart ? restart(client, service, options) : deploy(client, change, options)));
+  } catch (error) {
+    if (error instanceof RolloutError) {
+      const { rollout, following } = error;
+      return {
+        data: { service, ...rollout, following },
+        text: `\n${outcomeText(service, rollout, following)}`,
+        hasStates: true,
+        exitCode: rollout.status === "failed" ? EXIT.rolloutFailed : EXIT.rolloutAborted,
+        failure: { code: error.code, message: verdictText(service, rollout) },
+      };
+    }
+    if (isDisterError(error, "DISTER_ERR_UNKNOWN_OUTCOME"))
+      throw new CommandError(error.code, `${error.message}; run "dister history ${service}"`, EXIT.unknown);
+    if (options.signal.aborted && !isDisterError(error))
+      throw new CommandError("DISTER_ERR_ROLLOUT", "aborted before the first stage", EXIT.rolloutAborted);
+    throw error;
+  } finally {
+    await verifying.catch(() => undefined);
+  }
+}
+
+function replyTo({ status, plan, rollout, following }: DeployResult): Reply {
+  const { service, version, changes, stages } = plan;
+  const data = { service, status, version: shownVersion(version), changes };
+  const name = versionText(version);
+  if (rollout !== undefined)
+    return { data: { ...data, ...rollout }, text: `\n${outcomeText(service, rollout)}`, hasStates: true };
+  if (following === undefined) {
+    const way =
+      version === (plan.before ?? NO_VERSION) ? "Nothing would change." : "The version would be stored untried.";
+    return { data: { ...data, stages }, text: `${stages.length > 0 ? planText(plan) : way}\n${DRY_RUN}` };
+  }
+  const decided =
+    status === "unchanged"
+      ? `unchanged: ${service} already has this as ${name}`
+      : `stored ${name} of ${service} without trying it`;
+  return followedReply(data, decided, following);
+}
+
+export async function readText(file: string, io: Io): Promise<string> {
+  const value = await readValue(file, io);
+  if (typeof value === "string" && value.trim() !== "") return value;
+  // Refuse an empty file, because it usually comes from a failed step of a pipeline.
+  const problem = typeof value === "string" ? "is empty" : "does not contain text";
+  throw usageError(printable(`${file === "-" ? "standard input" : file} ${problem}`));
+}
+
+/** Runs the command of `--verify` once. Its output is shown only if it fails, because it runs every few seconds. */
+async function verify(
+  command: string,
+  { stage, instances, signal }: VerifiedStage,
+  { io, display, masked }: { readonly io: Io; readonly masked: Variables; readonly display: RolloutDisplay },
+): Promise<void> {
+  // Leave out instances that listen on the loopback address of another machine. From here, that address would reach a different
+  // program.
+  const own = Object.values(networkInterfaces()).flatMap((list = []) => list.map(({ address }) => address));
+  const reachable = instances.filter(({ local }) => local === undefined || own.includes(local));
+  const others = instances.filter((one) => !reachable.includes(one)).map(({ name }) => name);
+  if (others.length > 0)
+    display.note([
+      `warning: DISTER_INSTANCES does not list ${others.join(", ")}, because only their own machines can reach them`,
+    ]);
+  const addresses = reachable.map(({ address }) => address).join(" ");
+  const env = { ...io.env, DISTER_STAGE: String(stage), DISTER_INSTANCES: addresses };
+  const options = { env, stdin: "ignore", output: "capture", graceMs: VERIFY_GRACE_MS } as const;
+  const { CapturedOutput } = await import("@dister/supervisor");
+  const tree = await startTree(shellCommand(command), options);
+  const output = new CapturedOutput(tree, { mark: "verify", sinks: undefined, variables: masked });
+  const stop = (): void => void tree.stop();
+  signal.addEventListener("abort", stop);
+  if (signal.aborted) stop();
+  const [code] = await Promise.all([tree.ended, output.exited]);
+  signal.removeEventListener("abort", stop);
+  if (code === 0) return;
+  display.note(output.lastLines().map((line) => `verify: ${plainLine(line)}`));
+  // Do not quote the command, because it can contain secrets, and this message is stored with the rollout.
+  throw new Error(`its command exited with code ${code}`);
+}

@@ -1,0 +1,182 @@
+// The commands that change an application, or show it.
+
+import {
+  applicationProblem,
+  PROCESS_SETTINGS,
+  PROCESS_TYPE,
+  ROLLOUT_SETTINGS,
+  readSetting,
+} from "@dister/deploy/browser";
+import { variableProblem } from "@dister/model";
+import { Argument, type Command, InvalidArgumentError, Option } from "commander";
+import { SHOW_VALUES } from "../kv/hidden.ts";
+import { readInteger, readNonEmpty, readPath, repeatable } from "../session/arguments.ts";
+import { examples } from "../session/help.ts";
+import type { Session } from "../session/session.ts";
+import { type ChangeFlags, type DecisionFlags, runChange, showDecided } from "./change.ts";
+import { abortRollout, showHistory, showRollout } from "./history.ts";
+import { processTable } from "./process-table.ts";
+import { type ReconcileFlags, type RollbackFlags, reconcile, rollBack, rollBackLocally, scale } from "./rollback.ts";
+import { addSettings } from "./setting-options.ts";
+
+export type Edit = readonly [name: string, value: string | undefined];
+
+export function addDeploy(program: Command, session: Session): void {
+  changing(program.command("deploy"))
+    .description("Roll out a release with the settings of dister.yaml, and undo it automatically if it fails")
+    .argument("<release>", "The name of the code, such as a Git tag; the processes get it as RELEASE", readNonEmpty)
+    .argument("[variable...]", "NAME=VALUE to set together with the release")
+    .option(
+      "--file <file>",
+      "The settings; - for standard input (default: dister.yaml, or else the stored ones)",
+      readNonEmpty,
+    )
+    .addHelpText("after", examples("dister deploy shop v18", "dister deploy shop v19 SEARCH=on -m 'new search'"))
+    .action(async (service: string, release: string, words: string[], flags: ChangeFlags & { file?: string }) => {
+      const variables = editsOf(words.map(readAssignment));
+      const { readDeployFile } = await import("./deploy-file.ts");
+      const file = await readDeployFile(service, flags.file, session.io);
+      const change = { service, release, variables, settings: file?.settings };
+      await showDecided(session, (client) => runChange(client, change, { verify: file?.verify, ...flags }, session));
+    });
+}
+
+/** Adds `rollback`, `history`, `scale`, `restart`, and `ps`. */
+export function addDailyCommands(program: Command, session: Session): void {
+  addRollback(program, session);
+  program
+    .command("history")
+    .description("List the versions of a service, and the changes that were undone")
+    .addArgument(serviceArgument())
+    .addHelpText("after", examples("dister history shop"))
+    .action((service: string) => session.read(({ client }) => showHistory(client, service)));
+  deciding(program.command("scale"))
+    .description("Set how many processes run on each machine, without replacing any")
+    .argument("<count...>", "TYPE=COUNT, or TYPE=default for the count in dister.yaml")
+    .addHelpText("after", examples("dister scale shop web=4", "dister scale shop web=default mailer=0"))
+    .action((service: string, words: string[], flags: DecisionFlags) => {
+      const counts = editsOf(words.map(readCount));
+      return showDecided(session, (client) => scale(client, { ...flags, service, counts }, session));
+    });
+  changing(program.command("restart"))
+    .description("Replace all processes of a service with a rollout")
+    .addHelpText("after", examples("dister restart shop --soak 10s"))
+    .action((service: string, flags: ChangeFlags) =>
+      showDecided(session, (client) => runChange(client, { service, isRestart: true }, flags, session)),
+    );
+  program
+    .command("ps")
+    .description("List the processes that dister run keeps alive, on all machines")
+    .argument("[service]", "Default: all services that the token can read", readService)
+    .addHelpText("after", examples("dister ps", "dister ps shop --json"))
+    .action((service: string | undefined) => session.read(({ client }) => processTable(client, service)));
+}
+
+function addRollback(program: Command, session: Session): void {
+  const readNumber = (text: string): number => readInteger(text.replace(/^#/, ""), 1, Number.MAX_SAFE_INTEGER);
+  deciding(program.command("rollback"))
+    .description("Undo the last change at once, or return to an earlier release")
+    .argument("[release]", "Restore this release with its settings, and keep today's variables", readNonEmpty)
+    .option("--to <number>", "Restore all of the version with this number in dister history", readNumber)
+    .option("--local", "Return only this machine to a version that it has saved; needs no cluster")
+    .option("--state-dir <folder>", "With --local: the --state-dir of dister run; repeatable", repeatable(readPath))
+    .option(...SHOW_VALUES)
+    .addHelpText(
+      "after",
+      examples("dister rollback shop", "dister rollback shop v17", "dister rollback shop --to 12 --dry-run"),
+    )
+    .action(async (service: string, release: string | undefined, flags: RollbackFlags) => {
+      const request = { ...flags, service, release };
+      if (release !== undefined && flags.to !== undefined)
+        throw new InvalidArgumentError("give a release or --to, but not both");
+      if (flags.stateDir !== undefined && !flags.local) throw new InvalidArgumentError("--state-dir requires --local");
+      if (flags.local) await session.local(() => rollBackLocally(request, session));
+      else await showDecided(session, (client) => rollBack(client, request, session));
+    });
+}
+
+/** Adds `rollout` and `reconcile`. */
+export function addRareCommands(program: Command, session: Session): void {
+  const rollout = program.command("rollout").description("Show or abort the rollout of a service");
+  rollout
+    .command("status")
+    .description("Show the latest rollout of a service, and what each instance runs")
+    .addArgument(serviceArgument())
+    .addHelpText("after", examples("dister rollout status shop"))
+    .action((service: string) => session.read(({ client }) => showRollout(client, service)));
+  rollout
+    .command("abort")
+    .description("Abort the rollout of a service; the instances return to the stored version")
+    .addArgument(serviceArgument())
+    .addHelpText("after", examples("dister rollout abort shop"))
+    .action((service: string) => session.write(({ client }) => abortRollout(client, service, session.io)));
+  deciding(program.command("reconcile"))
+    .description("Show how the machines differ from the cluster after a restore or a local rollback, and decide")
+    .option("--take <machine>", "Make the version of this machine the current one", readNonEmpty)
+    .addOption(new Option("--take-cluster", "Make all machines run the cluster's version").conflicts("take"))
+    .option(...SHOW_VALUES)
+    .addHelpText("after", examples("dister reconcile shop", "dister reconcile shop --take vm1"))
+    .action((service: string, flags: ReconcileFlags) =>
+      showDecided(session, (client) => reconcile(client, { ...flags, service }, session)),
+    );
+}
+
+/**
+ * Returns the argument for the name of a service. Without its check, if the user forgot the service, the first `NAME=VALUE` would
+ * take its place.
+ */
+export function serviceArgument(): Argument {
+  return new Argument("<service>").argParser(readService);
+}
+
+export function readService(name: string): string {
+  const problem = applicationProblem(name);
+  if (problem === undefined) return name;
+  throw new InvalidArgumentError(`Expected the name of a service: ${problem}.`);
+}
+
+/** Adds the first argument and the options of a command that stores a decision. */
+export function deciding(command: Command): Command {
+  return command
+    .addArgument(serviceArgument())
+    .option("-m, --message <text>", "Reason for the change", readNonEmpty)
+    .option("--dry-run", "Only print what would happen");
+}
+
+/** Adds the first argument and the options of a command that makes a version with a rollout. */
+export function changing(command: Command): Command {
+  deciding(command)
+    .option("--force", "Store the version at once, without trying it")
+    .option(...SHOW_VALUES)
+    .option("--verify <command>", "Shell command that must succeed during and after each soak", readNonEmpty);
+  return addSettings(command, ROLLOUT_SETTINGS).option(
+    "--no-canary",
+    "Switch without comparing the change with the old version",
+  );
+}
+
+/** @throws InvalidArgumentError if a name has two different values. */
+export function editsOf<Value>(list: readonly (readonly [string, Value])[]): Record<string, Value> {
+  const edits = new Map(list);
+  const [twice] = list.find(([name, value]) => edits.get(name) !== value) ?? [];
+  if (twice !== undefined) throw new InvalidArgumentError(`${twice} is given twice`);
+  return Object.fromEntries(edits);
+}
+
+/** Parses `NAME=VALUE`. The error does not quote the word, because it may be a part of a password. */
+export function readAssignment(word: string, at: number): Edit {
+  const [, name, value] = /^(.*?)=(.*)$/s.exec(word) ?? [];
+  if (name === undefined) throw new InvalidArgumentError(`variable ${at + 1} does not have the form NAME=VALUE`);
+  const problem = variableProblem(name, value);
+  if (problem !== undefined) throw new InvalidArgumentError(problem);
+  return [name, value];
+}
+
+function readCount(word: string): readonly [type: string, count: number | undefined] {
+  const [, type = "", text = ""] = /^(.*?)=(.*)$/s.exec(word) ?? [];
+  const count = readSetting(PROCESS_SETTINGS.count, text) as number | undefined;
+  if (PROCESS_TYPE.test(type) && (count !== undefined || text === "default")) return [type, count];
+  throw new InvalidArgumentError(
+    `write a count as TYPE=COUNT, such as web=4, with ${PROCESS_SETTINGS.count.kind.expected}`,
+  );
+}

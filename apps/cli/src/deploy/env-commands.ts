@@ -1,0 +1,154 @@
+// The commands that show or change the variables of a service.
+
+import { variableProblem } from "@dister/model";
+import { keyFolders, openVariables } from "@dister/secrets";
+import { type Command, InvalidArgumentError } from "commander";
+import { SHOW_VALUES } from "../kv/hidden.ts";
+import { accumulating, filled } from "../session/arguments.ts";
+import { examples } from "../session/help.ts";
+import type { Session } from "../session/session.ts";
+import { readSecretInput } from "../terminal/secret-input.ts";
+import { showDecided } from "./change.ts";
+import { changing, type Edit, editsOf, readAssignment, serviceArgument } from "./commands.ts";
+import {
+  type EnvRequest,
+  getVariable,
+  importVariables,
+  listVariables,
+  purgeVariables,
+  readVariables,
+  resealVariables,
+  setVariables,
+} from "./environment.ts";
+import { execute } from "./exec.ts";
+
+type Flags = Omit<EnvRequest, "service">;
+
+const PURGE = ["--purge", "Then erase the variables of all earlier versions, as dister env purge does"] as const;
+
+export function addEnv(program: Command, session: Session): void {
+  const env = program.command("env").description("Show and change the variables of a service");
+  addReads(env, session);
+  addChanges(env, session);
+  env
+    .command("purge")
+    .description("Erase the variables of all earlier versions, in the cluster and on the machines")
+    .addArgument(serviceArgument())
+    .option("--dry-run", "Only print which rollbacks would be lost")
+    .addHelpText("after", examples("dister env purge shop --dry-run"))
+    .action((service: string, flags: Flags) =>
+      showDecided(session, (client) => purgeVariables(client, { ...flags, service }, session)),
+    );
+}
+
+function addReads(env: Command, session: Session): void {
+  const reading = (name: string): Command => env.command(name).addArgument(serviceArgument());
+  reading("ls")
+    .description("List the names of the variables")
+    .option(...SHOW_VALUES)
+    .addHelpText("after", examples("dister env ls shop"))
+    .action((service: string, flags: Flags) => session.read(({ client }) => listVariables(client, service, flags)));
+  reading("get")
+    .description("Print the value of a variable")
+    .addArgument(filled("<name>"))
+    .addHelpText("after", examples("dister env get shop DATABASE_URL"))
+    .action((service: string, name: string) => session.read(({ client }) => getVariable(client, service, name)));
+  reading("exec")
+    .description("Run a command here with the variables, such as a migration or a cron job")
+    .argument("<command...>", "The command and its arguments, after --")
+    .option("--pass-token", "Pass the dister token on to the command")
+    .addHelpText("after", examples("dister env exec shop -- npm run migrate"))
+    .action((service: string, command: string[], flags: { passToken?: boolean }) =>
+      session.run(async ({ client }) => {
+        const stored = await readVariables(client, service);
+        const variables = await openVariables(service, stored, { folders: keyFolders(session.io.env) });
+        return await execute(command, { ...flags, variables }, session.io);
+      }),
+    );
+}
+
+function addChanges(env: Command, session: Session): void {
+  const edit = (request: EnvRequest, edits: readonly Edit[]): Promise<void> => {
+    const variables = editsOf(edits);
+    return showDecided(session, (client) => setVariables(client, { ...request, variables }, session));
+  };
+  changing(env.command("set"))
+    .option(...PURGE)
+    .description("Set variables with a rollout")
+    .argument("[variable...]", "NAME=VALUE")
+    .option(
+      "--secret <name>",
+      "Read the value of this variable from standard input, and seal it",
+      accumulating(addNames),
+    )
+    .addHelpText(
+      "after",
+      examples("dister env set shop POOL_SIZE=40 'GREETING=good morning'", "dister env set shop --secret DB_PASSWORD"),
+    )
+    .action(async (service: string, words: string[], flags: Flags) => {
+      const edits = words.map(readAssignment);
+      const [name, second] = secretNames(flags);
+      if (second !== undefined)
+        throw new InvalidArgumentError('to seal several values at once, use "dister env import"');
+      if (name !== undefined) edits.push([name, await readSecretInput(`the value of ${name}`, session.io)]);
+      if (edits.length === 0) throw new InvalidArgumentError("add NAME=VALUE, or --secret NAME");
+      await edit({ ...flags, service }, edits);
+    });
+  changing(env.command("unset"))
+    .option(...PURGE)
+    .description("Remove variables with a rollout")
+    .argument("<name...>")
+    .addHelpText("after", examples("dister env unset shop DEBUG"))
+    .action((service: string, names: string[], flags: Flags) => {
+      const [problem] = names.flatMap((name) => variableProblem(name) ?? []);
+      if (problem !== undefined) throw new InvalidArgumentError(problem);
+      const removals = names.map((name): Edit => [name, undefined]);
+      return edit({ ...flags, service }, removals);
+    });
+  changing(env.command("import"))
+    .option(...PURGE)
+    .description("Set the variables from a file with a rollout; the release stays as it is")
+    .argument("[file]", "Dotenv text or a JSON object, or - for standard input", "-")
+    .option("--prune", "Remove the variables that are not in the file")
+    .option(
+      "--secret <names>",
+      "Variables to seal, comma-separated; those that are sealed now stay sealed",
+      accumulating(addNames),
+    )
+    .addHelpText(
+      "after",
+      examples(
+        "dister env import shop .env --secret DB_PASSWORD,API_KEY",
+        "dister env import shop .env --prune --dry-run",
+      ),
+    )
+    .action((service: string, file: string, flags: Flags) => {
+      const request = { ...flags, service, file, secret: secretNames(flags) };
+      return showDecided(session, (client) => importVariables(client, request, session));
+    });
+  changing(env.command("reseal"))
+    .description("Seal the sealed values again with the current key, after dister keypair rotate")
+    .addHelpText("after", examples("dister env reseal shop"))
+    .action((service: string, flags: Flags) =>
+      showDecided(session, (client) => resealVariables(client, { ...flags, service }, session)),
+    );
+}
+
+/**
+ * Parses one `--secret` option. An empty value is kept, and later refused as an invalid name, so that an unset variable in a
+ * script cannot leave passwords unsealed.
+ */
+function addNames(text: string, before: readonly string[] = []): string[] {
+  return [...before, ...text.split(",").map((name) => name.trim())];
+}
+
+/**
+ * Returns the validated names of `--secret`. The option's parser does not check them, because its error would quote a mistaken
+ * `NAME=PASSWORD`.
+ */
+function secretNames({ secret = [] }: Flags): readonly string[] {
+  if (secret.every((name) => variableProblem(name) === undefined)) return secret;
+  throw new InvalidArgumentError(
+    "--secret takes the name of a variable without its value, because other users can see arguments",
+  );
+}

@@ -1,0 +1,139 @@
+// `dister env`: reads and changes the variables of a service.
+
+import type { Client } from "@dister/client";
+import { NO_VERSION, purge, readApplication, type Version, versionText } from "@dister/deploy/browser";
+import {
+  countText,
+  isSealed,
+  parseEnvironment,
+  parseSealed,
+  RELEASE_VARIABLE,
+  sortedVariables,
+  type Variables,
+} from "@dister/model";
+import { keyFolders, openVariables } from "@dister/secrets";
+import type { Session } from "../session/session.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { CommandError, refused, usageError } from "../terminal/failure.ts";
+import { type Reply, warn } from "../terminal/output.ts";
+import { printable, simpleTable } from "../terminal/table.ts";
+import { authorOf, type ChangeFlags, readText, runChange } from "./change.ts";
+import { DRY_RUN } from "./change-text.ts";
+
+/** The options of the commands that change variables. */
+export interface EnvRequest extends ChangeFlags {
+  readonly service: string;
+  /** The names of the variables whose values are to be sealed. */
+  readonly secret?: readonly string[];
+  readonly purge?: boolean;
+}
+
+/** Changes variables with a rollout. A variable without a value is removed. */
+export async function setVariables(
+  client: Client,
+  request: EnvRequest & {
+    readonly variables: Readonly<Record<string, string | undefined>>;
+    prune?: boolean;
+    release?: string | undefined;
+  },
+  session: Session,
+): Promise<Reply> {
+  const { service, variables, secret, prune, release } = request;
+  if (request.purge)
+    warn(session.io, "--purge erases the variables of all earlier versions, so no rollback can undo this change");
+  const reply = await runChange(client, { service, variables, secret, prune, release }, request, session);
+  // An instance that has not followed does not keep the old values in the cluster.
+  if (!request.purge || request.dryRun || (reply.exitCode && reply.exitCode !== EXIT.notFollowed)) return reply;
+  const purged = await purgeVariables(client, { service }, session).catch((error: unknown) => {
+    warn(session.io, `the change is stored, but the purge failed; repeat it with "dister env purge ${service}"`);
+    throw error;
+  });
+  return {
+    ...reply,
+    data: { ...(reply.data as object), ...(purged.data as object) },
+    text: `${reply.text}\n${purged.text}`,
+  };
+}
+
+/** Sets variables from a file. The release is taken from the file only if the service has none, as when 0.2.0's key is imported. */
+export async function importVariables(
+  client: Client,
+  request: EnvRequest & { readonly file: string; readonly prune?: boolean },
+  session: Session,
+): Promise<Reply> {
+  const { variables: all, problem } = parseEnvironment(await readText(request.file, session.io));
+  if (problem !== undefined) throw usageError(printable(`${request.file}: ${problem}`));
+  const { [RELEASE_VARIABLE]: inFile, ...variables } = all;
+  const current = (await readApplication(client, request.service)).head?.current ?? NO_VERSION;
+  if (current.release !== undefined && (inFile ?? current.release) !== current.release) {
+    warn(session.io, `${RELEASE_VARIABLE} in the file is ignored; "dister deploy" changes the release`);
+  }
+  const kept = request.prune ? [] : Object.keys(current.variables).filter((name) => !Object.hasOwn(variables, name));
+  if (kept.length > 0) warn(session.io, `${kept.join(", ")}: kept, although not in the file; add --prune to remove`);
+  return await setVariables(client, { ...request, variables, release: current.release ? undefined : inFile }, session);
+}
+
+/** Opens the values that are sealed for old keys, and rolls them out sealed for the current key. */
+export async function resealVariables(client: Client, request: EnvRequest, session: Session): Promise<Reply> {
+  const { publishedKeys } = await import("@dister/deploy");
+  const { service } = request;
+  const [keyId] = (await publishedKeys(client, service)).keyIds;
+  if (keyId === undefined)
+    throw refused(`${service} has no key pair. Run "dister keypair create ${service}" on a machine of the service`);
+  const old = Object.entries(await readVariables(client, service)).filter(
+    ([, value]) => (parseSealed(value)?.keyId ?? keyId) !== keyId,
+  );
+  const variables = await openVariables(service, Object.fromEntries(old), { folders: keyFolders(session.io.env) });
+  return await setVariables(client, { ...request, variables, secret: Object.keys(variables) }, session);
+}
+
+/** Says which rollbacks will be lost, and then erases the variables of the earlier versions. */
+export async function purgeVariables(
+  client: Client,
+  { service, dryRun }: Pick<EnvRequest, "service" | "dryRun">,
+  { io, json }: Session,
+): Promise<Reply> {
+  const onPlan = (lost: readonly Version[]): void => {
+    if (lost.length === 0) return;
+    const line = `No rollback will restore the variables of ${lost.map(versionText).join(", ")}. A rollback to their releases keeps working.`;
+    io[json ? "stderr" : "stdout"].write(`${printable(line)}\n`);
+  };
+  const lost = await purge(client, service, { author: authorOf(io), dryRun, onPlan });
+  const text = dryRun
+    ? DRY_RUN
+    : `erased the variables of ${countText(lost.length, "earlier version")}; each machine erases its copies when it sees that`;
+  return { data: { erased: lost.map(({ number }) => number) }, text };
+}
+
+export async function listVariables(client: Client, service: string, { showValues }: ChangeFlags): Promise<Reply> {
+  const data = Object.entries(await readVariables(client, service)).map(([name, value]) => ({
+    name,
+    value: (showValues || name === RELEASE_VARIABLE) && !isSealed(value) ? value : undefined,
+    sealedFor: parseSealed(value)?.keyId,
+  }));
+  const rows = data.map(({ name, sealedFor, value = "(hidden)" }) => [
+    name,
+    sealedFor ? `(sealed for the key ${sealedFor})` : value || '""',
+  ]);
+  return { data, text: simpleTable(["NAME", "VALUE"], rows) ?? "no variables" };
+}
+
+export async function getVariable(client: Client, service: string, name: string): Promise<Reply> {
+  const variables = await readVariables(client, service);
+  if (!Object.hasOwn(variables, name)) throw notFound(`${service} has no variable ${name}`);
+  if (!isSealed(variables[name]!)) return { data: variables[name], text: variables[name]! };
+  throw refused(`${name} is sealed. Where the private key is, run: dister env exec ${service} -- printenv ${name}`);
+}
+
+/** Returns the variables that `dister run` gives the program, with the sealed values still sealed. */
+export async function readVariables(client: Client, service: string): Promise<Variables> {
+  const { head, instances } = await readApplication(client, service);
+  // An unknown name is an error, so that a command such as a migration cannot run without its variables after a typo.
+  if (head === undefined && instances.length === 0) throw notFound(`${service} has no stored version. Check the name`);
+  const { variables, release } = head?.current ?? NO_VERSION;
+  return sortedVariables(new Map(Object.entries({ ...variables, ...(release && { [RELEASE_VARIABLE]: release }) })));
+}
+
+function notFound(message: string): CommandError {
+  return new CommandError("DISTER_ERR_KEY_NOT_FOUND", printable(message), EXIT.notFound);
+}

@@ -1,0 +1,54 @@
+// `dister history`, and `dister rollout status` and `abort`.
+
+import type { Client } from "@dister/client";
+import * as deploy from "@dister/deploy/browser";
+import { EXIT } from "../terminal/exit-code.ts";
+import { CommandError } from "../terminal/failure.ts";
+import type { Io } from "../terminal/io.ts";
+import type { Reply } from "../terminal/output.ts";
+import { printable, simpleTable } from "../terminal/table.ts";
+import { sinceText } from "../terminal/units.ts";
+import { authorOf } from "./change.ts";
+import { outcomeText, statusText } from "./rollout-text.ts";
+
+const NAMES_SHOWN = 5;
+
+export async function showHistory(client: Client, service: string): Promise<Reply> {
+  const data = deploy.historyOf(await deploy.readWithLists(client, service));
+  const rows = data.map((entry) => {
+    const { number, release, at, author, token, status, message, failure, isPurged } = entry;
+    const note = [message, failure?.reason, isPurged && "variables erased"].filter(Boolean).join("; ");
+    return [
+      release,
+      number && `#${number}`,
+      sinceText(at),
+      token ? `${author} (${token})` : author,
+      status,
+      changeCell(entry),
+      note,
+    ];
+  });
+  const table = simpleTable(["RELEASE", "VERSION", "TIME", "AUTHOR", "RESULT", "CHANGE", "NOTE"], rows);
+  return { data, text: table ?? printable(`${service} has no history`), hasStates: true };
+}
+
+export async function showRollout(client: Client, service: string): Promise<Reply> {
+  const stored = await deploy.readWithLists(client, service);
+  const { rollout } = stored.rollouts.at(-1) ?? {};
+  if (rollout === undefined)
+    throw new CommandError("DISTER_ERR_KEY_NOT_FOUND", `${service} has had no rollout`, EXIT.notFound);
+  return { data: { service, ...rollout }, text: statusText(rollout, stored), hasStates: true };
+}
+
+export async function abortRollout(client: Client, service: string, io: Io): Promise<Reply> {
+  const rollout = await deploy.abortRollout(client, service, { author: authorOf(io) });
+  return { data: { service, ...rollout }, text: outcomeText(service, rollout) };
+}
+
+function changeCell({ kind, restores, changes }: deploy.HistoryEntry): string {
+  const { added = [], changed = [], removed = [] } = changes?.variables ?? {};
+  const settings = changes?.settings.map(({ name }) => name) ?? [];
+  const names = [...changed, ...added.map((name) => `+${name}`), ...removed.map((name) => `-${name}`), ...settings];
+  const more = names.length > NAMES_SHOWN ? [`and ${names.length - NAMES_SHOWN} more`] : [];
+  return [kind === "rollback" ? `rollback to #${restores}` : kind, ...names.slice(0, NAMES_SHOWN), ...more].join(" ");
+}

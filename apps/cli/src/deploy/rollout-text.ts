@@ -1,0 +1,178 @@
+// The texts of a rollout: its change, its stages, its counts, and its outcome.
+
+import { stripVTControlCharacters } from "node:util";
+import type { Plan, RolloutProgress } from "@dister/deploy";
+import {
+  type Application,
+  type CanaryComparison,
+  currentStage,
+  type Following,
+  latencyText,
+  type ProcessReport,
+  problemsOf,
+  type Rollout,
+  type Stage,
+  sumComparisons,
+  type Tally,
+  versionText,
+} from "@dister/deploy/browser";
+import { countText, durationText, formatDuration } from "@dister/model";
+import { writtenAddress } from "@dister/types";
+import { formatTable, printable, simpleTable } from "../terminal/table.ts";
+import { timeText } from "../terminal/units.ts";
+
+/** One stage of a rollout, as a row of the progress display. */
+export interface StageRow {
+  readonly title: string;
+  /** The state of the stage in one word, such as `soaking` or `passed`. */
+  readonly state: string;
+  /**
+   * The text that a terminal shows after the stage's state, such as how many instances are ready. It can change several times a
+   * second.
+   */
+  readonly detail: string;
+  /** The text that is printed after the stage's state, in place of `detail`, when the output is not a terminal. */
+  readonly logged?: string;
+}
+
+const IDS_SHOWN = 3;
+const BAR_CELLS = 12;
+/** A soak ends only when the instances have confirmed it, which takes up to this many milliseconds longer. */
+const CONFIRM_MS = 2_000;
+
+/** Returns a row of the progress display for each stage of a rollout. */
+export function stageRows(progress: RolloutProgress): StageRow[] {
+  const { rollout } = progress;
+  const { status, stages } = rollout;
+  return stages.map((stage, at): StageRow => {
+    const title = stageTitle(stage);
+    if (stage.instances === undefined) return { title, state: "", detail: "" };
+    if (stage.instances.length === 0) return { title, state: "skipped", detail: "it adds no instance" };
+    const detail = countText(stage.instances.length, "instance");
+    if (at < currentStage(rollout) || status === "done") return { title, state: "passed", detail };
+    return status === "running" ? { title, ...runningState(progress, stage) } : { title, state: status, detail };
+  });
+}
+
+function runningState(
+  { rollout, instances, soakedMs }: RolloutProgress,
+  { step, instances: names = [] }: Stage,
+): Omit<StageRow, "title"> {
+  const { runId, phase, soakMs } = rollout;
+  const added = countText(names.length, "instance");
+  const soaked = `${Math.floor(soakedMs / 1_000)}s`;
+  if (phase === "verifying") return { state: phase, detail: added };
+  if (phase === "soaking") {
+    const why = ", because there are too few requests for a verdict yet (a failing canary gets only a few)";
+    if (step === "compare" && soakedMs > soakMs + CONFIRM_MS)
+      return { state: "extended", detail: `to ${soaked}${why}`, logged: why };
+    const bar = "█".repeat(Math.round(BAR_CELLS * Math.min(1, soakedMs / soakMs))).padEnd(BAR_CELLS, "░");
+    return { state: phase, detail: `${bar} ${soaked} of ${formatDuration(soakMs)}` };
+  }
+  const logged = ` on ${added}`;
+  if (step !== "switch") return { state: step === "fetch" ? "fetching" : "starting", detail: added, logged };
+  const reports = instances.flatMap(({ name, report }) =>
+    names.includes(name) && report?.running === runId ? report : [],
+  );
+  const readyCount = reports.reduce((sum, report) => sum + report.readyCount, 0);
+  const count = reports.reduce((sum, report) => sum + report.count, 0);
+  return {
+    state: phase,
+    detail: `${readyCount} of ${countText(count, "process", "processes")}${logged}`,
+    logged: ` ${added}`,
+  };
+}
+
+function stageTitle({ step, size }: Stage): string {
+  return step === "fetch" ? step : `${step} (${size})`;
+}
+
+/** Formats a table that compares the requests, failures, and latencies of the canaries and of the old version. */
+export function comparisonTable({ canary, old, repeated }: CanaryComparison): string {
+  const row = (name: string, tally: Tally): string[] => [
+    name,
+    ...[tally.requests, tally.failures, tally.clientErrors].map((count) => count.toLocaleString("en-US")),
+    ...[0.5, 0.95].map((quantile) => latencyText(tally, quantile)),
+  ];
+  const columns = ["REQUESTS", "FAILED", "4XX", "MEDIAN", "P95"].map((title) => ({ title, align: "right" as const }));
+  const table = formatTable([{ title: "" }, ...columns], [row("canary", canary), row("old", old)]);
+  return repeated === 0
+    ? table
+    : `${table}\nThe old version answered ${countText(repeated, "GET request")} that failed at the canary.`;
+}
+
+export function countsText({ canary, old }: CanaryComparison): string {
+  return `so far ${canary.failures} of ${canary.requests} requests failed with the change, ${old.failures} of ${old.requests} without it`;
+}
+
+/** Says in one line how a rollout has ended, or where it is. */
+export function verdictText(service: string, rollout: Rollout): string {
+  const { status, phase, failure, stages, startedAt, updatedAt } = rollout;
+  const stage = stages[Math.max(0, currentStage(rollout))];
+  if (status === "running") return `running: ${stage ? `${stageTitle(stage)}, ` : ""}${phase}`;
+  if (status !== "done") return [status, failure?.instance, failure?.reason].filter(Boolean).join(": ");
+  const switched = new Set(stages.flatMap(({ step, instances = [] }) => (step === "switch" ? instances : [])));
+  const took = durationText(Date.parse(updatedAt) - Date.parse(startedAt));
+  return `done: ${service} runs ${versionText(rollout)} on ${countText(switched.size, "instance")} (took ${took})`;
+}
+
+/** Formats the final summary of a rollout. @param following - after a failure: who has returned to the stored version. */
+export function outcomeText(service: string, rollout: Rollout, following?: Following): string {
+  const { kind, status, failure, comparison, warnings = [] } = rollout;
+  const returning = following?.behind.map(({ name }) => name) ?? [];
+  const output = failure?.output?.map((line) => `  | ${plainLine(line)}`) ?? [];
+  const link = " If you have moved a link, move it back, or the next change will use its new target.";
+  const effect = `No version was stored.${kind === "restart" ? link : ""}`;
+  const unconfirmed = `the change may still run on ${returning.join(", ")}. An instance returns to the stored version once it reaches the cluster; check with "dister ps ${service}"`;
+  const lines = [
+    ...(comparison ? [...comparisonTable(comparison).split("\n"), ""] : []),
+    ...(output.length > 0 ? ["The last output of the new version:", ...output, ""] : []),
+    verdictText(service, rollout),
+    ...(status === "done" || status === "running" ? [] : [effect]),
+    ...[...warnings, ...(returning.length > 0 ? [unconfirmed] : [])].map((warning) => `warning: ${warning}`),
+  ];
+  return lines.map(printable).join("\n");
+}
+
+/** Removes colors and tabs from a line of a program's output, because they would be printed as escape codes. */
+export function plainLine(line: string): string {
+  return stripVTControlCharacters(line).replaceAll("\t", "    ");
+}
+
+export function planText({ stages, soakMs }: Plan): string {
+  const rows = stages.map((stage) => {
+    const { instances = [] } = stage;
+    const more = instances.length > IDS_SHOWN ? [`${instances.length - IDS_SHOWN} more`] : [];
+    return [stageTitle(stage), [...instances.slice(0, IDS_SHOWN), ...more].join(", ")];
+  });
+  const soaked = stages.filter(({ step, instances }) => (step === "compare" || step === "switch") && instances?.length);
+  return `${simpleTable(["STAGE", "ADDS"], rows)}\nThe soaks take ${formatDuration(soaked.length * soakMs)}.`;
+}
+
+/** Formats the output of `dister rollout status`. */
+export function statusText(rollout: Rollout, application: Application): string {
+  const { service, instances } = application;
+  const { kind, release, runId, message, author, startedAt, status, stages } = rollout;
+  const what =
+    { deploy: `deploy of ${release ?? "settings"} to`, restart: "restart of" }[kind as string] ??
+    "change of variables of";
+  const trials = instances.map(({ report }) => report?.trial);
+  const live = trials.flatMap((trial) => (status === "running" && trial?.id === runId && trial.comparison) || []);
+  const rows = instances.map(({ name, host, port, state, report }) => {
+    const stage = stages.findLast((one) => one.instances?.includes(name));
+    const processes = [...new Set(report?.processes.map(processText))].join(", ");
+    return [name, writtenAddress(host ?? "", port ?? null), state, stage && stageTitle(stage), processes];
+  });
+  return [
+    printable(
+      `${what} ${service}, started ${timeText(startedAt)} by ${author}${message === undefined ? "" : `: ${message}`}`,
+    ),
+    outcomeText(service, live.length > 0 ? { ...rollout, comparison: sumComparisons(live) } : rollout),
+    simpleTable(["INSTANCE", "ADDRESS", "STATE", "STAGE", "PROCESSES"], rows) ?? "no instances",
+    ...problemsOf(application).map(({ title }) => printable(title)),
+  ].join("\n\n");
+}
+
+function processText({ role, state, release, version }: ProcessReport): string {
+  return [role ?? state, release, version].filter(Boolean).join(" ");
+}

@@ -1,0 +1,32 @@
+// Turns the settings of `@dister/deploy` into options of a command.
+
+import { readSetting, type Setting, type SettingTable, writtenName } from "@dister/deploy/browser";
+import { type Command, InvalidArgumentError, Option } from "commander";
+import { accumulating, readList } from "../session/arguments.ts";
+
+/** Adds an option for each setting. None has a default, so a command can tell which settings were given. */
+export function addSettings(command: Command, table: SettingTable): Command {
+  for (const [name, setting] of Object.entries(table)) {
+    const flag = `--${writtenName(name)}`;
+    const { argument, description, list } = setting;
+    if (argument === undefined) {
+      command.option(flag, description);
+      continue;
+    }
+    const option = new Option(
+      `${flag} <${argument}>`,
+      list === "repeated" ? `${description}; repeatable` : description,
+    );
+    const one = (text: string): unknown => readValue(setting, text);
+    if (list === "repeated") option.argParser(accumulating((text, before: unknown[] = []) => [...before, one(text)]));
+    else option.argParser((text) => (list === "commas" ? readList(text).map(one) : one(text)));
+    command.addOption(option);
+  }
+  return command;
+}
+
+function readValue(setting: Setting, text: string): unknown {
+  const value = readSetting(setting, text);
+  if (value === undefined) throw new InvalidArgumentError(`Expected ${setting.kind.expected}.`);
+  return value;
+}

@@ -1,4 +1,6 @@
 import { library } from "@dister/build";
 import { defineConfig } from "tsup";
 
-export default defineConfig(library("src/index.ts", "src/reports.ts", "src/processes/process-tree.ts"));
+export default defineConfig(
+  library("src/index.ts", "src/reports.ts", "src/testing.ts", "src/processes/process-tree.ts"),
+);

@@ -1,11 +1,13 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { until } from "@dister/testing/system";
 import { describe, test } from "vitest";
 import { ask, MAIN, SOAK, supervisedServices } from "./supervised.ts";
 
-const { node, startService, settled, dister } = await supervisedServices();
-const { kv } = node.client;
+const { node, store, folder, program, startRun, instancesOf, processesOf, startService, settled, dister } =
+  await supervisedServices();
 const LONG_SOAK = ["--soak", "1h"];
 
 async function outputOf(...argv: string[]): Promise<string> {
@@ -23,28 +25,28 @@ describe.concurrent("deploy", () => {
       return isOver;
     });
     const text = await deploy;
-    expect(text).toMatch(/^exit 10\nadded: FAILS, RELEASE \(r2\)\n.*compare \(1\): failed\n.*undo: done\n/s);
+    expect(text).toMatch(/^exit 10\nrelease: r2\nadded: FAILS\n.*compare \(1\): failed\n/s);
     expect(text).toMatch(
       /\ncanary +(\d+) +\1 +0 .*\nold +[\d,]+ +0 +0 .* ms\nThe old version answered \1 GET requests? that failed/,
     );
     expect(text).toMatch(/ {2}\| no database.*\n\nfailed: \d+ of \d+ requests failed with the change/);
     expect(text.replaceAll("\n", "")).not.toMatch(/\p{Cc}|may still run/u);
-    expect(await outputOf("history", "harmed")).toMatch(/\n- .* failed +r2 +\+FAILS \+RELEASE .*\nv1 .* written /);
+    expect(await outputOf("history", "harmed")).toMatch(/\nr2 +- .* failed +deploy \+FAILS .*\n- +#1 .* current /);
   });
 
   test("runs a good release, which a rollback reverts", async ({ expect }) => {
     const { port } = await startService("good", 2);
     expect(await outputOf("deploy", "good", "r2", "NAME=b", ...SOAK)).toMatch(
-      /^exit 0.*stored as v2, and release r2 runs on 1 instance.*\nwarning: the change got no requests/s,
+      /^exit 0.*good runs r2 \(#2\) on 1 instance.*\nwarning: the change got no requests/s,
     );
     expect((await ask(port)).env).toMatchObject({ RELEASE: "r2", NAME: "b" });
     expect(await outputOf("deploy", "good", "r2")).toMatch(/^exit 0\nunchanged/);
     expect(await outputOf("rollback", "good")).toMatch(
-      /^exit 0\n.* back to v1\nchanged: NAME\nremoved: RELEASE \(r2\)/,
+      /^exit 0\nrolling good back from r2 \(#2\) to #1\nrelease: r2 -> \(none\)\nchanged: NAME\n/,
     );
     expect((await ask(port)).env["NAME"]).toBe("a");
     expect(await outputOf("history", "good")).toMatch(
-      /NOTE\nv3 .* done .* rollback to v1\nv2 .* done +r2 .*\nv1 .*\n$/,
+      /NOTE\n- +#3 .* current +rollback to #1 .*\nr2 +#2 .* rolled back .*\n- +#1 .*\n$/,
     );
   });
 
@@ -52,7 +54,7 @@ describe.concurrent("deploy", () => {
     await startService("shown", 1);
     const deploy = dister(["deploy", "shown", "r2", ...LONG_SOAK]);
     await deploy.seen(/soaking/);
-    expect(await outputOf("ps", "shown")).toMatch(/trial +r2 +serving \(canary\)/);
+    expect(await outputOf("ps", "shown")).toMatch(/r2 +#2 +serving \(canary\)/);
     expect(await outputOf("rollout", "status", "shown")).toMatch(/\ncanary +0 .*running: compare \(1\).*canary r2/s);
     deploy.signal();
     expect(await deploy.ended).toBe(11);
@@ -60,9 +62,9 @@ describe.concurrent("deploy", () => {
 
   test("prints the output of --verify only if it fails", async ({ expect }) => {
     await startService("verified", 1);
-    const verify = 'echo "said in $DISTER_STAGE"; test $DISTER_STAGE = 1';
+    const verify = 'echo "said in $DISTER_STAGE"; test $DISTER_STAGE = 2';
     const text = await outputOf("deploy", "verified", "r2", ...LONG_SOAK, "--verify", verify);
-    expect(text.match(/exit \d+|said in \d/g)).toEqual(["exit 10", "said in 2"]);
+    expect(text.match(/exit \d+|said in \d/g)).toEqual(["exit 10", "said in 4"]);
   });
 
   test("says where the change may still run if an instance is lost after its switch", async ({ expect }) => {
@@ -77,11 +79,11 @@ describe.concurrent("deploy", () => {
 describe.concurrent("rollback during a rollout", () => {
   test.for([
     { service: "aborting", version: [], name: "b" },
-    { service: "going-on", version: ["v1"], name: "a" },
+    { service: "going-on", version: ["--to", "1"], name: "a" },
   ])("with the arguments $version ends with NAME=$name", async ({ service, version, name }, { expect }) => {
     const { port } = await startService(service, 1);
-    await kv.set(`${service}/env`, "NAME=b");
-    await settled(service, 1, "v2");
+    await store(service, "NAME=b");
+    await settled(service, 1, "#2");
     const change = dister(["env", "set", service, "NAME=c", "--no-canary", ...LONG_SOAK]);
     await change.seen(/soaking/);
     expect(await outputOf("rollback", service, ...version)).toMatch(/^exit 0\naborting the rollout/);
@@ -89,8 +91,83 @@ describe.concurrent("rollback during a rollout", () => {
   });
 });
 
+describe.concurrent("dister.yaml", () => {
+  /** Stores a file for a service, and returns the options that name it. */
+  function fileOf(service: string, processes: object): string[] {
+    const path = join(folder, `${service}.yaml`);
+    writeFileSync(path, JSON.stringify({ service, cwd: `${service}/$RELEASE`, fetch: "true", soak: 0, processes }));
+    return ["--file", path];
+  }
+  const run = (service: string, type: string) => startRun(service, ["--process", type, "--base-dir", folder, "--"]);
+
+  test("brings a new command to two process types, which one rollback reverts, also without the cluster (V11)", async ({
+    expect,
+  }) => {
+    const deploy = (release: string, argument: string) => {
+      const mailer = { command: [...program, argument], protocol: "none" };
+      return outputOf(
+        "deploy",
+        "site",
+        release,
+        ...fileOf("site", { web: { command: `${program.join(" ")} ${argument}` }, mailer }),
+      );
+    };
+    expect(await deploy("r1", "old")).toMatch(/^exit 0.*no instance is running/s);
+    for (const type of ["web", "mailer"]) run("site", type);
+    await settled("site", 2, "#1");
+    const { port } = (await instancesOf("site"))[0]!;
+    expect(await deploy("r2", "new")).toMatch(
+      /^exit 0\nrelease: r1 -> r2\nweb.command: .* old -> .* new\n.*on 2 instances/s,
+    );
+    expect(await ask(port)).toMatchObject({ args: ["new"], cwd: join(folder, "site", "r2") });
+    expect(await outputOf("scale", "site", "web=2")).toMatch(/^exit 0.*1 of 1 instance followed/s);
+    await settled("site", 3, "#2");
+
+    const local = ["rollback", "site", "--local", "--state-dir", join(folder, "state"), "--api", "127.0.0.1:1"];
+    expect(await outputOf(...local)).toMatch(/^exit 0.*is back at r1; 2 of 2 instances followed/s);
+    expect(await ask(port)).toMatchObject({ args: ["old"], cwd: join(folder, "site", "r1") });
+    await settled("site", 3, "#1");
+    expect(await outputOf("rollback", "site")).toMatch(/^exit 8\n.*dister reconcile site/);
+    expect(await outputOf("reconcile", "site")).toMatch(/^exit 13.*--take-cluster.*release: r2 -> r1/s);
+    expect(await outputOf("reconcile", "site", "--take-cluster")).toMatch(/^exit 0/);
+    expect(await outputOf("rollback", "site")).toMatch(/^exit 0.*is back at r1; 2 of 2/s);
+    expect((await settled("site", 3, "#3")).map(({ release }) => release)).toEqual(["r1", "r1", "r1"]);
+  });
+
+  test("opens a port for a process type that began without one, in the rollout that adds the type", async ({
+    expect,
+  }) => {
+    run("late", "api");
+    await until(async () => (await instancesOf("late"))[0]?.report?.running !== undefined);
+    expect(await outputOf("deploy", "late", "r1", ...fileOf("late", { api: { command: program } }))).toMatch(
+      /^exit 0.*on 1 instance/s,
+    );
+    expect((await ask((await instancesOf("late"))[0]!.port)).env["RELEASE"]).toBe("r1");
+  });
+
+  test("cannot leave the base folder, and a rollback that a machine cannot follow exits with 14", async ({
+    expect,
+  }) => {
+    const file = fileOf("confined", { web: { command: program } });
+    await outputOf("deploy", "confined", "r1", ...file);
+    mkdirSync(join(folder, "base"));
+    startRun("confined", ["--base-dir", join(folder, "base"), "--"]);
+    const [before] = await settled("confined", 1, "#1");
+    writeFileSync(
+      file[1]!,
+      JSON.stringify({ service: "confined", cwd: "..", processes: { web: { command: program } } }),
+    );
+    expect(await outputOf("deploy", "confined", "r2", "--force", ...file)).toMatch(/^exit 14.*does not lie below/s);
+    expect(await outputOf("rollback", "confined")).toMatch(/^exit 0/);
+    expect(await outputOf("rollback", "confined", "--to", "2")).toMatch(
+      /^exit 14.*did not follow\nfailed: \S+ cannot run r2/s,
+    );
+    expect((await processesOf("confined")).at(0)?.pid).toBe(before!.pid);
+  });
+});
+
 test("env exec passes on variables, input, signals, and the exit code, but not the token", async ({ expect }) => {
-  await kv.set("job/env", "NAME=a");
+  await store("job", "NAME=a");
   const script = 'trap "exit 7" TERM; read line; echo "$NAME $line $DISTER_TOKEN"; while :; do sleep 1; done';
   // This turns access control on, so the test is the last of its file.
   const { secret } = await node.client.tokens.bootstrap();

@@ -2,22 +2,20 @@
 
 import { Readable } from "node:stream";
 import { startTestNode } from "@dister/daemon/testing";
-import { type ConfigReport, reportsMeta } from "@dister/model";
+import { deploy, readWithLists } from "@dister/deploy";
+import { parseEnvironment } from "@dister/model";
 import { afterAll, beforeEach, describe, expect, test } from "vitest";
 import { run } from "../src/index.ts";
 import { Capture } from "./capture.ts";
 
 const { client, url, stop } = await startTestNode();
-const { kv, rollouts } = client;
 afterAll(stop);
 
 /** Each test has a service of its own, which stands for `S` in a command. */
 let service = "";
-let key = "";
 let testCount = 0;
 beforeEach(() => {
   service = `shop${++testCount}`;
-  key = `${service}/env`;
 });
 
 async function dister(line: string, input = "") {
@@ -29,166 +27,140 @@ async function dister(line: string, input = "") {
 
 const ends = (code: number, text: string) => ({ code, text: expect.stringContaining(text) });
 
-async function store(...values: string[]): Promise<void> {
-  for (const value of values) await kv.set(key, value);
+async function store(...texts: string[]): Promise<void> {
+  for (const text of texts) {
+    const { RELEASE: release, ...variables } = parseEnvironment(text).variables!;
+    await deploy(client, { service, release, variables, prune: true, settings: { processes: {} } });
+  }
 }
 
-/** Registers an instance that reports keys as `dister run` does, but never acts. */
-async function register(keys: string[], report: Partial<ConfigReport> = {}, [name, id] = [service, "vm1"]) {
-  const meta = reportsMeta(keys.map((one) => ({ key: one, startId: name + id, ...report })));
-  await client.services.registerInstances({ name, instances: [{ id, checks: [], meta }] });
-}
+const stored = () => readWithLists(client, service);
+const current = async () => (await stored()).head!.current;
+const FILE = (name: string): string => `service: ${name}\nprocesses:\n  web: { command: node server.js }\n`;
 
 describe("env and deploy", () => {
-  test("simply write while no instance runs, and say that nothing runs", async () => {
+  test("simply store while there is no instance, and say that nothing runs", async () => {
     expect((await dister("env import S", "# note\nA=1\nB=2\n")).code).toBe(0);
     for (const _ of ["first", "repeated"]) {
-      expect(await dister("deploy S r1 A=x=y")).toEqual(ends(0, "no instance of S is running"));
+      expect(await dister("deploy S r1 A=x=y")).toEqual(ends(0, "no instance is running"));
     }
     await dister("env unset S B");
     await dister("env set S C=3 --dry-run");
-    expect(await kv.record(key)).toMatchObject({ value: "# note\nA=x=y\nRELEASE=r1\n", version: 3 });
+    expect(await current()).toMatchObject({ number: 3, release: "r1", variables: { A: "x=y" } });
     expect([await dister("env get S A"), (await dister("env get S toString")).code]).toEqual([ends(0, "x=y\n"), 4]);
+    expect([await dister("env get S RELEASE"), (await dister("env ls mistyped")).code]).toEqual([ends(0, "r1\n"), 4]);
   });
 
   test("an import keeps the release, and removes other variables only with --prune", async () => {
     await store("RELEASE=r2\nA=1\nB=2");
     expect(await dister("env import S", "A=3\nRELEASE=r1")).toEqual(ends(0, "RELEASE in the file is ignored"));
-    expect(await kv.get(key)).toBe("RELEASE=r2\nA=3\nB=2\n");
+    expect(await current()).toMatchObject({ release: "r2", variables: { A: "3", B: "2" } });
     expect(await dister("env import S --prune", "A=3")).toEqual(ends(0, "removed: B\n"));
-    expect(await kv.get(key)).toBe("A=3\nRELEASE=r2\n");
+    expect((await current()).variables).toEqual({ A: "3" });
   });
 
-  test("concurrent changes never lose a variable silently", async () => {
+  test("the key SERVICE/env of release 0.2.0 can be imported as #1, with its release", async () => {
+    await client.kv.set(`${service}/env`, "RELEASE=r7\nA=1\n");
+    expect((await dister("env import S", (await dister("kv get S/env")).text)).code).toBe(0);
+    expect(await current()).toMatchObject({ number: 1, release: "r7", variables: { A: "1" } });
+  });
+
+  test("concurrent changes lose no variable", async () => {
     const names = "ABCDEF".split("");
-    const results = await Promise.all(names.map((name) => dister(`env set S ${name}=1`)));
-    const text = (await kv.get(key))!;
-    expect(results.map(({ code }) => code)).toEqual(names.map((name) => (text.includes(name) ? 0 : 8)));
+    await Promise.all(names.map((name) => dister(`env set S ${name}=1`)));
+    expect(Object.keys((await current()).variables)).toEqual(names);
   });
 
-  test.for(["deploy S ../x", "env set S RELEASE=", "env import S", "rollout S/env --file -"])(
-    "%s refuses an invalid release",
-    async (line) => {
-      await register([key]);
-      expect(await dister(line, "RELEASE=../x")).toEqual(ends(2, "the name of a release"));
-    },
-  );
+  test("a deploy stores the settings of its file, and one without a file keeps them", async () => {
+    expect(await dister("deploy S r1 --file -", FILE(service))).toEqual(ends(0, "web.command: node server.js\n"));
+    await dister("deploy S r2");
+    expect(await current()).toMatchObject({
+      release: "r2",
+      settings: { processes: { web: { command: "node server.js" } } },
+    });
+    expect(await dister("ps S")).toEqual(ends(0, "no instances under dister run"));
+  });
 
-  const CHANGES = [
-    "env set S A=secret3",
-    "env unset S A",
-    "env import S",
-    "deploy S r1",
-    "rollback S",
-    "rollout S/env --file -",
-  ];
+  test.for([
+    ["deploy S ../x", "", "the name of a release"],
+    ["env set S RELEASE=r2", "", "only a deploy changes it"],
+    ["deploy S r2 --file -", FILE("staging"), "is for the service staging, and not for S"],
+    ["deploy S r2 --file -", `${FILE("x")}cwd: [a]`, "standard input:4: cwd must be a path"],
+    ["deploy S r2 --file missing.yaml", "", "missing.yaml"],
+    ["deploy S r2 --stages 0", "", "a number of instances"],
+    ["scale S web", "", "TYPE=COUNT"],
+    ["scale S web=1 web=2", "", "web is given twice"],
+    ["rollback S r1 --to 1", "", "but not both"],
+    ["rollback S --state-dir here", "", "requires --local"],
+    ["reconcile S --take-cluster", "", "nothing to decide"],
+  ])("%s with wrong input changes nothing", async ([line, input, message]) => {
+    await store("RELEASE=r1");
+    const { code, text } = await dister(line!, input);
+    expect([code === 0, text, (await current()).number]).toEqual([false, expect.stringContaining(message!), 1]);
+  });
+
+  const CHANGES = ["env set S A=secret3", "env unset S A", "env import S", "deploy S r1 A=secret3", "rollback S"];
   test.for(["env ls S", ...CHANGES.map((line) => `${line} --dry-run`)])(
     "%s shows values only on request",
     async (line) => {
       await store("A=secret1", "A=secret2");
-      await register([key]);
       for (const form of [line, `${line} --json`]) {
         expect(await dister(form, "A=secret3")).toEqual({ code: 0, text: expect.not.stringContaining("secret") });
-        expect(await dister(`${form} --show-values`, "A=secret3")).toEqual(ends(0, "secret2"));
       }
+      expect(await dister(`${line} --show-values`, "A=secret3")).toEqual(ends(0, "secret2"));
     },
   );
-
-  test("a value is unchanged only if the instances run it", async () => {
-    await store("RELEASE=r1", "RELEASE=r2");
-    await register([key], { version: 1 });
-    expect(await dister("deploy S r2 --dry-run")).toEqual(ends(0, "switch (1)"));
-    await register([key], { version: 2 });
-    expect(await dister("deploy S r2")).toEqual(ends(0, "unchanged"));
-  });
-
-  test("respect the keys that the instances really read", async () => {
-    await kv.set({ base: "A=1\nB=1", top: "B=2\nRELEASE=r1" });
-    await register(["base", "top"]);
-    expect(await dister("env set S A=2")).toEqual(ends(1, "reads base and top, not S/env"));
-    expect((await dister("env ls S --show-values")).text).toMatch(/A +base +1\nB +top +2\n/);
-    expect(await dister("env set S B=3 --key base --dry-run")).toEqual(ends(0, "gets B from top"));
-    expect(await dister("deploy S r2 --key base")).toEqual(ends(1, "gets RELEASE from top"));
-    await register(["base"], {}, [service, "vm2"]);
-    expect(await dister("env get S B")).toEqual(ends(1, '"--key base --key top" or "--key base"'));
-  });
-
-  test("a rollout finds its service, and a worker alone is enough for a rollout", async () => {
-    const rollOut = () => dister("rollout S/env --file - --dry-run", "A=1");
-    expect(await rollOut()).toEqual(ends(1, "no running service"));
-    for (const name of ["cron", "mailer"]) await register([key], {}, [name, "w"]);
-    expect(await rollOut()).toEqual(ends(1, "cron and mailer watch S/env"));
-    expect(await dister("env set S A=1 --dry-run")).toEqual(ends(0, "w, mailer/w"));
-    await register([key]);
-    expect(await rollOut()).toEqual(ends(0, "vm1, cron/w, mailer/w"));
-  });
 });
 
 describe("rollback", () => {
-  const after = async (line: string) => ((await dister(line)).code === 0 ? await kv.get(key) : "refused");
-
-  test("goes further back each time, also past earlier rollbacks", async () => {
-    await store("A=1", "A=2", "A=3", "A=3", "A=bad");
-    expect(await after("kv rollback S/env")).toBe("A=3");
-    expect(await after("rollback S -m why")).toBe("A=2");
-    await store("A=4");
-    for (const value of ["A=2", "A=1", "refused"]) expect(await after("rollback S")).toBe(value);
-    expect([await after("rollback S v3"), await after("rollback S 2")]).toEqual(["A=3", "A=2"]);
+  test("goes back one change, and then only says how to go further", async () => {
+    await store("RELEASE=r1", "RELEASE=r2", "RELEASE=r3\nA=1");
+    expect(await dister("rollback S -m why")).toEqual(
+      ends(0, "from r3 (#3) to r2 (#2)\nrelease: r3 -> r2\nremoved: A\n"),
+    );
+    expect(await dister("rollback S")).toEqual(ends(0, "To go further back, to r1 (#1), run: dister rollback S r1"));
+    expect(await current()).toMatchObject({ number: 4, restores: 2, message: "why" });
+    expect(await dister("rollback S --to #1")).toEqual(ends(0, "S is back at r1"));
   });
 
-  test("never mistakes a release for a version", async () => {
-    await store("RELEASE=v2", "RELEASE=v3", "RELEASE=v4");
-    expect((await dister("rollback S v2")).text).toMatch(/"2" for the version .*release v3.* "1" for the last version/);
-    expect([await after("rollback S v1"), await after("rollback S 2")]).toEqual(["refused", "RELEASE=v3"]);
+  test("works whatever else was written or deleted since (V4)", async () => {
+    await store("RELEASE=r1", "RELEASE=r2");
+    for (let round = 0; round < 12; round++) {
+      await client.kv.set(Array.from({ length: 1_000 }, (_, at) => [`other/${at}`, `${round}`] as const));
+    }
+    await client.txn({ then: [{ op: "deletePrefix", prefix: "" }] });
+    expect(await dister("rollback S")).toEqual(ends(0, "S is back at r1"));
   });
 
-  test("brings a deleted key back, whose old numbers are then no longer valid", async () => {
-    await store("A=1", "A=2", "A=3");
-    await kv.delete(key);
-    expect([await after("rollback S"), await after("rollback S 2")]).toEqual(["A=3", "refused"]);
-    const entries = (await rollouts.history(service)).map(({ version, status }) => version ?? status);
-    expect([entries, await after("rollback S")]).toEqual([[1, "deleted", "written", "written", "written"], "A=2"]);
-  });
-
-  test("needs a version after a restart", async () => {
-    await store("A=1", "A=2");
-    await kv.set(`${service}/@restart`, "1");
-    expect([await dister("rollback S"), await after("rollback S 1")]).toEqual([ends(1, "was a restart"), "A=1"]);
-  });
-
-  test("does not overwrite a change that was made after its plan", async () => {
-    await store("A=1", "A=2");
-    const plan = await rollouts.planRollback(service);
-    await store("A=3");
-    await expect(rollouts.rollback(plan)).rejects.toMatchObject({ code: "DISTER_ERR_CONFLICT" });
+  test("names the local rollback if no node answers", async () => {
+    expect(await dister("rollback S --api 127.0.0.1:1 --timeout 200ms")).toEqual(
+      ends(3, "dister rollback SERVICE --local"),
+    );
   });
 });
 
-describe("--purge", () => {
-  test.for(["env set S A=3", "env set S A=2", "env unset S A", "env import S", "kv rm S/env"])(
-    "%s erases the earlier versions",
-    async (line) => {
-      await store("A=1\n", "A=2\n");
-      expect(await dister(`${line} --purge`, "A=4")).toEqual(
-        ends(0, "a rollback to an erased version is no longer possible"),
-      );
-      expect((await kv.history(key)).versions).toEqual([]);
-    },
-  );
-
-  test("erases nothing after a dry run or a failed rollout", async () => {
-    await store("A=1", "A=2");
-    await dister("env set S A=3 --purge --dry-run");
-    await register([key]);
-    expect((await dister("env set S A=3 --purge --stage-timeout 1s")).code).not.toBe(0);
-    expect([(await rollouts.get(service))?.status, (await kv.history(key)).versions.length]).toEqual(["failed", 1]);
+describe("a purge", () => {
+  test.for([
+    "env set S A=3 --purge",
+    "env set S A=new --purge",
+    "env unset S A --purge",
+    "env import S --purge",
+    "env purge S",
+  ])("by %s leaves no earlier value in any record, or in its history", async (line) => {
+    await store("A=old", "A=new");
+    expect(await dister(line, "A=4")).toEqual(ends(0, "No rollback will restore the variables of #1"));
+    for await (const { key } of client.kv.list(`@deploy/${service}/`)) {
+      expect(JSON.stringify(await client.kv.history(key))).not.toContain("old");
+    }
+    expect(await dister("history S")).toEqual(ends(0, "variables erased"));
+    expect(await dister("rollback S")).toEqual(ends(1, "a purge has erased"));
   });
 
-  test("kv purge erases the earlier versions, and a rollback then says what has happened", async () => {
+  test("erases nothing after a dry run or a change that was refused", async () => {
     await store("A=1", "A=2");
-    expect(await dister("kv purge S/env")).toEqual(ends(0, "erased 1 earlier version of S/env"));
-    expect(await dister("history S")).toEqual(ends(0, "v2"));
-    for (const line of ["rollback S", "rollback S v1"])
-      expect((await dister(line)).text).toContain("before v2 were erased by a purge");
+    for (const line of ["env set S A=3 --purge --dry-run", "env purge S --dry-run"]) await dister(line);
+    await client.services.registerInstances({ name: service, instances: [{ id: "by-hand", checks: [] }] });
+    expect(await dister("env set S A=3 --purge")).toEqual(ends(1, "by-hand is not under dister run"));
+    expect((await stored()).versions.map(({ variables }) => variables)).toEqual([{ A: "1" }, { A: "2" }]);
   });
 });

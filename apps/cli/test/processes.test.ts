@@ -2,7 +2,8 @@
 
 import { connect } from "@dister/client";
 import { startTestNode, type TestNode } from "@dister/daemon/testing";
-import { CRASH_LOOP_META, type InstanceReport, reportKey } from "@dister/model";
+import type { InstanceReport } from "@dister/deploy";
+import { instanceReportKey } from "@dister/model";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { run } from "../src/index.ts";
 import { Capture } from "./capture.ts";
@@ -12,13 +13,13 @@ const minutesAgo = (minutes: number): string => new Date(NOW_MS - minutes * 60_0
 const ABSENT =
   "shop is absent on vm3. Start it on that machine. If it is gone for good, run `dister service rm --instance=vm3 shop`.";
 const CRASHING =
-  "shop keeps crashing on vm2. Run `dister ps shop` to see why, and read the program's log on that machine.";
+  "shop on vm2 keeps crashing. Run `dister ps shop` to see why, and read the program's log on that machine.";
 
-const REPORTS: Readonly<Record<string, InstanceReport>> = {
-  vm1: { processes: [{ number: 1, state: "serving", pid: 41, version: "v7", startedAt: minutesAgo(90), restarts: 0 }] },
+const REPORTS: Readonly<Record<string, Pick<InstanceReport, "processes">>> = {
+  vm1: { processes: [{ number: 1, state: "serving", pid: 41, version: "#7", startedAt: minutesAgo(90), restarts: 0 }] },
   vm2: {
     processes: [
-      { number: 1, state: "failing", pid: 7, version: "v7", startedAt: minutesAgo(5), output: "503\n", restarts: 0 },
+      { number: 1, state: "failing", pid: 7, version: "#7", startedAt: minutesAgo(5), output: "503\n", restarts: 0 },
       { number: 2, state: "waiting", restarts: 4, lastEnd: { reason: "exited\u001b[2J", at: minutesAgo(1) } },
     ],
   },
@@ -31,25 +32,30 @@ beforeAll(async () => {
   node = await startTestNode();
   secrets.root = (await node.client.tokens.bootstrap()).secret;
   const client = connect({ urls: [node.url], token: secrets.root });
-  const lease = (await client.lease({ ttlMs: 3_600_000 })).id;
+  const newLease = async () => (await client.lease({ ttlMs: 3_600_000 })).id;
+  const leases = { vm1: await newLease(), vm2: await newLease(), mail: await newLease() };
   const checks = [{ id: "processes", type: "ttl", ttlMs: 3_600_000 }] as const;
   const supervised = { host: "127.0.0.1", installed: true, checks } as const;
-  const meta = { [CRASH_LOOP_META]: "true" };
   const shop = [
-    { ...supervised, id: "vm1", lease },
-    { ...supervised, id: "vm2", lease, meta },
-    { ...supervised, id: "vm3", meta },
+    { ...supervised, id: "vm1", lease: leases.vm1 },
+    { ...supervised, id: "vm2", lease: leases.vm2 },
+    { ...supervised, id: "vm3" },
   ];
   await client.services.register([
     { name: "db", instances: [{ id: "other", checks: [] }] },
-    { name: "mail", instances: [{ ...supervised, id: "vm1", lease, draining: true }] },
+    { name: "mail", instances: [{ ...supervised, id: "vm1", lease: leases.mail, draining: true }] },
     { name: "shop", instances: shop },
   ]);
   await client.services.report(["vm1", "vm2"].map((id) => ({ name: "shop", id })));
-  for (const [id, report] of Object.entries(REPORTS))
-    await client.kv.set(reportKey("shop", id), JSON.stringify(report));
-  await client.kv.set(reportKey("mail", "vm1"), '{"processes":[{"number":{"toString":0}}]}');
-  const teamRules = ["service:read mail", "service:read shop", "kv:read mail/"] as const;
+  const report = (service: string, lease: number, fields: object) => {
+    const flags = { isHealthy: true, isChanging: false, isFetching: false, canCompare: true };
+    const rest = { startId: "1", count: 1, readyCount: 1, detectionMs: 1, overrides: [], problems: [], ...flags };
+    return client.kv.set(instanceReportKey(service, lease), JSON.stringify({ ...rest, ...fields }), { lease });
+  };
+  await report("shop", leases.vm1, { ...REPORTS["vm1"], overrides: ["command"] });
+  await report("shop", leases.vm2, { ...REPORTS["vm2"], problems: [{ type: "crashLoop", text: "keeps crashing" }] });
+  await report("mail", leases.mail, { processes: [{ number: { toString: 0 } }] });
+  const teamRules = ["deploy mail", "service:read shop"] as const;
   secrets.team = (await client.tokens.create({ name: "team", rules: [...teamRules] })).secret;
   secrets.observer = (await client.tokens.create({ name: "observer", rules: ["observe"] })).secret;
   vi.spyOn(Date, "now").mockReturnValue(NOW_MS);
@@ -65,14 +71,15 @@ async function dister(token: keyof typeof secrets, ...argv: string[]) {
 
 test("ps lists the processes of all machines, escapes their reports, and says what to do about problems", async () => {
   expect((await dister("root", "ps")).out.split("\n")).toEqual([
-    "Service  Instance  Health    Process  Pid  Version  Release  State           Age  Restarts  Last end",
-    "mail     vm1       draining        -    -  -        -        -                 -         -  -",
-    "shop     vm1       passing         1   41  v7       -        serving  1 h 30 min         0  -",
-    "shop     vm2       passing         1    7  v7       -        failing       5 min         0  -",
-    "shop     vm2       passing         2    -  -        -        waiting           -         4  exited\\u001b[2J (1 min ago)",
-    "shop     vm3       absent          -    -  -        -        -                 -         -  -",
+    "Service  Type  Instance  Health    Process  Pid  Release  Version  State           Age  Restarts  Last end",
+    "mail     web   vm1       draining        -    -  -        -        -                 -         -  -",
+    "shop     web   vm1       passing         1   41  -        #7       serving  1 h 30 min         0  -",
+    "shop     web   vm2       passing         1    7  -        #7       failing       5 min         0  -",
+    "shop     web   vm2       passing         2    -  -        -        waiting           -         4  exited\\u001b[2J (1 min ago)",
+    "shop     web   vm3       absent          -    -  -        -        -                 -         -  -",
     "",
-    "Process 1 of shop on vm2 fails its check: 503\\n",
+    "shop (web) on vm1 takes these settings from its command line: command",
+    "Process 1 of shop (web) on vm2 fails its check: 503\\n",
     CRASHING,
     ABSENT,
     "",

@@ -5,20 +5,25 @@ import { once } from "node:events";
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { deploy, RolloutError } from "@dister/deploy";
+import { parseEnvironment } from "@dister/model";
 import { until } from "@dister/testing/system";
 import { describe, test } from "vitest";
 import { ask, isRunning, supervisedServices } from "./supervised.ts";
 
-const { node, folder, program, startRun, startService, instancesOf, settled } = await supervisedServices();
-const { kv, rollouts } = node.client;
+const { node, store, folder, program, startRun, startService, instancesOf, settled } = await supervisedServices();
+const { kv } = node.client;
 
-/** Returns the record of the rollout, also if it has failed. */
-async function rollOut(key: string, value: string, soakMs = 0) {
-  const service = key.split("/")[0]!;
-  await rollouts.run({ service, key, value }, { soakMs, canary: false }).catch((error) => {
-    if (error.code !== "DISTER_ERR_ROLLOUT") throw error;
-  });
-  return await kv.getJson(`${service}/@rollout`);
+/** Rolls out the variables of some dotenv text. Returns the record of the rollout, also if it has failed. */
+async function rollOut(service: string, text: string) {
+  const { RELEASE: release, ...variables } = parseEnvironment(text).variables!;
+  const outcome = await deploy(node.client, { service, release, variables, prune: true }, { soak: 0 }).catch(
+    (error: unknown) => {
+      if (error instanceof RolloutError) return error;
+      throw error;
+    },
+  );
+  return outcome.rollout;
 }
 
 describe.concurrent("a release", () => {
@@ -48,34 +53,45 @@ describe.concurrent("a release", () => {
 
   test("is awaited, fetched by a rollout, shown for each process, and removed when it is old", async ({ expect }) => {
     const { output } = startFetching("shop");
-    await until(async () => /RELEASE is not set/.test((await instancesOf("shop"))[0]?.report?.refused?.reason ?? ""));
+    await until(async () => (await instancesOf("shop"))[0]?.report?.running !== undefined);
     expect(output.err).toContain("waiting for the first release");
     for (const release of ["r1", "r2", "r3"]) {
-      expect(await rollOut("shop/env", `RELEASE=${release}`)).toMatchObject({ status: "done" });
+      expect(await rollOut("shop", `RELEASE=${release}`)).toMatchObject({ status: "done" });
       expect(await served("shop")).toBe(join(folder, "shop", release));
     }
-    expect(await settled("shop", 1, "v3")).toMatchObject([{ release: "r3" }]);
+    expect(await settled("shop", 1, "#3")).toMatchObject([{ release: "r3" }]);
     await until(() => readdirSync(join(folder, "shop")).join() === ".dister,r2,r3");
   });
 
   test("that fails halfway through its fetch, or crashes, is undone with its last lines", async ({ expect }) => {
-    await kv.set("half/env", "RELEASE=r1");
+    await store("half", "RELEASE=r1");
     startFetching("half");
-    const [before] = await settled("half", 1, "v1");
-    expect(await rollOut("half/env", "RELEASE=r2\nBUILD=echo disk full; exit 9")).toMatchObject({
+    const [before] = await settled("half", 1, "#1");
+    expect(await rollOut("half", "RELEASE=r2\nBUILD=echo disk full; exit 9")).toMatchObject({
       failure: { reason: "the fetch of r2 exited with code 9", output: expect.arrayContaining(["disk full"]) },
     });
-    expect(await rollOut("half/env", "RELEASE=crashing\nPASSWORD=hunter2")).toMatchObject({
+    expect(await rollOut("half", "RELEASE=crashing\nPASSWORD=hunter2")).toMatchObject({
       failure: { output: expect.arrayContaining(["Error: cannot log in with [PASSWORD]"]) },
     });
-    expect(await settled("half", 1, "v1")).toMatchObject([{ pid: before!.pid }]);
-    expect(await rollOut("half/env", "RELEASE=r2")).toMatchObject({ status: "done" });
+    expect(await settled("half", 1, "#1")).toMatchObject([{ pid: before!.pid }]);
+    expect(await rollOut("half", "RELEASE=r2")).toMatchObject({ status: "done" });
+  });
+
+  test("that was undone is fetched again after it was mended under the same name (V12)", async ({ expect }) => {
+    await store("mended", "RELEASE=r1");
+    startFetching("mended");
+    await settled("mended", 1, "#1");
+    git("tag", "release/1.2+7", "crashing");
+    expect(await rollOut("mended", "RELEASE=release/1.2+7")).toMatchObject({ status: "failed" });
+    git("tag", "--force", "release/1.2+7", "r2");
+    expect(await rollOut("mended", "RELEASE=release/1.2+7")).toMatchObject({ status: "done" });
+    expect(await served("mended")).toBe(join(folder, "mended", "release~1.2+7"));
   });
 
   test("is fetched again in an empty folder after kill -9 during its fetch", async ({ expect }) => {
     const slow = join(folder, "slow");
     writeFileSync(slow, "");
-    await kv.set("killed/env", `RELEASE=r1\nBUILD=if [ -e ${slow} ]; then touch half; echo pid $$; sleep 600; fi`);
+    await store("killed", `RELEASE=r1\nBUILD=if [ -e ${slow} ]; then touch half; echo pid $$; sleep 600; fi`);
     const { child, output, ended } = startFetching("killed");
     const [, pid] = await output.seen(/^\[fetch r1\] pid (\d+)/m);
     child.kill("SIGKILL");
@@ -83,7 +99,7 @@ describe.concurrent("a release", () => {
     await until(() => !isRunning(Number(pid)));
     rmSync(slow);
     startFetching("killed");
-    await settled("killed", 1, "v1");
+    await settled("killed", 1, "#1");
     expect(readdirSync(await served("killed"))).toEqual([".git", "main.cjs"]);
   });
 });
@@ -96,8 +112,8 @@ describe.concurrent("the library in a program", () => {
     const { port, pids } = await startService("flagged", 2, "--check", "/", "--", ...command, "flagged");
     await kv.set("flagged/flags", '"new"');
     await expect.poll(() => ask(port)).toBe("new");
-    expect((await settled("flagged", 2, "v1")).map(({ pid }) => pid)).toEqual(pids);
-    expect(await rollOut("flagged/env", "NAME=b")).toMatchObject({ status: "done" });
+    expect((await settled("flagged", 2, "#1")).map(({ pid }) => pid)).toEqual(pids);
+    expect(await rollOut("flagged", "NAME=b")).toMatchObject({ status: "done" });
     expect(await instancesOf("flagged")).toHaveLength(1);
   });
 });
@@ -107,7 +123,7 @@ describe.concurrent("the output of a program", () => {
     const script = `seq 2000000 && seq 100000 >&2 && exec ${program.join(" ")}`;
     const { child } = startRun(fault, ["--", "sh", "-c", script]);
     for (const stream of [child.stdout, child.stderr]) stream[fault]();
-    const [serving] = await settled(fault, 1, "v0");
+    const [serving] = await settled(fault, 1, "#0");
     expect([(await ask((await instancesOf(fault))[0]!.port!)).pid, serving!.restarts]).toEqual([serving!.pid, 0]);
     child.kill("SIGTERM");
     await once(child, "exit");

@@ -6,9 +6,21 @@ import { describe, test } from "vitest";
 import type { Capture } from "./capture.ts";
 import { ask, SOAK, supervisedServices } from "./supervised.ts";
 
-const { node, folder, program, startRun, startService, instancesOf, settled, dister, rollOut, savedText } =
-  await supervisedServices();
-const { kv, services } = node.client;
+const {
+  node,
+  store,
+  currentOf,
+  folder,
+  program,
+  startRun,
+  startService,
+  instancesOf,
+  settled,
+  dister,
+  rollOut,
+  savedText,
+} = await supervisedServices();
+const { services } = node.client;
 
 describe.concurrent("rollout", () => {
   test("prints the changed names and each step, and its end restarts nothing", async ({ expect }) => {
@@ -18,14 +30,17 @@ describe.concurrent("rollout", () => {
     const io = rollOut("good", "NAME=b", "-m", "why");
     expect(await io.ended).toBe(0);
     expect(io.out).toMatch(
-      /^changed: NAME\n\nprepare: .*\ncompare \(1\): passed\nswitch \(1\): changing 1 instance\n.*\ndone: good\/env is stored/s,
+      /^changed: NAME\n\nfetch: .*\ncompare \(1\): passed\nswitch \(1\): changing 1 instance\n.*\ndone: good runs #2 on 1 instance/s,
     );
-    await settled("good", 2, "v2");
+    await settled("good", 2, "#2");
     expect(lines().filter((line) => line === "start b")).toHaveLength(2);
-    expect(await kv.record("good/env")).toMatchObject({ value: "NAME=b", message: "why" });
+    expect(await currentOf("good")).toMatchObject({ variables: { NAME: "b" }, message: "why" });
     await until(() => savedText("good").includes('{"NAME":"b"}'));
     const again = rollOut("good", "NAME=b");
-    expect([await again.ended, again.out]).toEqual([0, "unchanged: good/env already has this value\n"]);
+    expect([await again.ended, again.out]).toEqual([
+      0,
+      "unchanged: good already has this as #2; 1 of 1 instance followed\n",
+    ]);
   });
 
   test("is undone if a changed process ends, and run goes on with the stored value", async ({ expect }) => {
@@ -35,7 +50,7 @@ describe.concurrent("rollout", () => {
     await fetch(`http://127.0.0.1:${port}/exit`, { method: "POST" });
     expect(await io.ended).toBe(10);
     expect(JSON.parse(io.out)).toMatchObject({ result: 0, code: "DISTER_ERR_ROLLOUT", data: { status: "failed" } });
-    await settled("crashing", 1, "v1");
+    await settled("crashing", 1, "#1");
     // The old process was kept as a standby.
     expect(lines()).toEqual(["start a", "start b"]);
   });
@@ -48,7 +63,7 @@ describe.concurrent("rollout", () => {
     await ended;
     const { lines } = startRun("interrupted");
     expect(await io.ended).toBe(10);
-    await settled("interrupted", 1, "v1");
+    await settled("interrupted", 1, "#1");
     expect(lines()).toEqual(["start a"]);
   });
 
@@ -63,18 +78,16 @@ describe.concurrent("rollout", () => {
     expect(await rollOut("ended", "NAME=b", "--verify", "exit 7").ended).toBe(10);
     const status = dister(["rollout", "status", "ended"]);
     await status.ended;
-    expect(status.out).toMatch(
-      /failed: the verification failed: .* code 7\n.*passing +prepare .* version 1 of ended\/env/s,
-    );
-    expect(savedText("ended")).toContain('{"NAME":"a"}');
+    expect(status.out).toMatch(/failed: the verification failed: .* code 7\n.*passing +start \(1\) +serving #1/s);
+    expect(savedText("ended")).not.toContain('"NAME":"b"');
   });
 
   test("does not give --verify the loopback address of another machine", async ({ expect }) => {
     const [port] = await reservePorts(1);
-    await kv.set("remote/env", "NAME=a");
+    await store("remote", "NAME=a");
     // Nothing connects to this address, which is reserved for documentation.
     startRun("remote", ["--listen", String(port), "--host", "192.0.2.1"]);
-    await settled("remote", 1, "v1");
+    await settled("remote", 1, "#1");
     const io = rollOut("remote", "NAME=b", "--verify", 'test -z "$DISTER_INSTANCES"');
     expect([await io.ended, io.err]).toEqual([0, expect.stringContaining("warning: DISTER_INSTANCES does not list ")]);
   });
@@ -99,23 +112,23 @@ describe.concurrent("an exclusive program", () => {
       return isOver;
     });
     expect(await rollout).toBe(10);
-    await settled("fixed", 1, "v1");
+    await settled("fixed", 1, "#1");
     expect(lines()).toEqual(["start a", "SIGTERM a", "start b", "start a"]);
   });
 
   test("never has all its instances out of use, not even when a trial is aborted", async ({ expect }) => {
-    await kv.set("staged/env", "NAME=a");
+    await store("staged", "NAME=a");
     for (const name of ["one", "two"]) startRun("staged", ["--name", name, "--exclusive", "--min-wait", "3s"]);
-    await settled("staged", 2, "v1");
+    await settled("staged", 2, "#1");
     const io = rollOut("staged", "NAME=b", "--stages", "1");
     await io.seen(/switch \(100%\): changing/);
     await until(async () => (await instancesOf("staged")).some(({ state }) => state === "draining"));
-    await node.client.rollouts.abort("staged");
+    await dister(["rollout", "abort", "staged"]).ended;
     let servingCountMin = 2;
     await until(async () => {
       const serving = (await instancesOf("staged")).filter(({ state }) => state === "passing");
       servingCountMin = Math.min(servingCountMin, serving.length);
-      return serving.filter(({ report }) => report?.version === 1).length === 2;
+      return serving.filter(({ report }) => report?.processes.every(({ version }) => version === "#1")).length === 2;
     });
     expect([await io.ended, servingCountMin]).toEqual([11, 1]);
   });
@@ -126,22 +139,22 @@ describe.concurrent("an exclusive program", () => {
       const name = `held-${mode}`;
       const { id } = await startService(name, 1, "--name", "a", "--exclusive");
       startRun(name, ["--name", "b", "--exclusive"]);
-      await settled(name, 2, "v1");
+      await settled(name, 2, "#1");
       await services.setMode({ name, id, mode });
-      await kv.set(`${name}/env`, "NAME=b");
+      await store(name, "NAME=b");
       await until(async () =>
-        (await instancesOf(name)).every(({ report }) => report?.version === 2 && !report.isChanging),
+        (await instancesOf(name)).every(({ report }) => report?.processes[0]?.version === "#2" && !report.isChanging),
       );
       expect((await instancesOf(name)).find((one) => one.id === id)).toMatchObject({ state: mode });
     },
   );
 });
 
-describe.concurrent("service restart", () => {
+describe.concurrent("restart", () => {
   test("replaces each process once", async ({ expect }) => {
     const { lines } = await startService("restarted", 2);
-    expect(await dister(["service", "restart", "restarted", ...SOAK]).ended).toBe(0);
-    await settled("restarted", 2, "v1");
+    expect(await dister(["restart", "restarted", ...SOAK]).ended).toBe(0);
+    await settled("restarted", 2, "#2");
     expect(lines().toSorted()).toEqual(["SIGTERM a", "SIGTERM a", "start a", "start a", "start a", "start a"]);
   });
 
@@ -163,9 +176,10 @@ describe.concurrent("service restart", () => {
     release("broken", "process.exit(1)");
     process.kill(pids[0]!, "SIGKILL");
     expect((await ask(port)).cwd).toBe(first);
-    await settled("linked", 1, "v1");
-    expect([await dister(["service", "restart", "linked", ...SOAK]).ended, (await ask(port)).cwd]).toEqual([10, first]);
+    await settled("linked", 1, "#1");
+    expect([await dister(["restart", "linked", ...SOAK]).ended, (await ask(port)).cwd]).toEqual([10, first]);
     const second = release("second", good);
-    expect([await dister(["service", "restart", "linked", ...SOAK]).ended, (await ask(port)).cwd]).toEqual([0, second]);
+    expect([await dister(["restart", "linked", ...SOAK]).ended, (await ask(port)).cwd]).toEqual([0, second]);
+    expect([await dister(["rollback", "linked", "--to", "1"]).ended, (await ask(port)).cwd]).toEqual([0, first]);
   });
 });

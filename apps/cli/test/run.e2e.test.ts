@@ -3,24 +3,26 @@ import { rmSync, statSync, writeFileSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import { join } from "node:path";
 import { reservePorts } from "@dister/daemon/testing";
-import { type CheckResult, SupervisedInstance } from "@dister/supervisor";
+import { openState, SupervisedInstance } from "@dister/deploy/instance";
+import type { CheckResult } from "@dister/supervisor";
 import { eventually, until } from "@dister/testing/system";
 import { systemClock } from "@dister/types/system";
 import { describe, test } from "vitest";
 import { ask, isRunning, supervisedServices } from "./supervised.ts";
 
-const { node, folder, program, startRun, startService, instancesOf, processesOf, settled, dister, savedText } =
+const { node, store, folder, program, startRun, startService, instancesOf, processesOf, settled, dister, savedText } =
   await supervisedServices();
-const { kv, services } = node.client;
+const { services } = node.client;
 const post = (port: number, path: string) => fetch(`http://127.0.0.1:${port}${path}`, { method: "POST" });
 
 describe.concurrent("a change", () => {
-  test("starts a new process before it ends the old one, and only if a variable changes", async ({ expect }) => {
+  test("starts a new process before it ends the old one, and only for a new version", async ({ expect }) => {
     const { stop, lines, id, port } = await startService("replaced", 1);
-    await kv.set("replaced/env", '{"NAME":"b"}');
-    await settled("replaced", 1, "v2");
-    await kv.set("replaced/env", "# the same\nNAME=b");
-    await settled("replaced", 1, "v3");
+    await store("replaced", '{"NAME":"b"}');
+    await settled("replaced", 1, "#2");
+    await store("replaced", "# the same\nNAME=b");
+    await node.client.kv.set("replaced/env", "NAME=plain");
+    await settled("replaced", 1, "#2");
     expect(lines()).toEqual(["start a", "start b", "SIGTERM a"]);
     expect(await instancesOf("replaced")).toMatchObject([{ id, port }]);
     expect([await stop(), await instancesOf("replaced")]).toEqual([0, []]);
@@ -30,7 +32,7 @@ describe.concurrent("a change", () => {
     const { stop, lines, port, pids } = await startService("patient", 1, "--drain-timeout", "1h");
     const first = ask(port, "/open");
     await until(() => lines().includes("open a"));
-    await kv.set("patient/env", "NAME=b");
+    await store("patient", "NAME=b");
     await until(async () => (await processesOf("patient"))[0]?.state === "draining");
     const { pid } = await ask(port);
     process.kill(pids[0]!, "SIGHUP");
@@ -44,41 +46,36 @@ describe.concurrent("a change", () => {
     expect([(await second).env["NAME"], await stopped]).toEqual(["b", 0]);
   });
 
-  test("to a bad value leaves the processes alone, and is not saved", async ({ expect }) => {
+  test("to a bad value leaves the processes alone, and is a problem in dister ps", async ({ expect }) => {
     const { pids, lines } = await startService("refused", 2);
-    for (const [value, reason] of [
-      ["NAME=b\nFAILS=start", /^a process exited with code 3$/],
-      ['{"NAME":', /^refused\/env: .*JSON/],
-    ] as const) {
-      await kv.set("refused/env", value);
-      await until(async () => reason.test((await instancesOf("refused"))[0]!.report?.refused?.reason ?? ""));
-    }
+    await store("refused", "NAME=b\nFAILS=start");
+    await eventually(async () => {
+      const ps = dister(["ps", "refused"]);
+      await ps.ended;
+      expect(ps.out).toMatch(/^refused on \S+ cannot run #2: a process exited with code 3\. It keeps trying/m);
+    });
     expect([pids.every(isRunning), lines().includes("SIGTERM a")]).toEqual([true, false]);
-    expect(savedText("refused")).toContain('{"NAME":"a"}');
     if (process.platform !== "win32") expect(statSync(join(folder, "state", "refused.json")).mode & 0o777).toBe(0o600);
   });
 
-  test("that passes its check and then keeps crashing is given up, and is not saved", async ({ expect }) => {
+  test("that passes its check and then keeps crashing is given up", async ({ expect }) => {
     const { port } = await startService("unproven", 1);
-    await kv.set("unproven/env", "NAME=b");
-    await settled("unproven", 1, "v2");
+    await store("unproven", "NAME=b");
+    await settled("unproven", 1, "#2");
     await until(async () => {
       const isBack = (await ask(port)).env["NAME"] === "a";
       if (!isBack) await post(port, "/exit");
       return isBack;
     });
-    expect(savedText("unproven")).toContain('{"NAME":"a"}');
+    expect(JSON.parse(savedText("unproven")).memory.worked).toMatchObject([{ version: { number: 1 } }]);
   });
 
-  test("that deletes the key leaves the program its variables, also after a restart", async ({ expect }) => {
+  test("that deletes the records leaves the program its variables, also after a restart", async ({ expect }) => {
     const { stop, output, port } = await startService("deleted", 1);
-    await kv.delete("deleted/env");
-    await until(() => output.err.includes("keeping the last version, because deleted/env does not exist"));
-    await eventually(async () => {
-      const ps = dister(["ps", "deleted"]);
-      await ps.ended;
-      expect(ps.out).toMatch(/^deleted on \S+ cannot run the stored version: deleted\/env does not exist$/m);
-    });
+    await node.client.txn({ then: [{ op: "deletePrefix", prefix: "@deploy/deleted/" }] });
+    await until(() =>
+      output.err.includes("keeps #1, but the cluster has no version. Decide with: dister reconcile deleted"),
+    );
     await stop();
     startRun("deleted");
     await eventually(async () => expect((await ask(port)).env["NAME"]).toBe("a"));
@@ -87,7 +84,7 @@ describe.concurrent("a change", () => {
   test("keeps the maintenance that an operator has set", async ({ expect }) => {
     const { id, lines } = await startService("held", 1);
     await services.setMode({ name: "held", id, mode: "maintenance" });
-    await kv.set("held/env", "NAME=b");
+    await store("held", "NAME=b");
     await until(() => lines().includes("SIGTERM a"));
     expect(await instancesOf("held")).toMatchObject([{ id, state: "maintenance" }]);
   });
@@ -98,11 +95,11 @@ describe.concurrent("a process", () => {
     const { pids } = await startService("killed", 3);
     process.kill(pids[1]!, "SIGKILL");
     await until(async () => (await processesOf("killed"))[1]?.restarts === 1);
-    expect(await settled("killed", 3, "v1")).toMatchObject([{ pid: pids[0] }, { restarts: 1 }, { pid: pids[2] }]);
+    expect(await settled("killed", 3, "#1")).toMatchObject([{ pid: pids[0] }, { restarts: 1 }, { pid: pids[2] }]);
     const ps = dister(["ps", "killed"]);
     expect([await ps.ended, ps.out]).toEqual([
       0,
-      expect.stringMatching(/ 2 +\d+ +v1 +\S+ +serving .* 1 +was ended by SIGKILL/),
+      expect.stringMatching(/ 2 +\d+ +\S+ +#1 +serving .* 1 +was ended by SIGKILL/),
     ]);
   });
 
@@ -119,7 +116,7 @@ describe.concurrent("a process", () => {
     const { port, pids } = await startService("hanging", 1, ...options);
     await expect(post(port, "/hang")).rejects.toThrow();
     await until(() => !isRunning(pids[0]!));
-    expect((await settled("hanging", 1, "v1"))[0]!.lastEnd?.reason).toMatch(/^did not answer for 1 s/);
+    expect((await settled("hanging", 1, "#1"))[0]!.lastEnd?.reason).toMatch(/^did not answer for 1 s/);
   });
 
   test("that answers its check with an error is critical, but keeps running and answering", async ({ expect }) => {
@@ -131,7 +128,7 @@ describe.concurrent("a process", () => {
 
   test("that keeps crashing is a problem in dister status, and the port closes", async ({ expect }) => {
     const [port] = await reservePorts(1);
-    await kv.set("looping/env", "FAILS=start");
+    await store("looping", "FAILS=start");
     startRun("looping", ["--listen", String(port)]);
     await eventually(async () => {
       const status = dister(["status"]);
@@ -139,8 +136,8 @@ describe.concurrent("a process", () => {
       expect(status.out).toContain("looping keeps crashing on ");
     });
     await eventually(() => expect(ask(port)).rejects.toMatchObject({ cause: { code: "ECONNREFUSED" } }));
-    await kv.set("looping/env", "NAME=repaired");
-    await settled("looping", 1, "v2");
+    await store("looping", "NAME=repaired");
+    await settled("looping", 1, "#2");
     expect((await ask(port)).env["NAME"]).toBe("repaired");
   });
 
@@ -160,28 +157,26 @@ describe.concurrent("a program", () => {
     expect([await stop(), lines()]).toEqual([0, ["start a", "SIGUSR2 a", "SIGINT a"]]);
   });
 
-  test("gets layered keys, its ports as arguments, and its own Host in the check, but no token", async ({ expect }) => {
-    await kv.set({
-      "common/env": "\uFEFFA=common\nB=p@ss#word",
-      "fit/eu": 'A="{\\"a\\":1}"\nALLOWED_HOST=shop.invalid',
-    });
-    const keys = ["--env", "common/env", "--env", "fit/eu"];
+  test("gets its variables, its ports as arguments, and its own Host in the check, but no token", async ({
+    expect,
+  }) => {
+    await store("fit", 'A="{\\"a\\":1}"\nB=p@ss#word\nALLOWED_HOST=shop.invalid');
     const options = ["--check", "/up", "--check-header", "Host: shop.invalid", "--extra-port", "ADMIN"];
-    startRun("fit", [...keys, ...options, "--", ...program, "$HOST:$PORT", "--admin=$ADMIN", "$B"], {
+    startRun("fit", [...options, "--", ...program, "$HOST:$PORT", "--admin=$ADMIN", "$B"], {
       DISTER_TOKEN: "",
     });
-    await settled("fit", 1, "v1+v1");
+    await settled("fit", 1, "#1");
     const { env, args } = await ask((await instancesOf("fit"))[0]!.port);
     expect(env).toMatchObject({ A: '{"a":1}', B: "p@ss#word", DISTER_PROCESS: "1" });
     expect(args).toEqual([`127.0.0.1:${env["PORT"]}`, `--admin=${Number(env["ADMIN"])}`, "$B"]);
     expect(Object.keys(env).filter((name) => /TOKEN|STATE_DIRECTORY/.test(name) && !process.env[name])).toEqual([]);
   });
 
-  test("without a port is checked by a command, and needs no key", async ({ expect }) => {
+  test("without a port is checked by a command, and needs no stored version", async ({ expect }) => {
     const mark = join(folder, "worker-is-well");
     writeFileSync(mark, "");
     startRun("worker", ["--protocol", "none", "--check-command", "test -e worker-is-well"]);
-    await settled("worker", 1, "v0");
+    await settled("worker", 1, "#0");
     expect((await instancesOf("worker"))[0]!.port).toBeUndefined();
     rmSync(mark);
     await until(async () => (await instancesOf("worker"))[0]!.state === "critical");
@@ -191,7 +186,7 @@ describe.concurrent("a program", () => {
     const { port, pids, lines } = await startService("bytes", 1, "--protocol", "tcp", "--drain-timeout", "1h");
     const open = ask(port, "/open");
     await until(() => lines().includes("open a"));
-    await kv.set("bytes/env", "NAME=b");
+    await store("bytes", "NAME=b");
     await until(async () => (await processesOf("bytes"))[0]?.state === "draining");
     expect((await ask(port)).env["NAME"]).toBe("b");
     process.kill(pids[0]!, "SIGHUP");
@@ -202,12 +197,12 @@ describe.concurrent("a program", () => {
 describe.concurrent("a start", () => {
   test("uses the saved version if the stored one fails", async ({ expect }) => {
     await (await startService("rebooted", 1)).stop();
-    await kv.set("rebooted/env", "NAME=b\nFAILS=start");
+    await store("rebooted", "NAME=b\nFAILS=start");
     const { lines } = startRun("rebooted");
-    await settled("rebooted", 1, "v1");
+    await settled("rebooted", 1, "#1");
     expect(lines().at(-1)).toBe("start a");
     await eventually(async () =>
-      expect(await instancesOf("rebooted")).toMatchObject([{ report: { refused: { version: 2 } } }]),
+      expect(await instancesOf("rebooted")).toMatchObject([{ report: { problems: [{ type: "outdated" }] } }]),
     );
   });
 
@@ -224,22 +219,23 @@ describe.concurrent("a start", () => {
     const { stop, id, port } = await startService("alone", 1, ...api);
     await stop();
 
+    // Another folder and another address of the cluster do not hide the saved version.
     isCut = true;
-    startRun("alone", api);
+    startRun("alone", ["--api", `localhost:${relayPort}`, "--cwd", "state"]);
     await eventually(async () => expect((await ask(port)).env["NAME"]).toBe("a"));
     const { pid } = await ask(port);
     isCut = false;
-    expect([await settled("alone", 1, "v1"), await instancesOf("alone")]).toMatchObject([[{ pid }], [{ id, port }]]);
+    expect([await settled("alone", 1, "#1"), await instancesOf("alone")]).toMatchObject([[{ pid }], [{ id, port }]]);
   });
 
   test("works with a damaged state file, and with a state folder that cannot be written", async ({ expect }) => {
     await (await startService("damaged", 1)).stop();
     writeFileSync(join(folder, "state", "damaged.json"), savedText("damaged").slice(0, -9));
     const runs = [startRun("damaged"), startRun("damaged", ["--name", "b", "--state-dir", program[1]!])];
-    await settled("damaged", 2, "v1");
+    await settled("damaged", 2, "#1");
     expect(runs.map(({ output }) => output.err)).toEqual([
       expect.stringMatching(/ignoring the state file .*damaged\.json: it is damaged/),
-      expect.stringContaining("cannot save the state file"),
+      expect.stringContaining("cannot save the state, and keeps trying"),
     ]);
   });
 
@@ -253,7 +249,7 @@ describe.concurrent("a start", () => {
     const { pids } = await startService("twice", 1);
     const second = startRun("twice");
     expect([await second.ended, second.output.err]).toEqual([8, expect.stringContaining("use --name")]);
-    expect(await settled("twice", 1, "v1")).toMatchObject([{ pid: pids[0] }]);
+    expect(await settled("twice", 1, "#1")).toMatchObject([{ pid: pids[0] }]);
   });
 
   const taken = new URL(node.url).port;
@@ -264,10 +260,9 @@ describe.concurrent("a start", () => {
     { options: ["--exclusive", "--count", "2"], code: 2, message: "only one process" },
     { options: ["--protocol", "none", "--check", "/up"], code: 2, message: "use --check-command" },
     { options: ["--name", "a/b"], code: 2, message: "letters, digits" },
-    { options: ["--env", "missing/env"], code: 4, message: "missing/env, which --env names, does not exist" },
+    { options: ["--process", "web,mailer"], code: 2, message: "one dister run runs one process type" },
     { options: ["--cwd", "missing"], code: 1, message: "missing does not exist" },
     { options: ["--", "no-such-program"], code: 127, message: "there is no such program" },
-    { options: ["--"], code: 2, message: "the command is missing" },
   ])("with $options ends with $code, and leaves nothing", async ({ options, code, message }, { expect, task }) => {
     const service = `mistake${task.id}`;
     const { ended, output } = startRun(service, options);
@@ -288,18 +283,18 @@ test("the log says so when the cluster cannot reach the proxy, although the proc
     async stop() {},
   };
   const launcher = { resolveFolder: () => "/", start: async () => started };
-  const times = { checkIntervalMs: 1_000, checkTimeoutMs: 1_000, startTimeoutMs: 600_000, hangTimeoutMs: 600_000 };
+  const log = (line: string) => lines.push(line);
+  const keeper = openState(join(folder, "state", "walled.json"), log);
   const instance = new SupervisedInstance(
-    { client: node.client, clock: systemClock, rng: { next: Math.random }, launcher, log: (line) => lines.push(line) },
+    { client: node.client, clock: systemClock, rng: { next: Math.random }, launcher, keeper, log },
     {
-      ...times,
-      drainTimeoutMs: 0,
+      type: "web",
+      overrides: { command: ["server"], startTimeout: 600_000 },
+      protocol: "http",
+      weight: 100,
       ttlMs: 600_000,
       minWaitMs: 0,
-      count: 1,
-      isExclusive: false,
       service: "walled",
-      envKeys: [],
       startId: "1",
       id: "vm1",
       host: "127.0.0.1",
@@ -312,4 +307,5 @@ test("the log says so when the cluster cannot reach the proxy, although the proc
   check.resolve({ outcome: "passed", output: "" });
   await eventually(() => expect(lines.at(-1)).toMatch(/^the cluster lists vm1 as critical: it cannot reach the proxy/));
   await instance.stop();
+  await keeper.close();
 });

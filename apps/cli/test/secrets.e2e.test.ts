@@ -4,12 +4,12 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs"
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { startTestNode } from "@dister/daemon/testing";
-import { isSealed, parseEnvironment } from "@dister/model";
+import { isSealed } from "@dister/model";
 import { until } from "@dister/testing/system";
 import { expect, test } from "vitest";
 import { ask, SOAK, supervisedServices } from "./supervised.ts";
 
-const { node, folder, program, dister, startRun, settled, instancesOf, processesOf, savedText } =
+const { node, currentOf, folder, program, dister, startRun, settled, instancesOf, processesOf, savedText } =
   await supervisedServices();
 const { kv } = node.client;
 const QUICK = [...SOAK, "--stages", "100%"];
@@ -40,7 +40,7 @@ async function withPassword(service: string) {
   return one;
 }
 
-const stored = async (key: string) => parseEnvironment((await kv.get(key))!).variables!;
+const stored = async (service: string) => (await currentOf(service))!.variables;
 
 /** Sends POSTs without retries. The returned function stops that, and returns each distinct password or error. */
 function startLoad(ports: readonly number[]): () => Promise<string[]> {
@@ -67,7 +67,7 @@ test("a password and its key are rotated without a failed request, and a machine
     vm2.succeed(["keypair", "import"], (await vm1.succeed(["keypair", "export", "shop"])).out);
   await copyKeys();
   const runs = [startRun("shop", ["--name", "vm1"], vm1.env), startRun("shop", ["--name", "vm2"], vm2.env)];
-  const processes = await settled("shop", 2, "v1");
+  const processes = await settled("shop", 2, "#1");
   const ports = (await instancesOf("shop")).map(({ port }) => port!);
   const passwords = () => Promise.all(ports.map(async (port) => (await ask(port)).env["DB"]));
   const endLoad = startLoad(ports);
@@ -76,12 +76,10 @@ test("a password and its key are rotated without a failed request, and a machine
   const failed = await pipeline.attempt(["env", "set", "shop", "--secret", "DB", ...QUICK], SECOND);
   expect(failed.code).not.toBe(0);
   expect(failed.text).toMatch(/vm2.*cannot open DB: the private key \w{8} is not in .*"dister keypair import"/s);
-  expect((await settled("shop", 2, "v1")).map(({ pid }) => pid)).toEqual(processes.map(({ pid }) => pid));
+  expect((await settled("shop", 2, "#1")).map(({ pid }) => pid)).toEqual(processes.map(({ pid }) => pid));
 
   await copyKeys();
-  expect((await vm2.succeed(["keypair", "purge", "shop"])).out).toMatch(
-    /^kept the key \w+, because shop\/env needs it/,
-  );
+  expect((await vm2.succeed(["keypair", "purge", "shop"])).out).toMatch(/^kept the key \w+, because DB needs it/);
   await pipeline.succeed(["env", "set", "shop", "--secret", "DB", ...QUICK], SECOND);
   expect(await passwords()).toEqual([SECOND, SECOND]);
   await pipeline.succeed(["rollback", "shop"]);
@@ -90,22 +88,22 @@ test("a password and its key are rotated without a failed request, and a machine
   await vm1.succeed(["env", "reseal", "shop", ...QUICK, "--no-canary"]);
   expect((await vm2.succeed(["keypair", "purge", "shop"])).out).toMatch(/^removed the key/);
   expect(readdirSync(vm2.keys)).toHaveLength(1);
-  expect((await pipeline.attempt(["rollback", "shop", "1"])).text).toContain("cannot open DB");
+  expect((await pipeline.attempt(["rollback", "shop", "--to", "1"])).text).toContain("cannot open DB");
   expect(await passwords()).toEqual([FIRST, FIRST]);
   expect(await endLoad()).toEqual([FIRST, SECOND]);
   await Promise.all(runs.map(({ stop }) => stop()));
 }, 180_000);
 
-test("the saved version stays sealed, and starts without the cluster's environment", async () => {
+test("the saved version stays sealed, and starts without the cluster's records", async () => {
   const { env } = await withPassword("saved");
   const first = startRun("saved", [], env);
-  await settled("saved", 1, "v1");
+  await settled("saved", 1, "#1");
   await first.stop();
   expect(savedText("saved")).toContain("sealed:");
   expect(savedText("saved")).not.toContain(FIRST);
-  await kv.delete("saved/env");
+  await node.client.txn({ then: [{ op: "deletePrefix", prefix: "@deploy/saved/" }] });
   const second = startRun("saved", [], env);
-  await settled("saved", 1, "v1");
+  await settled("saved", 1, "#1");
   expect((await ask((await instancesOf("saved"))[0]!.port!)).env["DB"]).toBe(FIRST);
   await second.stop();
 });
@@ -113,7 +111,7 @@ test("the saved version stays sealed, and starts without the cluster's environme
 test("without its key, an exclusive program is not stopped for a change, and still restarts after a crash", async () => {
   const { env, keys, attempt } = await withPassword("lost");
   const run = startRun("lost", ["--exclusive"], env);
-  const [{ pid } = { pid: 0 }] = await settled("lost", 1, "v1");
+  const [{ pid } = { pid: 0 }] = await settled("lost", 1, "#1");
   const port = (await instancesOf("lost"))[0]!.port!;
   rmSync(keys, { recursive: true });
   expect((await attempt(["env", "set", "lost", "COLOR=red", ...QUICK])).text).toContain("cannot open DB");
@@ -130,7 +128,7 @@ test("a fetch gets no sealed values, and neither it nor the program inherits a c
   mkdirSync(join(folder, "built"));
   const options = ["--cwd", "built/$RELEASE", "--fetch", "env > seen", "--", ...program];
   const run = startRun("built", options, { ...env, DISTER_SECRET: "of-the-node", DISTER_CLIENTSECRET: "of-the-node" });
-  await settled("built", 1, "v2");
+  await settled("built", 1, "#2");
   const seen = readFileSync(join(folder, "built/r1/seen"), "utf8");
   expect(seen).toContain("COLOR=red");
   expect(seen).not.toMatch(/^DB=|first-password|of-the-node/m);
@@ -147,9 +145,7 @@ test("env exec opens sealed values, and env get and env ls do not", async () => 
     text: expect.stringContaining("cannot open DB"),
   });
   expect((await attempt(["env", "get", "cron", "DB"])).text).toContain("DB is sealed");
-  expect((await succeed(["env", "ls", "cron", "--show-values"])).out).toMatch(
-    /DB +cron\/env +\(sealed for the key \w{8}\)/,
-  );
+  expect((await succeed(["env", "ls", "cron", "--show-values"])).out).toMatch(/DB +\(sealed for the key \w{8}\)/);
   expect(statSync(join(keys, readdirSync(keys)[0]!)).mode & 0o777).toBe(0o600);
 });
 
@@ -157,18 +153,10 @@ test("an import seals the chosen names, and a sealed variable stays sealed witho
   const { succeed } = await withPassword("file");
   for (const options of [["--secret", "API"], ["--prune"]]) {
     await succeed(["env", "import", "file", ...options], `DB=${SECOND}\nAPI="two\nlines"\nCOLOR=red\n`);
-    expect(Object.values(await stored("file/env")).map(isSealed)).toEqual([true, false, true]);
+    expect(Object.values(await stored("file")).map(isSealed)).toEqual([true, false, true]);
   }
   await succeed(["env", "set", "file", "DB=third"]);
-  expect(isSealed((await stored("file/env"))["DB"]!)).toBe(true);
-});
-
-test("a shared environment is sealed for the key pair of its own folder", async () => {
-  const { succeed } = await withPassword("common");
-  await kv.set("blog/env", "COLOR=red");
-  await succeed(["env", "set", "blog", "--key", "common/env", "--secret", "DB"], SECOND);
-  const layers = ["--key", "common/env", "--key", "blog/env"];
-  await succeed(["env", "exec", "blog", ...layers, "--", "sh", "-c", `test "$DB" = ${SECOND}`]);
+  expect(isSealed((await stored("file"))["DB"]!)).toBe(true);
 });
 
 test("creating a key pair again changes nothing, on the same machine or another", async () => {
@@ -194,17 +182,15 @@ test("the key of a service with the same name in another cluster is neither purg
 });
 
 test("a variable is sealed again after a rollback to a plain value, until it is unset", async () => {
-  const { succeed, env } = await withPassword("back");
+  const { succeed } = await withPassword("back");
   await succeed(["env", "set", "back", "API=plain"]);
   await succeed(["env", "set", "back", "--secret", "API"], SECOND);
   expect((await succeed(["rollback", "back"])).text).toContain("no longer sealed, but stored as plain text: API");
   await succeed(["env", "set", "back", "API=third"]);
-  expect(isSealed((await stored("back/env"))["API"]!)).toBe(true);
+  expect(isSealed((await stored("back"))["API"]!)).toBe(true);
   await succeed(["env", "unset", "back", "API"]);
   for (const value of ["one", "two"]) await succeed(["env", "set", "back", `API=${value}`]);
-  expect((await stored("back/env"))["API"]).toBe("two");
-  const io = dister(["kv", "edit", "back/env", "--yes"], "", { ...env, VISUAL: "echo DB=plain >" });
-  expect([await io.ended, io.err]).toEqual([1, expect.stringContaining("would store it as plain text")]);
+  expect((await stored("back"))["API"]).toBe("two");
 });
 
 test("no public key is published if its private key cannot be stored", async () => {
@@ -220,16 +206,11 @@ test.each([
   [`env set care --secret DB ${SECOND}`, "", "does not have the form NAME=VALUE"],
   ["env set care --secret DB", "\n", "standard input is empty"],
   ["env set care --secret DB --secret API", SECOND, "dister env import"],
-  ["env set care --secret RELEASE", SECOND, "cannot be sealed"],
+  ["env set care --secret RELEASE", SECOND, "only a deploy changes it"],
   ["env set nokey --secret DB", SECOND, "dister keypair create nokey"],
-  ["env import care --secret APY", `API=${SECOND}`, "names APY, but the file has no such"],
+  ["env import care --secret APY", `API=${SECOND}`, "APY should be sealed"],
   ["env import care --secret=", `API=${SECOND}`, "takes the name of a variable"],
   ["env import care", `DB=${SECOND}\nURL=pg://shop:${SECOND}@db.invalid`, "also occurs in URL"],
-  ["env import care --prune", `DB=${SECOND}\n# DB=${SECOND}`, "also occurs in a comment"],
-  ["env import care --prune", `DB=other\n#DB=${SECOND}`, "a comment in the file contains another value of DB"],
-  ["kv put care/env --file - --yes", `DB=${SECOND}`, "would store it as plain text"],
-  ["kv import", JSON.stringify({ key: "care/env", value: `DB=${SECOND}` }), "would store it as plain text"],
-  ["rollout care/env --file -", `DB=${SECOND}`, "would store it as plain text"],
   ["keypair import", SECOND, "is not the line"],
   ["keypair import", "care:AGE-SECRET-KEY-1QQQQ", "damaged or incomplete"],
   ["keypair rotate nokey", "", "has no key pair"],
@@ -239,5 +220,5 @@ test.each([
   expect(code).not.toBe(0);
   expect(text).toContain(message);
   expect(text).not.toMatch(/second-password|QQQQ/);
-  expect((await kv.record("care/env"))?.version).toBe(1);
+  expect((await currentOf("care"))?.number).toBe(1);
 });

@@ -8,7 +8,8 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { fileURLToPath } from "node:url";
 import { startTestNode } from "@dister/daemon/testing";
-import { configReports, type InstanceReport, type ProcessReport, reportKey } from "@dister/model";
+import { deploy, type ProcessReport, readApplication } from "@dister/deploy";
+import { parseEnvironment } from "@dister/model";
 import { until, withFlags } from "@dister/testing/system";
 import { afterAll } from "vitest";
 import { run } from "../src/index.ts";
@@ -69,7 +70,6 @@ export function isRunning(pid: number): boolean {
 /** Starts a node. The node and all commands end after the tests of the file. */
 export async function supervisedServices() {
   const node = await startTestNode();
-  const { kv, services } = node.client;
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "dister-run-")));
   const children: ChildProcess[] = [];
   const program = [process.execPath, join(folder, "program.cjs")];
@@ -109,18 +109,27 @@ export async function supervisedServices() {
     };
   }
 
-  async function instancesOf(service: string) {
-    const { instances = [] } = (await services.get(service)) ?? {};
-    return instances.map((instance) => ({ ...instance, report: configReports(instance.meta)[0] }));
-  }
+  const instancesOf = async (service: string) => (await readApplication(node.client, service)).instances;
+  const currentOf = async (service: string) => (await readApplication(node.client, service)).head?.current;
 
   /** Returns the processes of all instances, as `dister ps` gets them. */
   async function processesOf(service: string): Promise<ProcessReport[]> {
-    const reports = await Promise.all((await instancesOf(service)).map(({ id }) => kv.getJson(reportKey(service, id))));
-    return reports.flatMap((report) => (report as InstanceReport | undefined)?.processes ?? []);
+    return (await instancesOf(service)).flatMap(({ report }) => report?.processes ?? []);
   }
 
-  /** Waits until the service passes, and has exactly this number of processes, which all serve a version such as `v1`. */
+  /** Stores a version with exactly the variables of some dotenv text, untried, and does not wait for the instances. */
+  async function store(service: string, text: string): Promise<void> {
+    const { RELEASE: release, ...variables } = parseEnvironment(text).variables!;
+    const stored = new AbortController();
+    const options = { force: true, signal: stored.signal, onFollowing: () => stored.abort() };
+    await deploy(
+      node.client,
+      { service, release, variables, prune: true, ...(release && { settings: { processes: {} } }) },
+      options,
+    );
+  }
+
+  /** Waits until the service passes, and has exactly this number of processes, which all serve a version such as `#1`. */
   async function settled(service: string, count: number, version: string) {
     let processes: ProcessReport[] = [];
     await until(async () => {
@@ -134,9 +143,9 @@ export async function supervisedServices() {
 
   /** Stores `NAME=a`, and waits until one instance serves it. */
   async function startService(service: string, count: number, ...options: string[]) {
-    await kv.set(`${service}/env`, "NAME=a");
+    await store(service, "NAME=a");
     const started = startRun(service, withFlags(["--count", String(count)], options));
-    const processes = await settled(service, count, "v1").catch((cause: unknown) => {
+    const processes = await settled(service, count, "#1").catch((cause: unknown) => {
       throw new Error(`${service} has not started:\n${started.output.err}`, { cause });
     });
     const [instance] = await instancesOf(service);
@@ -150,7 +159,7 @@ export async function supervisedServices() {
   }
 
   const rollOut = (service: string, value: string, ...options: string[]) =>
-    dister(["rollout", `${service}/env`, "--file", "-", ...withFlags(SOAK, options)], value);
+    dister(["env", "import", service, "--prune", ...withFlags(SOAK, options)], value);
   const savedText = (service: string): string => readFileSync(join(folder, "state", `${service}.json`), "utf8");
 
   return {
@@ -160,6 +169,8 @@ export async function supervisedServices() {
     startRun,
     startService,
     instancesOf,
+    currentOf,
+    store,
     processesOf,
     settled,
     dister,

@@ -64,7 +64,8 @@ export function parseDeployFile(text: string, name = "dister.yaml"): DeployFile 
   const document = parseDocument(text, { schema: "failsafe", lineCounter: lines, prettyErrors: false });
   const [malformed] = [...document.errors, ...document.warnings];
   if (malformed !== undefined) throw invalid(malformed.pos[0], malformed.message);
-  const parsed = FILE.safeParse(contentOf(document, invalid));
+  const content = contentOf(document, invalid);
+  const parsed = FILE.safeParse(content);
   if (!parsed.success) {
     const { issues } = parsed.error;
     // A misspelled name explains a missing one, so it goes first.
@@ -78,7 +79,9 @@ export function parseDeployFile(text: string, name = "dister.yaml"): DeployFile 
   if (wrongName !== undefined) throw invalid(offsetOf(document, ["service"]), wrongName);
   if (Object.keys(processes).length === 0)
     throw invalid(offsetOf(document, ["processes"]), "processes must list at least one process type");
-  const types = Object.entries(processes).map(([type, process]) => [type, withStoredNames(process)]);
+  // The names come from the content, because zod drops the name `__proto__` without a word.
+  const names = Object.keys((content as { processes: object }).processes);
+  const types = names.map((type) => [type, withStoredNames(processes[type]!)]);
   const settings = { ...withStoredNames(shared), processes: Object.fromEntries(types) } as Settings;
   const problem = settingsProblem(settings);
   if (problem === undefined) return { service, settings, verify };

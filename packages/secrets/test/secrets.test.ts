@@ -1,10 +1,10 @@
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { inspect } from "node:util";
-import { keypairOf, publicKeyKey } from "@dister/model";
+import { parseEnvironment } from "@dister/model";
 import { expect, onTestFinished, test } from "vitest";
-import { createPrivateKey, keyFileName, keyIdOf, openEnvironment, publicKeyOf, seal } from "../src/index.ts";
+import { createPrivateKey, keyFileName, keyIdOf, openVariables, publicKeyOf, seal } from "../src/index.ts";
 
 const PASSWORD = "tiger-marker";
 
@@ -15,8 +15,9 @@ async function machine() {
   const publicKey = await publicKeyOf(privateKey);
   const path = join(folder, keyFileName("shop", keyIdOf(publicKey)));
   writeFileSync(path, privateKey, { mode: 0o600 });
-  const sealed = (value: string) => seal({ key: "shop/env", name: "A", value }, publicKey);
-  const open = (text: string, key = "shop/env") => openEnvironment(key, text, { folders: [folder] });
+  const sealed = (value: string) => seal({ service: "shop", name: "A", value }, publicKey);
+  const open = (text: string, service = "shop") =>
+    openVariables(service, parseEnvironment(text).variables!, { folders: [folder] });
   return { folder, path, privateKey, sealed, open, line: `A=${await sealed(PASSWORD)}` };
 }
 type Machine = Awaited<ReturnType<typeof machine>>;
@@ -42,8 +43,15 @@ const after = (change: (one: Machine) => unknown) => async (one: Machine) => {
 
 test.each<[string, (one: Machine) => Promise<unknown>, string]>([
   ["moved to another variable", ({ open, line }) => open(`GREETING${line.slice(1)}`), "sealed for another variable"],
-  ["moved to another environment", ({ open, line }) => open(line, "shop/test"), "another variable or environment"],
-  ["moved to another service", ({ open, line }) => open(line, "blog/env"), "dister keypair export blog"],
+  [
+    "moved to another service with a copy of the key",
+    ({ open, line, path }) => {
+      copyFileSync(path, path.replace(/shop(?=\.\w+\.key$)/, "blog"));
+      return open(line, "blog");
+    },
+    "another variable or service",
+  ],
+  ["moved to another service", ({ open, line }) => open(line, "blog"), "dister keypair export blog"],
   ["cut off", ({ open, line }) => open(line.slice(0, -8)), "its value is damaged"],
   ["with a NUL character", async ({ open, sealed }) => open(`A=${await sealed(`${PASSWORD}\0`)}`), "is damaged"],
   ["without its key", after(({ path }) => rmSync(path)), "cannot open A: the private key"],
@@ -55,17 +63,4 @@ test.each<[string, (one: Machine) => Promise<unknown>, string]>([
   const error = await attempt(await machine()).catch((caught: Error) => caught);
   expect(error).toMatchObject({ message: expect.stringContaining(message) });
   expect(inspect(error)).not.toMatch(/tiger-marker|AGE-SECRET-KEY/i);
-});
-
-test("a missing environment is an error", async () => {
-  await expect(openEnvironment("shop/env", undefined)).rejects.toMatchObject({ code: "DISTER_ERR_KEY_NOT_FOUND" });
-});
-
-test.each([
-  ["shop/env", "shop/@public-key"],
-  ["shop/env/eu", "shop/@public-key"],
-  ["shop/worker.env", "shop/@public-key"],
-  ["prod/shop/env", "prod/shop/@public-key"],
-])("the public key for %s is in %s", (key, expected) => {
-  expect(publicKeyKey(keypairOf(key)!)).toBe(expected);
 });

@@ -4,18 +4,95 @@ import { join } from "node:path";
 import { Writable } from "node:stream";
 import { eventually, until } from "@dister/testing/system";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { lossySink, type Program, type ReleaseOptions, SystemLauncher } from "../src/index.ts";
+import {
+  type LauncherOptions,
+  lossySink,
+  type Program,
+  type Proposal,
+  type ReleaseRules,
+  SystemLauncher,
+} from "../src/index.ts";
+import { PROGRAM } from "./stage.ts";
 
 const NEVER = new AbortController().signal;
 
-function launcherOf(program: Partial<Program>): SystemLauncher {
-  const defaults: Program = {
-    ...{ command: ["sleep", "600"], cwd: "/", env: { PATH: process.env["PATH"], DISTER_TOKEN: "own-token" } },
-    ...{ port: "none", extraPorts: [], check: { type: "none" } },
-    ...{ checkTimeoutMs: 600_000, stopSignal: "SIGTERM", stopTimeoutMs: 600_000 },
-  };
-  return new SystemLauncher({ ...defaults, ...program }, () => {});
+function launcherOf(options: Partial<LauncherOptions> = {}): SystemLauncher {
+  const env = { PATH: process.env["PATH"], DISTER_TOKEN: "own-token" };
+  return new SystemLauncher({ env, folder: "/", owner: "web", ...options }, () => {});
 }
+
+function proposalOf(program: Partial<Program>, variables: Proposal["variables"] = {}): Proposal {
+  const worker = { ...PROGRAM, command: ["sleep", "600"], cwd: "/", port: "none", check: { type: "none" } } as const;
+  return { id: "1", label: "#1", program: { ...worker, ...program }, variables };
+}
+
+describe("a process", () => {
+  const SERVER = `require("node:http").createServer(({ url, headers }, response) => {
+    if (url === "/hang") return;
+    response.writeHead(url === "/up" && headers.host === "shop.invalid" ? 200 : 503).end();
+  }).listen(process.env.PORT, process.env.HOST, () => console.log(...process.argv.slice(1), process.env.DISTER_PROCESS));`;
+
+  async function start(program: Partial<Program>, variables: Proposal["variables"] = {}) {
+    const running = await launcherOf().start({ number: 3, proposal: proposalOf(program, variables), folder: "/" });
+    onTestFinished(() => running.stop());
+    return running;
+  }
+
+  test.for([
+    { path: "/up", outcome: "passed", checkTimeoutMs: 600_000 },
+    { path: "/down", outcome: "failed", checkTimeoutMs: 600_000 },
+    { path: "/hang", outcome: "timeout", checkTimeoutMs: 50 },
+  ])("gets its ports and its number, and its check of $path is $outcome", async ({ path, outcome, checkTimeoutMs }) => {
+    const check = { type: "http", path, headers: ["Host: shop.invalid"] } as const;
+    const command = [process.execPath, "-e", SERVER, "$HOST:$PORT", "$ADMIN", "$OTHER"];
+    const running = await start({ command, port: "free", extraPorts: ["ADMIN"], check, checkTimeoutMs }, { PORT: "1" });
+    await until(() => running.lastLines!().length > 0);
+    expect(running.lastLines!()[0]).toMatch(new RegExp(`^127.0.0.1:${running.port} \\d+ \\$OTHER 3$`));
+    expect((await running.check(NEVER)).outcome).toBe(outcome);
+  });
+
+  test("that does not listen is unreachable, and a check command sees its variables", async () => {
+    expect((await (await start({ port: "free", check: { type: "tcp" } })).check(NEVER)).outcome).toBe("unreachable");
+    const check = { type: "command", command: 'test "$MOOD" = well' } as const;
+    expect((await (await start({ check }, { MOOD: "well" })).check(NEVER)).outcome).toBe("passed");
+    expect((await (await start({ check }, { MOOD: "ill" })).check(NEVER)).outcome).toBe("failed");
+  });
+
+  test.for([
+    { trap: "exit 7", stopTimeoutMs: 600_000, end: "exited with code 7" },
+    { trap: "", stopTimeoutMs: 50, end: "was ended by SIGKILL" },
+  ])("gets its stop signal, and then $end", async ({ trap, stopTimeoutMs, end }) => {
+    const script = `process.on("SIGINT", () => { ${trap && "process.exit(7)"} }); console.log("up"); setInterval(() => {}, 1000)`;
+    const running = await start({ command: [process.execPath, "-e", script], stopSignal: "SIGINT", stopTimeoutMs });
+    await until(() => running.lastLines!().length > 0);
+    await running.stop();
+    expect(await running.exited).toBe(end);
+  });
+
+  test("does not start at a fixed port on which another program listens", async () => {
+    const first = await start({ command: [process.execPath, "-e", SERVER], port: "free" });
+    await until(() => first.lastLines!().length > 0);
+    await expect(start({ port: first.port! })).rejects.toThrow("another program listens");
+  });
+
+  test("gets the opened values, and a fetch fails without them", async () => {
+    const proposal = proposalOf({ command: ["sh", "-c", 'test "$DB" = opened'] }, { DB: "sealed:0123abcd:AAAA" });
+    expect((await launcherOf().fetch(proposal, NEVER))?.reason).toContain("DB is sealed");
+    const launcher = launcherOf({ open: async () => ({ DB: "opened" }) });
+    const running = await launcher.start({ number: 1, proposal, folder: "/" });
+    onTestFinished(() => running.stop());
+    expect(await running.exited).toBe("exited with code 0");
+  });
+
+  test.for(["..", "/etc", "/usr-other", "bin/../../etc", "$UP"])(
+    "cannot leave the base folder through the cwd %s",
+    (cwd) => {
+      const launcher = launcherOf({ folder: "/usr", isConfined: true });
+      expect(launcher.resolveFolder(proposalOf({ cwd: "bin" }))).toBe("/usr/bin");
+      expect(() => launcher.resolveFolder(proposalOf({ cwd }, { UP: ".." }))).toThrow("does not lie below /usr");
+    },
+  );
+});
 
 describe("output", () => {
   async function runScript(script: string) {
@@ -23,8 +100,12 @@ describe("output", () => {
     const sinkOf = (name: "out" | "err") => (lines: Uint8Array) => {
       printed[name] += Buffer.from(lines).toString("latin1");
     };
-    const launcher = launcherOf({ command: ["sh", "-c", script], sinks: [sinkOf("out"), sinkOf("err")] });
-    const running = await launcher.start({ number: 2, variables: { SECRET: "hunter2" }, folder: "/" });
+    const launcher = launcherOf({ sinks: [sinkOf("out"), sinkOf("err")] });
+    const running = await launcher.start({
+      number: 2,
+      proposal: proposalOf({ command: ["sh", "-c", script] }, { SECRET: "hunter2" }),
+      folder: "/",
+    });
     onTestFinished(() => running.stop());
     await running.exited;
     return { ...printed, mark: `[2:${running.pid}]`, last: running.lastLines!() };
@@ -69,20 +150,26 @@ describe("releases", () => {
     const root = mkdtempSync(join(tmpdir(), "dister-releases-"));
     onTestFinished(() => rmSync(root, { recursive: true, maxRetries: 5 }));
     const path = (...names: string[]): string => join(root, "shop", ...names);
-    const instance = (owner: string, options: Partial<ReleaseOptions> = {}) => {
+    const instance = (owner: string, rules: Partial<ReleaseRules> = {}) => {
       const command = 'mkdir app && echo "$RELEASE" >> ../../log && eval "$THEN"';
-      const releases = { owner, fetch: command, fetchTimeoutMs: 600_000, keepCount: 2, ...options };
-      const launcher = launcherOf({ cwd: path("$RELEASE", "app"), releases });
-      const fetch = (RELEASE: string, THEN = "", signal = NEVER) => launcher.fetch({ RELEASE, THEN }, signal);
-      const start = (RELEASE: string) =>
-        launcher.start({ number: 1, variables: { RELEASE }, folder: launcher.resolveFolder({ RELEASE }) });
+      const releases = { fetch: command, fetchTimeoutMs: 600_000, keepCount: 2, ...rules };
+      const launcher = launcherOf({ owner });
+      const version = (RELEASE: string, THEN = "") =>
+        proposalOf({ cwd: path("$RELEASE", "app"), releases }, { RELEASE, THEN });
+      const fetch = (release: string, then = "", signal = NEVER) => launcher.fetch(version(release, then), signal);
+      const start = async (release: string) =>
+        await launcher.start({
+          number: 1,
+          proposal: version(release),
+          folder: launcher.resolveFolder(version(release)),
+        });
       const deploy = async (...names: string[]): Promise<void> => {
-        for (const RELEASE of names) {
-          expect(await fetch(RELEASE)).toBeUndefined();
-          await launcher.keepRelease({ RELEASE });
+        for (const release of names) {
+          expect(await fetch(release)).toBeUndefined();
+          await launcher.keepRelease(version(release));
         }
       };
-      return { fetch, start, deploy };
+      return { launcher, version, fetch, start, deploy };
     };
     const folders = () => readdirSync(path()).filter((name) => name !== ".dister");
     return { path, instance, folders, fetched: () => readFileSync(join(root, "log"), "utf8") };
@@ -120,6 +207,39 @@ describe("releases", () => {
     expect([readdirSync(path("v1")), fetched()]).toEqual([["app"], "v1\nv1\n"]);
   });
 
+  test("are fetched again by a later deploy, unless they have worked as a stored version", async () => {
+    const { instance, fetched } = machine();
+    const { launcher, version } = instance("web");
+    for (const fetchId of ["first", "first", "second"]) await launcher.fetch({ ...version("v1"), fetchId }, NEVER);
+    await launcher.keepRelease(version("v1"));
+    await instance("worker").launcher.fetch({ ...version("v1"), fetchId: "third" }, NEVER);
+    expect(fetched()).toBe("v1\nv1\n");
+  });
+
+  test("are not fetched again under the feet of a process", async () => {
+    const { launcher, version, fetch, start } = machine().instance("web");
+    await fetch("v1");
+    const running = await start("v1");
+    onTestFinished(() => running.stop());
+    const { program, ...rest } = version("v1");
+    const impatient = {
+      ...rest,
+      fetchId: "second",
+      program: { ...program, releases: { ...program.releases, fetchTimeoutMs: 200 } },
+    };
+    expect((await launcher.fetch(impatient, NEVER))?.reason).toContain("still runs in");
+  });
+
+  test("can have the names of Git tags, and a pinned one outlasts any number of later ones", async () => {
+    const { instance, folders, fetched } = machine();
+    const web = instance("web");
+    await web.deploy("release/1.2");
+    await web.launcher.pinRelease(web.version("release/1.2"));
+    await web.deploy("v2", "shop@1.2.0", "v1.2.0+7");
+    expect(folders()).toEqual(["release~1.2", "shop@1.2.0", "v1.2.0+7"]);
+    expect(fetched()).toContain("release/1.2\n");
+  });
+
   test("that were saved outlast any number of failed trials", async () => {
     const { instance, folders } = machine();
     const web = instance("web");
@@ -155,7 +275,7 @@ describe("releases", () => {
     expect([readdirSync(path("v0")), readdirSync(path("v1"))]).toEqual([["mine"], ["mine"]]);
   });
 
-  test.each(["..", "a/b", ".dister", "-rf"])("cannot have the name %s, also without a fetch", async (name) => {
+  test.each(["..", "a b", "/a", ".dister", "-rf"])("cannot have the name %s, also without a fetch", async (name) => {
     const failure = await machine().instance("web", { fetch: undefined }).fetch(name);
     expect(failure?.reason).toContain("the name of a release must");
   });

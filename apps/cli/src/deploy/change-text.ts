@@ -1,7 +1,7 @@
 // The texts that all changes share: what differs, and who has followed.
 
 import { type Content, changesBetween, type Following, type Version } from "@dister/deploy/browser";
-import { countText, isSealed } from "@dister/model";
+import { countText, isSealed, unsealedNames } from "@dister/model";
 import { EXIT } from "../terminal/exit-code.ts";
 import type { Reply } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
@@ -25,10 +25,12 @@ export function changeLines(
     if (showValues) return names.map((name) => arrow(name, valueIn(before, name), valueIn(after, name)));
     return names.length > 0 ? `${kind}: ${names.join(", ")}` : [];
   });
+  const unsealed = unsealedNames(before.variables, after.variables);
   return [
     ...(release ? [arrow("release", release.before, release.after)] : []),
     ...settings.map((change) => arrow(change.name, change.before, change.after)),
     ...variableLines,
+    ...(unsealed.length > 0 ? [`warning: no longer sealed, but stored as plain text: ${unsealed.join(", ")}`] : []),
   ].map(printable);
 }
 

@@ -116,8 +116,8 @@ async function runInstance(
   // A failed first start ends `dister run` only if the user is there to mend the command line. In all other cases it stays, so
   // that `dister ps` shows the cause, and a deploy can fix it.
   const isTyped = overrides.command !== undefined && !installed && releasePart(overrides.cwd ?? "") === undefined;
-  const first = watchFirstStart(launcher);
-  const mistakes = isTyped && keeper.memory.worked.length === 0 ? [first.failed] : [];
+  const first = watchFirstStart(launcher, { hasWorked: keeper.memory.worked.length > 0 });
+  const mistakes = isTyped ? [first.failed] : [];
   instance = new SupervisedInstance(
     {
       client,
@@ -208,14 +208,19 @@ async function claimInstance(request: RunRequest, urls: readonly string[]): Prom
   return { [Symbol.dispose]: () => void server.close() };
 }
 
-/** Wraps a launcher. `failed` resolves if it cannot even start its first process. */
-function watchFirstStart(inner: Launcher): { launcher: Launcher; failed: Promise<Error> } {
+/**
+ * Wraps a launcher. `failed` resolves if it cannot even start its first process. If a version has worked here before, only a missing
+ * program counts, because that version can take the place of one whose folder is missing.
+ */
+function watchFirstStart(
+  inner: Launcher,
+  { hasWorked }: { readonly hasWorked: boolean },
+): { launcher: Launcher; failed: Promise<Error> } {
   let report: ((error: Error) => void) | undefined;
   const failed = new Promise<Error>((resolve) => (report = resolve));
   const fail = (error: Error): never => {
-    report?.(
-      error instanceof StartError ? error : new DisterError("DISTER_ERR_INVALID", {}, { message: error.message }),
-    );
+    if (error instanceof StartError) report?.(error);
+    else if (!hasWorked) report?.(new DisterError("DISTER_ERR_INVALID", {}, { message: error.message }));
     throw error;
   };
   const launcher: Launcher = {

@@ -4,7 +4,7 @@ import type { Client, KvRecord } from "@dister/client";
 import { deployKeys, sleep } from "@dister/model";
 import type { Proposal, Wanted } from "@dister/supervisor";
 import type { Clock, Rng } from "@dister/types";
-import { judge } from "../judge/judge.ts";
+import { isHarmful } from "../judge/judge.ts";
 import { type Now, nowOf, readApplication } from "../records/application.ts";
 import { disagreementText } from "../records/problems.ts";
 import { NO_VERSION, scaledCount, type Version, versionText } from "../records/version.ts";
@@ -247,8 +247,4 @@ export class Follower {
       last = obstacle;
     }
   }
-}
-
-function isHarmful(comparison: Parameters<typeof judge>[0]): boolean {
-  return judge(comparison, -1).kind === "harmful";
 }

@@ -1,18 +1,8 @@
+import { orNothing } from "@dister/model/shape";
+import { type CanaryComparison, COMPARISON, latencyMs, sumComparisons, type Tally } from "@dister/supervisor/reports";
+import { latencyBucket, sumsAfterFailure } from "@dister/supervisor/testing";
 import { expect, test } from "vitest";
-import { orNothing } from "../basics/shape.ts";
-import {
-  type CanaryComparison,
-  type CanaryLimits,
-  COMPARISON,
-  comparisonWarnings,
-  evidenceOf,
-  judge,
-  latencyBucket,
-  latencyMs,
-  SOAK_EXTENSION_MS,
-  sumComparisons,
-  sumsAfterFailure,
-} from "./comparison.ts";
+import { type CanaryLimits, comparisonWarnings, evidenceOf, judge, SOAK_EXTENSION_MS } from "./judge.ts";
 
 type Side = { requests: number; failures?: number; clientErrors?: number; unfinished?: number; ms?: number };
 

@@ -91,6 +91,11 @@ export function judge(comparison: CanaryComparison, overtimeMs: number, limits: 
   );
 }
 
+/** Whether the counts prove harm already, before the soak has ended. */
+export function isHarmful(comparison: CanaryComparison): boolean {
+  return judge(comparison, -1).kind === "harmful";
+}
+
 /** Returns what the user should know about a comparison that has passed: clear differences, and too few requests. */
 export function comparisonWarnings(comparison: CanaryComparison): string[] {
   const { canary, old } = comparison;

@@ -133,13 +133,13 @@ export function chooseFor(
     return step === "compare" ? present(one) === "start" : active.has(one) || present(one) !== undefined;
   };
   return [...new Set(instances.map(({ type }) => type))].flatMap((type) => {
-    const own = instances.filter((one) => one.type === type);
+    const own = byTurnOfMachines(instances.filter((one) => one.type === type));
     const reachedCount = own.filter((one) => hasReached(present(one), step)).length;
     const candidates = own.filter((one) => isEligible(one) && !hasReached(present(one), step));
     const broken = step === "switch" ? candidates.filter(isBroken) : [];
     const number = Number.parseInt(size, 10);
     const count = size.endsWith("%") ? Math.ceil(((reachedCount + candidates.length) * number) / 100) : number;
-    const others = byTurnOfMachines(candidates.filter((one) => !broken.includes(one)));
+    const others = candidates.filter((one) => !broken.includes(one));
     return [...broken, ...others.slice(0, Math.max(0, count - reachedCount - broken.length))];
   });
 }

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { editEnvironment, layeredVariables, parseEnvironment } from "./environment.ts";
+import { parseEnvironment } from "./environment.ts";
 
 test.each([
   ["", {}],
@@ -40,37 +40,4 @@ test.each([
 test("a quoted value of a megabyte is read", () => {
   const value = "x".repeat(2 ** 20);
   expect(parseEnvironment(`A="${value}"`).variables).toEqual({ A: value });
-});
-
-test("a later layer overrides an earlier one", () => {
-  expect(
-    JSON.stringify(
-      layeredVariables([
-        { B: "1", C: "1" },
-        { A: "2", B: "2" },
-      ]),
-    ),
-  ).toBe('{"A":"2","B":"2","C":"1"}');
-});
-
-test("an edit keeps comments, order, and the form of an environment", () => {
-  const edits = new Map(Object.entries({ B: "x y", A: undefined, N: "1", C: "3" }));
-  expect(editEnvironment("# top\nexport B=1 # why\nA='a\nb' # gone\n\nC='3'", edits)).toBe(
-    "# top\nexport B=\"x y\" # why\n\nC='3'\nN=1\n",
-  );
-  expect(editEnvironment('{"C":3,"A":1,"B":2}', edits)).toBe('{\n  "C": 3,\n  "B": "x y",\n  "N": "1"\n}\n');
-});
-
-test("every value of up to three awkward characters survives an edit, and so do the other variables", () => {
-  const chars = ["", ...Array.from("an \t\n\r\"'`\\#=${\u00a0\u2028\uFEFF😀")];
-  const values = new Set(chars.flatMap((a) => chars.flatMap((b) => chars.map((c) => a + b + c))));
-  const texts = ["", "B=1\r", "A= # note\nB='\"'", "\uFEFFA='x\r\ny'\r\nB='\r\r\n'", "A=1\u00a0\nB=2\nA=1", '{"B":1}'];
-  const wrong = texts.flatMap((text) =>
-    [undefined, ...values].flatMap((A) => {
-      const { variables } = parseEnvironment(editEnvironment(text, new Map([["A", A]])));
-      const isRight = variables && variables["A"] === A && variables["B"] === parseEnvironment(text).variables!["B"];
-      return isRight ? [] : { text, A };
-    }),
-  );
-  expect(wrong.slice(0, 5)).toEqual([]);
 });

@@ -1,19 +1,16 @@
 import { expect, test } from "vitest";
-import { changedNameLines, ENVIRONMENT_MARK, hiddenLines, isEnvironment } from "./hidden-values.ts";
+import { changedNameLines, hiddenLines, isEnvironment } from "./hidden-values.ts";
 
-const onTrial = (value: string): string => JSON.stringify({ id: 1, value, startIds: [] });
-
-test.each(["env", "shop/env", "shop/env@trial", "shop/.env", "shop/prod.env", "shop/.env.local"])(
+test.each(["env", "shop/env", "@deploy/shop/now/head", "shop/.env", "shop/prod.env", "shop/.env.local"])(
   "%s is an environment by its name",
   (key) => expect(isEnvironment(key, "anything")).toBe(true),
 );
 
-test.each(["A=1", '{"A":1}', "broken\n export DB_URL = x", "# OLD=1", '{"a":1, "DB":"x', `${ENVIRONMENT_MARK}\na=1`])(
-  "%j is an environment under any key, also as bytes and on trial",
+test.each(["A=1", '{"A":1}', "broken\n export DB_URL = x", "# OLD=1", '{"a":1, "DB":"x'])(
+  "%j is an environment under any key, also as bytes",
   (text) => {
     expect(isEnvironment("k", text)).toBe(true);
     expect(isEnvironment("k", undefined, new TextEncoder().encode(text))).toBe(true);
-    expect(isEnvironment("k@trial", onTrial(text))).toBe(true);
   },
 );
 
@@ -25,7 +22,7 @@ test.each(["blue", '{"rates":{"EUR":1}}', '{"poolSize":10,"currency":"EUR"}', "Q
 );
 
 test("only the release is shown with its value", () => {
-  expect(hiddenLines("k@trial", onTrial("A=1\nB=sealed:0123abcd:AAAA\nRELEASE=v1"))).toEqual([
+  expect(hiddenLines("k", "A=1\nB=sealed:0123abcd:AAAA\nRELEASE=v1")).toEqual([
     "A (hidden)",
     "B (sealed)",
     "RELEASE=v1",

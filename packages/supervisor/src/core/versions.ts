@@ -109,6 +109,11 @@ export class Versions {
     return [this.#stored?.retryAtMs ?? 0, this.#fallback?.retryAtMs ?? 0];
   }
 
+  /** False also if the fallback runs no process, because restarting a broken version is then better than giving it up. */
+  get #hasWorkingFallback(): boolean {
+    return this.#fallback !== undefined && this.#fallback.proposal.program.command.length > 0;
+  }
+
   update({ stored, trial, step = "switch", canary }: Wanted): void {
     this.#step = step;
     this.#canary = canary;
@@ -130,7 +135,8 @@ export class Versions {
   target(nowMs: number): Candidate | undefined {
     const candidates = [this.#step === "switch" ? this.#trial : undefined, this.#stored, this.#unproven];
     const best = candidates.find((version) => version?.isFetched && version.retryAtMs <= nowMs);
-    return best ?? [this.#fallback, this.#stored].find((version) => version?.isFetched);
+    const lastResorts = this.#hasWorkingFallback ? [this.#fallback, this.#stored] : [this.#stored, this.#fallback];
+    return best ?? lastResorts.find((version) => version?.isFetched);
   }
 
   /** Returns the versions whose code is needed and not on this machine yet, except those that wait for a retry. */
@@ -144,7 +150,7 @@ export class Versions {
     version.hasPassed = true;
     version.refusal = undefined;
     if (version !== this.#stored) return;
-    if (this.#fallback === undefined || version.proposal.isRollback) this.prove(version);
+    if (!this.#hasWorkingFallback || version.proposal.isRollback) this.prove(version);
     else if (version !== this.#fallback) this.#unproven = version;
   }
 

@@ -1,13 +1,20 @@
 // The rules for canaries, as the router applies them.
 
-import { evidenceOf } from "@dister/model";
 import { ManualClock } from "@dister/testing";
 import { expect, test } from "vitest";
+import type { CanaryComparison } from "../core/comparison.ts";
 import type { TrialRoute } from "../core/traffic.ts";
 import { OVERLOAD_COUNT, type RoutedRequest, Router } from "./router.ts";
 
 const [OLD, NEW] = [1, 2];
-const RULES = { replyTimeoutMs: 10_000, failOn: [], hasPreview: false };
+const RULES = {
+  replyTimeoutMs: 10_000,
+  failOn: [],
+  hasPreview: false,
+  isHarmful: ({ canary }: CanaryComparison) => canary.clientErrors >= 10,
+};
+/** How many times better the most fitting kind of harm explains the failures than chance does. */
+const oddsOf = ({ sums }: CanaryComparison): number => Math.exp(Math.max(...sums));
 
 /** With the usual share, each request that can go to the canary does. */
 function setUp(more: Partial<TrialRoute> = {}) {
@@ -106,11 +113,11 @@ test("failures during the warm-up, of requests in flight, and during a rest are 
   send("single", 500);
   clock.advance(3_000);
   send("single", 200);
-  expect(evidenceOf(seen())).toBe(1);
+  expect(oddsOf(seen())).toBe(1);
   for (const request of [submit("single"), submit("single")]) router.answered(request, 500);
   send("single", 500);
   expect(seen()).toMatchObject({ canary: { failures: 3 }, old: { failures: 1 } });
-  expect(evidenceOf(seen())).toBeCloseTo(2.89);
+  expect(oddsOf(seen())).toBeCloseTo(3.99);
 });
 
 test("a canary that hangs gets eight requests, which are overdue and then prove the harm", () => {
@@ -120,7 +127,7 @@ test("a canary that hangs gets eight requests, which are overdue and then prove 
   clock.advance(2_000);
   expect(seen().overdue).toBe(8);
   clock.advance(8_000);
-  expect(evidenceOf(seen())).toBeGreaterThan(5_000);
+  expect(oddsOf(seen())).toBeGreaterThan(20_000);
 });
 
 test("a canary that has lost its routes rests as soon as that is proven", () => {

@@ -1,8 +1,9 @@
 // Simulates whole rollouts on invented traffic. The split of the requests and the verdicts are the product's own code.
 
-import { judge, sumComparisons } from "@dister/model";
+import { sumComparisons } from "@dister/supervisor/reports";
+import { CanarySplit, type Draw } from "@dister/supervisor/testing";
 import { SeededRng } from "@dister/testing";
-import { CanarySplit, type Draw } from "../src/proxy/canary-split.ts";
+import { isHarmful, judge } from "../src/judge/judge.ts";
 
 /** The number of machines, and the requests per second of all of them together. */
 export type Shape = readonly [machineCount: number, perSecond: number];
@@ -131,7 +132,8 @@ class Fleet {
 
   compareOn(count: number): void {
     const sinceMs = this.#nowMs;
-    while (this.#proxies.length < count) this.#proxies.push({ split: new CanarySplit(this.#rng, sinceMs), sinceMs });
+    while (this.#proxies.length < count)
+      this.#proxies.push({ split: new CanarySplit(this.#rng, sinceMs, isHarmful), sinceMs });
   }
 
   nextReport() {

@@ -1,0 +1,87 @@
+// Whoever has a token for an application can write any text into its records.
+
+import type { KvRecord, Service } from "@dister/client";
+import { expect, test } from "vitest";
+import { applicationOf } from "./application.ts";
+import { NO_VERSION } from "./version.ts";
+
+const REPORT = {
+  startId: "a",
+  count: 1,
+  readyCount: 1,
+  processes: [{ number: 1, state: "serving", restarts: 0 }],
+  isHealthy: true,
+  isChanging: false,
+  isFetching: false,
+  canCompare: true,
+  detectionMs: 1,
+  overrides: [],
+  problems: [],
+};
+const SERVICES = [
+  { name: "shop:mailer", instances: [{ id: "vm1", state: "passing", lease: 7, checks: [{ id: "processes" }] }] },
+  { name: "shop", instances: [{ id: "by-hand", state: "passing" }] },
+  { name: "shop-db", instances: [{ id: "vm1", state: "passing", installed: {} }] },
+] as unknown as Service[];
+
+function read(name: string, value: object, fields: Partial<KvRecord> = {}) {
+  const record = {
+    key: `@deploy/shop/${name}`,
+    value: JSON.stringify(value),
+    createIndex: 5,
+    modifyIndex: 5,
+    version: 1,
+    ...fields,
+  };
+  return applicationOf("shop", (key) => (key === record.key ? record : undefined), SERVICES);
+}
+
+test("a report counts only if it is attached to the lease of its instance", () => {
+  expect(read("reports/7", REPORT, { lease: 7 })).toMatchObject({
+    instances: [{ name: "vm1/mailer", report: REPORT }],
+    others: ["by-hand"],
+  });
+  expect(read("reports/7", REPORT, { lease: 8 }).instances[0]!.report).toBeUndefined();
+});
+
+test("a malformed report counts as missing, a malformed part on the trial is dropped, and long texts are cut", () => {
+  const reportWith = (change: object) => read("reports/7", { ...REPORT, ...change }, { lease: 7 }).instances[0]!.report;
+  for (const change of [
+    { count: -1 },
+    { processes: [{ number: { toString: 0 } }] },
+    { problems: [{ type: "x", text: "" }] },
+  ]) {
+    expect(reportWith(change)).toBeUndefined();
+  }
+  expect(reportWith({ trial: { id: "t", beat: 1, previewPort: 70_000 }, other: 1 })).toEqual(REPORT);
+  expect(reportWith({ trial: { id: "t", beat: 1, output: ["x".repeat(301)] } })).toEqual(REPORT);
+  expect(reportWith({ startId: "x".repeat(9_000) })?.startId).toHaveLength(4_096);
+});
+
+test.for([
+  { release: "-rf" },
+  { variables: { "A=B": "1" } },
+  { variables: { A: 1 } },
+  { settings: { processes: { "web\nUser=root": { command: "x" } } } },
+  { settings: { processes: { web: { command: "x", count: 1e9 } } } },
+  { settings: { processes: { web: { command: [{}] } } } },
+  { settings: { processes: { web: { command: "x", extraPort: "A" } } } },
+])("a head whose version has %j counts as missing", (change) => {
+  const head = { history: "h", revision: 1, supersedes: [], current: NO_VERSION };
+  expect(read("now/head", head)).toMatchObject({ head, headIndex: 5, isRestored: false });
+  expect(read("now/head", { ...head, current: { ...NO_VERSION, ...change } })).toMatchObject({
+    head: undefined,
+    headIndex: 5,
+  });
+});
+
+test("a trial counts only with a lease, and only for the head that it started from", () => {
+  const trial = { version: NO_VERSION, headIndex: 0, steps: {} };
+  expect(read("now/trial", trial, { lease: 1 }).trial).toEqual(trial);
+  expect(read("now/trial", trial).trial).toBeUndefined();
+  expect(read("now/trial", { ...trial, headIndex: 3 }, { lease: 1 }).trial).toBeUndefined();
+});
+
+test("counts out of range are ignored", () => {
+  expect([read("now/scale", { web: 3 }).counts, read("now/scale", { web: 1e9 }).counts]).toEqual([{ web: 3 }, {}]);
+});

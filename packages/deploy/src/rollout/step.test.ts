@@ -1,0 +1,126 @@
+// Scenes for `step` alone, with reports that no honest instance would write. test/deploy-scenes.test.ts has the ordinary ones.
+
+import { sumComparisons } from "@dister/supervisor/reports";
+import { expect, test } from "vitest";
+import type { RunningInstance } from "../records/application.ts";
+import type { InstanceReport, TrialReport } from "../records/report.ts";
+import { NO_VERSION } from "../records/version.ts";
+import { rulesFor } from "./plan.ts";
+import { startState, step } from "./step.ts";
+
+const PROCESSES = { web: { command: "server" }, api: { command: "api" } };
+const VERSION = { ...NO_VERSION, runId: "new", settings: { processes: PROCESSES } };
+
+function instance(name: string, fields: Partial<RunningInstance> = {}): RunningInstance {
+  const report: InstanceReport = {
+    startId: name,
+    count: 1,
+    readyCount: 1,
+    processes: [],
+    isHealthy: true,
+    isChanging: false,
+    isFetching: false,
+    canCompare: true,
+    detectionMs: 1_000,
+    overrides: [],
+    problems: [],
+  };
+  return { type: "web", id: name, name, host: name, state: "passing", report, ...fields };
+}
+
+/** Plays a rollout in which each instance does at once what it is asked, unless `change` alters its report. */
+function scene(instances: RunningInstance[], settings: object = {}) {
+  let state = startState(rulesFor(VERSION, { soak: 10_000, hasVerification: false, ...settings }, instances), 0);
+  let nowMs = 0;
+  const play = (seconds: number, change = (_name: string): Partial<TrialReport> => ({}), gapMs = 250) => {
+    for (const endMs = nowMs + 1_000 * seconds; nowMs < endMs && state.outcome === undefined; ) {
+      nowMs += gapMs;
+      const reporting = instances.map((one) => {
+        const asked = state.chosen.find(({ startId }) => startId === one.report!.startId)?.step;
+        const trial = asked && {
+          id: "new",
+          beat: Math.floor(nowMs / 1_000),
+          step: asked,
+          comparison: sumComparisons([]),
+          ...change(one.name),
+        };
+        return { ...one, report: { ...one.report!, trial } };
+      });
+      state = step(state, { instances: reporting }, nowMs);
+    }
+    return state;
+  };
+  return play;
+}
+
+const switched = ({ stages }: ReturnType<typeof step>) =>
+  stages.filter((stage) => stage.step === "switch").map(({ instances }) => instances?.join());
+
+test("a step leaves the state before it unchanged", () => {
+  const play = scene([instance("vm1")]);
+  const before = play(5);
+  const copy = structuredClone(before);
+  play(60);
+  expect(before).toEqual(copy);
+});
+
+test("the stages take their share of each process type, and spread it over the machines", () => {
+  const web = ["a1", "a2", "b1", "b2", "c1"].map((name) => instance(name, { host: name[0] }));
+  const state = scene([...web, instance("api", { type: "api" })], { canary: false })(60);
+  expect([state.outcome?.status, switched(state)]).toEqual(["passed", ["a1,api", "b1,c1", "a2,b2"]]);
+});
+
+test("a soak takes its full time, and a long gap between two looks counts as one second", () => {
+  const play = scene([instance("vm1")], { canary: false });
+  expect(play(10).outcome).toBeUndefined();
+  expect(play(2).outcome?.status).toBe("passed");
+  const paused = scene([instance("vm1")], { canary: false });
+  paused(2);
+  expect(paused(300, undefined, 60_000).outcome).toBeUndefined();
+});
+
+test("a report that no longer changes completes no soak, and its silence is taken off the soak", () => {
+  const play = scene([instance("vm1")], { canary: false });
+  play(9);
+  const silent = play(20, () => ({ beat: 9 }));
+  expect([silent.outcome, silent.passedMs <= 8_500]).toEqual([undefined, true]);
+  expect(play(15, () => ({ beat: 9 })).outcome).toMatchObject({ status: "failed" });
+});
+
+test("an instance that copies another's start id cannot report success in its place", () => {
+  const honest = instance("vm1");
+  const play = scene([honest, { ...instance("copy"), report: honest.report }], { canary: false, stageTimeout: 20_000 });
+  const { outcome } = play(120, (name) => (name === "vm1" ? { step: "fetch" } : {}));
+  expect(outcome).toMatchObject({ status: "failed", failure: { instance: "vm1" } });
+});
+
+test("an instance that never reacts is left out, and one that fetches forever fails the rollout in the end", () => {
+  const instances = [instance("vm1"), instance("rogue")];
+  const ignoring = scene(instances, { canary: false })(60, (name) => (name === "rogue" ? { id: "other" } : {}));
+  expect(ignoring.outcome).toMatchObject({
+    status: "passed",
+    warnings: { 1: expect.stringContaining("skipped rogue") },
+  });
+  const fetching = scene(instances);
+  expect(fetching(700, () => ({ step: undefined }), 1_000).outcome).toBeUndefined();
+  expect(fetching(30, () => ({ step: undefined }), 1_000).outcome?.status).toBe("failed");
+});
+
+test("an instance whose port the cluster cannot reach does not pass", () => {
+  const { outcome } = scene([instance("vm1", { state: "critical" })], { canary: false, stageTimeout: 5_000 })(60);
+  expect(outcome).toMatchObject({ failure: { reason: expect.stringContaining("the cluster cannot reach its port") } });
+});
+
+test("a process type that fails is not hidden by one that works", () => {
+  const comparison = (sum: number) => ({ ...sumComparisons([]), sums: [sum, sum, sum, sum] });
+  const play = scene([instance("vm1"), instance("api", { type: "api" })]);
+  const { outcome } = play(60, (name) => ({ comparison: comparison(name === "api" ? 20 : -40) }));
+  expect(outcome).toMatchObject({ status: "failed", failure: { reason: expect.stringMatching(/^api: /) } });
+});
+
+test("doubt about a canary extends its soak", () => {
+  const play = scene([instance("vm1")]);
+  const doubtful = play(60, () => ({ comparison: { ...sumComparisons([]), overdue: 1 } }));
+  expect(doubtful.stages[doubtful.at]!.step).toBe("compare");
+  expect(play(15).outcome?.status).toBe("passed");
+});

@@ -1,0 +1,124 @@
+/** Processes that exist only on a clock, and the counting of a proxy, for tests of a supervisor and of what is built on it. */
+
+import { RELEASE_VARIABLE, sleep } from "@dister/model";
+import type { Clock } from "@dister/types";
+import type { CheckResult, FetchFailure, Launch, Launcher, RunningProcess } from "./core/launcher.ts";
+import type { Proposal } from "./core/program.ts";
+
+export { latencyBucket, sumsAfterFailure } from "./core/comparison.ts";
+export { CanarySplit, type Draw } from "./proxy/canary-split.ts";
+
+/** What a scripted process does: it passes its check, answers it with an error, answers nothing, or has ended. */
+export type Behavior = "works" | "fails" | "hangs" | "exits";
+
+/** How the processes of one release behave. Times are in milliseconds. */
+export interface Script {
+  /** What a process does once it has started. Default: `works`. */
+  readonly behavior?: Behavior;
+  /** Default: 1,000. */
+  readonly startMs?: number;
+  /** The time from the stop signal to the end. Default: 0. */
+  readonly stopMs?: number;
+  /** The time that the fetch takes. Default: the code is already here. */
+  readonly fetchMs?: number;
+  readonly fetchFails?: boolean;
+}
+
+/** A launcher whose processes follow the script of their variable `RELEASE`. */
+export class ScriptedLauncher implements Launcher {
+  /** The scripts by release. A change applies to the processes that start afterwards. */
+  readonly scripts: Record<string, Script> = {};
+  /** All processes that were ever started, the oldest first. */
+  readonly started: ScriptedProcess[] = [];
+  /** What a link in the working directory points to at present. */
+  folder = "/srv/first";
+  /** The highest number of processes that have existed at once. */
+  peakCount = 0;
+  readonly #clock: Clock;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** The processes that have not been stopped, the oldest first. */
+  get running(): ScriptedProcess[] {
+    return this.started.filter(({ isGone }) => !isGone);
+  }
+
+  /** The releases of the running processes, such as `v1 v1 v2`. */
+  get releases(): string {
+    return this.running.map(({ release }) => release).join(" ");
+  }
+
+  fetch({ variables }: Proposal, signal: AbortSignal): Promise<FetchFailure | undefined> | undefined {
+    const { fetchMs, fetchFails } = this.scripts[variables[RELEASE_VARIABLE]!] ?? {};
+    if (fetchMs === undefined && !fetchFails) return undefined;
+    const failure = fetchFails ? { reason: "the fetch exited with code 1", output: ["no such tag"] } : undefined;
+    return sleep(this.#clock, fetchMs ?? 0, signal).then(() => failure);
+  }
+
+  resolveFolder(): string {
+    return this.folder;
+  }
+
+  async start(launch: Launch): Promise<ScriptedProcess> {
+    const script = this.scripts[launch.proposal.variables[RELEASE_VARIABLE]!] ?? {};
+    const process = new ScriptedProcess(this.#clock, launch, { ...script, pid: this.started.length + 1 });
+    this.started.push(process);
+    this.peakCount = Math.max(this.peakCount, this.running.length);
+    return process;
+  }
+}
+
+export class ScriptedProcess implements RunningProcess {
+  readonly pid: number;
+  /** The same number as the pid, unless the program has no port. */
+  readonly port: number | undefined;
+  readonly launch: Launch;
+  readonly exited: Promise<string>;
+  isGone = false;
+  readonly #clock: Clock;
+  readonly #stopMs: number;
+  #behavior: Behavior | "starts" = "starts";
+  #exit!: (reason: string) => void;
+
+  constructor(
+    clock: Clock,
+    launch: Launch,
+    { pid, behavior = "works", startMs = 1_000, stopMs = 0 }: Script & { readonly pid: number },
+  ) {
+    this.#clock = clock;
+    this.#stopMs = stopMs;
+    this.pid = pid;
+    this.port = launch.proposal.program.port === "none" ? undefined : pid;
+    this.launch = launch;
+    this.exited = new Promise((resolve) => (this.#exit = resolve));
+    clock.setTimer(startMs, () => this.#behavior === "starts" && this.become(behavior));
+  }
+
+  get release(): string | undefined {
+    return this.launch.proposal.variables[RELEASE_VARIABLE];
+  }
+
+  become(behavior: Behavior): void {
+    this.#behavior = behavior;
+    if (behavior === "exits") this.#exit("exited with code 1");
+  }
+
+  async check(signal: AbortSignal): Promise<CheckResult> {
+    if (this.#behavior === "works") return { outcome: "passed", output: "" };
+    if (this.#behavior === "fails") return { outcome: "failed", output: "status 503" };
+    if (this.#behavior !== "hangs") return { outcome: "unreachable", output: "nothing listens" };
+    await sleep(this.#clock, this.launch.proposal.program.checkTimeoutMs, signal);
+    return { outcome: "timeout", output: "no answer" };
+  }
+
+  lastLines(): readonly string[] {
+    return [`last line of ${this.release}`];
+  }
+
+  async stop(): Promise<void> {
+    if (this.#stopMs > 0) await sleep(this.#clock, this.#stopMs);
+    this.isGone = true;
+  }
+}

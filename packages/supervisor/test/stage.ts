@@ -1,0 +1,95 @@
+// A supervisor with scripted processes and the real router, on a clock that the test moves.
+
+import { ManualClock } from "@dister/testing";
+import {
+  type Program,
+  type Proposal,
+  type Route,
+  Router,
+  Supervisor,
+  type Traffic,
+  type Wanted,
+} from "../src/index.ts";
+import { ScriptedLauncher } from "../src/testing.ts";
+
+export const PROGRAM: Program = {
+  command: ["server"],
+  cwd: "/srv/current",
+  count: 2,
+  isExclusive: false,
+  port: "free",
+  extraPorts: [],
+  check: { type: "tcp" },
+  checkIntervalMs: 1_000,
+  checkTimeoutMs: 5_000,
+  startTimeoutMs: 60_000,
+  hangTimeoutMs: 30_000,
+  drainTimeoutMs: 30_000,
+  stopSignal: "SIGTERM",
+  stopTimeoutMs: 30_000,
+  releases: { fetchTimeoutMs: 600_000, keepCount: 5 },
+};
+export const CANARY = { replyTimeoutMs: 10_000, failOn: [], hasPreview: false };
+
+/** @param shared - applies to the program of every version. */
+export function stage(shared: Partial<Program> = {}, saved?: Proposal) {
+  const clock = new ManualClock();
+  const launcher = new ScriptedLauncher(clock);
+  const router = new Router(clock, { holdMs: 60_000, atDrainLimit: "cut", rng: { next: () => 0.5 } });
+  const proven: Proposal[] = [];
+  const turns: { readonly over: AbortSignal; readonly grant: () => void }[] = [];
+  let route: Route = { kind: "hold" };
+  const traffic: Traffic = {
+    route: (next) => router.route((route = next)),
+    drain: (port, limitMs) => router.drain(port, limitMs),
+    answerCount: (port) => router.answerCount(port),
+    observed: (id) => router.observed(id),
+  };
+  const supervisor = new Supervisor(
+    {
+      clock,
+      launcher,
+      log: () => {},
+      onProven: (proposal) => proven.push(proposal),
+      takeTurn: (over) => new Promise((grant) => turns.push({ over, grant })),
+      ...(shared.port !== "none" && { traffic }),
+    },
+    saved,
+  );
+  const version = (release: string, own: Partial<Program> = {}): Proposal => ({
+    id: release,
+    label: release,
+    program: { ...PROGRAM, ...shared, ...own },
+    variables: { RELEASE: release },
+  });
+  const releasesAt = (ports: readonly number[] = []): string =>
+    ports.map((port) => launcher.started[port - 1]!.release).join(" ");
+  const pass = (seconds: number) => clock.pass(1_000 * seconds, 50);
+  return {
+    supervisor,
+    launcher,
+    router,
+    proven,
+    turns,
+    version,
+    pass,
+    route: () => route,
+    /** Returns the releases that get ordinary requests, or else what happens to requests. */
+    served: (): string => (route.kind === "forward" ? releasesAt(route.ports) : route.kind),
+    overflow: (): string => (route.kind === "forward" ? releasesAt(route.overflow) : ""),
+    pids: () => launcher.running.map(({ pid }) => pid),
+    /** Asks for something, and lets some seconds pass. */
+    async want(wanted: Wanted, seconds = 10): Promise<void> {
+      supervisor.want(wanted);
+      await pass(seconds);
+    },
+  };
+}
+
+/** Returns a stage on which the processes of `v1` serve. */
+export async function serving(shared: Partial<Program> = {}) {
+  const scene = stage(shared);
+  const v1 = scene.version("v1");
+  await scene.want({ stored: v1 }, 2);
+  return { ...scene, v1 };
+}

@@ -183,6 +183,9 @@ importers:
       '@dister/client':
         specifier: workspace:*
         version: link:../../packages/client
+      '@dister/deploy':
+        specifier: workspace:*
+        version: link:../../packages/deploy
       '@dister/model':
         specifier: workspace:*
         version: link:../../packages/model

@@ -22,10 +22,6 @@ export interface Action {
   readonly isDestructive?: boolean;
   readonly fields?: readonly Field[];
   readonly change?: Change;
-  /** The label of `command`, if that command does not do exactly the same as the action. */
-  readonly commandLabel?: string;
-  /** The command that makes the same change as a rollout, if the action is a plain write of a key that a service follows. */
-  readonly rolloutCommand?: string | undefined;
   warning?(values: readonly string[]): string | undefined;
   command(values: readonly string[]): string;
   /** Performs the action. Resolves to a message for the user, or to a secret that is shown only once. */

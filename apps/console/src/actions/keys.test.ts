@@ -25,11 +25,10 @@ const shown: KvRecord = {
   lease: 70_000,
   flags: "5",
 };
-const nobody = { services: [], text: undefined, trialWarning: undefined };
 const earlier: KvRecord = { key: "k", value: "old", createIndex: 3, modifyIndex: 3, version: 1, lease: 20_000 };
 
 test("a key is deleted only if it is still the one that is shown", async () => {
-  await deleteKey(shown, nobody).run([]);
+  await deleteKey(shown).run([]);
   expect(remove.mock.calls).toEqual([["k", { ifModifyIndex: 8 }]]);
 });
 
@@ -46,13 +45,13 @@ test("an edit of bytes has base64, and writes bytes", async () => {
 });
 
 test("a rollback compares the key, and keeps its current lease, not the earlier one", async () => {
-  await rollBack(earlier, shown, nobody).run([]);
+  await rollBack(earlier, shown).run([]);
   expect(set.mock.calls).toEqual([["k", "old", { ifModifyIndex: 8, lease: 70_000, message: "rollback to index 3" }]]);
 });
 
 test("a new key and the rollback of a deleted key overwrite nothing", async () => {
   await save({ key: "k", text: "old", message: "", base: null });
-  await rollBack(earlier, null, nobody).run([]);
+  await rollBack(earlier, null).run([]);
   expect(set.mock.calls).toEqual([
     ["k", "old", { ifAbsent: true }],
     ["k", "old", { ifAbsent: true, message: "rollback to index 3" }],

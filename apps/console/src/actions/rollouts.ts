@@ -1,66 +1,86 @@
-// The rollback of a service. It is one write and not a rollout, so it needs no open tab.
+// The abort of a rollout, and the rollback of an application. Each is one write, so it needs no open tab.
 
-import type { RollbackPlan } from "@dister/client";
-import { commandLine, environmentKey, rollbackMessage, shellQuoted } from "@dister/model";
-import { isDisterError, LIMITS } from "@dister/types";
-import { client, denied } from "../live/session.ts";
-import { changesText } from "../model/rollouts.ts";
-import { sizeOf } from "../model/value.ts";
+import * as deploy from "@dister/deploy/browser";
+import { commandLine, deployKeys } from "@dister/model";
+import { caller, client, denied } from "../live/session.ts";
+import { changesText } from "../model/applications.ts";
+import type { ServiceRollout } from "../model/rollouts.ts";
 import { type Action, MESSAGE_FIELD, messageOption } from "./action.ts";
-import { compareAndSet } from "./keys.ts";
-import { abortRollout } from "./services.ts";
 
-/** Returns the action that rolls a service back. @param plan - the plan for a specific version, so its `target` is always set. */
-export function rollBackService(plan: RollbackPlan): Action {
-  const { service, key, running, changes } = plan;
-  const { version, release } = plan.target!;
-  const names = changesText(changes);
-  const keyOption = key === environmentKey(service) ? "" : ` --key=${shellQuoted(key)}`;
-  const sentences = [
-    running && "The running rollout is aborted first.",
-    `Version ${version} is stored in ${key} as a new version, unless the key has changed in the meantime.`,
-    "Each instance then switches by itself, without a canary or a soak, and nothing undoes the rollback if it fails.",
-  ];
+/** Returns the reason why the user's token cannot change an application, or undefined if it can. */
+export function changeDenial(service: string): string | undefined {
+  const { now, versions, rollouts } = deployKeys(service);
+  const isDenied = [now, versions, rollouts].some((prefix) => denied("kv:write", prefix));
+  return isDenied ? `Needs the right deploy for ${service}` : undefined;
+}
+
+export function abortRollout({ service, runId }: ServiceRollout): Action {
   return {
-    verb: "Roll back",
-    title: `Roll ${service} back to version ${version}${release ? ` (release ${release})` : ""}?`,
-    effect: sentences.filter(Boolean).join(" "),
-    disabledReason: denied("kv:write", key) ?? (running && abortRollout(running).disabledReason),
-    fields: [MESSAGE_FIELD],
-    warning: () => names && `The rollback ${names}. Make sure that it restores no password that was revoked.`,
-    commandLabel: "As a rollout on the command line, which is undone if an instance fails",
-    command: ([message]) => commandLine(`rollback${keyOption}${messageOption(message)}`, service, String(version)),
-    async run([message]) {
-      await storeTarget(plan, rollbackMessage(`v${version}`, message));
-      return `Stored version ${version} in ${key} again`;
+    verb: "Abort",
+    title: `Abort the rollout of ${service}?`,
+    effect: "The new version is not stored, and all instances that run it return to the current one.",
+    disabledReason: changeDenial(service),
+    isDestructive: true,
+    command: () => commandLine("rollout abort", service),
+    async run() {
+      // Check that it is still the same rollout, because another one may have begun while the confirmation was open.
+      const { rollouts } = await deploy.readWithLists(client, service);
+      if (rollouts.at(-1)?.rollout.runId !== runId) throw new Error("This rollout has ended.");
+      await deploy.abortRollout(client, service, { author: author() });
+      return `Aborted the rollout of ${service}`;
     },
   };
 }
 
-/** Aborts the rollout that the plan names, and stores the earlier version. Refuses if the plan is outdated. */
-async function storeTarget(
-  { service, key, modifyIndex, running, target }: RollbackPlan,
-  message: string,
-): Promise<void> {
-  const outdated = (reason: string) =>
-    new Error(`${reason}, so nothing was stored. Check the history, and roll back again.`);
-  // Check the message and the key before the abort, so that a rollback that cannot succeed aborts nothing.
-  if (sizeOf({ value: message }) > LIMITS.keyMessageBytesMax) throw new Error("The message is too long.");
-  const current = (await client.kv.record(key)) ?? null;
-  if ((current?.modifyIndex ?? 0) !== modifyIndex) throw outdated(`${key} has changed in the meantime`);
-  const latest = await client.rollouts.get(service);
-  if (latest?.status === "running") {
-    if (latest.id !== running?.id) throw outdated(`Another rollout of ${service} has begun`);
-    // A conflict means that the rollout has just ended. If it has stored its value, the write below fails.
-    await client.rollouts.abort(service).catch((error: unknown) => {
-      if (!isConflict(error)) throw error;
-    });
-  }
-  await compareAndSet({ ...current, key, value: target!.value }, current, message).catch((error: unknown) => {
-    throw isConflict(error) ? outdated(`${key} has changed in the meantime`) : error;
-  });
+/**
+ * Plans the rollback to a version in the history, and returns the action that carries out exactly that plan. A purged version
+ * has no variables, so only its release is restored.
+ */
+export async function rollBackService(service: string, entry: deploy.HistoryEntry): Promise<Action> {
+  const release = entry.isPurged ? entry.release : undefined;
+  const destination = release === undefined ? { to: entry.number } : { release };
+  const { plan } = await deploy.rollback(client, service, { ...destination, dryRun: true });
+  if (plan.version === undefined) throw new Error(`The current version of ${service} is the same as this one.`);
+  const target = deploy.versionText({ number: plan.version.restores!, release: plan.version.release });
+  const names = changesText(plan.changes);
+  const restoresVariables = Object.values(plan.changes!.variables).flat().length > 0;
+  const advice = restoresVariables ? " Make sure that it restores no password that was revoked." : "";
+  const sentences = [
+    plan.aborts && "The running rollout is aborted first.",
+    `${target} is stored as a new version${release === undefined ? "" : ", with today's variables"}.`,
+    "Each instance then switches by itself, without a canary or a soak, and nothing undoes the rollback if it fails.",
+  ];
+  return {
+    verb: "Roll back",
+    title: `Roll ${service} back to ${target}?`,
+    effect: sentences.filter(Boolean).join(" "),
+    disabledReason: changeDenial(service),
+    fields: [MESSAGE_FIELD],
+    warning: () => names && `The rollback ${names}.${advice}`,
+    command: ([message]) =>
+      release === undefined
+        ? commandLine(`rollback --to ${entry.number}${messageOption(message)}`, service)
+        : commandLine(`rollback${messageOption(message)}`, service, release),
+    async run([message]) {
+      const onPlan = (present: deploy.RollbackPlan): void => assertSamePlan(plan, present);
+      const options = { ...destination, author: author(), message: message || undefined, onPlan, wait: false };
+      await deploy.rollback(client, service, options);
+      return `Stored the rollback of ${service} to ${target}`;
+    },
+  };
 }
 
-function isConflict(error: unknown): boolean {
-  return isDisterError(error, "DISTER_ERR_CONFLICT");
+/** @throws an error for the user if the rollback would now do something other than what the confirmation has said. */
+function assertSamePlan(shown: deploy.RollbackPlan, present: deploy.RollbackPlan): void {
+  const { service, before, aborts } = present;
+  const outdated = (reason: string) =>
+    new Error(`${reason}, so nothing was stored. Check the history, and roll back again.`);
+  if (before.number !== shown.before.number || before.runId !== shown.before.runId)
+    throw outdated(`${service} has changed in the meantime`);
+  if (aborts !== undefined && aborts.runId !== shown.aborts?.runId)
+    throw outdated(`Another rollout of ${service} has begun`);
+}
+
+function author(): string {
+  return `${caller.value?.name}@console`;
 }

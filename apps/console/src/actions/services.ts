@@ -1,5 +1,5 @@
 import type { Instance, Service } from "@dister/client";
-import { commandLine, countText, type Rollout, restartKey, rolloutKey, shellQuoted, trialKey } from "@dister/model";
+import { commandLine, countText, shellQuoted } from "@dister/model";
 import { isInUse } from "@dister/types";
 import { client, denied, prefixes } from "../live/session.ts";
 import type { Action } from "./action.ts";
@@ -63,25 +63,5 @@ export function removeService({ name, instances }: Service): Action {
     isDestructive: true,
     command: () => commandLine("service rm", name),
     run: () => client.services.remove(name).then(() => `Removed ${name}`),
-  };
-}
-
-export function abortRollout({ id, service, key }: Rollout): Action {
-  return {
-    verb: "Abort",
-    title: `Abort the ${key === undefined ? "restart" : "rollout"} of ${service}?`,
-    effect:
-      key === undefined
-        ? "No further instance restarts, and those that have restarted return to their old folders."
-        : "The new value is not stored, and all instances that have it return to the stored one.",
-    disabledReason: denied("kv:write", rolloutKey(service)) ?? denied("kv:write", trialKey(key ?? restartKey(service))),
-    isDestructive: true,
-    command: () => commandLine("rollout abort", service),
-    async run() {
-      // Check that it is still the same rollout, because another one may have begun while the confirmation was open.
-      if ((await client.rollouts.get(service))?.id !== id) throw new Error("This rollout has ended.");
-      await client.rollouts.abort(service);
-      return `Aborted the rollout of ${service}`;
-    },
   };
 }

@@ -1,9 +1,10 @@
 import { findProblems } from "../model/problems.ts";
+import { latestRollout } from "../model/rollouts.ts";
 import type { Status } from "../model/status.ts";
 import { route } from "./route.ts";
 import { client, denied, health } from "./session.ts";
+import { useApplications } from "./use-applications.ts";
 import { RARE_REFRESH_MS, REFRESH_MS, useRead } from "./use-read.ts";
-import { useRollouts } from "./use-rollouts.ts";
 import { useServices } from "./use-services.ts";
 import { useChanges } from "./use-watches.ts";
 
@@ -13,18 +14,20 @@ export type Cluster = ReturnType<typeof useCluster>;
 const MEASURING_PAGES = ["members", "usage"];
 
 /**
- * Returns the data that all pages of the console share (services, rollouts, the node's status, and problems), and keeps it up to
- * date.
+ * Returns the data that all pages of the console share (services, applications with their latest rollouts, the node's status, and
+ * problems), and keeps it up to date.
  */
 export function useCluster() {
   const canObserve = !denied("observe");
   const services = useServices();
-  const rollouts = useRollouts(services.data);
+  const applications = useApplications(services.data);
+  const rollouts = applications.flatMap((application) => latestRollout(application) ?? []);
   const status = useRead(
     async (): Promise<Status | undefined> => (canObserve ? client.status() : undefined),
     [],
     MEASURING_PAGES.includes(route.value.page) || !health.value?.ready ? REFRESH_MS : RARE_REFRESH_MS,
   );
   useChanges(canObserve ? [{ members: true }] : [], status.refresh);
-  return { services, rollouts, status, problems: findProblems(health.value, status.data, services.data ?? []) };
+  const problems = findProblems(health.value, status.data, services.data ?? [], applications);
+  return { services, applications, rollouts, status, problems };
 }

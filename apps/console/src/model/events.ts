@@ -1,9 +1,7 @@
-import type { Instance, WatchEvent } from "@dister/client";
-import type { Rollout } from "@dister/model";
+import type { WatchEvent } from "@dister/client";
 import { countText } from "@dister/model";
 import { hrefOf } from "./address.ts";
-import { PLURAL, refusalText, shownReports, usageText } from "./reports.ts";
-import { progressText, ROLLOUT_TONES, rolloutTitle, statusText } from "./rollouts.ts";
+import { progressText, ROLLOUT_TONES, rolloutTitle, type ServiceRollout, statusText } from "./rollouts.ts";
 import type { Leadership } from "./status.ts";
 
 /** An entry of a timeline. */
@@ -20,14 +18,12 @@ export interface Happening {
 export interface InstanceEvent extends Happening {
   readonly service: string;
   readonly id: string;
-  /** The text for several instances, if it differs. */
-  readonly pluralText?: string | undefined;
 }
 
 /** Equal events of different instances are merged into one timeline entry if they are at most this many milliseconds apart. */
 const JOINED_MS = 10_000;
 
-type Description = Pick<InstanceEvent, "tone" | "text" | "pluralText" | "detail">;
+type Description = Pick<InstanceEvent, "tone" | "text" | "detail">;
 
 interface Run {
   readonly ids: Set<string>;
@@ -46,27 +42,10 @@ export function instanceEvents(event: WatchEvent): InstanceEvent[] {
     found.push(expired ? { tone: "warning", text: "expired with its lease" } : { tone: "unknown", text: "removed" });
   } else if (previous) {
     if (instance.state !== previous.state) found.push({ tone: instance.state, text: instance.state, detail: output });
-    const known = new Set(reportDescriptions(service, previous).map(({ text }) => text));
-    found.push(...reportDescriptions(service, instance).filter(({ text }) => !known.has(text)));
   } else {
-    const uses = reportDescriptions(service, instance).map(({ text }) => text);
-    found.push({ tone: "unknown", text: "registered", detail: uses.join(", ") });
+    found.push({ tone: "unknown", text: "registered" });
   }
   return found.map((description) => ({ service, id, time, ...description }));
-}
-
-function reportDescriptions(service: string, instance: Instance): Description[] {
-  return shownReports(service, instance).flatMap((report) => {
-    const usage = {
-      tone: report.trial === undefined ? "unknown" : "trial",
-      text: usageText(service, report),
-      pluralText: usageText(service, report, PLURAL),
-    };
-    const refusal = refusalText(service, report);
-    return refusal === undefined
-      ? [usage]
-      : [usage, { tone: "critical", text: refusal, pluralText: refusalText(service, report, PLURAL) }];
-  });
 }
 
 /**
@@ -75,7 +54,7 @@ function reportDescriptions(service: string, instance: Instance): Description[] 
  */
 export function clusterTimeline(
   events: readonly InstanceEvent[],
-  rollouts: readonly Rollout[],
+  rollouts: readonly ServiceRollout[],
   leaders: readonly Leadership[],
 ): Happening[] {
   const runs: Run[] = [];
@@ -96,19 +75,19 @@ export function clusterTimeline(
 }
 
 function runHappening({ ids, last }: Run): Happening {
-  const { service, id, text, pluralText = text } = last;
+  const { service, id, text } = last;
   const href = hrefOf(`services/${service}`, ids.size === 1 ? { instance: id } : {});
-  const plural = `${countText(ids.size, "instance")}: ${pluralText}`;
+  const plural = `${countText(ids.size, "instance")}: ${text}`;
   return { ...last, subject: service, href, text: ids.size === 1 ? `${id}: ${text}` : plural };
 }
 
-function rolloutHappenings(rollout: Rollout): Happening[] {
-  const { service, status, startedAt, startedBy, updatedAt, message } = rollout;
+function rolloutHappenings(rollout: ServiceRollout): Happening[] {
+  const { service, status, startedAt, author, updatedAt, message } = rollout;
   const about = { subject: service, href: hrefOf(`services/${service}`) };
   const title = rolloutTitle(rollout);
-  const start = { ...about, time: startedAt, tone: "trial", text: `${title} started by ${startedBy}`, detail: message };
+  const start = { ...about, time: startedAt, tone: "trial", text: `${title} started by ${author}`, detail: message };
   if (status === "running") return [start];
-  const end = { tone: ROLLOUT_TONES[status], text: `${title}: ${statusText(rollout)}`, detail: progressText(rollout) };
+  const end = { tone: ROLLOUT_TONES[status], text: `${title}: ${statusText(status)}`, detail: progressText(rollout) };
   return [start, { ...about, time: updatedAt, ...end }];
 }
 

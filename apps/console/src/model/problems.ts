@@ -1,5 +1,6 @@
 import type { HealthReport, NodeView, Service } from "@dister/client";
-import { bytesText, countText, durationText, instanceProblems } from "@dister/model";
+import { type Application, problemsOf } from "@dister/deploy/browser";
+import { bytesText, countText, durationText } from "@dister/model";
 import { fullness, isInUse, type OwnerUsage } from "@dister/types";
 import { hrefOf } from "./address.ts";
 import { numberText } from "./format.ts";
@@ -26,13 +27,14 @@ export function findProblems(
   health: HealthReport | undefined,
   status: Status | undefined,
   services: readonly Service[],
+  applications: readonly Application[] = [],
 ): Problem[] {
   return [
     ...nodeProblems(health, status),
     ...(status?.members ?? []).flatMap(memberProblems),
     ...(status?.owners ?? []).flatMap(shareProblems),
     ...services.flatMap(serviceProblems),
-    ...services.flatMap(problemsOfInstances),
+    ...applications.flatMap(applicationProblems),
   ].sort((a, b) => LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level));
 }
 
@@ -79,9 +81,9 @@ function serviceProblems(service: Service): Problem[] {
   return [{ level: worst.state, title, detail, href }];
 }
 
-function problemsOfInstances({ name, instances }: Service): Problem[] {
-  const href = hrefOf(`services/${name}`);
-  return instanceProblems(name, instances).map(({ title, advice }) => ({
+function applicationProblems(application: Application): Problem[] {
+  const href = hrefOf(`services/${application.service}`);
+  return problemsOf(application).map(({ title, advice }) => ({
     level: "critical",
     title,
     detail: advice,

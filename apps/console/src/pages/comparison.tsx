@@ -1,5 +1,4 @@
-import { latencyText, parseReport, type Rollout, sumComparisons, type Tally } from "@dister/model";
-import { useReports } from "../live/use-reports.ts";
+import { latencyText, type Rollout, type RunningInstance, sumComparisons, type Tally } from "@dister/deploy/browser";
 import { numberText } from "../model/format.ts";
 
 const FIGURES: Readonly<Record<string, (tally: Tally) => string>> = {
@@ -11,15 +10,13 @@ const FIGURES: Readonly<Record<string, (tally: Tally) => string>> = {
 };
 
 /** A table that compares the requests of the canaries with those of the old version. The counts are live while the rollout runs. */
-export function Comparison({ rollout, services }: { rollout: Rollout; services: readonly string[] }) {
-  const { id, status, stages, comparison: recorded } = rollout;
-  const hasBegun = stages.some(({ step, instances }) => step === "compare" && instances);
-  const reports = useReports(hasBegun && status === "running" ? services : []);
+export function Comparison({ rollout, instances }: { rollout: Rollout; instances: readonly RunningInstance[] }) {
+  const { runId, status, stages, comparison: recorded } = rollout;
+  const hasBegun = stages.some((stage) => stage.step === "compare" && stage.instances);
   if (!hasBegun) return null;
-  const trials = [...(reports?.values() ?? [])].map((text) => parseReport(text)?.trial);
-  const live = sumComparisons(trials.flatMap((trial) => (trial?.id === id && trial.comparison) || []));
-  // Prefer the counts in the rollout's record if they are at least as high. They include instances whose reports have ended, or
-  // that this token cannot read.
+  const trials = status === "running" ? instances.map(({ report }) => report?.trial) : [];
+  const live = sumComparisons(trials.flatMap((trial) => (trial?.id === runId && trial.comparison) || []));
+  // Prefer the counts in the rollout's record if they are at least as high. They include instances whose reports have ended.
   const { canary, old, repeated } = recorded && recorded.old.requests >= live.old.requests ? recorded : live;
   const isWorse = canary.failures * old.requests > old.failures * canary.requests;
   return (

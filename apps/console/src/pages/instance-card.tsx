@@ -1,10 +1,9 @@
 import type { Instance, InstanceChecks, Service } from "@dister/client";
-import { countText, isReportMeta } from "@dister/model";
+import { countText } from "@dister/model";
 import { isInUse } from "@dister/types";
 import { removeInstance, toggleDrain } from "../actions/services.ts";
 import type { InstanceEvent } from "../model/events.ts";
 import { numberText, visible } from "../model/format.ts";
-import { refusalText, shownReports, usageText } from "../model/reports.ts";
 import { addressOf } from "../model/services.ts";
 import type { Status } from "../model/status.ts";
 import { ActionButton } from "../parts/action-dialog.tsx";
@@ -25,7 +24,7 @@ interface InstanceProps {
 
 export function InstanceCard({ service, instance, results, status, events }: InstanceProps) {
   const { id, state, since, tags } = instance;
-  const meta = Object.entries(instance.meta ?? {}).filter(([name]) => !isReportMeta(name));
+  const meta = Object.entries(instance.meta ?? {});
   const changes = events
     .filter((event) => event.id === id)
     .slice(-CHANGES_MAX)
@@ -40,12 +39,6 @@ export function InstanceCard({ service, instance, results, status, events }: Ins
   );
   return (
     <Card title={id} note={<Badge state={state} />} tools={tools}>
-      {shownReports(service.name, instance).map((report) => (
-        <div key={report.key} class="part stack">
-          <p>It {visible(usageText(service.name, report))}.</p>
-          {report.refused && <p class="notice critical">It {visible(refusalText(service.name, report)!)}</p>}
-        </div>
-      ))}
       {checks.map((check) => (
         <div key={check.id} class="part stack">
           <h3>

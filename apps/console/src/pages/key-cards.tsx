@@ -1,11 +1,10 @@
-import type { FollowerView, KeyHistory, KvRecord, Service } from "@dister/client";
+import type { FollowerView, KeyHistory, KvRecord } from "@dister/client";
 import { bytesText, countText } from "@dister/model";
 import { useMemo, useState } from "preact/hooks";
 import { deleteKey, rollBack } from "../actions/keys.ts";
 import { editKey } from "../live/drafts.ts";
 import { CLIENT_NAME, client, denied } from "../live/session.ts";
 import { RARE_REFRESH_MS, useRead } from "../live/use-read.ts";
-import { type Subscribers, useSubscribers } from "../live/use-subscribers.ts";
 import { useChanges } from "../live/use-watches.ts";
 import { visible } from "../model/format.ts";
 import { detectFormat } from "../model/formats.ts";
@@ -18,18 +17,16 @@ import { Ago, Badge, Tags } from "../parts/labels.tsx";
 import { Card, Loaded, Notice } from "../parts/layout.tsx";
 import { Table } from "../parts/table.tsx";
 
-export function KeyCards({ name, services }: { name: string; services: readonly Service[] | undefined }) {
+export function KeyCards({ name }: { name: string }) {
   const denial = denied("kv:read", name);
   const history = useRead(() => (denial ? undefined : client.kv.history(name, { consistency: "local" })), [name]);
   useChanges(denial ? [] : [{ key: name }], history.refresh);
-  const subscribers = useSubscribers(name, services);
   return (
     <Loaded from={history} denial={denial}>
       {({ current, versions }) => (
         <>
-          <Notice level="warning" text={subscribers.trialWarning} />
           {current ? (
-            <Value record={current} subscribers={subscribers} />
+            <Value record={current} />
           ) : (
             <Card title={name}>
               <p class="empty">This key does not exist.</p>
@@ -42,7 +39,6 @@ export function KeyCards({ name, services }: { name: string; services: readonly 
                 key={version.modifyIndex}
                 version={version}
                 current={current}
-                subscribers={subscribers}
                 earlier={versions[current ? at : at + 1]}
                 isNewest={at === 0}
               />
@@ -55,7 +51,7 @@ export function KeyCards({ name, services }: { name: string; services: readonly 
   );
 }
 
-function Value({ record, subscribers }: { record: KvRecord; subscribers: Subscribers }) {
+function Value({ record }: { record: KvRecord }) {
   const text = useMemo(() => displayText(record.value), [record]);
   const { key, version, modifyIndex, lease, flags } = record;
   const facts = [
@@ -68,7 +64,7 @@ function Value({ record, subscribers }: { record: KvRecord; subscribers: Subscri
   const tools = (
     <>
       <GuardedButton label="Edit" disabledReason={denied("kv:write", key)} onClick={() => editKey(record)} />
-      <ActionButton action={deleteKey(record, subscribers)} />
+      <ActionButton action={deleteKey(record)} />
     </>
   );
   return (
@@ -136,11 +132,10 @@ interface VersionProps {
   earlier: EarlierVersion | undefined;
   current: KvRecord | null;
   isNewest: boolean;
-  subscribers: Subscribers;
 }
 
 /** A version with its author, its message, and the change that made it. */
-function Version({ version, earlier, current, isNewest, subscribers }: VersionProps) {
+function Version({ version, earlier, current, isNewest }: VersionProps) {
   const { key, value, author, message, modifyIndex } = version;
   const replaced = earlier?.untilIndex === modifyIndex ? earlier : undefined;
   const [isChosen, setChosen] = useState<boolean>();
@@ -163,7 +158,7 @@ function Version({ version, earlier, current, isNewest, subscribers }: VersionPr
           <button type="button" aria-expanded={isOpen} onClick={() => setChosen(!isOpen)}>
             {isOpen ? "Hide" : "Show"} {noun}
           </button>
-          {version !== current && <ActionButton label="Roll back" action={rollBack(version, current, subscribers)} />}
+          {version !== current && <ActionButton label="Roll back" action={rollBack(version, current)} />}
         </div>
       </div>
       {message && <p>{visible(message)}</p>}

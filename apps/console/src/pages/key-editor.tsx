@@ -1,28 +1,24 @@
-import type { Service } from "@dister/client";
 import { isDisterError, LIMITS } from "@dister/types";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import { rolloutCommand, save, saveCommand, writeWarning } from "../actions/keys.ts";
+import { save, saveCommand } from "../actions/keys.ts";
 import { changeDraft, type Draft, discardDraft, drafts, isChanged, openDraft } from "../live/drafts.ts";
 import { setQuery } from "../live/route.ts";
 import { client } from "../live/session.ts";
-import { type Subscribers, useSubscribers } from "../live/use-subscribers.ts";
 import { visible } from "../model/format.ts";
 import { detectFormat, FORMATS, type Format } from "../model/formats.ts";
 import { displayText, editableText, editedValue, isJson } from "../model/value.ts";
-import { RolloutCommand, reportDone } from "../parts/action-dialog.tsx";
+import { reportDone } from "../parts/action-dialog.tsx";
 import { Copyable } from "../parts/code.tsx";
 import { Diff, Editor, type EditorLibrary, useEditorLibrary } from "../parts/editor.tsx";
 import { Loaded, Notice } from "../parts/layout.tsx";
 
-type Services = readonly Service[] | undefined;
-
 /**
  * Shows the dialog of the open draft, and for each other unsaved draft, a notice from which the user can continue or discard it.
  */
-export function Drafts({ services }: { services: Services }) {
+export function Drafts() {
   useEffect(() => close, []);
   return [...drafts.value].map(([name, draft]) => {
-    if (name === openDraft.value) return <DraftDialog key={name} name={name} draft={draft} services={services} />;
+    if (name === openDraft.value) return <DraftDialog key={name} name={name} draft={draft} />;
     const resume = (): void => {
       openDraft.value = name;
     };
@@ -50,23 +46,21 @@ function close(): void {
   openDraft.value = undefined;
 }
 
-function DraftDialog({ name, draft, services }: { name: string; draft: Draft; services: Services }) {
+function DraftDialog({ name, draft }: { name: string; draft: Draft }) {
   const dialog = useRef<HTMLDialogElement>(null);
   const library = useEditorLibrary();
   const [isReview, setReview] = useState(false);
-  const { trialWarning, ...subscribers } = useSubscribers(isReview ? draft.key : name, services);
   const step = { name, draft, setReview, onClose: () => dialog.current?.close() };
   useLayoutEffect(() => dialog.current?.showModal(), []);
   return (
     <dialog ref={dialog} class="large stack" aria-labelledby="draft-title" onClose={close}>
       <h2 id="draft-title">{visible(isReview ? `Save ${draft.key}?` : name ? `Edit ${name}` : "Create a key")}</h2>
-      <Notice level="warning" text={trialWarning} />
       <Loaded from={library}>
         {(loaded) => (
           <>
             {/* The editor stays mounted during the review, so that it keeps its cursor and undo history. */}
             <EditStep {...step} library={loaded} isHidden={isReview} />
-            {isReview && <ReviewStep {...step} subscribers={subscribers} library={loaded} />}
+            {isReview && <ReviewStep {...step} library={loaded} />}
           </>
         )}
       </Loaded>
@@ -178,14 +172,7 @@ function Conflict({ draft: { key, initial, base } }: { draft: Draft }) {
   );
 }
 
-function ReviewStep({
-  name,
-  draft,
-  library,
-  setReview,
-  onClose,
-  subscribers,
-}: StepProps & { subscribers: Subscribers }) {
+function ReviewStep({ name, draft, library, setReview, onClose }: StepProps) {
   const { key, text, message, initial = "", base, hasConflict } = draft;
   const [{ isRunning, error }, setProgress] = useState<{ isRunning?: true; error?: string }>({});
   const fault = useMemo(() => library.findFault(text, formatOf(draft)), [text]);
@@ -224,8 +211,6 @@ function ReviewStep({
       )}
 
       <MessageInput value={message} onChange={(message) => changeDraft(name, { message })} />
-      <Notice level="warning" text={writeWarning(subscribers)} />
-      <RolloutCommand text={rolloutCommand({ key, value }, base, subscribers)} />
       <Copyable label="On the command line" text={saveCommand(draft)} />
       <Notice text={error} />
       <div class="row end">

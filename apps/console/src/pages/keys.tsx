@@ -19,7 +19,7 @@ import { Table } from "../parts/table.tsx";
 import { KeyCards } from "./key-cards.tsx";
 import { Drafts } from "./key-editor.tsx";
 
-export function KeysPage({ status, services }: Cluster) {
+export function KeysPage({ status }: Cluster) {
   const { prefix = "", after = "", search = "", key } = route.value.query;
   const count = status.data?.keys;
   return (
@@ -28,7 +28,7 @@ export function KeysPage({ status, services }: Cluster) {
       note={count !== undefined && countText(count, "key")}
       tools={<GuardedButton label="Create key" disabledReason={denied("kv:write")} onClick={() => createKey(prefix)} />}
     >
-      <Drafts services={services.data} />
+      <Drafts />
       <div class={key ? "split keys" : ""}>
         <div class="stack">
           <div class="row">
@@ -38,7 +38,7 @@ export function KeysPage({ status, services }: Cluster) {
         </div>
         {key && (
           <Detail id={key}>
-            <KeyCards key={key} name={key} services={services.data} />
+            <KeyCards key={key} name={key} />
           </Detail>
         )}
       </div>

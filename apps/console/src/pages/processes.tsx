@@ -1,13 +1,12 @@
-import type { Instance, Service } from "@dister/client";
-import { instanceProblems, isSupervised, type ProcessReport, processesOf, reportsPrefix } from "@dister/model";
-import { denied } from "../live/session.ts";
-import { useReports } from "../live/use-reports.ts";
+import { type ProcessReport, problemsOf, type RunningInstance } from "@dister/deploy/browser";
+import { applicationDenial } from "../live/use-applications.ts";
+import type { WatchedApplication } from "../model/applications.ts";
 import { visible } from "../model/format.ts";
 import { Ago, Badge } from "../parts/labels.tsx";
 import { Card, Loaded, Notice } from "../parts/layout.tsx";
 import { Table } from "../parts/table.tsx";
 
-/** At most this many problems get a notice. The instances with further problems are still marked in the table. */
+/** At most this many problems get a notice. */
 const NOTICES_MAX = 3;
 
 /** The class that colors each state of a process. */
@@ -21,32 +20,31 @@ const TONES: Readonly<Record<ProcessReport["state"], string>> = {
 };
 
 interface Row {
-  readonly instance: Instance;
+  readonly instance: RunningInstance;
   /** Undefined for an instance that reports no processes, which still gets one row. */
   readonly process?: ProcessReport;
 }
 
-/** The processes of the instances under `dister run`, as `dister ps` shows them. */
-export function Processes({ service: { name, instances } }: { service: Service }) {
-  const supervised = instances.filter(isSupervised);
-  const denial = denied("kv:read", reportsPrefix(name));
-  const reports = useReports(supervised.length > 0 ? [name] : []);
-  if (supervised.length === 0) return null;
-  const problems = instanceProblems(name, supervised).slice(0, NOTICES_MAX);
-  const rows = supervised.flatMap((instance): Row[] => {
-    const processes = processesOf(name, instance, (key) => reports?.get(key));
+/** The problems of an application, and the processes of all its types, as `dister ps` shows them. */
+export function Processes({ application }: { application: WatchedApplication }) {
+  const { service, instances, hasRecords } = application;
+  const problems = problemsOf(application).slice(0, NOTICES_MAX);
+  const rows = instances.flatMap((instance): Row[] => {
+    const { processes = [] } = instance.report ?? {};
     return processes.length === 0 ? [{ instance }] : processes.map((process) => ({ instance, process }));
   });
   return (
     <>
-      {problems.map(({ id, title, advice }) => (
-        <Notice key={id} text={`${title}. ${advice}`} />
+      {problems.map(({ title, advice }) => (
+        <Notice key={title} text={`${title}. ${advice}`} />
       ))}
-      <Card title="Processes">
-        <Loaded from={{ data: reports && rows, error: undefined }} denial={denial}>
-          {(loaded) => <ProcessTable rows={loaded} />}
-        </Loaded>
-      </Card>
+      {rows.length > 0 && (
+        <Card title="Processes">
+          <Loaded from={{ data: hasRecords ? rows : undefined, error: undefined }} denial={applicationDenial(service)}>
+            {(loaded) => <ProcessTable rows={loaded} />}
+          </Loaded>
+        </Card>
+      )}
     </>
   );
 }
@@ -58,7 +56,8 @@ function ProcessTable({ rows }: { rows: readonly Row[] }) {
     process?.release && <span title={visible(process.release)}>{visible(process.release)}</span>;
   const versionOf = ({ process }: Row) => (
     <>
-      {visible(process?.version ?? "")} {process?.role && <small class="version trial">{visible(process.role)}</small>}
+      {process?.version !== "#0" && visible(process?.version ?? "")}{" "}
+      {process?.role && <small class="version trial">{visible(process.role)}</small>}
     </>
   );
   const reasonOf = ({ process }: Row) => (
@@ -75,11 +74,11 @@ function ProcessTable({ rows }: { rows: readonly Row[] }) {
       empty="No processes."
       isWide
       columns={[
-        ["Instance", ({ instance }) => visible(instance.id)],
+        ["Instance", ({ instance }) => visible(instance.name)],
         ["Process", ({ process }) => process?.number, "tally optional"],
         ["Pid", ({ process }) => process?.pid, "number optional"],
-        ["Version", versionOf, "narrow"],
         ...(rows.some(releaseOf) ? [["Release", releaseOf, "short"] as const] : []),
+        ["Version", versionOf, "narrow"],
         ["State", stateOf, "versions"],
         ["Started", ({ process }) => <Ago time={process?.startedAt} />, "versions optional"],
         ["Restarts", ({ process }) => process?.restarts, "tally"],

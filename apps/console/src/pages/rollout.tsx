@@ -1,25 +1,24 @@
-import type { Service } from "@dister/client";
 import {
-  type ConfigReport,
-  countText,
   currentStage,
-  durationText,
   type Rollout,
   type RolloutStatus,
-} from "@dister/model";
-import { abortRollout } from "../actions/services.ts";
+  type RunningInstance,
+  versionText,
+} from "@dister/deploy/browser";
+import { countText, durationText, serviceOfProcess } from "@dister/model";
+import { abortRollout } from "../actions/rollouts.ts";
 import { hrefOf } from "../model/address.ts";
+import { changesText, runsLabel, type WatchedApplication } from "../model/applications.ts";
 import { numberText, visible } from "../model/format.ts";
-import { versionText } from "../model/reports.ts";
 import {
-  changesText,
   isRecent,
   isReturning,
-  type Participant,
+  latestRollout,
   participants,
   progressText,
   ROLLOUT_TONES,
   rolloutTitle,
+  type ServiceRollout,
   statusText,
 } from "../model/rollouts.ts";
 import { ActionButton } from "../parts/action-dialog.tsx";
@@ -30,11 +29,11 @@ import { Comparison } from "./comparison.tsx";
 
 /** The maximum number of instances that are listed for one stage. */
 const INSTANCES_SHOWN_MAX = 8;
-const STEP_TITLES = { prepare: "Prepare", compare: "Compare", switch: "Switch" };
+const STEP_TITLES = { fetch: "Fetch", start: "Start", compare: "Compare", switch: "Switch" };
 const OTHERS_TITLES: Partial<Record<RolloutStatus, string>> = { running: "Not chosen yet", done: "In no stage" };
 
 /** Shows a line for each rollout that is running, or that has recently ended without success. */
-export function RolloutLines({ rollouts }: { rollouts: readonly Rollout[] }) {
+export function RolloutLines({ rollouts }: { rollouts: readonly ServiceRollout[] }) {
   const shown = rollouts.filter((one) => one.status !== "done" && isRecent(one, nowMs.value));
   if (shown.length === 0) return null;
   return (
@@ -43,7 +42,7 @@ export function RolloutLines({ rollouts }: { rollouts: readonly Rollout[] }) {
         {shown.map((rollout) => (
           <li key={rollout.service}>
             <a href={hrefOf(`services/${rollout.service}`)}>
-              <Status rollout={rollout} />
+              <Status status={rollout.status} />
               <strong>{visible(`${rollout.service}: ${rollout.message ?? rolloutTitle(rollout)}`)}</strong>
               <span class="muted">{visible(progressText(rollout))}</span>
             </a>
@@ -54,27 +53,29 @@ export function RolloutLines({ rollouts }: { rollouts: readonly Rollout[] }) {
   );
 }
 
-export function Status({ rollout }: { rollout: Rollout }) {
-  return <Badge state={ROLLOUT_TONES[rollout.status]} text={visible(statusText(rollout))} />;
+export function Status({ status }: { status: RolloutStatus }) {
+  return <Badge state={ROLLOUT_TONES[status]} text={statusText(status)} />;
 }
 
-export function RolloutCard({ rollout, services }: { rollout: Rollout; services: readonly Service[] }) {
-  const { status, message, startedBy, startedAt, release, changes, warnings, failure } = rollout;
-  const { all, stages, others } = participants(rollout, services);
-  const returningCount = all.filter(({ report }) => isReturning(rollout, report)).length;
+/** Shows the latest rollout of an application, if it has had one. */
+export function RolloutCard({ application }: { application: WatchedApplication }) {
+  const rollout = latestRollout(application);
+  if (rollout === undefined) return null;
+  const { status, message, author, startedAt, changes, warnings, failure } = rollout;
+  const { all, stages, others } = participants(rollout, application.instances);
+  const returningCount = all.filter((instance) => isReturning(rollout, instance)).length;
   const hasStages = returningCount > 0 || isRecent(rollout, Date.now());
   const tools = status === "running" && <ActionButton action={abortRollout(rollout)} />;
   return (
-    <Card title={rolloutTitle(rollout)} note={<Status rollout={rollout} />} tools={tools}>
+    <Card title={rolloutTitle(rollout)} note={<Status status={rollout.status} />} tools={tools}>
       <div class="part stack rollout">
         <p class="row between">
           <span class="row">
             {message && <q>{visible(message)}</q>}
-            {release && <span class="tag">release {visible(release)}</span>}
             <span class="muted">{visible(changesText(changes))}</span>
           </span>
           <span class="muted">
-            Started by {visible(startedBy)}, <Ago time={startedAt} />
+            Started by {visible(author)}, <Ago time={startedAt} />
           </span>
         </p>
         {status !== "running" && <Outcome rollout={rollout} returningCount={returningCount} />}
@@ -82,7 +83,7 @@ export function RolloutCard({ rollout, services }: { rollout: Rollout; services:
           <Notice key={text} level="warning" text={`Warning: ${text}`} />
         ))}
         <div class="evidence">
-          <Comparison rollout={rollout} services={[...new Set(all.map(({ service }) => service))]} />
+          <Comparison rollout={rollout} instances={all} />
           {!!failure?.output?.length && (
             <figure>
               <figcaption>Last output of the new version</figcaption>
@@ -93,14 +94,14 @@ export function RolloutCard({ rollout, services }: { rollout: Rollout; services:
         {hasStages && (
           <ol class="stages" aria-label="Stages">
             {stages.map((members, at) => (
-              <Stage key={at} rollout={rollout} at={at} members={members} />
+              <Stage key={at} application={application} rollout={rollout} at={at} members={members} />
             ))}
           </ol>
         )}
         {hasStages && others.length > 0 && (
           <div class="row others">
             <span class="muted">{OTHERS_TITLES[status] ?? "Not affected"}</span>
-            <Members rollout={rollout} members={others} />
+            <Members application={application} rollout={rollout} members={others} />
           </div>
         )}
       </div>
@@ -109,17 +110,16 @@ export function RolloutCard({ rollout, services }: { rollout: Rollout; services:
 }
 
 function Outcome({ rollout, returningCount }: { rollout: Rollout; returningCount: number }) {
-  const { status, key, stages } = rollout;
-  const [word, stage] = [statusText(rollout), currentStage(rollout) + 1];
+  const { status, stages } = rollout;
+  const word = statusText(status);
+  const stage = currentStage(rollout) + 1;
   const place = status === "done" || stage === 0 ? "" : ` in stage ${stage} of ${stages.length}`;
   const instances =
     returningCount === 0 ? "no listed instance runs it" : `still returning: ${countText(returningCount, "instance")}`;
   const effect =
     status === "done"
-      ? `All stages have passed${key === undefined ? "" : `, and the new value was stored in ${key}`}.`
-      : key === undefined
-        ? "The instances return to their old folders."
-        : `The change was not stored; ${instances}.`;
+      ? `All stages have passed, and ${versionText(rollout)} was stored.`
+      : `The change was not stored; ${instances}.`;
   return (
     <div role="status" class={`notice ${ROLLOUT_TONES[status]}`}>
       <strong>{visible(word.charAt(0).toUpperCase() + word.slice(1) + place)}.</strong> {visible(effect)}
@@ -129,13 +129,14 @@ function Outcome({ rollout, returningCount }: { rollout: Rollout; returningCount
 }
 
 interface StageProps {
+  application: WatchedApplication;
   rollout: Rollout;
   at: number;
-  members: readonly Participant[];
+  members: readonly RunningInstance[];
 }
 
-function Stage({ rollout, at, members }: StageProps) {
-  const { step = "switch", size, instances: ids } = rollout.stages[at]!;
+function Stage({ application, rollout, at, members }: StageProps) {
+  const { step, size, instances: ids } = rollout.stages[at]!;
   const { tone, text, part } = stageProgress({ rollout, at, members });
   const endedCount = (ids?.length ?? 0) - members.length;
   return (
@@ -148,7 +149,7 @@ function Stage({ rollout, at, members }: StageProps) {
         <span style={{ width: `${100 * part}%` }} />
       </div>
       <small class="progress">{text}</small>
-      <Members rollout={rollout} members={members} at={at} />
+      <Members application={application} rollout={rollout} members={members} at={at} />
       {endedCount > 0 && <small class="muted">{countText(endedCount, "instance")} ended</small>}
       {ids?.length === 0 && <small class="muted">No further instance</small>}
     </li>
@@ -159,20 +160,22 @@ function Stage({ rollout, at, members }: StageProps) {
  * Returns the color, the text, and the progress of a stage. `part` is the filled fraction of its bar, from 0 to 1, which grows
  * during the soak.
  */
-function stageProgress({ rollout, at, members }: StageProps): { tone: string; text: string; part: number } {
-  const { id, status, phase, soakMs, updatedAt, stages } = rollout;
+function stageProgress({ rollout, at, members }: Omit<StageProps, "application">): {
+  tone: string;
+  text: string;
+  part: number;
+} {
+  const { runId, status, phase, soakMs, updatedAt, stages } = rollout;
   const current = currentStage(rollout);
   if (at > current) return { tone: "unknown", text: status === "running" ? "waiting" : "not reached", part: 0 };
   if (at < current || status === "done") return { tone: "passing", text: "passed", part: 1 };
   if (status !== "running") return { tone: ROLLOUT_TONES[status], text: visible(status), part: 1 };
   if (phase === "verifying") return { tone: "trial", text: phase, part: 1 };
   const { step, instances = [] } = stages[at]!;
-  if (phase === "changing" && step !== undefined) {
-    const isFetching = members.some(({ report }) => report.prepared?.step === undefined);
-    return { tone: "trial", text: isFetching ? "fetching" : "starting", part: 0 };
-  }
+  if (phase === "changing" && step !== "switch")
+    return { tone: "trial", text: step === "fetch" ? "fetching" : "starting", part: 0 };
   if (phase === "changing") {
-    const count = members.filter(({ report }) => report.trial === id).length;
+    const count = members.filter(({ report }) => report?.trial?.id === runId && report.trial.step === step).length;
     return { tone: "trial", text: `changing, ${count} of ${instances.length}`, part: 0 };
   }
   // This is only an estimate. The rollout uses a different clock, and counts only the time in which all its instances pass.
@@ -182,41 +185,43 @@ function stageProgress({ rollout, at, members }: StageProps): { tone: string; te
   return { tone: "trial", text, part: soakedMs / (soakMs || 1) };
 }
 
-function Members({ rollout, members, at = -1 }: Omit<StageProps, "at"> & { at?: number }) {
-  const isCause = ({ id }: Participant) => Number(id === rollout.failure?.instance);
+function Members({ application, rollout, members, at = -1 }: Omit<StageProps, "at"> & { at?: number }) {
+  const isCause = ({ name }: RunningInstance) => Number(name === rollout.failure?.instance);
   // An instance passes through several stages. Only its latest stage shows what it runs.
   const advanced = new Set(rollout.stages.slice(at + 1).flatMap(({ instances = [] }) => instances));
-  const isPreparing = rollout.stages[at]?.step === "prepare";
+  const isFetching = rollout.stages[at]?.step === "fetch";
   const shown = members
-    .toSorted((a, b) => isCause(b) - isCause(a) || a.id.localeCompare(b.id))
+    .toSorted((a, b) => isCause(b) - isCause(a) || a.name.localeCompare(b.name))
     .slice(0, INSTANCES_SHOWN_MAX);
   return (
     <ul class="participants">
-      {shown.map(({ id, service, instance: { id: instance, state }, report }) => (
-        <li key={id}>
-          <a href={hrefOf(`services/${service}`, { instance })}>
-            <span class={`dot ${state}`} role="img" aria-label={state} title={state} />
-            <strong>{visible(id)}</strong>
-            {!advanced.has(id) && id === rollout.failure?.instance && <small class="version critical">cause</small>}
-            {advanced.has(id) ? null : isReturning(rollout, report) ? (
-              <small class="version warning">returning</small>
-            ) : (
-              !isPreparing && <Version service={rollout.service} report={report} />
-            )}
-          </a>
-        </li>
-      ))}
+      {shown.map((member) => {
+        const { type, id, name, state } = member;
+        return (
+          <li key={name}>
+            <a href={hrefOf(`services/${serviceOfProcess(application.service, type)}`, { instance: id })}>
+              <span class={`dot ${state}`} role="img" aria-label={state} title={state} />
+              <strong>{visible(name)}</strong>
+              {!advanced.has(name) && name === rollout.failure?.instance && (
+                <small class="version critical">cause</small>
+              )}
+              {advanced.has(name) ? null : isReturning(rollout, member) ? (
+                <small class="version warning">returning</small>
+              ) : (
+                !isFetching && <Version application={application} instance={member} />
+              )}
+            </a>
+          </li>
+        );
+      })}
       {members.length > shown.length && <li class="muted">and {numberText(members.length - shown.length)} more</li>}
     </ul>
   );
 }
 
-/** A label with the version of a key that an instance runs. */
-export function Version({ service, report }: { service: string; report: ConfigReport }) {
-  const isOnTrial = report.trial !== undefined || report.prepared?.step === "compare";
-  return (
-    <small class={`version ${isOnTrial ? "trial" : "unknown"}`} title={visible(report.key)}>
-      {visible(versionText(service, report))}
-    </small>
-  );
+/** A label with the version that an instance runs. */
+export function Version({ application, instance }: { application: WatchedApplication; instance: RunningInstance }) {
+  const label = runsLabel(application, instance);
+  if (label === undefined) return null;
+  return <small class={`version ${label.isOnTrial ? "trial" : "unknown"}`}>{visible(label.text)}</small>;
 }

@@ -1,5 +1,5 @@
 import type { Instance, InstanceChecks, Service } from "@dister/client";
-import { countText, durationText, type Rollout } from "@dister/model";
+import { countText, durationText, processOfService } from "@dister/model";
 import { isInUse } from "@dister/types";
 import { useEffect, useRef } from "preact/hooks";
 import { register, removeService } from "../actions/services.ts";
@@ -8,8 +8,8 @@ import { client, denied } from "../live/session.ts";
 import type { Cluster } from "../live/use-cluster.ts";
 import { useEvents } from "../live/use-events.ts";
 import { useRead } from "../live/use-read.ts";
+import type { WatchedApplication } from "../model/applications.ts";
 import { numberText, visible } from "../model/format.ts";
-import { refusalText, shownReports } from "../model/reports.ts";
 import { addressOf, filterInstances, isDown, isProtected, STATES } from "../model/services.ts";
 import type { Status } from "../model/status.ts";
 import { ActionButton } from "../parts/action-dialog.tsx";
@@ -33,11 +33,10 @@ const CHECKS_REFRESH_MS = 30_000;
  */
 const CHECKS_DELAY_MS = 500;
 
-export function ServicePage({ services, rollouts, status }: Cluster) {
+export function ServicePage({ services, applications, status }: Cluster) {
   const { name } = route.value;
   const service = services.data?.find((one) => one.name === name);
-  // Show the rollout only if the instances can be read. Otherwise, it would show all of them as ended.
-  const rollout = services.data && !denied("service:read", name) && rollouts.find((one) => one.service === name);
+  const application = applications.find((one) => one.service === processOfService(name).application);
   const tools = service && (
     <>
       <ActionButton action={register(service)} />
@@ -47,16 +46,16 @@ export function ServicePage({ services, rollouts, status }: Cluster) {
   return (
     <Page title={name} note={service && summaryOf(service)} tools={tools}>
       <Notice text={service && isDown(service) && "Down: no instance is available to callers."} />
-      {rollout && <RolloutCard rollout={rollout} services={services.data!} />}
+      {application && <RolloutCard application={application} />}
       <Loaded from={services} denial={denied("service:read", name)}>
         {() =>
           service ? (
-            <Instances
-              service={service}
-              services={services.data!}
-              status={status.data}
-              rollout={rollout || undefined}
-            />
+            <Instances service={service} application={application} status={status.data} />
+          ) : application?.head ? (
+            <>
+              <Processes application={application} />
+              <ServiceHistory application={application} />
+            </>
           ) : (
             <p class="empty">This service does not exist.</p>
           )
@@ -68,12 +67,12 @@ export function ServicePage({ services, rollouts, status }: Cluster) {
 
 interface InstancesProps {
   service: Service;
-  services: readonly Service[];
+  /** The application that the service would be a process type of. */
+  application: WatchedApplication | undefined;
   status: Status | undefined;
-  rollout: Rollout | undefined;
 }
 
-function Instances({ service, services, status, rollout }: InstancesProps) {
+function Instances({ service, application, status }: InstancesProps) {
   const { name, instances } = service;
   const { query } = route.value;
   const checks = useChecks(service);
@@ -93,10 +92,10 @@ function Instances({ service, services, status, rollout }: InstancesProps) {
       <Notice level="warning" text={checks.error && `Check results cannot be refreshed: ${checks.error.message}`} />
       <InstanceFilters instances={instances} />
       <div class="card">
-        <InstanceTable name={name} rows={rows} results={results} selectedId={selected?.id} />
+        <InstanceTable name={name} application={application} rows={rows} results={results} selectedId={selected?.id} />
       </div>
-      <Processes service={service} />
-      <ServiceHistory service={service} services={services} latest={rollout} />
+      {application && <Processes application={application} />}
+      {application && <ServiceHistory application={application} />}
       <div class="halves">
         {selected && (
           <Detail id={query["instance"]}>
@@ -139,24 +138,26 @@ function useChecks({ name, instances }: Service) {
 
 interface InstanceTableProps {
   name: string;
+  application: WatchedApplication | undefined;
   rows: readonly Instance[];
   results: ReadonlyMap<string, InstanceChecks>;
   selectedId: string | undefined;
 }
 
-function InstanceTable({ name, rows, results, selectedId }: InstanceTableProps) {
+function InstanceTable({ name, application, rows, results, selectedId }: InstanceTableProps) {
   const link = ({ id }: Instance) => (
     <a href={hrefWith({ instance: id })} aria-current={id === selectedId}>
       {visible(id)}
     </a>
   );
-  const versions = (instance: Instance) =>
-    shownReports(name, instance).map((report) => <Version key={report.key} service={name} report={report} />);
-  const reason = (instance: Instance): string => {
-    const refusals = shownReports(name, instance).map((report) => refusalText(name, report));
-    return [failingOutput(results.get(instance.id)), ...refusals].filter(Boolean).join(" · ");
+  const { type } = processOfService(name);
+  const reporting = application?.instances.filter((one) => one.type === type && one.report) ?? [];
+  const reportingById = new Map(reporting.map((one) => [one.id, one]));
+  const version = ({ id }: Instance) => {
+    const instance = reportingById.get(id);
+    return application && instance && <Version application={application} instance={instance} />;
   };
-  const reportCount = rows.reduce((most, one) => Math.max(most, shownReports(name, one).length), 0);
+  const reason = ({ id }: Instance): string => failingOutput(results.get(id));
   return (
     <Table
       label="Instances"
@@ -169,7 +170,7 @@ function InstanceTable({ name, rows, results, selectedId }: InstanceTableProps) 
         ["Address", (one) => visible(addressOf(one)), "optional"],
         ["Weight", ({ weight }) => weight, "number optional"],
         ["Tags", ({ tags }) => <Tags tags={tags} />, "optional"],
-        ...(reportCount > 0 ? [["Runs", versions, reportCount === 1 ? "versions" : "reasons optional"] as const] : []),
+        ...(reporting.length > 0 ? [["Runs", version, "versions"] as const] : []),
         ...(rows.some(reason)
           ? [
               [

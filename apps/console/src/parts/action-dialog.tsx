@@ -132,8 +132,7 @@ function Confirmation({ action }: { action: Action }) {
               </Concealed>
             )}
             <Notice level="warning" text={action.warning?.(values)} />
-            <RolloutCommand text={action.rolloutCommand} />
-            <Copyable label={action.commandLabel ?? "On the command line"} text={action.command(values)} />
+            <Copyable label="On the command line" text={action.command(values)} />
           </>
         )}
         <Notice text={error} />
@@ -150,11 +149,6 @@ function Confirmation({ action }: { action: Action }) {
       </form>
     </dialog>
   );
-}
-
-/** Offers the command for a rollout as an alternative to a plain write. */
-export function RolloutCommand({ text }: { text: string | undefined }) {
-  return text === undefined ? null : <Copyable label="To roll it out instead, run" text={text} />;
 }
 
 function Input({ field, value, onChange }: { field: Field; value: string; onChange: (value: string) => void }) {

@@ -915,6 +915,9 @@ importers:
       '@dister/daemon':
         specifier: workspace:*
         version: link:../../apps/daemon
+      '@dister/deploy':
+        specifier: workspace:*
+        version: link:../../packages/deploy
       '@dister/model':
         specifier: workspace:*
         version: link:../../packages/model

@@ -30,9 +30,9 @@ const replies = new Map();
 
 try {
   step("A shop of two instances, under load");
-  await expectExit(0, "env set shop RELEASE=v1 CURRENCY=EUR");
+  await expectExit(0, "deploy shop v1 CURRENCY=EUR");
   for (const name of INSTANCES) {
-    void dister(`run shop --name ${name} --check /up --cwd 'releases/$RELEASE' -- node shop.cjs`, "ignore");
+    void dister(`run shop --name ${name}`, "ignore");
   }
   while (!ending.signal.aborted && (await passingCount()) < INSTANCES.length) await delay(100);
   void sendRequests();
@@ -74,7 +74,7 @@ async function passingCount() {
 /** Runs a command until it or the demo ends, and returns its exit code. */
 function dister(line, output) {
   console.log(styleText("cyan", `$ dister ${line}`));
-  const args = line.replaceAll("'", "").split(" ");
+  const args = line.split(" ");
   const child = spawn(process.execPath, [DISTER, ...args], { cwd: import.meta.dirname, env, stdio: output });
   ending.signal.addEventListener("abort", () => child.kill());
   commands.push(once(child, "close").then(([code]) => code));

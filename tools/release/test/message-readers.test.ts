@@ -14,7 +14,6 @@ const EXCEPTIONS: Readonly<Record<string, readonly [lines: number, why: string]>
   "apps/console/src/editor/syntax.ts": [1, "shortens the message of JSON.parse for display"],
   "apps/console/src/pages/balancing.tsx": [1, "shortens a text for display"],
   "packages/client/src/connection/http-transport.ts": [1, "fetch refuses a port without a code"],
-  "packages/client/src/rollout/rollback.ts": [2, "the stored history of 0.2.0 marks a rollback only by its message"],
   "packages/consul/src/outage/keeping-relay.ts": [1, "servers of 0.2.0 mark this reply only by its text"],
   "packages/health/src/probes/pgsql-probe.ts": [
     1,

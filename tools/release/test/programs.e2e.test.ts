@@ -132,7 +132,7 @@ it("a running node and a running dister run can use all their parts after npm ha
     "part-pg.cjs": () => checkDatabase("pgsql"),
     "part-signing.cjs": () => dister("cert", "rotate"),
     // A purge writes a new database, with a new thread.
-    "part-store-worker.cjs": () => dister("kv", "purge", "shop/env"),
+    "part-store-worker.cjs": () => dister("env", "purge", "shop"),
   };
   expect(Object.keys(uses)).toEqual(parts);
   for (const use of Object.values(uses)) await use();

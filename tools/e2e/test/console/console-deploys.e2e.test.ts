@@ -1,14 +1,14 @@
 // Deploys in the console, with a real `dister run` under load.
-import { globSync, readFileSync } from "node:fs";
-import { join } from "node:path";
 import { connect } from "@dister/client";
-import { configReports } from "@dister/model";
+import { abortRollout, changesBetween, deploy, purge, readWithLists } from "@dister/deploy";
+import { deployKeys, instanceReportKey } from "@dister/model";
 import { beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
-import { DISTER, ROOT, start } from "../programs.ts";
+import { DISTER, start } from "../programs.ts";
+import { IDLE_REPORT } from "../reports.ts";
 import { startCluster, startWeb } from "./console-stage.mjs";
 import { act, button, expectAccessible, follow, hasBrowser, open, page, see, WAIT } from "./console-tab.ts";
 
-const KEY = "web/env";
+const HOUR_MS = 3_600_000;
 let url: string;
 let secret: string;
 let client: ReturnType<typeof connect>;
@@ -23,17 +23,20 @@ beforeAll(async () => {
   web = await startWeb({ ...cluster, secret }, ["vm1", "vm2"]);
   return () => web.end().then(cluster.end);
 });
-beforeEach(async () => expect(await web.deploy("v1", { soakMs: 0 })).toBe("done"));
+beforeEach(async () => expect(await web.deploy("v1", { soak: 0 })).toMatch(/^(done|unchanged)$/));
 
 const dialog = () => page.locator("dialog");
 const submit = () => dialog().locator("[type=submit]:visible");
 const closed = () => dialog().waitFor({ state: "detached" });
-const latest = () => client.rollouts.get("web");
+const latest = async () => (await readWithLists(client, "web")).rollouts.at(-1)?.rollout;
+const current = async () => (await readWithLists(client, "web")).head!.current;
+const stage = (number: number, hasText: string | RegExp) =>
+  page.locator(`.stages > li:nth-child(${number})`, { hasText }).waitFor();
 const historyShows = (hasText: RegExp) => page.locator(".history li", { hasText }).waitFor();
 
 /** Runs a line of the shell in which `dister` reaches the cluster, and returns its output. */
-async function shell(line: string, variables = {}): Promise<string> {
-  const env = { DISTER_URL: url, DISTER_TOKEN: secret, ...variables };
+async function shell(line: string): Promise<string> {
+  const env = { DISTER_URL: url, DISTER_TOKEN: secret };
   const started = start(["sh", "-c", `dister() { "${DISTER.join('" "')}" "$@"; }; ${line}`], { env });
   expect((await started.ended).code, started.output).toBe(0);
   return started.output;
@@ -45,34 +48,30 @@ async function figures(name: string): Promise<number[]> {
   return (await cells.allTextContents()).map((text) => Number.parseFloat(text.replaceAll(",", "")));
 }
 
-async function review(text: string): Promise<void> {
-  await page.getByRole("textbox", { name: "Value", exact: true }).press("ControlOrMeta+a");
-  await page.keyboard.insertText(text);
-  await button("Review").click();
-}
-
-async function openKey(): Promise<void> {
-  await open(url, "#/services/web", secret);
-  await follow(`Open ${KEY}`);
-  await button("Edit").waitFor();
-}
-
-async function edit(release: string): Promise<void> {
-  await openKey();
-  await button("Edit").click();
-  await review(web.environmentOf(release));
-}
-
 describe.runIf(hasBrowser)("a deploy in the console", () => {
   test("shows its stages, its canary, and counts that grow while the record of the rollout stays the same", async () => {
-    await open(url, "#/services/web", secret);
-    const ended = web.deploy("v2", { soakMs: 3_600_000, stages: ["100%"] });
-    await see(/soaking, \d+ s of 1 h/);
+    const { number } = await current();
+    await open(url, "", secret);
+    await see("No problems");
+    const ended = web.deploy("v2", { message: "Lower the price", soak: HOUR_MS, stages: ["100%"] });
+    await see("Stage 4 of 6 (compare): soaking");
+    await follow("Services");
+    await follow("web: Lower the price");
+    await see("Started by ada@ci");
+    await stage(4, /soaking, \d+ s of 1 h.*vm1canary/);
+    await stage(6, "waiting");
     const titles = await page.locator(".stages h3").allTextContents();
-    expect(titles).toEqual(["Prepare · all", "Compare · one", "Compare · all", "Switch · all"]);
+    expect(titles).toEqual([
+      "Fetch · all",
+      "Start · one",
+      "Start · all",
+      "Compare · one",
+      "Compare · all",
+      "Switch · all",
+    ]);
     await page
       .getByLabel("Processes")
-      .getByRole("row", { name: /canary v2 serving/ })
+      .getByRole("row", { name: /v2 #\d+ canary serving/ })
       .first()
       .waitFor();
     const recorded = (await latest())!.comparison?.canary.requests ?? 0;
@@ -80,99 +79,141 @@ describe.runIf(hasBrowser)("a deploy in the console", () => {
     expect(await figures("Failed")).toEqual([0, 0]);
     expect((await figures("Median latency")).map((ms) => ms > 0)).toEqual([true, true]);
     await expectAccessible();
-    await act("Abort");
+    await page
+      .getByLabel("Callers")
+      .getByRole("row", { name: /ada@ci.*calls/ })
+      .waitFor();
+    expect(await page.getByLabel("Callers").textContent()).not.toContain("console");
+    expect(await act("Abort")).toBe("dister rollout abort web");
     expect(await ended).toBe("aborted");
+    await see("Aborted in stage 4 of 6");
+    await stage(4, `vm1v1 (#${number})`);
   });
 
-  test("of a harmful release is undone, and shows the counts and the last lines", async () => {
-    await open(url, "#/services/web", secret);
+  test("of a harmful release is undone, and shows the counts and the last lines in a tab that is opened later", async () => {
     expect(await web.deploy("v3")).toBe("failed");
-    await see("Undone in stage 2 of 6");
+    await open(url, "", secret);
+    await follow("web: Deploy of v3");
+    await see("Undone in stage 4 of 8");
+    await Promise.all([stage(3, "passed"), stage(4, "failed"), stage(5, "not reached")]);
     await see(/POST \/checkout: Cannot read/);
     const { canary, old } = (await latest())!.comparison!;
     expect(await figures("Requests")).toEqual([canary.requests, old.requests]);
     expect(await figures("Failed")).toEqual([canary.failures, 0]);
-    await page.locator(".history li", { hasText: /undone.*release v3.*changes RELEASE.*requests failed/ }).waitFor();
+    await page.locator(".history li", { hasText: /undone.*Deploy of v3.*requests failed/ }).waitFor();
     expect(await page.content()).not.toContain("hunter2");
-    expect(await client.kv.get(KEY)).toBe(web.environmentOf("v1"));
+    expect((await current()).release).toBe("v1");
     await expectAccessible();
     await page.setViewportSize({ width: 360, height: 720 });
     expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(360);
   });
 
   test("shows its warnings", async () => {
-    await client.services.registerInstances({ name: "web", instances: [{ id: "spare", checks: [] }] });
-    await client.services.setMode({ name: "web", id: "spare", mode: "maintenance" });
-    onTestFinished(async () => void (await client.services.removeInstances({ name: "web", id: "spare" })));
+    const { id } = (await readWithLists(client, "web")).instances[1]!;
+    const setMode = (mode: "maintenance" | "active") => client.services.setMode({ name: "web", id, mode });
+    await setMode("maintenance");
+    onTestFinished(async () => void (await setMode("active")));
     await open(url, "#/services/web", secret);
-    expect(await web.deploy("v2", { soakMs: 0 })).toBe("done");
-    await see("Warning: skipped spare (maintenance)");
+    expect(await web.deploy("v2", { soak: 0 })).toBe("done");
+    await see(`Warning: skipped ${id} (maintenance)`);
   });
 
-  test("is started by the command lines that the dialogs show", async () => {
-    const runShown = async () => {
-      const shown = await dialog().locator(".copyable pre").first().textContent();
-      // The command line leaves out the environment, so the user has to supply it.
-      const line = `printf %s "$EDITED" | ${shown!.replace("--file FILE", "--soak 0 --file -")}`;
-      const before = await latest();
-      await shell(line, { EDITED: web.environmentOf("v2") });
-      expect((await latest())!.id).not.toBe(before!.id);
-      await page.keyboard.press("Escape");
-      return await web.price();
+  test("is interrupted when its trial ends, and shows the process types, their problems, and who is returning", async () => {
+    const processes = { web: { command: "web" }, mailer: { command: "mailer" }, clock: { command: "clock" } };
+    await deploy(client, { service: "stuck", release: "r1", settings: { processes } });
+    const { head, headIndex } = await readWithLists(client, "stuck");
+    const version = { ...head!.current, number: 2, release: "r2", runId: "tried" };
+    const register = async (name: string, report: object) => {
+      const lease = await client.lease({ ttlMs: HOUR_MS });
+      onTestFinished(() => lease.release());
+      const checks = [{ id: "processes", type: "ttl", ttlMs: HOUR_MS }] as const;
+      await client.services.register({ name, instances: [{ id: "s1", checks, lease: lease.id }] });
+      await client.kv.setJson(instanceReportKey("stuck", lease.id), { ...IDLE_REPORT, ...report }, { lease: lease.id });
     };
-    await edit("v2");
-    expect(await runShown()).toBe("7.90 EUR");
-    await follow("Services");
+    await register("stuck", { running: "tried" });
+    await register("stuck:mailer", { running: head!.current.runId, problems: [{ type: "outdated", text: "is late" }] });
+    const trial = await client.lease({ ttlMs: HOUR_MS });
+    const keys = deployKeys("stuck");
+    await client.kv.setJson(keys.trial, { version, headIndex, steps: {} }, { lease: trial.id });
+    await client.kv.setJson(`${keys.rollouts}000000001`, {
+      ...version,
+      startedAt: version.at,
+      updatedAt: version.at,
+      changes: changesBetween(head!.current, version),
+      soakMs: 1,
+      status: "running",
+      phase: "verifying",
+      stages: [{ step: "switch", size: "100%", instances: ["s1"] }],
+    });
+
+    await open(url, "#/services/stuck:mailer", secret);
+    await stage(1, /verifying.*s1on trial/);
+    await page.locator(".others", { hasText: "Not chosen yets1/mailerr1 (#1)" }).waitFor();
+    await page.getByLabel("Processes").getByRole("cell", { name: "s1/mailer" }).waitFor();
+    await see("stuck on s1/mailer is late");
+    await see("the process type clock of stuck runs nowhere");
+    await trial.release();
+    await see("Interrupted in stage 1 of 1");
+    await see("still returning: 1 instance");
+  });
+
+  test.each([
+    { rule: "service:read web", showsVersions: false },
+    { rule: "run web", showsVersions: true },
+  ] as const)("shows a token with $rule what it can read, without a refused call", async ({ rule, showsVersions }) => {
+    const token = await client.tokens.create({ name: rule.replace(/\W/g, "-"), rules: [rule] });
+    for (const release of ["v2", "v1"]) await web.deploy(release, { soak: 0 });
+    await open(url, "#/services", token.secret);
     await follow("web");
-    await button("Roll back").click();
-    await page.getByLabel("Message").fill("it's too cheap");
-    expect(await runShown()).toBe("9.90 EUR");
-    await follow(`Open ${KEY}`);
-    await button("Edit").waitFor();
-    await button("Roll back").click();
-    expect(await runShown()).toBe("7.90 EUR");
+    await see("Last changes");
+    await see(showsVersions ? "Runs on 2 of 2 instances" : "Needs the right kv:read for @deploy/web/");
+    expect(await page.getByRole("heading", { name: "Deploy of v1" }).count()).toBe(Number(showsVersions));
+    if (showsVersions) expect(await button("Roll back").getAttribute("title")).toBe("Needs the right deploy for web");
+    expect((await client.audit()).filter((record) => record.token === token.id)).toEqual([]);
   });
 });
 
 describe.runIf(hasBrowser)("a rollback in the console", () => {
-  /** Deploys a change on top of the release v1, and opens the service. Returns the version before the change. */
-  async function openAfterChange(): Promise<number> {
-    const { version } = (await client.kv.record(KEY))!;
-    await client.rollouts.run({ service: "web", key: KEY, value: "RELEASE=v2\nCURRENCY=EUR\nTAX=1" }, { soakMs: 0 });
-    await open(url, "#/services/web", secret);
-    await historyShows(/Runs on 2 of 2 instances.*current/);
-    return version;
+  /** Deploys a change on top of the release v1, and opens the service. Returns the number of the version before the change. */
+  async function openAfterChange(token = secret): Promise<number> {
+    const { number } = await current();
+    await web.deploy("v2", { variables: { CURRENCY: "EUR", TAX: "1" }, soak: 0 });
+    await open(url, "#/services/web", token);
+    await historyShows(/^currentv2 \(#\d+\).*Runs on 2 of 2 instances/);
+    return number;
   }
 
   /** Starts a rollout that does not end by itself, and waits until the page shows it. */
   async function startLongDeploy() {
-    const ended = web.deploy("v3", { soakMs: 3_600_000, canary: false });
+    const ended = web.deploy("v3", { soak: HOUR_MS, canary: false });
     await see(/soaking, \d+ s of 1 h/);
     return { ended };
   }
 
-  test("names the variables, stores the version, and shows which instances have followed", async () => {
-    const version = await openAfterChange();
+  test("names the variables, stores the version, and shows who has followed, for a token with only deploy", async () => {
+    const pipeline = await client.tokens.create({ name: "pipeline", rules: ["deploy web"] });
+    const number = await openAfterChange(pipeline.secret);
     const before = await latest();
     await button("Roll back").click();
-    await see(`Roll web back to version ${version} (release v1)?`);
-    await see("The rollback changes RELEASE; adds DB_PASSWORD; removes TAX.");
+    await see(`Roll web back to v1 (#${number})?`);
+    await see("The rollback adds DB_PASSWORD; removes TAX.");
     expect(await page.content()).not.toContain("hunter2");
     await expectAccessible();
     const resume = web.pause("vm2");
     onTestFinished(resume);
     await submit().click();
-    await see(`Stored version ${version} in web/env again`);
-    await historyShows(new RegExp(`written.*rollback to v${version}.*of 2 instances, but not on .*vm2.*current`));
+    await see(`Stored the rollback of web to v1 (#${number})`);
+    await historyShows(new RegExp(`^current.*rollback to #${number}.*pipeline@console.*but not on .*vm2`));
     resume();
-    await historyShows(new RegExp(`written.*rollback to v${version}.*Runs on 2 of 2 instances.*current`));
+    await historyShows(new RegExp(`^current.*rollback to #${number}.*Runs on 2 of 2 instances`));
+    await historyShows(new RegExp(`^rolled backv2 .#${number + 1}`));
     await expect.poll(() => web.price()).toBe("9.90 EUR");
-    expect([await client.kv.get(KEY), await latest()]).toEqual([web.environmentOf("v1"), before]);
+    expect(await latest()).toEqual(before);
   });
 
   test("aborts a running rollout, needs no open tab, and is a rollback for the command line", async () => {
-    await client.rollouts.run({ service: "web", key: KEY, value: "RELEASE=v1\nCURRENCY=USD" }, { soakMs: 0 });
-    const version = await openAfterChange();
+    await web.deploy("v1", { variables: { CURRENCY: "USD" }, soak: 0 });
+    const number = await openAfterChange();
     const { ended } = await startLongDeploy();
     await button("Roll back").click();
     await see("The running rollout is aborted first.");
@@ -181,107 +222,51 @@ describe.runIf(hasBrowser)("a rollback in the console", () => {
     await closed();
     await page.close();
     expect(await ended).toBe("aborted");
-    const versions = async () =>
-      (await client.services.get("web"))!.instances.map(({ meta }) => configReports(meta)[0]?.version);
-    await expect.poll(versions).toEqual([version + 2, version + 2]);
-    await expect.poll(() => web.price()).toBe("9.90 USD");
-    expect(await shell("dister history web")).toMatch(
-      new RegExp(`v${version + 2} .* written +v1 .* rollback to v${version}: too cheap`),
-    );
-    expect(await shell("dister rollback web")).toContain(`rolling web/env back to v${version - 1}`);
-    expect(await web.price()).toBe("9.90 EUR");
+    expect(await shell("dister rollback web")).toContain(`stays at v1 (#${number + 2}); 2 of 2 instances followed`);
+    expect(await web.price()).toBe("9.90 USD");
+    expect(await shell("dister history web")).toMatch(new RegExp(`current +rollback to #${number} .*too cheap`));
+  });
+
+  test("is also made by the command line that its dialog shows", async () => {
+    const number = await openAfterChange();
+    await button("Roll back").click();
+    await page.getByLabel("Message").fill("it's too cheap");
+    await shell((await dialog().locator(".copyable pre").textContent())!);
+    expect(await current()).toMatchObject({ restores: number, message: "it's too cheap" });
   });
 
   test("does not overwrite a change that was stored after its dialog opened", async () => {
     await openAfterChange();
     await button("Roll back").click();
     await submit().waitFor();
-    await client.kv.set(KEY, web.environmentOf("v2"));
+    await web.deploy("v2", { force: true });
+    const stored = await current();
     await submit().click();
-    await see("web/env has changed in the meantime, so nothing was stored");
-    expect(await client.kv.get(KEY)).toBe(web.environmentOf("v2"));
+    await see("web has changed in the meantime, so nothing was stored");
+    expect(await current()).toEqual(stored);
   });
 
   test("does not abort a rollout that began after its dialog opened", async () => {
-    const version = await openAfterChange();
+    const number = await openAfterChange();
     await button("Roll back").click();
     await submit().waitFor();
     const { ended } = await startLongDeploy();
     await submit().click();
     await see("Another rollout of web has begun, so nothing was stored");
-    expect((await client.kv.record(KEY))!.version).toBe(version + 1);
-    await client.rollouts.abort("web");
+    expect((await current()).number).toBe(number + 1);
+    await abortRollout(client, "web");
     expect(await ended).toBe("aborted");
   });
-});
 
-describe.runIf(hasBrowser)("a write of a key that a service follows", () => {
-  /** Each way to write a key opens its confirmation, with the release v2 as the value. */
-  const WRITES: Record<string, () => Promise<void>> = {
-    "an edit": () => edit("v2"),
-    async "a new key"() {
-      await client.kv.delete(KEY);
-      await open(url, "#/keys", secret);
-      await button("Create key").click();
-      await page.getByLabel("Key", { exact: true }).fill(KEY);
-      await review(web.environmentOf("v2"));
-    },
-    async "an earlier version"() {
-      for (const release of ["v2", "v1"]) await web.deploy(release, { soakMs: 0 });
-      await openKey();
-      await button("Roll back").click();
-    },
-  };
-
-  test("happens only in the places that are tested here", () => {
-    const cwd = join(ROOT, "apps/console/src");
-    const writes = /\bkv\s*\.(?!get|history|page|record|list)\w+\(|\.txn\(|(?<!function )\b(?:compareAndSet|save)\(/g;
-    const found = globSync("**/*.{ts,tsx}", { cwd, exclude: ["**/*.test.ts"] }).flatMap(
-      (file) => readFileSync(join(cwd, file), "utf8").match(writes) ?? [],
-    );
-    expect(found.toSorted()).toEqual([
-      "compareAndSet(",
-      "compareAndSet(",
-      "compareAndSet(",
-      "kv.delete(",
-      "kv.set(",
-      "save(",
-    ]);
-  });
-
-  test.each(Object.keys(WRITES))(
-    "warns that it reaches all instances at once, and shows the command for a rollout: %s",
-    async (name) => {
-      await WRITES[name]!();
-      const before = await latest();
-      await see("This key is watched by web. All instances get the value at once");
-      await dialog()
-        .locator(".copyable", { hasText: /To roll it out instead.*dister (rollout start|rollback) .*web/ })
-        .waitFor();
-      await submit().click();
-      await closed();
-      expect([await client.kv.get(KEY), await latest()]).toEqual([web.environmentOf("v2"), before]);
-    },
-  );
-
-  test("does not happen if someone has written the key since the edit began", async () => {
-    await edit("v2");
-    await client.kv.set(KEY, `${web.environmentOf("v1")}THEIRS=1\n`);
+  test("to a purged version restores its release, and keeps today's variables", async () => {
+    await openAfterChange();
+    await purge(client, "web");
+    await historyShows(/variables erased/);
+    await button("Roll back").click();
+    await see("with today's variables");
     await submit().click();
-    await see("Their change");
-  });
-
-  test("says what a deletion does", async () => {
-    await openKey();
-    await button("Delete").click();
-    await see("A deletion has no rollout");
-  });
-
-  test("warns a token that cannot see the service", async () => {
-    const editor = await client.tokens.create({ name: "editor", rules: ["kv:read", "kv:write"] });
-    await open(url, `#/keys?key=${KEY}`, editor.secret);
-    await button("Edit").click();
-    await review("A=1");
-    await see("A service that you cannot see may be watching this key. All instances get the value at once");
+    await closed();
+    const { release, variables } = await current();
+    expect({ release, variables }).toEqual({ release: "v1", variables: { CURRENCY: "EUR", TAX: "1" } });
   });
 });

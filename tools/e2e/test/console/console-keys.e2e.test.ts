@@ -163,23 +163,13 @@ describe.runIf(hasBrowser)("the keys and locks of the console", () => {
     expect(await client.kv.get("currency")).toBe("EUR");
   });
 
-  test("show the followers of a key, and warn of its rollout before every write", async () => {
+  test("show the followers of a key", async () => {
     for (const value of ["A=1", "A=2"]) await client.kv.set("web/env", value);
     const events = client.watch({ prefix: "web/" });
     onTestFinished(async () => void (await events.return()));
     await events.next();
     await open(url, "#/keys?key=web/env", secret);
     await page.getByRole("cell", { name: "worker" }).waitFor();
-    await client.kv.setJson("web/env@trial", { id: 1, value: "A=3", stages: [] });
-    await see("A rollout of this key is running");
-    for (const name of ["Edit", "Delete", "Roll back"]) {
-      await button(name).click();
-      await page.locator("dialog").getByText("the rollout ends with a conflict").waitFor();
-      await page.keyboard.press("Escape");
-      await closed();
-    }
-    await client.kv.delete("web/env@trial");
-    await page.getByText("A rollout of this key").waitFor({ state: "detached" });
   });
 
   test("are found by parts of their names, and are live, for a token with prefixes", async () => {

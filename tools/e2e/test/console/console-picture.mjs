@@ -37,8 +37,8 @@ async function save(name) {
 
 async function saveRollouts() {
   await page.goto(`${shop.url(0)}/ui/#/services/web`);
-  const good = web.deploy("v2", { message: "Lower the price", soakMs: 10_000, stages: ["100%"] });
-  await page.locator(".stages > li:nth-child(3)", { hasText: /soaking, [3-9] s/ }).waitFor();
+  const good = web.deploy("v2", { message: "Lower the price", soak: 10_000, stages: ["100%"] });
+  await page.locator(".stages > li:nth-child(5)", { hasText: /soaking, [3-9] s/ }).waitFor();
   await save("rollout-running");
   await good;
   await page.getByText("All stages have passed").waitFor();
@@ -51,13 +51,6 @@ async function saveRollouts() {
   await page.getByText("The rollback changes").waitFor();
   await save("rollback");
   await page.keyboard.press("Escape");
-  await page.getByRole("link", { name: "Open web/env" }).click();
-  await page.getByRole("button", { name: "Edit" }).click();
-  await page.getByRole("textbox", { name: "Value" }).pressSequentially("POOL_SIZE=40\n");
-  await page.getByRole("button", { name: "Review" }).click();
-  await save("edit-environment");
-  await page.keyboard.press("Escape");
-  await page.getByRole("button", { name: "Discard" }).click();
 }
 
 try {

@@ -7,9 +7,9 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { connect } from "@dister/client";
 import { startTestCluster } from "@dister/daemon/testing";
+import { deploy } from "@dister/deploy";
 import { until } from "@dister/testing/system";
 import { chromium } from "playwright-core";
-import { standIn } from "../../../../apps/daemon/test/stand-in.ts";
 import { BROWSER, EXAMPLES, ROOT, start } from "../programs.ts";
 
 /** Every page with its address, and a text that it has when the shop is loaded. */
@@ -81,68 +81,28 @@ export async function startShop() {
 }
 
 /**
- * Starts six stand-ins for `dister run` of `cart` that follow `cart/settings`, and a caller.
- * With 500 connections in all pools, the check of cart-3 fails. `roll` resolves with the status of a rollout.
- */
-export async function startCart({ url, secret }) {
-  const clients = [];
-  const open = (name) => {
-    clients.push(connect({ urls: url(0), token: secret, name, timeoutMs: 60_000, onError: () => undefined }));
-    return clients.at(-1);
-  };
-  const key = "cart/settings";
-  const deployer = open("ada@ci");
-  await deployer.kv.setJson(key, { poolSize: 10 });
-  const servers = [];
-  const poolSizes = [];
-  const isOverloaded = () => poolSizes.reduce((sum, size) => sum + size, 0) >= 500;
-  for (let n = 1; n <= 6; n++) {
-    const client = open("cart");
-    const server = createServer((_, response) => response.writeHead(n === 3 && isOverloaded() ? 503 : 200).end());
-    servers.push(server);
-    await once(server.listen(0, "127.0.0.1"), "listening");
-    const check = { id: "ready", type: "http", url: "/up", intervalMs: 500, timeoutMs: 1_500, fall: 2 };
-    const registration = await client.register("cart", server, { id: `cart-${n}`, check, tags: [n % 2 ? "eu" : "us"] });
-    const use = ({ poolSize }) => {
-      if (typeof poolSize !== "number") return "the size of the pool is not a number";
-      poolSizes[n - 1] = poolSize;
-      return undefined;
-    };
-    await standIn(client, registration, { key, detectionMs: 2_500, use });
-    await registration.ready();
-  }
-  await open("storefront").balancer("cart");
-  const roll = (poolSize, options) =>
-    statusOf(
-      deployer.rollouts.run(
-        { service: "cart", key, value: JSON.stringify({ poolSize }) },
-        { soakMs: 2_500, ...options },
-      ),
-    );
-  const end = async () => {
-    await Promise.all(clients.map((client) => client.close()));
-    for (const server of servers) server.close();
-  };
-  return { roll, end };
-}
-
-/**
  * Starts the shop of the demo as the service `web`, with a real `dister run` for each name, and sends it requests.
- * Release v2 is good, and v3 fails every checkout. `deploy` resolves with the status of a rollout.
+ * Release v2 is good, and v3 fails every checkout. `deploy` resolves with its status.
  */
 export async function startWeb({ url, secret }, names) {
   const folder = mkdtempSync(join(tmpdir(), "dister-console-"));
   const client = connect({ urls: url(0), token: secret, name: "ada@ci", timeoutMs: 60_000, onError: () => undefined });
-  const environmentOf = (release) => `RELEASE=${release}\nCURRENCY=EUR\nDB_PASSWORD=hunter2\n`;
-  await client.kv.set("web/env", environmentOf("v1"));
+  const settings = {
+    cwd: join(EXAMPLES, "demo/releases/$RELEASE"),
+    processes: { web: { command: [process.execPath, "shop.cjs"], check: "/up" } },
+  };
+  /** Replaces the release and all variables. */
+  const deployRelease = (release, given = {}) => {
+    const { variables = { CURRENCY: "EUR", DB_PASSWORD: "hunter2" }, ...options } = given;
+    const change = { service: "web", release, settings, variables, prune: true };
+    return statusOf(deploy(client, change, { author: "ada@ci", ...options }));
+  };
+  await deployRelease("v1");
   const env = { DISTER_URL: url(0), DISTER_TOKEN: secret, XDG_STATE_HOME: folder };
   // The picture script runs without the bundle that is built for the tests.
   const dister = [process.execPath, join(ROOT, "apps/cli/bin/dister.js")];
-  const program = ["--cwd", join(EXAMPLES, "demo/releases/$RELEASE"), "--", process.execPath, "shop.cjs"];
   // The long TTL keeps an instance registered while a test pauses it.
-  const runs = names.map((name) =>
-    start([...dister, "run", "web", "--name", name, "--check", "/up", "--ttl", "5m", ...program], { env }),
-  );
+  const runs = names.map((name) => start([...dister, "run", "web", "--name", name, "--ttl", "5m"], { env }));
   await Promise.all(runs.map((run) => run.prints(/process 1 .* passes/)));
   await until(async () => {
     const web = await client.services.get("web");
@@ -156,8 +116,6 @@ export async function startWeb({ url, secret }, names) {
       await Promise.allSettled([Math.random() < 0.2 ? ask("/checkout", "POST") : ask("/price"), delay(10)]);
     }
   })();
-  const deploy = (release, options) =>
-    statusOf(client.rollouts.run({ service: "web", key: "web/env", value: environmentOf(release) }, options));
   /** Pauses one `dister run`, and returns a function that lets it continue. */
   const pause = (name) => {
     const run = runs[names.indexOf(name)];
@@ -171,7 +129,7 @@ export async function startWeb({ url, secret }, names) {
     await Promise.all(runs.map((run) => run.signal("SIGTERM")));
     rmSync(folder, { recursive: true });
   };
-  return { environmentOf, deploy, pause, price: () => ask("/price"), end };
+  return { deploy: deployRelease, pause, price: () => ask("/price"), end };
 }
 
 function statusOf(rollout) {

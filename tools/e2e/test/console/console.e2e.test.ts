@@ -3,11 +3,13 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "@dister/client";
-import { CRASH_LOOP_META, reportKey } from "@dister/model";
+import { deploy } from "@dister/deploy";
+import { instanceReportKey } from "@dister/model";
 import type { WebSocket } from "playwright-core";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { DISTER, start } from "../programs.ts";
-import { PAGES, startCart, startCluster, startShop } from "./console-stage.mjs";
+import { IDLE_REPORT } from "../reports.ts";
+import { PAGES, startCluster, startShop } from "./console-stage.mjs";
 import {
   act,
   button,
@@ -80,28 +82,38 @@ describe.runIf(hasBrowser)("the console of a cluster with tokens", () => {
 
   test("shows reports of processes as they change, and leads from a problem to its remedy", async () => {
     const { services, kv } = shop.client;
-    await using lease = await shop.client.lease({ ttlMs: 3_600_000 });
+    await using first = await shop.client.lease({ ttlMs: 3_600_000 });
+    await using second = await shop.client.lease({ ttlMs: 3_600_000 });
     const checks = [{ id: "processes", type: "ttl", ttlMs: 3_600_000 }] as const;
-    const instances = [{ lease: lease.id }, { lease: lease.id, meta: { [CRASH_LOOP_META]: "true" } }, {}].map(
-      (more, at) => ({ id: `vm${at + 1}`, host: "127.0.0.1", port: 3000, local: `10.0.0.${at + 1}`, checks, ...more }),
-    );
+    const instances = [{ lease: first.id }, { lease: second.id }, {}].map((more, at) => ({
+      id: `vm${at + 1}`,
+      host: "127.0.0.1",
+      port: 3000,
+      local: `10.0.0.${at + 1}`,
+      checks,
+      ...more,
+    }));
     await services.register({ name: "blog", instances: instances.map((one) => ({ ...one, installed: true })) });
     onTestFinished(async () => void (await services.remove("blog")));
     await services.report(["vm1", "vm2"].map((id) => ({ name: "blog", id })));
-    const report = (id: string, ...processes: object[]) =>
-      kv.set(reportKey("blog", id), JSON.stringify({ processes }), { lease: lease.id });
+    const report = (lease: number, processes: object[], problems: object[] = []) =>
+      kv.setJson(instanceReportKey("blog", lease), { ...IDLE_REPORT, processes, problems }, { lease });
     const startedAt = new Date(Date.now() - 5_400_000).toISOString();
-    const serving = { number: 1, state: "serving", pid: 4_194_301, version: "v7", startedAt, restarts: 0 };
+    const serving = { number: 1, state: "serving", pid: 4_194_301, version: "#7", startedAt, restarts: 0 };
     const lastEnd = { reason: "exited with code 1\u202E", at: new Date().toISOString() };
-    await report("vm1", { ...serving, version: { toString: 0 } });
-    await report("vm2", serving, { number: 2, state: "waiting", restarts: 12, lastEnd });
+    await report(first.id, [{ ...serving, version: { toString: 0 } }]);
+    await report(
+      second.id,
+      [serving, { number: 2, state: "waiting", restarts: 12, lastEnd }],
+      [{ type: "crashLoop", text: "keeps crashing" }],
+    );
 
     await openAsAdmin("");
-    await see("blog keeps crashing on vm2");
+    await see("blog on vm2 keeps crashing");
     await page.getByText("blog is absent on vm3").click();
     await see("2 of 3 instances in use");
     await see("exited with code 1‹U+202E›");
-    await report("vm1", serving, { ...serving, number: 2, state: "failing", output: "status 500" });
+    await report(first.id, [serving, { ...serving, number: 2, state: "failing", output: "status 500" }]);
     await see("status 500");
     await expectAccessible();
     await page.setViewportSize({ width: 360, height: 720 });
@@ -246,7 +258,7 @@ test.runIf(hasBrowser)("the console shows the same processes of a real dister ru
   const env = { DISTER_URL: cluster.url(0), XDG_STATE_HOME: folder };
   const server = 'require("node:http").createServer().listen(process.env.PORT, process.env.HOST)';
   await using client = connect({ urls: cluster.url(0), timeoutMs: WAIT.timeout });
-  await client.kv.set("wiki/env", "TITLE=Wiki");
+  await deploy(client, { service: "wiki", variables: { TITLE: "Wiki" } });
   const run = start([...DISTER, "run", "wiki", "--count", "2", "--", process.execPath, "-e", server], { env });
   onTestFinished(async () => {
     await run.signal("SIGTERM");
@@ -258,7 +270,7 @@ test.runIf(hasBrowser)("the console shows the same processes of a real dister ru
   const sibling = await pidOf(2);
   await open(cluster.url(0), "#/services/wiki");
   const rows = page.getByLabel("Processes").getByRole("row");
-  const rowOf = (pid: string) => rows.filter({ hasText: pid }).filter({ hasText: /v1.*serving/ });
+  const rowOf = (pid: string) => rows.filter({ hasText: pid }).filter({ hasText: /#1.*serving/ });
   for (const pid of [killed, sibling]) await rowOf(pid).waitFor();
 
   process.kill(Number(killed), "SIGKILL");
@@ -268,113 +280,6 @@ test.runIf(hasBrowser)("the console shows the same processes of a real dister ru
   await rows.filter({ hasText: killed }).waitFor({ state: "detached" });
   const { stdout } = await start([...DISTER, "ps", "wiki"], { env }).ended;
   expect(stdout).toMatch(new RegExp(` ${next} .*serving.*was ended by SIGKILL.*\\n.* ${sibling} .*serving`));
-});
-
-describe.runIf(hasBrowser)("a rollout in the console", () => {
-  const HOUR_MS = 3_600_000;
-  let cluster: Awaited<ReturnType<typeof startCluster>>;
-  let cart: Awaited<ReturnType<typeof startCart>>;
-  let admin: ReturnType<typeof connect>;
-  let secret: string;
-  beforeAll(async () => {
-    cluster = await startCluster(1);
-    ({ secret } = await connect({ urls: cluster.url(0) }).tokens.bootstrap());
-    admin = connect({ urls: cluster.url(0), token: secret, timeoutMs: WAIT.timeout });
-    cart = await startCart({ ...cluster, secret });
-    return () => cart.end().then(cluster.end);
-  });
-  const stage = (number: number, hasText: string | RegExp) =>
-    page.locator(`.stages > li:nth-child(${number})`, { hasText }).waitFor();
-
-  test("appears on the overview, shows its stages and its soak, and can be aborted", async () => {
-    await open(cluster.url(0), "", secret);
-    await see("No problems");
-    const ended = cart.roll(11, { message: "One more", soakMs: HOUR_MS });
-    await see("Stage 2 of 4 (switch): soaking");
-    await follow("Services");
-    await follow("cart: One more");
-    await see("Started by ada@ci");
-    await stage(2, /soaking, [1-9]\d* s of 1 h.*cart-1on trial/);
-    await stage(3, "waiting");
-    await see("It is trying a new value of cart/settings");
-    expect(await page.getByLabel("Instances", { exact: true }).getByText("version 1").count()).toBe(5);
-    expect(await page.locator("main").textContent()).not.toContain("dister.config");
-    await page
-      .getByLabel("Callers")
-      .getByRole("row", { name: /storefront.*calls/ })
-      .waitFor();
-    expect(await page.getByLabel("Callers").textContent()).not.toContain("console");
-    await expectAccessible();
-    expect(await act("Abort")).toBe("dister rollout abort cart");
-    expect(await ended).toBe("aborted");
-    await see("Aborted in stage 2 of 4");
-    await stage(2, "cart-1version 1");
-  });
-
-  test("shows why it was undone, also in a tab that is opened later", async () => {
-    expect(await cart.roll(200)).toBe("failed");
-    await open(cluster.url(0), "", secret);
-    await see("cart-3: critical");
-    await follow("cart: Rollout of cart/settings");
-    await see("Undone in stage 3 of 4");
-    await see("cart-3: its check fails: status 503");
-    await Promise.all([stage(2, "passed"), stage(3, "failed"), stage(4, "not reached")]);
-    await follow("cart-3");
-    await page.locator(".detail .event", { hasText: /critical · status 503/ }).waitFor();
-    await expectAccessible();
-    await page.setViewportSize({ width: 360, height: 720 });
-    expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(360);
-  });
-
-  test("shows a refusal with its reason", async () => {
-    await open(cluster.url(0), "#/services/cart", secret);
-    expect(await cart.roll("many")).toBe("failed");
-    await see("Undone in stage 2 of 4");
-    await see(/has refused a new value of cart\/settings: ./);
-  });
-
-  test("is interrupted when its lock ends, and shows the instances that are still returning", async () => {
-    await open(cluster.url(0), "#/services/stuck", secret);
-    const lock = await admin.lock("stuck/@rollout");
-    const report = JSON.stringify({ key: "stuck/env", startId: "a", trial: lock.token });
-    const waiting = JSON.stringify({ key: "stuck/env", startId: "b", version: 1 });
-    await admin.services.register({
-      name: "stuck",
-      instances: [
-        { id: "s1", checks: [], meta: { "dister.config.1": report } },
-        { id: "s2", checks: [], meta: { "dister.config.1": waiting } },
-      ],
-    });
-    const time = new Date().toISOString();
-    await admin.kv.setJson("stuck/@rollout", {
-      id: lock.token,
-      service: "stuck",
-      key: "stuck/env",
-      startedBy: "ci",
-      startedAt: time,
-      updatedAt: time,
-      status: "running",
-      phase: "verifying",
-      soakMs: 1,
-      stages: [{ size: "100%", instances: ["s1"] }],
-    });
-    await stage(1, "verifying");
-    await page.locator(".others", { hasText: /Not chosen yet.*s2version 1/ }).waitFor();
-    await lock.release();
-    await see("Interrupted in stage 1 of 1");
-    await see("still returning: 1 instance");
-  });
-
-  test("is hidden from a token that cannot read it, which gets the rest without a refused call", async () => {
-    const token = await admin.tokens.create({ name: "viewer", rules: ["service:read cart"] });
-    await open(cluster.url(0), "", token.secret);
-    await follow("cart");
-    await see("It runs version 1 of cart/settings");
-    await see("Last changes");
-    await see("storefront");
-    expect(await page.getByText("Rollout of").count()).toBe(0);
-    expect((await admin.audit()).filter((record) => record.token === token.id)).toEqual([]);
-  });
 });
 
 describe.runIf(hasBrowser)("the console of a cluster without tokens", () => {

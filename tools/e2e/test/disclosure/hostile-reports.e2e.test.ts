@@ -1,17 +1,18 @@
-// Replaces each field of each report with hostile values, and shows the result to the commands and the console.
+// Replaces each field of each report and record with hostile values, and shows the result to the commands and the console.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "@dister/client";
 import {
-  type ConfigReport,
+  deploy,
+  type InstanceReport,
   type ProcessReport,
   type Rollout,
-  reportKey,
-  rolloutHistoryKey,
-  rolloutKey,
+  readApplication,
   sumComparisons,
   type TrialReport,
-} from "@dister/model";
+  type Version,
+} from "@dister/deploy";
+import { deployKeys, instanceReportKey } from "@dister/model";
 import { reservePort } from "@dister/testing/system";
 import { afterAll, expect, test } from "vitest";
 import { run } from "../../../../apps/cli/src/index.ts";
@@ -30,24 +31,12 @@ const OUTPUT_CHARS_MAX = 50_000;
 const at = new Date().toISOString();
 const comparison = sumComparisons([]);
 // `Required` makes the compiler demand each new field here.
-const CONFIG: Required<ConfigReport> = {
-  key: "shop/env",
-  startId: "s",
-  version: 1,
-  trial: 7,
-  prepared: { trial: 7, step: "start" },
-  detectionMs: 1,
-  usesRelease: true,
-  canCompare: true,
-  isChanging: true,
-  refused: { version: 1, trial: 7, reason: "r" },
-};
 const PROCESS: Required<ProcessReport> = {
   number: 1,
   state: "failing",
   role: "canary",
   pid: 1,
-  version: "v1",
+  version: "#1",
   release: "r1",
   folder: "/srv",
   startedAt: at,
@@ -55,36 +44,85 @@ const PROCESS: Required<ProcessReport> = {
   restarts: 1,
   lastEnd: { reason: "r", at },
 };
-const TRIAL: Required<TrialReport> = { id: 7, comparison, previewPort: 1, output: ["o"] };
-const ROLLOUT: Required<Rollout> = {
-  id: 7,
-  service: "shop",
-  key: "shop/env",
+const TRIAL: Required<TrialReport> = {
+  id: "tried",
+  beat: 1,
+  step: "compare",
+  refusal: "r",
+  comparison,
+  previewPort: 1,
+  output: ["o"],
+};
+const VERSION: Required<Omit<Version, "isPurged">> = {
+  number: 2,
+  kind: "rollback",
+  runId: "other",
+  fetchId: "f",
+  release: "r0",
+  variables: { A: "1" },
+  settings: { cwd: "/srv", processes: { web: { command: "c" } } },
+  author: "a",
+  at,
   message: "m",
-  startedBy: "b",
+  restores: 1,
+};
+const ROLLOUT: Required<Rollout> = {
+  number: 2,
+  kind: "deploy",
+  runId: "tried",
+  message: "m",
+  author: "b",
   startedAt: at,
   updatedAt: at,
   status: "failed",
   phase: "soaking",
   soakMs: 1,
   release: "r1",
-  version: 1,
   comparison,
   warnings: ["w"],
   stages: [{ step: "compare", size: "1", instances: ["vm1"] }],
   failure: { instance: "vm1", reason: "r", output: ["o"] },
-  changes: { added: ["A"], changed: ["B"], removed: ["C"] },
+  changes: {
+    release: { before: "r0", after: "r1" },
+    variables: { added: ["A"], changed: ["B"], removed: ["C"] },
+    settings: [{ name: "cwd", before: "a", after: "b" }],
+  },
+};
+/** It lacks the fields that depend on the stored head, and `kept`, which makes the commands refuse all changes. */
+const REPORT: Required<Omit<InstanceReport, "headIndex" | "kept">> = {
+  startId: "s",
+  wanted: "w",
+  running: "other",
+  scale: 1,
+  count: 1,
+  readyCount: 1,
+  processes: [PROCESS],
+  isHealthy: true,
+  isChanging: false,
+  isFetching: false,
+  canCompare: true,
+  detectionMs: 1,
+  overrides: ["command"],
+  problems: [{ type: "unsaved", text: "t" }],
+  trial: TRIAL,
+};
+const KEPT: InstanceReport["kept"] = {
+  head: { history: "h", revision: 1, supersedes: [], current: VERSION },
+  counts: { web: 1 },
 };
 const GOOD = {
-  // Most readers look at the version only if there is no trial, so the second report has none.
-  configs: [CONFIG, { key: "shop/flags", startId: "s", version: 1, refused: { version: 2, reason: "r" } }],
-  report: { processes: [PROCESS], trial: TRIAL },
+  report: REPORT,
+  kept: KEPT,
   rollout: ROLLOUT,
+  version: VERSION,
   instance: { host: "127.0.0.1", port: 1, tags: ["t"], note: "n", output: "o" },
 };
+/** What is published while another part is tested. */
+const BASE = { ...GOOD, kept: undefined as InstanceReport["kept"] };
 const COMMANDS = [
   ...["ps", "ps --json", "rollout status shop", "history shop", "env ls shop", "balance shop --explain", "status"],
   ...["service get shop", "service get shop --table", "service checks shop", "deploy shop r2 --dry-run"],
+  ...["reconcile shop", "rollback shop --to 2 --dry-run", "scale shop web=2 --dry-run"],
 ];
 
 const consul = await reservePort();
@@ -93,10 +131,14 @@ await cluster.found(1, () => ({ Consul: { port: consul.port } }));
 const url = cluster.url(0);
 const { secret } = await connect({ urls: url }).tokens.bootstrap();
 const client = connect({ urls: url, token: secret, timeoutMs: WAIT.timeout });
-const machine = await client.tokens.create({ name: "machine", rules: ["service:write shop"] });
+const machine = await client.tokens.create({ name: "machine", rules: ["run shop"] });
 const headers = { authorization: `Bearer ${machine.secret}` };
-await client.kv.set("shop/env", "RELEASE=r1");
+await deploy(client, { service: "shop", release: "r1", settings: { processes: { web: { command: "true" } } } });
+const { headIndex } = await readApplication(client, "shop");
+const machineClient = connect({ urls: url, token: machine.secret, timeoutMs: WAIT.timeout });
+const lease = await machineClient.lease({ ttlMs: 3_600_000 });
 afterAll(async () => {
+  await machineClient.close();
   await client.close();
   await cluster.close();
   consul.release();
@@ -120,18 +162,22 @@ function* mutations<T>(value: T): Generator<[path: string, mutated: T]> {
 }
 
 /** Returns false if the node refuses the instance. The console shows `mark` once it has the new state. */
-async function publish({ configs, report, rollout, instance }: typeof GOOD, mark: string): Promise<boolean> {
+async function publish({ report, kept, rollout, version, instance }: typeof BASE, mark: string): Promise<boolean> {
   const { note, output, ...fields } = instance;
-  const record = JSON.stringify(rollout);
-  await client.kv.set({ [reportKey("shop", "vm1")]: JSON.stringify(report), [rolloutKey("shop")]: record });
-  await client.kv.set(rolloutHistoryKey("shop"), record);
-  const meta = {
-    mark,
-    note,
-    "dister.config.1": JSON.stringify(configs[0]),
-    "dister.config.2": JSON.stringify(configs[1]),
-  };
-  const node = [{ id: "vm1", ...fields, meta, checks: [{ id: "processes", type: "ttl", ttl: 3_600_000 }] }];
+  const keys = deployKeys("shop");
+  await client.kv.set({
+    [`${keys.rollouts}000000001`]: JSON.stringify(rollout),
+    [`${keys.versions}000000002`]: JSON.stringify(version),
+  });
+  await machineClient.kv.setJson(
+    instanceReportKey("shop", lease.id),
+    { ...report, headIndex, kept },
+    { lease: lease.id },
+  );
+  const meta = { mark, note };
+  const node = [
+    { id: "vm1", ...fields, meta, lease: lease.id, checks: [{ id: "processes", type: "ttl", ttl: 3_600_000 }] },
+  ];
   const { status } = await api(url, "POST", "/service", [{ name: "shop", node }], headers);
   const reported = await api(url, "POST", "/service/report", [{ name: "shop", id: "vm1", status: 1, output }], headers);
   expect([200, 400]).toEqual(expect.arrayContaining([status, reported.status]));
@@ -139,11 +185,14 @@ async function publish({ configs, report, rollout, instance }: typeof GOOD, mark
 }
 
 test("valid reports are shown, with the token that registered their instance", async () => {
-  await publish(GOOD, "good");
+  await publish(BASE, "good");
   expect(await dister("ps")).toContain("failing (canary)");
-  expect(await dister("rollout status shop")).toContain("a trial of shop/env");
+  expect(await dister("rollout status shop")).toContain("failed: vm1: r");
+  expect(await dister("history shop")).toContain("rollback to #1");
   expect(await dister("deploy shop r2 --dry-run")).toContain("compare (1)");
   expect(await dister("service checks shop")).toContain("vm1 was registered by the token machine");
+  await publish(GOOD, "good");
+  expect(await dister("reconcile shop")).toContain("On vm1: r0 (#2)");
 });
 
 test.each(Object.entries(GOOD))(
@@ -151,7 +200,7 @@ test.each(Object.entries(GOOD))(
   async (part, good) => {
     const faults: string[] = [];
     for (const [path, mutated] of mutations(good)) {
-      if (!(await publish({ ...GOOD, [part]: mutated }, "command"))) continue;
+      if (!(await publish({ ...BASE, [part]: mutated }, "command"))) continue;
       for (const command of COMMANDS) {
         const output = await dister(command);
         const [fault] = /internal error.*|\[object |NaN|(?!\n)[\p{Cc}\p{Bidi_Control}]/u.exec(output) ?? [];
@@ -164,19 +213,14 @@ test.each(Object.entries(GOOD))(
 );
 
 test.runIf(hasBrowser).each(Object.entries(GOOD))("no field of the %s breaks the console", async (part, good) => {
-  await publish(GOOD, "good");
+  await publish(BASE, "good");
   await open(url, "#/services/shop?instance=vm1", secret);
   await see("Registered by");
   const crash = page.waitForEvent("pageerror", { timeout: 0 }).catch(() => undefined);
   for (const [number, [path, mutated]] of [...mutations(good)].entries()) {
-    if (!(await publish({ ...GOOD, [part]: mutated }, `case ${number}.`))) continue;
+    if (!(await publish({ ...BASE, [part]: mutated }, `case ${number}.`))) continue;
     expect(await Promise.race([see(`case ${number}.`), crash]), path).toBeUndefined();
   }
-});
-
-test("a record that names another service does not count", async () => {
-  await publish({ ...GOOD, rollout: { ...ROLLOUT, service: "bank" } }, "other");
-  expect(await client.rollouts.get("shop")).toBeUndefined();
 });
 
 test.each(["-Kx", "$(id)", "`id`", "a;b", "a&b", "*", "{a,b}", "a'b"])(

@@ -15,6 +15,7 @@ const asks = (line: string): Row => ({ line, asks: true });
 const fails = (line: string, pattern: RegExp): Row => ({ line, fails: pattern });
 
 const SCRATCH = "dister kv put tmp/env DB=$PLAIN$N;";
+const SCRATCH_SERVICE = "dister env set tmp DB=$PLAIN$N;";
 const EDITOR = "sed -i.old s/DB=/DB=$N/";
 const SERVICE = `echo '[{"name":"db","node":[{"id":"a","host":"127.0.0.1","checks":[]}]}]' > db.json; dister addservice db.json;`;
 
@@ -25,11 +26,26 @@ export const ROWS: Readonly<Record<string, readonly (Row | string)[]>> = {
   deploy: [
     "dister deploy shop r$N --dry-run $FLAG",
     fails("dister deploy shop DB=$PLAIN", /name of a release/),
+    "dister deploy tmp r$N DB=$PLAIN$N --force $FLAG",
+    fails("echo DB=$PLAIN | dister deploy tmp r$N --file -", /must contain settings/),
+    fails("printf 'service: tmp\\nenv: {DB: %s}' $PLAIN | dister deploy tmp r$N --file -", /no variables/),
+    fails("printf 'service: tmp\\nenv: {DB: %s' $PLAIN | dister deploy tmp r$N --file -", /input:2/),
     fails("dister deploy cart r$N", /conflict|running/i),
     fails(`dister deploy shop r$N --soak 0 --verify 'echo $PLAIN; false'`, /verify: \[DB\]/),
   ],
-  rollback: ["dister deploy shop r$N --soak 0; dister rollback shop $FLAG"],
-  "env ls": ["dister env ls shop $FLAG", fails("dister env ls broken", /invalid environment/)],
+  rollback: [
+    `${SCRATCH_SERVICE} dister env set tmp DB=$PLAIN; dister rollback tmp $FLAG`,
+    "dister deploy shop r$N --soak 0; dister rollback shop",
+    "dister env set shop DB=$PLAIN$N --force; dister rollback shop --local --dry-run $FLAG; dister rollback shop",
+  ],
+  // The local rollback makes the machine disagree with the cluster about a variable.
+  reconcile: [
+    `dister env set shop DB=$PLAIN$N --force; dister rollback shop --local
+    until ! dister reconcile shop $FLAG; do :; done; dister reconcile shop --take "$(hostname -s)-vm1"`,
+  ],
+  scale: ["dister scale shop web=1", fails("dister scale shop DB=$PLAIN", /TYPE=COUNT/)],
+  "env ls": ["dister env ls shop $FLAG"],
+  "env purge": [`${SCRATCH_SERVICE} dister env purge tmp`, "dister env purge shop --dry-run"],
   "env get": [
     asks("dister env get shop DB"),
     "dister env get shop RELEASE",
@@ -40,12 +56,13 @@ export const ROWS: Readonly<Record<string, readonly (Row | string)[]>> = {
     fails("dister env exec shop -- ./missing", /missing/),
   ],
   "env unset": [
-    `${SCRATCH} dister env unset tmp DB $FLAG`,
+    `${SCRATCH_SERVICE} dister env unset tmp DB $FLAG`,
     fails("dister env unset shop DB=$PLAIN", /name of a variable/),
   ],
   "env import": [
     "echo DB=$PLAIN$N | dister env import tmp $FLAG",
     "echo VAULT=$SEALED | dister env import shop --secret VAULT --soak 0",
+    fails(`echo '{"DB":'$PLAIN | dister env import tmp`, /malformed JSON/),
     fails("echo $PLAIN | dister env import tmp", /line 1/),
     fails('dister env import tmp "A=1\nDB=$PLAIN"', /cannot read the file/),
   ],
@@ -58,28 +75,23 @@ export const ROWS: Readonly<Record<string, readonly (Row | string)[]>> = {
   ],
   "env reseal": ["dister keypair rotate shop; dister env reseal shop --soak 0 $FLAG"],
   "keypair purge": ["dister keypair purge shop"],
-  "service restart": ["dister service restart shop --soak 0"],
+  restart: ["dister restart shop --soak 0"],
   "env set": [
     "dister env set shop DB=$PLAIN$N --dry-run $FLAG",
     fails("dister env set DB=$PLAIN A=1", /name of a service/),
     fails("dister env set shop DB= $PLAIN", /NAME=VALUE/),
     fails("dister env set shop --secret VAULT=$SEALED", /--secret|name/),
-    fails("dister env set broken A=1", /invalid environment/),
     fails("dister env set shop CRASH=$N --soak 0", /cannot log in with \[DB\] and \[VAULT\]/),
-  ],
-  "rollout start": [
-    "echo DB=$PLAIN$N | dister rollout shop/env --file - --dry-run $FLAG",
-    fails(`echo '{"DB":'$PLAIN | dister rollout shop/env --file -`, /malformed JSON/),
   ],
   "rollout status": ["dister rollout status shop; dister rollout status cart"],
   "rollout abort": [fails("dister rollout abort shop", /no rollout/)],
-  history: ["dister history shop; dister history cart; dister history broken"],
+  history: ["dister history shop; dister history cart"],
   run: [fails("dister run shop --count DB=$PLAIN -- true", /integer/)],
   "kv get": [
     asks("dister kv get shop/env"),
-    asks("dister kv get cart/env@trial --meta"),
+    asks("dister kv get @deploy/cart/now/trial --meta"),
     "dister kv get shop/env --followers",
-    "dister kv get shop/@history",
+    "dister kv get @deploy/shop/rollouts/000000001",
   ],
   "kv put": [
     SCRATCH,
@@ -93,17 +105,17 @@ export const ROWS: Readonly<Record<string, readonly (Row | string)[]>> = {
     fails(`VISUAL="sed -i.old s/:./:/" dister kv edit forms/json`, /no longer is/),
   ],
   "kv incr": [fails("dister kv incr shop/env", /integer/)],
-  "kv purge": ["dister env set gone DB=$PLAIN$N --purge; dister kv rm gone/env; dister kv purge gone/env"],
+  "kv purge": ["dister kv put gone/env DB=$PLAIN$N; dister kv rm gone/env; dister kv purge gone/env"],
   "kv rollback": ["dister kv rollback tmp/env"],
   "kv rm": [`${SCRATCH} dister kv rm tmp/env`, `${SCRATCH} dister kv rm --prefix tmp/`],
-  "kv ls": ["dister kv ls $FLAG"],
+  "kv ls": ["dister kv ls $FLAG", "dister kv ls @deploy/ $FLAG"],
   "kv watch": [{ line: "exec dister kv watch $FLAG", until: /put shop\/env|"progress"/ }],
   watch: [
-    { line: "exec dister watch --key cart/env@trial $FLAG", until: /put/ },
+    { line: "exec dister watch --key @deploy/cart/now/trial $FLAG", until: /put/ },
     { line: "exec dister watch --service", until: /shop .*vm1|"progress"/ },
   ],
   "kv history": [
-    "for key in shop/env tmp/env broken/env cart/env@trial forms/bytes; do dister kv history $key $FLAG; done",
+    "for key in shop/env tmp/env broken/env @deploy/cart/now/trial forms/bytes; do dister kv history $key $FLAG; done",
   ],
   "kv diff": ["for key in shop/env tmp/env broken/env forms/broken-json; do dister kv diff $key $FLAG; done"],
   "kv export": [asks("FORMAT= dister kv export"), "dister kv export keys$N.jsonl"],

@@ -25,8 +25,9 @@ if (CRASH) {
 }
 require("node:http").createServer((_, response) => response.end(DB + " " + VAULT)).listen(PORT, HOST);`;
 
-/** Environments that no service follows: one for each way to recognize an environment. Each gets two versions. */
+/** Environments in ordinary keys: one for each way to recognize an environment. Each gets two versions. */
 const OTHER_FORMS = {
+  "shop/env": `DB=${PLAIN}1`,
   "forms/.env": `db=${PLAIN}1`,
   "forms/lines": `DB=${PLAIN}1`,
   "forms/json": `{"DB":"${PLAIN}1"}`,
@@ -130,12 +131,11 @@ export async function plantMarkers({ client, shell }: Awaited<ReturnType<typeof 
   }
   const setup = shell(`
     for service in shop cart; do
-      dister env set $service DB=$PLAIN-old RELEASE=r0
+      dister deploy $service r0 DB=$PLAIN-old --force
       dister keypair create $service
       printf %s $SEALED | dister env set $service --secret VAULT
       dister env set $service DB=$PLAIN
-    done
-    dister env set forms --key forms/marked db=$PLAIN`);
+    done`);
   expect((await setup.ended).code, setup.output).toBe(0);
   const runs = ["shop", "cart"].map((name) =>
     shell(`exec dister run ${name} --name vm1 --check-interval 250ms --min-wait 0 -- "$NODE" program.cjs`),
@@ -144,7 +144,6 @@ export async function plantMarkers({ client, shell }: Awaited<ReturnType<typeof 
   for (const name of ["shop", "cart"])
     await until(async () => (await client.services.get(name))?.instances[0]?.state === "passing");
   const trial = shell("exec dister env set cart DB=$PLAIN-trial --soak 1h");
-  const refusing = shell('exec dister run broken --name vm1 -- "$NODE" program.cjs');
-  await Promise.all([trial.prints(/soaking/), refusing.prints(/invalid environment/)]);
-  return [setup, ...runs, trial, refusing];
+  await trial.prints(/soaking/);
+  return [setup, ...runs, trial];
 }

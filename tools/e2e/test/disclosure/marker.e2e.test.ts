@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { inspect } from "node:util";
-import { isRolloutKey } from "@dister/model";
+import { DEPLOY_PREFIX } from "@dister/model";
 import type { Child } from "@dister/testing/system";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { z } from "zod";
@@ -59,7 +59,9 @@ test("the program receives both markers", async () => {
 test("every command has a row, and every --show-values is tried", () => {
   expect([...Object.keys(ROWS), ...NOT_RUN].sort()).toEqual([...commands.keys()].sort());
   for (const [name, { options }] of commands) {
-    if (options.some(({ long }) => long === "--show-values")) expect(JSON.stringify(ROWS[name])).toContain("$FLAG");
+    // A restart changes no variable, so it has none to show.
+    if (name !== "restart" && options.some(({ long }) => long === "--show-values"))
+      expect(JSON.stringify(ROWS[name])).toContain("$FLAG");
   }
 });
 
@@ -141,7 +143,7 @@ async function pressButtons(hash: string): Promise<string[]> {
 test.runIf(hasBrowser)("no page or dialog that the links of the console lead to contains a value", async () => {
   await open(url, "#/", secret);
   await see("Rollouts");
-  const hashes = new Set(["#/", "#/keys?search=env", "#/keys?key=tmp/env"]);
+  const hashes = new Set(["#/", "#/keys?search=env", "#/keys?key=tmp/env", "#/keys?prefix=@deploy/cart/now/"]);
   const pressed: string[] = [];
   for (const hash of hashes) {
     await page.goto(`${url}/ui/${hash}`);
@@ -153,16 +155,16 @@ test.runIf(hasBrowser)("no page or dialog that the links of the console lead to 
     for (const link of links) if (!link.includes("search=")) hashes.add(link);
     pressed.push(...(await pressButtons(hash)));
   }
-  expect([...hashes].join()).toMatch(/key=cart\/env%40trial/);
+  expect([...hashes].join()).toMatch(/key=%40deploy\/cart\/now\/trial/);
   expect(pressed).toEqual(expect.arrayContaining(["Roll back", "Show change", "Delete", "Abort", "Drain", "Revoke"]));
 });
 
 test.runIf(hasBrowser)("the console shows plain values after a click, but never in a command line", async () => {
-  await open(url, "#/keys?key=shop/env", secret);
-  await see("VAULT (sealed)");
+  await open(url, "#/keys?key=@deploy/shop/now/head", secret);
+  await see("(hidden)");
   await button("Show values").click();
   expectMarkers("Show values", await loadedPage(), [PLAIN]);
-  for (const key of ["cart/env", "forms/lines"]) {
+  for (const key of ["shop/env", "forms/lines"]) {
     await page.goto(`${url}/ui/#/keys?key=${key}`);
     expectMarkers(key, await loadedPage());
     await button("Edit").click();
@@ -183,8 +185,8 @@ test("no log, metric, or report contains a value", async () => {
   // `dister run` passes on what the program prints, with the number and the pid of the process before each line.
   expectMarkers("the lines of the program", output, [PLAIN, SEALED]);
   expectMarkers("the own lines of dister run", output.replace(/^\[\d+:\d+\] .*/gm, ""));
-  for await (const { key } of client.kv.list("")) {
-    if (isRolloutKey(key) && !key.endsWith("@trial")) expectMarkers(key, JSON.stringify(await client.kv.history(key)));
+  for await (const { key } of client.kv.list(DEPLOY_PREFIX)) {
+    if (/\/(rollouts|reports)\//.test(key)) expectMarkers(key, JSON.stringify(await client.kv.history(key)));
   }
 });
 

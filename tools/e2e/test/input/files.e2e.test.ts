@@ -30,6 +30,8 @@ const CONSUL_MISTAKES = [
   ['{"service":{"name":"a","port":1,\n"Port":2}}', /"service.Port" is set twice, in lines 1 and 2/],
 ] as const;
 
+const WEB = "processes:\n  web: { command: node server.js }\n";
+
 /** For each command that reads the file `f`: wrong contents, and what the error says. */
 const FORMATS: Readonly<Record<string, readonly (readonly [content: string, error: RegExp])[]>> = {
   "disterd --cfg f": [
@@ -55,6 +57,15 @@ const FORMATS: Readonly<Record<string, readonly (readonly [content: string, erro
     ['{"key":"a","value":"1","ttl":1}', /line 1.*"ttl"/],
     ['\n{"key":"a","value":"1"}{"key":"b","value":"1"}', /line 2, column 24/],
   ],
+  "dister deploy shop v1 --file f": [
+    [`service: shop\n${WEB}${WEB}`, /f:4: .*unique/],
+    [`service: shop\n${WEB}  web: { command: node other.js }\n`, /f:4: .*unique/],
+    [`service: shop\nsaok: 1s\n${WEB}`, /f:2: there is no setting "saok"/],
+    [`service: shop\n${WEB}soak: 30\n`, /f:4: soak must be a duration with a unit/],
+    [`service: shop\n${WEB}check: /up\n`, /f:4: check belongs to a process type/],
+    [`service: shop\n${WEB}---\nservice: shop\n`, /f:4: .*documents/],
+    [`service: cart\n${WEB}`, /f is for the service cart/],
+  ],
   "dister env import shop f": [
     ["A=1\nB=2\nA=3\n", /A is set twice, in lines 1 and 3/],
     ['{"A":"1",\n"A":"2"}', /"A" is set twice, in lines 1 and 2/],
@@ -68,6 +79,15 @@ describe.each(Object.entries(FORMATS))("%s", (line, mistakes) => {
     expect(stderr + stdout).toMatch(error);
     expect(code).not.toBe(0);
   });
+});
+
+test.each([
+  ["dister.yaml", /dister\.yaml:4: there is no setting "saok"/],
+  ["dister.yml", /dister\.yml would be ignored/],
+])("a wrong %s in the working folder is refused, and nothing is stored", async (name, error) => {
+  const cwd = folderWith({ [name]: `service: typo\n${WEB}saok: 1s\n` });
+  expect(await run("dister deploy typo v1", cwd)).toMatchObject({ code: 2, stderr: expect.stringMatching(error) });
+  expect((await run("dister history typo", cwd)).stdout).toBe("typo has no history\n");
 });
 
 test("`dister service import` names the fields of Consul that it does not import", async () => {
@@ -107,7 +127,7 @@ describe("a dash in place of a file", () => {
     expect(input).toContain(await node.client.kv.get("piped"));
   });
 
-  test.each(["dister env import shop -", "dister rollout start shop/env --file -"])(
+  test.each(["dister env import shop -", "dister deploy shop v1 --file -"])(
     "is standard input in `%s`",
     async (line) => {
       expect((await run(line, folderWith(), "\n")).stderr).toContain("standard input is empty");
@@ -141,6 +161,8 @@ describe("a dash in place of a file", () => {
     ...["init --dir", "join token --dir", "leave --dir", "up --data"].map((words) => `dister ${words} -`),
     "dister run web --cwd - -- true",
     "dister run web --state-dir - -- true",
+    "dister run web --base-dir - -- true",
+    "dister rollback web --local --state-dir -",
     "dister migrate --from-consul 127.0.0.1:1 --consul-token-file -",
     ...["cfg", "SavePath", "LogPath", "SecretFile", "ClientSecretFile"].map((flag) => `disterd --${flag} -`),
     ...["ChecksCa", "BackupsFolder", "AgentTokenFile", "AgentFolder"].map((flag) => `disterd --${flag} -`),

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { text as textOf } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { startTestCluster, type TestCluster } from "@dister/daemon/testing";
+import { readWithLists } from "@dister/deploy";
 import { until } from "@dister/testing/system";
 import { afterAll, beforeAll, describe, expect, onTestFinished, type TestContext, test, vi } from "vitest";
 import { launchBrowser } from "../console/console-stage.mjs";
@@ -79,7 +80,7 @@ async function startShop({ instanceCount, options, runCount }: Setup, context: T
   };
   return {
     site,
-    rollout: async () => (await cluster.client.rollouts.get(service))!,
+    rollout: async () => (await readWithLists(cluster.client, service)).rollouts.at(-1)!.rollout,
     deploy: (code: number, harm: string) =>
       command(code, ["deploy", service, `r${++releaseCount}`, `HARM=${harm}`, ...options]),
     rollBack: () => command(0, ["rollback", service]),
@@ -161,6 +162,7 @@ describe.skipIf(!isInstalled("nginx")).concurrent("at 50 requests a second", () 
     const runs = await shop.repeat(async () => {
       await shop.deploy(0, "none");
       expect(await shop.release()).toMatch(/^r\d$/);
+      const deployed = await shop.rollout();
       shop.site.write("start-times");
       const beginMs = performance.now();
       const earlierWaitMs = cpuWaitMs();
@@ -172,8 +174,8 @@ describe.skipIf(!isInstalled("nginx")).concurrent("at 50 requests a second", () 
       );
       // Other tests run beside this one, so time without a free CPU does not count.
       expect(tookMs - (cpuWaitMs() - earlierWaitMs)).toBeLessThanOrEqual(startMs + 5_000);
-      // On a busy machine, that limit alone would not notice a canary.
-      expect((await shop.rollout()).stages.map(({ step }) => step)).not.toContain("compare");
+      // On a busy machine, that limit alone would not notice a rollout.
+      expect(await shop.rollout()).toEqual(deployed);
       expect(await shop.release()).toBe("first");
     });
     expect(runs.flat()).toEqual([]);

@@ -4,7 +4,7 @@ import { randomBytes } from "node:crypto";
 import { existsSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { startTestCluster, type TestCluster } from "@dister/daemon/testing";
-import type { ProcessReport } from "@dister/model";
+import type { ProcessReport } from "@dister/deploy";
 import { reservePort, until } from "@dister/testing/system";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { installed, startServer } from "../../../../packages/health/test/real/process.ts";
@@ -14,8 +14,8 @@ import { Callers, sha256 } from "./callers.ts";
 import { type Change, Site } from "./site.ts";
 
 const TEN_CHANGES: readonly Change[] = [
-  ...(["kv put", "rollout", "kv put", "service restart", "kv put"] as const),
-  ...(["kv put", "kv rollback", "kv put", "kv put", "kv put"] as const),
+  ...(["force", "rollout", "force", "restart", "force"] as const),
+  ...(["force", "rollback", "force", "force", "force"] as const),
 ];
 
 let cluster: TestCluster;
@@ -65,8 +65,8 @@ function expressSite(service: string): Site {
 
 describe.skipIf(!isInstalled("nginx"))("no request through nginx fails", () => {
   test("in 100 changes of Express", async () => {
-    // A rollout needs seconds for its soak, so most changes are plain writes.
-    const changes = [...TEN_CHANGES, ...TEN_CHANGES, ...Array<Change>(80).fill("kv put")];
+    // A rollout needs seconds for its soak, so most changes are stored untried.
+    const changes = [...TEN_CHANGES, ...TEN_CHANGES, ...Array<Change>(80).fill("force")];
     const args = ["--check", "/up", "--count", "2", "--", "node", "server.cjs"];
     await expectNoFailure(expressSite("express"), args, changes);
   });
@@ -117,13 +117,15 @@ describe.skipIf(!isInstalled("nginx"))("no request through nginx fails", () => {
     const downloads = await Promise.all([1, 2, 3].map(() => fetch(`${url}/download`)));
 
     const [old] = await site.settled();
-    await site.change("kv put");
+    // The command may wait for the old process, which ends only after the downloads.
+    const changed = site.change("force");
     await site.reports((processes) => processes.every((one) => one.pid !== old!.pid || one.state === state));
     expect((await fetch(`${url}/up`)).headers.get("X-Version")).toBe("v2");
     for (const download of downloads) {
       expect(download.headers.get("X-Version")).toBe("v1");
       expect(sha256(await download.bytes())).toBe(sha256(content));
     }
+    await changed;
     await site.stop();
   });
 });
@@ -156,7 +158,7 @@ test.skipIf(!hasCelery)(
     await submit("long");
     await until(() => site.lines("jobs").length === 1);
 
-    await site.change("kv put");
+    const changed = site.change("force");
     await until(() => site.log.includes("Warm shutdown"));
     // After any SIGTERM, Celery 5.2 leaves its last BRPOP unread, and loses a job that Redis hands to it within that second.
     // See https://github.com/celery/kombu/pull/1733.
@@ -165,6 +167,7 @@ test.skipIf(!hasCelery)(
     await submit("short");
     await until(() => site.lines("jobs").length === 3);
     site.remove("long");
+    await changed;
     await site.settled();
     // A job that had returned to the queue would run before this one.
     await submit("last");

@@ -1,14 +1,14 @@
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import type { TestCluster } from "@dister/daemon/testing";
-import { type InstanceReport, type ProcessReport, reportKey } from "@dister/model";
+import { type InstanceReport, type ProcessReport, readApplication } from "@dister/deploy";
 import { type Child, eventually, reservePorts, until, withFlags } from "@dister/testing/system";
 import { expect, onTestFailed, onTestFinished, type TestContext } from "vitest";
 import { DISTER, start } from "../programs.ts";
 
-/** The commands that replace the processes of a service. */
-export type Change = "kv put" | "rollout" | "service restart" | "kv rollback";
+/** The commands that replace the processes of a service. `force` and `rollout` change a variable, without and with a trial. */
+export type Change = "force" | "rollout" | "restart" | "rollback";
 
 /** The shortest soak that the default check allows. */
 const SOAK = ["--soak", "6s"];
@@ -64,7 +64,12 @@ export class Site {
   }
 
   write(file: string, content: string | Uint8Array = ""): void {
+    this.createFolder(dirname(file));
     writeFileSync(join(this.folder, file), content);
+  }
+
+  createFolder(path: string): void {
+    mkdirSync(join(this.folder, path), { recursive: true });
   }
 
   remove(file: string): void {
@@ -96,9 +101,10 @@ export class Site {
     await this.execute(["npm", "install", "--no-audit", "--no-fund", "--prefer-offline"]);
   }
 
-  /** Starts `dister run` with these arguments, and waits until all its processes serve. */
+  /** Stores a first version if there is none, starts `dister run` with these arguments, and waits until all its processes serve. */
   async run(args: readonly string[]): Promise<void> {
-    if (this.#run === undefined) await this.change("kv put");
+    const { head } = await readApplication(this.#cluster.client, this.#service);
+    if (head === undefined) await this.change("force");
     this.#run = this.dister([
       "run",
       this.#service,
@@ -133,21 +139,16 @@ export class Site {
   /** Makes a change, and resolves when its command has ended. */
   async change(change: Change): Promise<void> {
     const service = this.#service;
-    const key = `${this.#service}/env`;
-    if (change === "service restart") return this.execute([...DISTER, "service", "restart", service, ...SOAK]);
-    this.#versions.push(change === "kv rollback" ? this.#versions.at(-2)! : `v${this.#versions.length + 1}`);
-    if (change === "kv rollback") return this.execute([...DISTER, "kv", "rollback", key]);
-    const value = `VERSION=${this.version}\n${this.#variables}`;
-    if (change === "kv put") return void (await this.#cluster.client.kv.set(key, value));
-    this.write("next.env", value);
-    await this.execute([...DISTER, "rollout", key, "--file", "next.env", "--service", service, ...SOAK]);
+    if (change === "restart") return this.execute([...DISTER, "restart", service, ...SOAK]);
+    this.#versions.push(change === "rollback" ? this.#versions.at(-2)! : `v${this.#versions.length + 1}`);
+    if (change === "rollback") return this.execute([...DISTER, "rollback", service]);
+    this.write("next.env", `VERSION=${this.version}\n${this.#variables}`);
+    await this.execute([...DISTER, "env", "import", service, "next.env", ...(change === "force" ? ["--force"] : SOAK)]);
   }
 
   /** What the first instance reports about itself. */
   async report(): Promise<InstanceReport | undefined> {
-    const { client } = this.#cluster;
-    const [instance] = (await client.services.get(this.#service))!.instances;
-    return (await client.kv.getJson(reportKey(this.#service, instance!.id))) as InstanceReport | undefined;
+    return (await readApplication(this.#cluster.client, this.#service)).instances[0]?.report;
   }
 
   /** The processes that `dister ps` shows. */

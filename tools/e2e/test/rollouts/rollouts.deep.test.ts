@@ -2,6 +2,7 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { reservePorts } from "@dister/daemon/testing";
+import { readApplication } from "@dister/deploy";
 import type { Child } from "@dister/testing/system";
 import { eventually } from "@dister/testing/system";
 import type { Rule } from "@dister/types";
@@ -32,12 +33,12 @@ const canRun = isInstalled("haproxy") && isInstalled("python3") && existsSync("/
 let shared: DnsCluster;
 let stageCount = 0;
 
-/** Returns a service whose key has the greeting `v0`, without instances. */
+/** Returns a service whose version has the greeting `v0`, without instances. */
 async function newStage(context: TestContext, program: Program, cluster = shared): Promise<Stage> {
   const stage = new Stage(cluster, `shop${++stageCount}`, program);
   context.onTestFailed(() => console.log(stage.log));
   context.onTestFinished(() => stage.end());
-  await stage.client.kv.set(stage.key, "GREETING=v0");
+  await expectExit(stage.rollout("GREETING=v0", []), 0);
   return stage;
 }
 
@@ -57,7 +58,7 @@ async function expectExit(command: Child, code: number): Promise<string> {
 async function expectFirstStageFails(command: Child, reason: string | RegExp): Promise<void> {
   const output = await expectExit(command, 10);
   expect(output).toMatch(reason);
-  expect(output).toMatch(/^(prepare|\w+ \(1\)): failed$/m);
+  expect(output).toMatch(/^(fetch|\w+ \(1\)): failed$/m);
   expect(output).not.toMatch(/^\w+ \(\d+%\)/m);
 }
 
@@ -72,9 +73,8 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
     await startUnderLoad(stage);
     for (let change = 1; change <= CHANGES; change++) {
       const value = `GREETING=v${change}`;
-      // A plain write is the harder case for callers: all instances change at once.
-      if (change % 2 === 0) await stage.client.kv.set(stage.key, value);
-      else await expectExit(stage.rollout(value, ["--stages", "1", ...SHORT_SOAK]), 0);
+      // A forced change is the harder case for callers: all instances change at once.
+      await expectExit(stage.rollout(value, change % 2 === 0 ? ["--force"] : ["--stages", "1", ...SHORT_SOAK]), 0);
       for (const run of stage.runs)
         await eventually(() => expect(run.output.match(/has stopped$/gm)).toHaveLength(change));
       await stage.reaches(`first v${change}`, MACHINES);
@@ -89,12 +89,13 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
   it.for(PROGRAMS)("$name: a bad value ends in the first stage, and is undone", async (program, context) => {
     const stage = await newStage(context, program);
     await startUnderLoad(stage, () => ["--start-timeout", "20s"]);
-    const stored = await stage.client.kv.record(stage.key);
+    const head = async () => (await readApplication(stage.client, stage.service)).head;
+    const stored = await head();
     for (const [at, { fault, reason, isLate }] of FAULTS.entries()) {
       const value = `GREETING=bad${at} ${fault}`.replaceAll(" ", "\n");
       await expectFirstStageFails(stage.rollout(value, LONG_SOAK), reason);
       await stage.reaches("first v0", MACHINES);
-      expect(await stage.client.kv.record(stage.key)).toEqual(stored);
+      expect(await head()).toEqual(stored);
       // The other instances start their canaries only after the first canary has passed its check.
       expect(stage.log.match(new RegExp(`starting with bad${at}`, "gm"))).toHaveLength(isLate ? MACHINES : 1);
       for (const { name, failures } of stage.loads) {
@@ -112,7 +113,7 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
   it.for(PROGRAMS)("$name: a restart deploys new code, and stops at broken code", async (program, context) => {
     const stage = await newStage(context, program);
     await startUnderLoad(stage);
-    const restart = () => stage.dister(["service", "restart", stage.service, ...SHORT_SOAK]);
+    const restart = () => stage.dister(["restart", stage.service, ...SHORT_SOAK]);
     stage.deploy((code) => code.replace('"first"', '"second"'));
     await expectExit(restart(), 0);
     await stage.reaches("second v0", MACHINES);
@@ -150,8 +151,8 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
       const before = stage.run(options);
       const [instance] = await stage.serving(1);
       await expectExit(stage.rollout("GREETING=good", SHORT_SOAK), 0);
-      await stage.client.kv.set(stage.key, "GREETING=bad\nFAULT=exit");
-      await before.prints(/giving up on v3/);
+      await expectExit(stage.rollout("GREETING=bad\nFAULT=exit", ["--force"]), 14);
+      await before.prints(/giving up on #3/);
       const trial = stage.rollout("GREETING=trial", LONG_SOAK);
       await trial.prints(/soaking/);
       await Promise.all([0, 1, 2].map((node) => cluster.nodes.kill(node)));
@@ -163,7 +164,7 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
       expect(await (await eventually(order)).text()).toBe(`first good ${instance!.id}`);
 
       await cluster.nodes.restart(0, 1, 2);
-      await after.prints(/giving up on v3/);
+      await after.prints(/giving up on #3/);
       await eventually(async () => expect(await stage.serving(1)).toEqual([instance]));
       await stage.startCallers();
       await stage.reaches("first good", 1);
@@ -201,17 +202,16 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
     await eventually(() => expect(running()).toEqual([]));
   });
 
-  it("the tokens of the guide can do everything, and need each of their rules", async (context) => {
+  it("the tokens of the guide can do everything for their own service, and nothing for another", async (context) => {
     const cluster = await startDnsCluster(1);
     context.onTestFinished(() => cluster.nodes.stop());
     const { secret } = await cluster.nodes.client.tokens.bootstrap();
     const stage = new Stage(cluster, "shop", EXPRESS, secret);
     context.onTestFailed(() => console.log(stage.log));
     context.onTestFinished(() => stage.end());
-    await stage.client.kv.set(stage.key, "GREETING=v0");
+    await expectExit(stage.rollout("GREETING=v0", [], secret), 0);
     await expectExit(stage.dister(["role", "set", "anonymous", "service:read shop"], secret), 0);
     const tokenWith = async (rules: Rule[]) => (await stage.client.tokens.create({ name: "shop", rules })).secret;
-    const without = (rules: Rule[], missing: Rule) => tokenWith(rules.filter((rule) => rule !== missing));
     await expectExit(stage.dister(["token", "create", "run", "--run", "shop"], secret), 0);
     const forRun = [...(await stage.client.tokens.list()).find(({ name }) => name === "run")!.rules];
     await expectExit(stage.dister(["token", "create", "pipeline", "--deploy", "shop"], secret), 0);
@@ -223,28 +223,20 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
     await stage.startCallers();
     await expectExit(stage.rollout("GREETING=v1", ["--stages", "100%", ...SHORT_SOAK], pipeline), 0);
     await expectFirstStageFails(stage.rollout("FAULT=exit", LONG_SOAK, pipeline), "exited with code 3");
-    const restart = stage.dister(["service", "restart", "shop", ...LONG_SOAK], pipeline);
+    const restart = stage.dister(["restart", "shop", ...LONG_SOAK], pipeline);
     await restart.prints(/soaking/);
     await expectExit(stage.dister(["rollout", "status", "shop"], pipeline), 0);
     await expectExit(stage.dister(["rollout", "abort", "shop"], pipeline), 0);
     await expectExit(restart, 11);
     await stage.reaches("first v1", 1);
+    await expectExit(stage.dister(["scale", "shop", "web=3"], pipeline), 0);
     await expectExit(stage.dister(["rollback", "shop"], pipeline), 0);
     await stage.reaches("first v0", 1);
     expect(stage.failures).toEqual([]);
     expect(run.output).not.toContain("cannot");
 
-    for (const missing of forPipeline) {
-      const change = missing.endsWith("@restart") ? ["service", "restart", "shop"] : ["env", "set", "shop", "A=1"];
-      const rollout = stage.dister([...change, ...SHORT_SOAK], await without(forPipeline, missing));
-      await expectExit(rollout, 9);
-      expect(rollout.output).toContain(missing.split(" ")[0]);
-    }
-    // Only --install and the lock of exclusive programs read the reports.
-    for (const missing of forRun.filter((rule) => rule !== "kv:read shop/@reports/")) {
-      const denied = stage.run(RUN, EXPRESS.command, await without(forRun, missing));
-      // After a slow answer, a refused registration is only logged.
-      await denied.prints(new RegExp(`lacks .*${missing.split(" ")[0]}`));
-    }
+    await expectExit(stage.dister(["env", "set", "shop", "A=1", ...SHORT_SOAK], await tokenWith(forRun)), 9);
+    await expectExit(stage.dister(["env", "set", "shop2", "A=1"], pipeline), 9);
+    await stage.run(RUN, EXPRESS.command, pipeline).prints(/lacks /);
   });
 });

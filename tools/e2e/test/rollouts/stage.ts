@@ -42,7 +42,6 @@ export async function startDnsCluster(count: number): Promise<DnsCluster> {
 export class Stage {
   readonly folder = mkdtempSync(join(tmpdir(), "dister-programs-"));
   readonly service: string;
-  readonly key: string;
   readonly program: Program;
   readonly client: Client;
   readonly runs: Child[] = [];
@@ -52,7 +51,6 @@ export class Stage {
   constructor(cluster: DnsCluster, service: string, program: Program, token = "") {
     this.#cluster = cluster;
     this.service = service;
-    this.key = `${service}/env`;
     this.program = program;
     this.client = connect({ urls: cluster.nodes.urls, token, onError: () => undefined });
     symlinkSync(join(ROOT, "tools/e2e/node_modules"), join(this.folder, "node_modules"));
@@ -73,15 +71,16 @@ export class Stage {
 
   /** Starts a `dister run`, as on one more machine, unless the options contain the `--name` of an earlier one. */
   run(options: readonly string[], command: readonly string[] = this.program.command, token = ""): Child {
-    const own = ["--name", `m${this.runs.length}`, "--env", this.key, "--check", "/up", "--state-dir", this.folder];
+    const own = ["--name", `m${this.runs.length}`, "--check", "/up", "--state-dir", this.folder];
     const run = this.dister(["run", this.service, ...withFlags(own, options), "--", ...command], token);
     this.runs.push(run);
     return run;
   }
 
+  /** Replaces all variables with those of a dotenv text. */
   rollout(value: string, options: readonly string[], token = ""): Child {
     writeFileSync(join(this.folder, "next.env"), value);
-    return this.dister(["rollout", this.key, "--file", "next.env", ...options], token);
+    return this.dister(["env", "import", this.service, "next.env", "--prune", ...options], token);
   }
 
   /** Waits until the service has this many instances, all in use, and returns them in the order of their ids. */

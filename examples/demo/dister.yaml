@@ -1,0 +1,7 @@
+# The settings of the demo's shop. `dister deploy` stores them together with each release.
+service: shop
+cwd: releases/$RELEASE
+processes:
+  web:
+    command: node shop.cjs
+    check: /up

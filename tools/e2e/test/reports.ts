@@ -1,0 +1,16 @@
+import type { InstanceReport } from "@dister/deploy";
+
+/** A valid report of an instance without processes, for tests that write reports in place of `dister run`. */
+export const IDLE_REPORT: InstanceReport = {
+  startId: "start",
+  count: 0,
+  readyCount: 0,
+  processes: [],
+  isHealthy: true,
+  isChanging: false,
+  isFetching: false,
+  canCompare: true,
+  detectionMs: 1,
+  overrides: [],
+  problems: [],
+};

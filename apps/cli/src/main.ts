@@ -2,6 +2,7 @@ import { fstatSync, writeFileSync } from "node:fs";
 import { basename, relative } from "node:path";
 import { keepDebuggerClosed } from "@dister/types/system";
 import { run } from "./run.ts";
+import { becomeUser, HELPER_ARGUMENT } from "./setup/as-user.ts";
 import { EXIT } from "./terminal/exit-code.ts";
 import { ENDING_SIGNALS, type Io } from "./terminal/io.ts";
 
@@ -59,4 +60,5 @@ keepDebuggerClosed();
 // Scripts that rotate logs send this signal too. By default, it would end the process without a word.
 process.on("SIGUSR2", () => {});
 
-void run(process.argv.slice(2), io).then((code) => (process.exitCode = code));
+const argv = process.argv.slice(2);
+void (argv[0] === HELPER_ARGUMENT ? becomeUser() : run(argv, io)).then((code) => (process.exitCode = code));

@@ -1,6 +1,5 @@
 // `dister run --install` and `--uninstall`.
 
-import { chownSync, mkdirSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@dister/client";
@@ -17,8 +16,8 @@ import { setupError } from "./machine.ts";
 import { RunService, type ServiceName } from "./run-service.ts";
 import { chooseToken } from "./run-token.ts";
 import { runUnitText } from "./run-unit.ts";
-import type { Account } from "./system.ts";
 import { assertKeysSuffice, storeUnitKeys } from "./unit-keys.ts";
+import { chosenOwner, createUserFolder } from "./user-folders.ts";
 
 /** What `--install` needs to know about the command line of `dister run`. Times are in milliseconds. */
 export interface InstallRequest extends ServiceName {
@@ -82,7 +81,7 @@ export async function install(request: InstallRequest, globals: GlobalOptions, i
   for (const address of request.addresses) await assertUsable(system, address, unit);
   const releases = request.fetch === undefined ? undefined : resolve(here, dirname(releasePart(cwd)!));
   if (releases !== undefined && exists(releases)) {
-    await system.run("runuser", ["-u", user, "--", "test", "-w", releases]).catch(() => {
+    await system.runAs(account, ["test", "-w", releases]).catch(() => {
       throw setupError(`the user ${user} cannot create releases in ${releases}. Run: chown ${user} ${releases}`);
     });
   }
@@ -93,7 +92,8 @@ export async function install(request: InstallRequest, globals: GlobalOptions, i
   await assertKeysSuffice(keys, request.keys, tokens);
   const token = await chooseToken(tokens, request, (line) => machine.report(line));
   await storeUnitKeys(keys, (line) => machine.report(line));
-  if (releases !== undefined && createFolder(releases, account)) machine.report(`created ${releases} for ${user}`);
+  if (releases !== undefined && !releases.includes("$") && (await createUserFolder(releases, account, system)))
+    machine.report(`created ${releases} for ${user}`);
 
   const stateDir = request.stateDir === undefined ? [] : [`--state-dir=${resolve(here, request.stateDir)}`];
   const options = [...request.words, `--cwd=${cwd}`, ...stateDir, "--installed"];
@@ -117,8 +117,6 @@ export async function install(request: InstallRequest, globals: GlobalOptions, i
     stopMs: request.drainTimeout + request.stopTimeout,
     ports: request.addresses.map(({ port }) => port),
   });
-  if (account.uid === 0 && request.user === undefined)
-    machine.report("note: the program runs as root. Change that with --user");
   await installed.start(text, token);
   // Revoke the old token only after the restart, because the previous `dister run` needed it to drain its instance.
   if (token?.id !== installed.earlier?.token?.id) await installed.revokeEarlierToken();
@@ -156,24 +154,14 @@ export async function uninstall(name: ServiceName, globals: GlobalOptions, io: I
   return { data, text: `${service} is no longer installed on ${instance}` };
 }
 
-/** Creates a folder for a user, unless it exists or its path depends on a variable. Returns true if the folder was created. */
-function createFolder(path: string, { uid, gid }: Account): boolean {
-  if (path.includes("$") || exists(path)) return false;
-  mkdirSync(path, { recursive: true });
-  chownSync(path, uid, gid);
-  return true;
-}
-
-/** Returns the user who called sudo, or else the owner of the program's working directory. */
-async function defaultUser({ system }: RunService, cwd: string, { env }: Io): Promise<string> {
+/** Returns the user who called sudo, or else the user to whom root has given the program's folder. It is never root. */
+async function defaultUser({ system }: RunService, folder: string, { env }: Io): Promise<string> {
   const caller = env["SUDO_USER"];
   if (caller && caller !== "root") return caller;
-  // Use the nearest parent that exists, because the path may contain a variable that is not expanded yet.
-  let folder = cwd;
-  while (!exists(folder)) folder = dirname(folder);
-  return system.run("id", ["-nu", String(statSync(folder).uid)]).catch(() => {
-    throw setupError(`the owner of ${folder} is not a user of this machine. Choose a user with --user`);
-  });
+  const owner = chosenOwner(folder);
+  const account = owner === undefined ? undefined : await system.account(String(owner));
+  if (account !== undefined) return account.name;
+  throw setupError(`choose the user of the service with --user. Whoever may deploy gets the rights of that user`);
 }
 
 function environmentOf(urls: readonly string[], { env }: Io): Record<string, string> {

@@ -1,6 +1,6 @@
 // `dister leave` undoes `dister join`. It deletes nothing until the cluster has confirmed that it no longer counts on the node.
 
-import { readdirSync, renameSync } from "node:fs";
+import { renameSync } from "node:fs";
 import type { Client } from "@dister/client";
 import { DEFAULT_PORTS, isDisterError, nodeTokenName, REMOVED_REASON } from "@dister/types";
 import { onDisk } from "@dister/types/system";
@@ -9,12 +9,10 @@ import { exists, readText } from "../files/files.ts";
 import { confirm } from "../terminal/confirm.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
+import { installedUnits } from "./installed-units.ts";
 import { Machine, setupError } from "./machine.ts";
-import { readInstallation } from "./run-unit.ts";
 import { Service } from "./service.ts";
 import { hasSystemd, System } from "./system.ts";
-
-const UNITS = "/etc/systemd/system";
 
 export interface LeaveOptions {
   readonly dir?: string;
@@ -99,9 +97,8 @@ function explained(error: unknown, name: string): unknown {
 async function disableRunUnits(machine: Machine, io: Io): Promise<void> {
   if (!machine.isSystem || !hasSystemd()) return;
   const system = new System(io.env);
-  for (const file of readdirSync(UNITS)) {
-    const unit = /^(dister-.+)\.service$/.exec(file)?.[1];
-    if (unit === undefined || readInstallation(readText(`${UNITS}/${file}`)) === undefined) continue;
+  for (const { unit } of installedUnits()) {
+    const file = `${unit}.service`;
     const isStopped = (await system.unitProperty(unit, "ActiveState")) === "inactive";
     if (isStopped && (await system.unitProperty(unit, "UnitFileState")) === "disabled") continue;
     await system.run("systemctl", ["disable", "--now", file]);

@@ -20,6 +20,7 @@ import { assertPrivatePath, onDisk } from "@dister/types/system";
 import { applyEdits, modify, parse } from "jsonc-parser";
 import { exists, readText } from "../files/files.ts";
 import type { Io } from "../terminal/io.ts";
+import { printableLines } from "../terminal/output.ts";
 
 /** Options of `init` and `join`. */
 export interface MachineOptions {
@@ -129,7 +130,7 @@ export class Machine {
 
   /** Prints a line of progress on standard error. */
   report(text: string): void {
-    this.#io.stderr.write(`${text}\n`);
+    this.#io.stderr.write(`${printableLines(text)}\n`);
   }
 
   /**

@@ -1,18 +1,19 @@
-// The installed service of one `dister run`: its systemd unit, its token, and its instance in the cluster.
+// A service as it is installed on this machine: a systemd unit for each process type, and the token that these units share.
 
-import { mkdirSync, rmSync, statSync } from "node:fs";
-import { dirname } from "node:path";
+import { statSync } from "node:fs";
 import type { Client } from "@dister/client";
+import { WEB } from "@dister/model";
 import { DEFAULT_PORTS } from "@dister/types";
-import { onDisk } from "@dister/types/system";
 import { exists, readText } from "../files/files.ts";
 import { apiUrls, connect, type GlobalOptions } from "../session/connection.ts";
 import type { Io } from "../terminal/io.ts";
 import { Machine, setupError } from "./machine.ts";
 import type { TokenSources, UnitToken } from "./run-token.ts";
-import { type Installation, readInstallation, SYSTEMD_VERSION_MIN, unitName, unitPaths } from "./run-unit.ts";
+import { type InstalledUnit, installedUnits, isRoot } from "./installed-units.ts";
+import { DRAIN_UNIT, DRAIN_UNIT_TEXT, type Installation, readInstallation, runUnitText, SYSTEMD_VERSION_MIN, UNIT_FOLDER, type UnitName, unitName, unitPaths } from "./run-unit.ts";
 import { hasSystemd, System } from "./system.ts";
 import { updateUnitKeys } from "./unit-keys.ts";
+import { removeUserFolder } from "./user-folders.ts";
 
 /** Identifies one instance of a service on this machine. */
 export interface ServiceName {
@@ -22,17 +23,19 @@ export interface ServiceName {
   readonly instance: string;
 }
 
+export type WholeInstallation = Parameters<typeof runUnitText>[0];
+
+const DRAIN_PATH = `${UNIT_FOLDER}/${DRAIN_UNIT}`;
+
 export class RunService {
-  /** The name of the systemd unit, without `.service`. */
-  readonly unit: string;
-  readonly paths: ReturnType<typeof unitPaths>;
   readonly system: System;
   readonly machine: Machine;
-  /** What an earlier `--install` has recorded; undefined if the service is not installed. */
-  readonly earlier: Installation | undefined;
+  /** The units that were installed when this command began. They all have the same user and the same token. */
+  readonly earlier: readonly InstalledUnit[];
   /** The API addresses from `--api` or `DISTER_URL`, else those of the earlier installation, else that of the local node. */
   readonly urls: readonly string[];
   readonly tokens: TokenSources;
+  readonly #tokenPath: string;
 
   /** @throws DisterError `DISTER_ERR_CONFIG` without root or systemd, or if the name of the unit is used for something else. */
   static async open(name: ServiceName, globals: GlobalOptions, io: Io): Promise<RunService> {
@@ -41,7 +44,7 @@ export class RunService {
         "--install and --uninstall need systemd. On this machine, let your service manager start dister run",
       );
     }
-    if (process.getuid?.() !== 0) throw setupError("--install and --uninstall need root. Repeat the command with sudo");
+    if (!isRoot()) throw setupError("--install and --uninstall need root. Repeat the command with sudo");
     const service = new RunService(name, globals, io);
     const version = await service.system.systemdVersion();
     if (version < SYSTEMD_VERSION_MIN) {
@@ -51,74 +54,101 @@ export class RunService {
   }
 
   private constructor(name: ServiceName, globals: GlobalOptions, io: Io) {
-    this.unit = unitName(name.service, name.name);
-    this.paths = unitPaths(this.unit);
+    this.#tokenPath = unitPaths({ service: name.service, name: name.name }).token;
     this.system = new System(io.env);
     this.machine = new Machine({ basePort: DEFAULT_PORTS.raft }, io);
-    this.earlier = readEarlier(this.paths.unit, name.service);
+    this.earlier = readEarlier(name);
 
     const { ca, rootToken } = this.machine.paths;
     // Use `machine.api` only if the CA file exists, which shows that `init` or `join` set up the node. `machine.api` throws for a
     // configuration that was written by hand.
     const localUrl = exists(ca) ? `http://${this.machine.api}` : undefined;
     const isAddressGiven = globals.api !== undefined || Boolean(io.env["DISTER_URL"]);
-    const known = isAddressGiven ? undefined : (this.earlier?.urls ?? (localUrl && [localUrl]));
+    const known = isAddressGiven ? undefined : (this.earlier[0]?.urls ?? (localUrl && [localUrl]));
     this.urls = known || apiUrls(globals, io);
 
     const tokenFile = io.env["DISTER_TOKEN_FILE"];
-    const stored = this.earlier?.token;
+    const stored = this.earlier[0]?.token;
     this.tokens = {
       given: tokenFile ? readText(tokenFile).trim() : io.env["DISTER_TOKEN"] || undefined,
       // Use the root token only for the local node, because any other address may belong to another cluster.
       root: this.urls.every((url) => url.replace(/^https:/, "http:") === localUrl) ? readSecret(rootToken) : undefined,
-      stored: withSecret(stored, readSecret(this.paths.token)),
+      stored: withSecret(stored, readSecret(this.#tokenPath)),
       connect: (token) => connect({ ...globals, env: io.env }, this.urls, { token }).client,
     };
   }
 
   /**
-   * Writes the systemd unit and its token file if they have changed, and enables the unit. Restarts the unit unless it is already
+   * Writes the units and their token file if they have changed, and enables the units. Restarts each unit unless it is already
    * running with these files.
    */
-  async start(text: string, token: UnitToken | undefined): Promise<void> {
-    const { machine, paths, system, unit } = this;
-    if (token === undefined) this.#remove(paths.token);
-    else if (token.secret !== this.tokens.stored?.secret) {
-      onDisk("write", paths.token, () => mkdirSync(dirname(paths.token), { recursive: true, mode: 0o700 }));
-      await machine.write(paths.token, token.secret);
+  async start(units: readonly WholeInstallation[], token: UnitToken | undefined): Promise<void> {
+    const { machine, system } = this;
+    const texts = units.map((unit) => [unitPaths(unit).unit, runUnitText(unit)] as const);
+    if (token === undefined) machine.remove(this.#tokenPath);
+    else if (token.secret !== this.tokens.stored?.secret) await machine.write(this.#tokenPath, token.secret);
+    // A unit file contains the id of the token, so a new token also changes that file.
+    for (const [path, text] of [[DRAIN_PATH, DRAIN_UNIT_TEXT], ...texts]) {
+      if (exists(path) && readText(path) === text) machine.report(`kept ${path}`);
+      else await machine.write(path, text, 0o644);
     }
-    // The unit file contains the id of the token, so a new token also changes that file.
-    if (exists(paths.unit) && readText(paths.unit) === text) machine.report(`kept ${paths.unit}`);
-    else await machine.write(paths.unit, text, 0o644);
     await updateUnitKeys(system.env);
     await system.run("systemctl", ["daemon-reload"]);
-    await system.run("systemctl", ["enable", `${unit}.service`]);
+    // The units restart side by side, so that the slow stop of a worker does not hold up the site.
+    await Promise.all(units.map((unit) => this.#start(unit)));
+  }
 
+  async #start(installation: Installation): Promise<void> {
+    const { machine, system } = this;
+    const unit = unitName(installation);
+    await system.run("systemctl", ["enable", `${unit}.service`]);
     // Restart unless the process started after the unit file was last written. An earlier command may have written the file, and
     // been interrupted before the restart.
     const isActive = (await system.unitProperty(unit, "ActiveState")) === "active";
     const startedMs = Date.parse(await system.unitProperty(unit, "ExecMainStartTimestamp"));
-    if (isActive && startedMs > statSync(paths.unit).mtimeMs) return machine.report(`${unit}.service keeps running`);
+    if (isActive && startedMs > statSync(unitPaths(installation).unit).mtimeMs)
+      return machine.report(`${unit}.service keeps running`);
     await system.run("systemctl", ["restart", `${unit}.service`]);
     machine.report(`${isActive ? "restarted" : "enabled and started"} ${unit}.service`);
   }
 
   /**
-   * Stops the systemd unit, and removes its files. The state folder of `dister run` is removed too, because the environment
-   * variables saved there can contain passwords.
+   * Stops units, and removes their files. The state folders are removed too, because the variables that are saved there can
+   * contain passwords. The token file goes with the last unit.
    */
-  async remove(): Promise<void> {
-    const { machine, paths, system, unit } = this;
-    await system.run("systemctl", ["disable", "--now", `${unit}.service`]);
-    machine.report(`stopped and disabled ${unit}.service`);
-    for (const path of [paths.state, paths.token, paths.unit]) this.#remove(path);
+  async remove(units: readonly InstalledUnit[]): Promise<void> {
+    const { machine, system } = this;
+    const files = units.map(({ unit }) => `${unit}.service`);
+    await system.run("systemctl", ["disable", "--now", ...files]);
+    machine.report(`stopped and disabled ${files.join(", ")}`);
+    for (const unit of units) await this.#removeState(unit);
+    if (units.length === this.earlier.length) machine.remove(this.#tokenPath);
+    for (const unit of units) machine.remove(unitPaths(unit).unit);
+    if (installedUnits().length === 0 && exists(DRAIN_PATH)) {
+      await system.run("systemctl", ["stop", DRAIN_UNIT]);
+      machine.remove(DRAIN_PATH);
+    }
     await updateUnitKeys(system.env);
     await system.run("systemctl", ["daemon-reload"]);
   }
 
+  /** Only warns of a failure, because the user could otherwise prevent the removal of its unit. */
+  async #removeState(unit: Installation): Promise<void> {
+    const { state } = unitPaths(unit);
+    if (!exists(state)) return;
+    try {
+      const account = await this.system.account(unit.user);
+      if (account === undefined) throw setupError(`the user ${unit.user} no longer exists`);
+      await removeUserFolder(state, account, this.system);
+      this.machine.report(`removed ${state}`);
+    } catch (error) {
+      this.machine.report(`warning: ${(error as Error).message}\nRemove ${state} yourself. It can contain passwords`);
+    }
+  }
+
   /** Revokes the token of the earlier installation, if `--install` created it. */
   async revokeEarlierToken(): Promise<void> {
-    const token = this.earlier?.token;
+    const token = this.earlier[0]?.token;
     if (!token?.isCreated) return;
     const revoke = (client: Client) => client.tokens.revoke([token.id]);
     await this.cleanUp(revoke, `revoked token ${token.id}`, `dister token rm ${token.id}`);
@@ -135,20 +165,24 @@ export class RunService {
       `warning: ${message}\nTo finish, run this later as an administrator: ${command}`;
     this.machine.report(await change(client).then(() => done, later));
   }
-
-  #remove(path: string): void {
-    if (!exists(path)) return;
-    onDisk("remove", path, () => rmSync(path, { recursive: true }));
-    this.machine.report(`removed ${path}`);
-  }
 }
 
-function readEarlier(path: string, service: string): Installation | undefined {
-  if (!exists(path)) return undefined;
+/** @throws DisterError `DISTER_ERR_CONFIG` if the file of a unit exists, and is not that of this service. */
+export function assertUnitIsOwn(name: UnitName): void {
+  const path = unitPaths(name).unit;
+  if (!exists(path)) return;
   const earlier = readInstallation(readText(path));
-  if (earlier?.service === service) return earlier;
+  if (earlier?.service === name.service) return;
   const problem = earlier ? `belongs to the service ${earlier.service}` : "was not written by dister run --install";
   throw setupError(`${path} ${problem}; nothing was changed. Remove that unit, or choose another --name`);
+}
+
+/** Returns the units that use the token file of this service. @throws DisterError if one of them belongs to another service. */
+function readEarlier({ service, name }: ServiceName): InstalledUnit[] {
+  const shared = unitName({ service, name });
+  const units = installedUnits().filter(({ unit }) => unit.split("@")[0] === shared);
+  for (const unit of units) assertUnitIsOwn({ service, name, process: unit.unit.split("@")[1] ?? WEB });
+  return units;
 }
 
 function readSecret(path: string): string | undefined {

@@ -1,14 +1,20 @@
-// The systemd unit that `dister run --install` writes for one instance of a service.
+// The systemd unit that `dister run --install` writes for one process type of a service.
 
+import { serviceOfProcess, WEB } from "@dister/model";
 import { setupError } from "./machine.ts";
 import { commandLine, quoted } from "./unit.ts";
 
 /**
- * What a later `--install` or `--uninstall` needs to know about an installed service. It is stored in the systemd unit file, in a
- * setting that systemd ignores.
+ * All that a unit is made of. It is also stored in the unit file, in a setting that systemd ignores, for later commands of root.
+ * Everything in it was chosen by root, except the name of the process type. A unit of version 0.2 has none of the optional fields
+ * but `keypairs` and `token`.
  */
 export interface Installation {
   readonly service: string;
+  /** The value of `--name`. */
+  readonly name?: string | undefined;
+  /** The process type. Default: `web`. */
+  readonly process?: string;
   readonly instance: string;
   readonly user: string;
   readonly urls: readonly string[];
@@ -16,49 +22,49 @@ export interface Installation {
   readonly keypairs?: readonly string[];
   /** The public id of the service's token, and whether `--install` created that token. Absent if the cluster needs no token. */
   readonly token?: { readonly id: string; readonly isCreated: boolean } | undefined;
+  readonly caFile?: string | undefined;
+  readonly baseDir?: string;
+  /** The value of `--state-dir`. */
+  readonly stateDir?: string | undefined;
+  /** The command line of `dister run`. */
+  readonly command?: readonly string[];
+  readonly environment?: Readonly<Record<string, string>>;
+  /** The port of `--listen`. */
+  readonly port?: number | undefined;
 }
 
-export interface RunUnit {
-  /** The result of {@link unitName}. */
-  readonly name: string;
-  readonly installation: Installation;
-  readonly command: readonly string[];
-  /** The working directory of `dister run` itself. */
-  readonly folder: string;
-  readonly environment: Readonly<Record<string, string>>;
-  /**
-   * The files that systemd passes to `dister run` as credentials, so that only root needs access to the originals. Each is listed
-   * under the environment variable that will contain the path of the copy.
-   */
-  readonly credentials: Readonly<Record<string, string>>;
-  /** How long the program may take to stop, in milliseconds: the sum of `--drain-timeout` and `--stop-timeout`. */
-  readonly stopMs: number;
-  /** The fixed ports on which the program and its local proxy listen. */
-  readonly ports: readonly number[];
-}
+export type UnitName = Pick<Installation, "service" | "name" | "process">;
 
+export const UNIT_FOLDER = "/etc/systemd/system";
 /** The oldest supported version of systemd, which is the first with `LoadCredential=`. */
 export const SYSTEMD_VERSION_MIN = 247;
 /**
- * The time that systemd allows for a stop, in addition to `--drain-timeout` and `--stop-timeout`. Before those begin,
- * `dister run` spends up to 20 s draining its instance in the cluster. The rest is a safety margin.
+ * The time after which systemd kills a unit that is stopping. `dister run` enforces the timeouts of the service by itself, so this
+ * limit is the same for all services, and matters only if `dister run` hangs.
  */
-const LEAVE_MS = 30_000;
+export const STOP_LIMIT_MS = 3_600_000;
+/** The unit that keeps the node running at a shutdown, until the units of `dister run` have drained their instances. */
+export const DRAIN_UNIT = "disterd-drain.service";
 
 /**
- * Returns the name of the systemd unit, without `.service`. Two services can map to the same name; `--install` then refuses the
- * second.
+ * Returns the name of the systemd unit, without `.service`: `dister-shop` for the type `web`, and `dister-shop@mailer` for the type
+ * `mailer`. Two services can map to the same name; `--install` then refuses the second.
+ * @throws DisterError `DISTER_ERR_CONFIG` if the name of the type is invalid. Whoever may deploy can choose that name.
  */
-export function unitName(service: string, name: string | undefined): string {
-  return `dister-${service}${name === undefined ? "" : `-${name}`}`.replace(/[^\w.-]/g, "_");
+export function unitName({ service, name, process = WEB }: UnitName): string {
+  if (!/^[a-z][a-z0-9-]{0,62}$/.test(process)) {
+    throw setupError(`${JSON.stringify(process)} is not a valid name for a process type; nothing was changed`);
+  }
+  const shared = `dister-${service}${name === undefined ? "" : `-${name}`}`.replace(/[^\w.-]/g, "_");
+  return process === WEB ? shared : `${shared}@${process}`;
 }
 
-/** Returns the paths that belong to the systemd unit `name`: the unit file, its token file, and its default state folder. */
-export function unitPaths(name: string) {
+/** Returns the paths of a unit: its file, its default state folder, and the token file that all process types share. */
+export function unitPaths(name: UnitName) {
   return {
-    unit: `/etc/systemd/system/${name}.service`,
-    token: `/etc/credstore/${name}.token`,
-    state: `/var/lib/${name}`,
+    unit: `${UNIT_FOLDER}/${unitName(name)}.service`,
+    token: `/etc/credstore/${unitName({ ...name, process: WEB })}.token`,
+    state: `/var/lib/${unitName(name)}`,
   };
 }
 
@@ -66,36 +72,41 @@ export function unitPaths(name: string) {
  * Reads what `--install` has recorded in the text of a systemd unit. Returns undefined for a unit that `--install` did not write.
  */
 export function readInstallation(unit: string): Installation | undefined {
-  const json = /^X-Dister=(\{.*\})$/m.exec(unit)?.[1];
+  const json = /^X-Dister=(\{[^\n]*\})$/m.exec(unit)?.[1];
   return json === undefined ? undefined : (JSON.parse(json) as Installation);
 }
 
-export function runUnitText(unit: RunUnit): string {
-  const { name, installation } = unit;
+export function runUnitText(installation: Installation & { readonly command: readonly string[] }): string {
+  const { token, caFile, environment = {}, port } = installation;
+  const name = unitName(installation);
+  // systemd passes a copy of each credential to `dister run`, so that only root needs access to the originals.
+  const credentials = {
+    ...(token && { DISTER_TOKEN_FILE: unitPaths(installation).token }),
+    ...(caFile && { DISTER_CA_FILE: caFile }),
+  };
   const settings = [
-    ...Object.entries(unit.environment).map(([variable, value]) => `Environment=${quoted(`${variable}=${value}`)}`),
-    ...Object.entries(unit.credentials).flatMap(([variable, path]) => [
+    ...Object.entries(environment).map(([variable, value]) => `Environment=${quoted(`${variable}=${value}`)}`),
+    ...Object.entries(credentials).flatMap(([variable, path]) => [
       `LoadCredential=${variable}:${literal(path)}`,
       `Environment=${variable}=/run/credentials/${name}.service/${variable}`,
     ]),
-    ...(unit.ports.some((port) => port < 1_024) ? ["AmbientCapabilities=CAP_NET_BIND_SERVICE"] : []),
+    ...(port !== undefined && port < 1_024 ? ["AmbientCapabilities=CAP_NET_BIND_SERVICE"] : []),
   ];
   return `# \`dister run --install\` wrote this file, and replaces it when it is repeated. Add settings with \`systemctl edit ${name}\`.
 
 [Unit]
-Description=${literal(installation.service)} (dister run)
-# At shutdown, this unit stops before the node, so that it can still drain. It also runs without the node.
-After=network-online.target disterd.service
-Wants=network-online.target
+Description=${literal(serviceOfProcess(installation.service, installation.process ?? WEB))} (dister run)
+# This unit starts without waiting for the node. At shutdown, ${DRAIN_UNIT} makes the node wait for this unit.
+After=network-online.target
+Wants=network-online.target ${DRAIN_UNIT}
 # Never give up, for example while npm replaces dister.
 StartLimitIntervalSec=0
 X-Dister=${JSON.stringify(installation)}
 
 [Service]
 Type=exec
-ExecStart=${commandLine(unit.command)}
+ExecStart=${commandLine(installation.command)}
 User=${literal(installation.user)}
-WorkingDirectory=${literal(unit.folder)}
 StateDirectory=${name}
 StateDirectoryMode=0700
 SyslogIdentifier=${name}
@@ -103,9 +114,9 @@ ${settings.join("\n")}
 
 Restart=always
 RestartSec=2
-# Only dister run gets SIGTERM. It drains, waits for open requests, and then stops the program.
+# Only dister run gets SIGTERM. It drains, waits for open requests, and then stops the program within the timeouts of the service.
 KillMode=mixed
-TimeoutStopSec=${Math.ceil((LEAVE_MS + unit.stopMs) / 1_000)}
+TimeoutStopSec=${STOP_LIMIT_MS / 1_000}
 # If the kernel kills a process for its memory, dister run replaces only that process.
 OOMPolicy=continue
 
@@ -113,6 +124,21 @@ OOMPolicy=continue
 WantedBy=multi-user.target
 `;
 }
+
+/** The text of {@link DRAIN_UNIT}. */
+export const DRAIN_UNIT_TEXT = `# \`dister run --install\` wrote this file. At shutdown, it keeps the node running until the units of dister run have drained their
+# instances. After=disterd.service in those units would do the same, but would also make them wait for the node at boot.
+
+[Unit]
+Description=Stop the units of dister run before the node
+After=disterd.service
+
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStop=/bin/sh -c 'test "$$(systemctl is-system-running)" != stopping || systemctl stop "dister-*.service"'
+TimeoutStopSec=${STOP_LIMIT_MS / 1_000}
+`;
 
 /**
  * Escapes a text for a systemd setting that supports no quoting, so that only `%` can be escaped. Throws for a text that such a

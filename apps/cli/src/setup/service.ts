@@ -5,9 +5,10 @@ import { type Client, connect } from "@dister/client";
 import { onDisk } from "@dister/types/system";
 import { exists } from "../files/files.ts";
 import type { Io } from "../terminal/io.ts";
+import type { Account } from "./as-user.ts";
 import { processesWith } from "./linux-process.ts";
 import { type Machine, setupError } from "./machine.ts";
-import { type Account, hasSystemd, System } from "./system.ts";
+import { hasSystemd, System } from "./system.ts";
 import { DAEMON_SETTINGS, USER, unitText } from "./unit.ts";
 
 const UNIT_PATH = "/etc/systemd/system/disterd.service";
@@ -134,7 +135,7 @@ export class Service {
     const { log, data } = this.#machine.paths;
     const output = onDisk("write", log, () => openSync(log, "a", 0o600));
     const env = { ...DAEMON_SETTINGS.environment, ...this.#system.env };
-    const options = { ...this.#account, env, cwd: data, detached: true };
+    const options = { uid: this.#account?.uid, gid: this.#account?.gid, env, cwd: data, detached: true };
     const child = spawn(command[0]!, command.slice(1), { ...options, stdio: ["ignore", output, output] });
     closeSync(output);
     child.on("error", ({ message }) => (this.#end = message));

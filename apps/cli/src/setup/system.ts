@@ -2,12 +2,13 @@ import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { exists } from "../files/files.ts";
 import type { Io } from "../terminal/io.ts";
+import { type Account, runAsUser } from "./as-user.ts";
 import { setupError } from "./machine.ts";
 
-export interface Account {
-  readonly uid: number;
-  readonly gid: number;
-}
+/** Time limit of a small task that runs as another user. */
+const USER_TASK_MS = 60_000;
+/** An error quotes at most this much of the output of such a task. */
+const OUTPUT_CHARS_MAX = 1_000;
 
 /** True if systemd manages this machine. The test is that of sd_booted(3). */
 export function hasSystemd(): boolean {
@@ -24,12 +25,23 @@ export class System {
   }
 
   /** Returns the standard output of a program. @throws DisterError `DISTER_ERR_CONFIG` if the program fails. */
-  async run(program: string, args: readonly string[], account?: Account): Promise<string> {
+  async run(program: string, args: readonly string[]): Promise<string> {
     try {
-      return (await promisify(execFile)(program, args, { ...account, env: this.env, cwd: "/" })).stdout.trim();
+      return (await promisify(execFile)(program, args, { env: this.env, cwd: "/" })).stdout.trim();
     } catch (error) {
       throw setupError((error as Error).message.trim());
     }
+  }
+
+  /** Runs a small task as another user. @throws DisterError `DISTER_ERR_CONFIG` if the task fails. */
+  async runAs(account: Account, command: readonly string[]): Promise<void> {
+    let text = "";
+    const output = {
+      write: (part: string | Uint8Array) => (text = (text + Buffer.from(part)).slice(-OUTPUT_CHARS_MAX)),
+    };
+    const streams = { stdout: output, stderr: output, signal: AbortSignal.timeout(USER_TASK_MS) };
+    const code = await runAsUser({ account, command }, streams).catch(({ message }: Error) => output.write(message));
+    if (code !== 0) throw setupError(`${command[0]} has failed as the user ${account.name}: ${text.trim()}`);
   }
 
   async systemdVersion(): Promise<number> {
@@ -41,21 +53,22 @@ export class System {
     return this.run("systemctl", ["show", "--value", "--timestamp=us+utc", "-p", property, `${unit}.service`]);
   }
 
-  /** Returns the user id and group id of a user, or undefined if the user does not exist. */
+  /** Returns the account with this name or id, or undefined if there is none. */
   async account(user: string): Promise<Account | undefined> {
-    const id = async (flag: string): Promise<number> => Number(await this.run("id", [flag, "--", user]));
-    const uid = await id("-u").catch(() => undefined);
-    return uid === undefined ? undefined : { uid, gid: await id("-g") };
+    const entry = await this.run("getent", ["passwd", "--", user]).catch(() => undefined);
+    if (entry === undefined) return undefined;
+    const [name = "", , uid, gid, , home = "/"] = entry.split(":");
+    return { name, uid: Number(uid), gid: Number(gid), home };
   }
 
   /**
-   * Returns the user id and group id of a system user, after testing that this user can run `script`.
+   * Returns the account of a user, after testing that this user can run `script`.
    * @throws DisterError `DISTER_ERR_CONFIG` if the user does not exist, or cannot run the script of `dister` or `disterd`.
    */
   async accountThatRuns(user: string, script: string): Promise<Account> {
     const account = await this.account(user);
     if (account === undefined) throw setupError(`the user ${user} does not exist`);
-    await this.run(process.execPath, [script, "--version"], account).catch(() => {
+    await this.runAs(account, [process.execPath, script, "--version"]).catch(() => {
       const programs = `${process.execPath} ${script}`;
       throw setupError(`the user ${user} cannot run ${programs}: install Node.js and dister for all users`);
     });

@@ -1,18 +1,20 @@
 // Copies the private keys that decrypt environment variables to the users who run installed services. The keys are not passed as
 // systemd credentials, because each new key would then need a restart of the service.
 
-import { chmodSync, chownSync, readdirSync, rmSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { parseEnvironment, parseSealed } from "@dister/model";
+import { chmodSync, chownSync, readdirSync, rmSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { layeredVariables, parseEnvironment, parseSealed } from "@dister/model";
 import { keyFileName, SYSTEM_KEY_FOLDER } from "@dister/secrets";
 import { onDisk } from "@dister/types/system";
 import { exists, readText } from "../files/files.ts";
 import { ownKeys, type PrivateKey, storeKey } from "../secrets/key-line.ts";
 import type { Io } from "../terminal/io.ts";
+import { installedUnits } from "./installed-units.ts";
 import { setupError } from "./machine.ts";
 import type { TokenSources } from "./run-token.ts";
-import { type Installation, readInstallation, unitPaths } from "./run-unit.ts";
 import { System } from "./system.ts";
+
+const KEY_FILE_BYTES_MAX = 1_024;
 
 /**
  * Checks that these private keys can decrypt all encrypted variables of a service.
@@ -26,7 +28,7 @@ export async function assertKeysSuffice(
   await using client = tokens.connect(tokens.given ?? tokens.root ?? tokens.stored?.secret ?? "");
   // Read errors are ignored here, because `chooseToken` reports missing rights more clearly.
   const texts = await Promise.all(envKeys.map((key) => client.kv.get(key).catch(() => undefined)));
-  const variables = parseEnvironment(texts[0] ?? "").variables ?? {};
+  const variables = layeredVariables(texts.map((text) => parseEnvironment(text ?? "").variables ?? {}));
   for (const [name, value] of Object.entries(variables)) {
     const keyId = parseSealed(value)?.keyId;
     if (keyId === undefined || keys.some((key) => key.keyId === keyId)) continue;
@@ -51,7 +53,7 @@ export async function storeUnitKeys(keys: readonly PrivateKey[], report: (line: 
 export async function updateUnitKeys(env: Io["env"]): Promise<void> {
   if (!exists(SYSTEM_KEY_FOLDER)) return;
   const needed = new Set<string>();
-  for (const { user, keypairs = [] } of installations()) {
+  for (const { user, keypairs = [] } of installedUnits()) {
     const account = await new System(env).account(user);
     if (account === undefined || account.uid === 0) continue;
     const folder = join(SYSTEM_KEY_FOLDER, String(account.uid));
@@ -71,12 +73,8 @@ export async function updateUnitKeys(env: Io["env"]): Promise<void> {
 
 function isStored({ keypair, keyId, secret }: PrivateKey, folder: string): boolean {
   const path = join(folder, keyFileName(keypair, keyId));
-  return exists(path) && readText(path).trim() === secret;
-}
-
-function installations(): Installation[] {
-  const units = entriesOf(dirname(unitPaths("").unit), /^dister-.*\.service$/).filter(exists);
-  return units.flatMap((path) => readInstallation(readText(path)) ?? []);
+  // A user can make its copy too large to be read.
+  return exists(path) && statSync(path).size <= KEY_FILE_BYTES_MAX && readText(path).trim() === secret;
 }
 
 function entriesOf(folder: string, pattern: RegExp): string[] {

@@ -78,6 +78,6 @@ export function showFailure(io: Io, json: boolean, { message, code, text }: Fail
 }
 
 /** Escapes the control characters in each line. JSON output needs this too, because JSON leaves some of them unescaped. */
-function printableLines(text: string): string {
+export function printableLines(text: string): string {
   return text.split("\n").map(printable).join("\n");
 }

@@ -1,0 +1,61 @@
+// Finds the units that `dister run --install` has written, and runs commands as the user of such a unit.
+
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { onDisk } from "@dister/types/system";
+import { exists, readText } from "../files/files.ts";
+import { refused } from "../terminal/failure.ts";
+import type { Io } from "../terminal/io.ts";
+import { runAsUser, type UserCommand } from "./as-user.ts";
+import { type Installation, readInstallation, UNIT_FOLDER, unitPaths } from "./run-unit.ts";
+import { System } from "./system.ts";
+
+export interface InstalledUnit extends Installation {
+  /** The name of the systemd unit, without `.service`. */
+  readonly unit: string;
+}
+
+export function isRoot(): boolean {
+  return process.geteuid?.() === 0;
+}
+
+/** Returns the installed units of all services, in the order of their names. */
+export function installedUnits(): InstalledUnit[] {
+  const files = exists(UNIT_FOLDER) ? onDisk("read", UNIT_FOLDER, () => readdirSync(UNIT_FOLDER)) : [];
+  const names = files.flatMap((file) => /^(dister-.+)\.service$/.exec(file)?.[1] ?? []);
+  return names.sort().flatMap((unit) => {
+    const path = join(UNIT_FOLDER, `${unit}.service`);
+    const installation = exists(path) ? readInstallation(readText(path)) : undefined;
+    return installation === undefined ? [] : { ...installation, unit };
+  });
+}
+
+/** Returns the installed units of a service, for a command of root. @throws CommandError if there is none. */
+export function unitsForRoot(service: string): [InstalledUnit, ...InstalledUnit[]] {
+  const [first, ...others] = installedUnits().filter((unit) => unit.service === service);
+  if (first !== undefined) return [first, ...others];
+  throw refused(
+    `${service} is not installed on this machine, and root does not use what a deploy can change. Run this command as the user of the service`,
+  );
+}
+
+/** Runs a command as the user of a unit, with the unit's `PATH`, and returns its exit code. This process must be root's. */
+export async function runAsUserOf(unit: Installation, job: Omit<UserCommand, "account">, io: Io): Promise<number> {
+  const account = await new System(io.env).account(unit.user);
+  if (account === undefined) throw refused(`the user ${unit.user} of ${unit.service} no longer exists`);
+  const path = unit.environment?.["PATH"];
+  const language = io.env["LANG"];
+  const env = { ...(path && { PATH: path }), ...(language && { LANG: language }), ...job.env };
+  return await runAsUser({ ...job, account, env }, io);
+}
+
+/** Returns the variables with which a unit reaches its cluster. They contain the token of the unit, and never that of root. */
+export function clusterVariables(unit: Installation): Record<string, string> {
+  const insecure = unit.environment?.["DISTER_INSECURE"];
+  return {
+    DISTER_URL: unit.urls.join(","),
+    DISTER_TOKEN: unit.token === undefined ? "" : readText(unitPaths(unit).token).trim(),
+    ...(unit.caFile && { DISTER_CA_FILE: unit.caFile }),
+    ...(insecure && { DISTER_INSECURE: insecure }),
+  };
+}

@@ -1,0 +1,69 @@
+// What root does with the folders of a service's user. That user can replace any path below its own folder with a link at any
+// moment, so root changes only folders that nobody else can change, and leaves all other work to the user.
+
+import { chmodSync, lchownSync, lstatSync, mkdirSync, rmdirSync, type Stats } from "node:fs";
+import { dirname } from "node:path";
+import { onDisk, pathProblem } from "@dister/types/system";
+import type { Account } from "./as-user.ts";
+import type { System } from "./system.ts";
+
+/**
+ * Creates a folder for a user, with its parents, unless it exists. Returns true if the folder was created.
+ * @param path - an absolute path without `..`.
+ * @throws DisterError if the folder would lie below one that others than root can change, and the user cannot create it there.
+ */
+export async function createUserFolder(path: string, account: Account, system: System): Promise<boolean> {
+  const chain = foldersDownTo(path);
+  const firstMissing = chain.findIndex((folder) => entryAt(folder) === undefined);
+  if (firstMissing < 0) return false;
+  if (!isRootsAlone(chain[firstMissing - 1]!)) {
+    await system.runAs(account, ["mkdir", "-p", "--", path]);
+    return true;
+  }
+  onDisk("create", path, () => {
+    for (const folder of chain.slice(firstMissing)) {
+      mkdirSync(folder, { mode: 0o700 });
+      chmodSync(folder, 0o755);
+    }
+    lchownSync(path, account.uid, account.gid);
+  });
+  return true;
+}
+
+/**
+ * Removes a user's folder, which lies in a folder of root. The user removes the content, and root only the empty folder.
+ * @throws DisterError if the folder contains something that the user cannot remove.
+ */
+export async function removeUserFolder(path: string, account: Account, system: System): Promise<void> {
+  await system.runAs(account, ["sh", "-c", 'chmod -R u+rwx "$1"; find "$1" -mindepth 1 -delete', "sh", path]);
+  onDisk("remove", path, () => rmdirSync(path));
+}
+
+/**
+ * Returns the id of the user to whom root has given this folder, or a folder above it. Undefined if there is no such user. The
+ * owners further down do not count, because that user can link to the folder of anyone else.
+ */
+export function chosenOwner(path: string): number | undefined {
+  for (const folder of foldersDownTo(path)) {
+    const uid = entryAt(folder)?.uid;
+    if (uid !== 0) return isRootsAlone(dirname(folder)) ? uid : undefined;
+  }
+  return undefined;
+}
+
+function isRootsAlone(folder: string): boolean {
+  try {
+    return pathProblem(folder, { mustExist: true }) === undefined;
+  } catch {
+    return false;
+  }
+}
+
+/** Returns `/`, `/srv`, and `/srv/shop` for `/srv/shop`. */
+function foldersDownTo(path: string): string[] {
+  return dirname(path) === path ? [path] : [...foldersDownTo(dirname(path)), path];
+}
+
+function entryAt(path: string): Stats | undefined {
+  return onDisk("read", path, () => lstatSync(path, { throwIfNoEntry: false }));
+}

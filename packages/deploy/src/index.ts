@@ -11,3 +11,4 @@ export {
 } from "./changes/deploy.ts";
 export { publishedKeys, type VariableEdits } from "./changes/variables.ts";
 export type { RolloutOptions, RolloutProgress, VerifiedStage } from "./rollout/driver.ts";
+export { timeLimitsOf } from "./rollout/plan.ts";

@@ -5,6 +5,7 @@ import { spawnSync } from "node:child_process";
 import {
   accessSync,
   constants,
+  cpSync,
   existsSync,
   mkdirSync,
   readdirSync,
@@ -14,6 +15,7 @@ import {
 } from "node:fs";
 import { dirname, join } from "node:path";
 import { Child, type Ended, eventually, until } from "@dister/testing/system";
+import { inject } from "vitest";
 import { run } from "../src/run.ts";
 
 /** A Debian system with systemd, sudo, git, and nginx. `.ci/run deep` builds it. */
@@ -32,6 +34,15 @@ export function canBootMachines(): boolean {
   }
   const probe = "unshare --net --mount --pid --fork ip link add probe type bridge && systemd-nspawn --version";
   return spawnSync("sh", ["-c", probe]).status === 0;
+}
+
+/** Returns a folder with Node.js and the packed packages, which becomes the `/usr/local` of each machine. */
+export async function installPackages(work: string): Promise<string> {
+  const local = join(work, "local");
+  const needed = inject("released").tarballs.filter((file) => /dister-(client-)?\d[^/]*$/.test(file));
+  await run("npm", ["install", "--global", `--prefix=${local}`, "--offline", ...needed], work);
+  cpSync(process.execPath, join(local, "bin/node"), { dereference: true });
+  return local;
 }
 
 /** The machines of one test file. Call {@link close} also after a failure. */

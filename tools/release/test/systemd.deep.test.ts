@@ -1,13 +1,12 @@
 // `dister run --install` from the packed packages, on three machines with a real systemd. All three are servers of the cluster.
 // vm1 has the root token, vm1 and vm2 run the shop, and vm3 runs nginx and the callers. Each test continues from the one before.
 
-import { cpSync, mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { eventually, until } from "@dister/testing/system";
-import { afterAll, beforeAll, describe, expect, inject, onTestFailed, onTestFinished, test } from "vitest";
-import { run } from "../src/run.ts";
-import { canBootMachines, Network, type SystemdMachine } from "./systemd-machines.ts";
+import { afterAll, beforeAll, describe, expect, onTestFailed, onTestFinished, test } from "vitest";
+import { canBootMachines, installPackages, Network, type SystemdMachine } from "./systemd-machines.ts";
 
 /** Answers each request with a description of its process. A POST takes a moment, so that a stop always meets open requests. */
 const SHOP = `require("node:http").createServer((request, response) => {
@@ -36,7 +35,7 @@ const STRANGER = `require("node:net").createServer((socket) => socket.on("error"
   socket.end("HTTP/1.1 400 Use plain HTTP\\r\\n\\r\\n");
 })).listen(4168);`;
 
-const LIBRARY = `require("@dister/client").connect({ retries: 0 }).kv.get("shop/env").then(console.log);`;
+const LIBRARY = `require("@dister/client").connect({ retries: 0 }).kv.get("@deploy/shop/now/head").then(console.log);`;
 
 const ODD_ARGUMENTS = ["100%", "%h", "a$", 'say "hi"', "a\\b", "two\nlines", "", ";", "é"];
 const UNIT = "/etc/systemd/system/dister-shop.service";
@@ -65,7 +64,7 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
     const [second, third] = (await vm1.sh("dister init")).match(/dister join <<< \S+/g)!;
     await vm2.sh(`sudo ${second} --address ${vm2.address}`);
     await vm3.sh(third!);
-    await vm1.sh(`${ADMIN} kv put shop/env COLOR=blue`);
+    await vm1.sh(`${ADMIN} env set shop COLOR=blue; ${ADMIN} kv put color COLOR=blue`);
     for (const machine of [vm1, vm2]) {
       machine.write("/srv/shop/v1/server.js", SHOP);
       machine.write("/etc/sudoers.d/deploy", "deploy ALL=(ALL) NOPASSWD: ALL");
@@ -114,9 +113,13 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
   }
 
   test("it changes nothing without root, without a token, or while another program has the port", async () => {
-    const refusal = async (script: string) => (await vm2.attempt(`cd /srv/shop/current; ${script}`)).stderr;
+    let token = "";
+    const refusal = async (script: string) =>
+      (await vm2.attempt(`cd /srv/shop/current; DISTER_TOKEN=${token} ${script}`)).stderr;
     expect(await refusal(`sudo -u shop ${install()}`)).toContain("need root");
     expect(await refusal(install())).toContain("dister token create NAME --run shop");
+    token = await vm1.sh(`${ADMIN} token create early --run shop`);
+    expect(await refusal(install())).toContain("the token of this machine may not store them");
     expect(await refusal(install("--user nemo"))).toContain("the user nemo does not exist");
     expect(await refusal("dister run shop --install --listen 80 -- node server.js")).toMatch(
       /nginx \(pid \d+\) already/,
@@ -144,30 +147,32 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
 
     const withToken = "DISTER_TOKEN_FILE=/etc/credstore/dister-shop.token dister";
     expect(await vm1.sh(`${withToken} token self`)).toContain("run:shop@vm1");
-    expect((await vm1.attempt(`${withToken} kv put shop/env A=1`)).code).toBe(9);
+    expect((await vm1.attempt(`${withToken} env set shop A=1`)).code).toBe(9);
     expect(await vm1.sh(`cat ${UNIT}`)).not.toMatch(/dister_[\dA-F]{16}_/);
     for (const path of ["/etc/credstore/dister-shop.token", "/run/credentials/dister-shop.service/DISTER_TOKEN_FILE"]) {
       expect((await vm1.attempt(`sudo -u deploy cat ${path}`)).stderr).toContain("Permission denied");
     }
   });
 
-  test("with a given token and sudo, it runs as the caller of sudo, and keeps the link to the folder", async () => {
+  test("with a given token and sudo, it runs as the caller of sudo, and writes no setting into the unit", async () => {
     vm2.write("/root/run.token", await vm1.sh(`${ADMIN} token create vm2 --run shop`));
     vm2.write("/srv/install.sh", `cd /srv/shop/current; sudo DISTER_TOKEN_FILE=/root/run.token ${install()}`);
-    expect(await vm2.sh("sudo -u deploy bash /srv/install.sh")).toContain("as the user deploy in /srv/shop/current");
-    expect(await vm2.sh(`rm /root/run.token; cat ${UNIT}`)).toContain(" --cwd=/srv/shop/current ");
+    expect(await vm2.sh("sudo -u deploy bash /srv/install.sh")).toContain("as the user deploy");
+    expect(await vm2.sh(`rm /root/run.token; cat ${UNIT}`)).not.toMatch(/server\.js|current|--count/);
     expect(await instances()).toEqual({ vm1: "passing", vm2: "passing" });
   });
 
   test.each([1, 2])(
-    "on vm%i, the same command restarts nothing, and a changed one restarts the unit",
+    "on vm%i, the same command restarts nothing, other settings are refused, and other options restart the unit",
     async (number) => {
       const machine = number === 1 ? vm1 : vm2;
       const pid = await mainPid(machine);
       const before = await tokens();
       await machine.sh(`cd /srv/shop/current; ${install()}`);
       expect(await mainPid(machine)).toBe(pid);
-      await machine.sh(`cd /srv/shop/current; ${install("--stop-timeout 10s")}`);
+      const { stderr } = await machine.attempt(`cd /srv/shop/current; ${install("--stop-timeout 10s")}`);
+      expect(stderr).toMatch(/web.stop-timeout: \(none\) is stored, and 10 ?s is given/);
+      await machine.sh(`cd /srv/shop/current; ${install("--weight 50")}`);
       expect(await mainPid(machine)).not.toBe(pid);
       expect(await tokens()).toBe(before);
     },
@@ -185,7 +190,7 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
     const installIn = (parent: string) =>
       `dister run blog --install --user shop --cwd '${parent}/$RELEASE' --fetch '${fetch}' -- node server.js`;
     expect((await vm1.attempt(installIn("/opt"))).stderr).toContain("the user shop cannot create releases in /opt");
-    expect(await vm1.sh(installIn("/srv/blog"))).toContain("blog is waiting for its first release");
+    expect(await vm1.sh(installIn("/srv/blog"))).toContain("blog has no process to run yet");
     await vm1.sh(`${ADMIN} deploy blog r1 --soak 6s`);
     expect(await vm1.sh("stat -c %U /srv/blog/r1; cat /srv/blog/r1/name")).toBe("shop\nr1");
     expect(await vm1.sh(installIn("/srv/blog"))).toContain("blog is passing");
@@ -203,7 +208,7 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
       await vm1.sh(`${seal}; ${ADMIN} keypair rotate shop`);
       await copyKeys();
       await vm1.sh(`${ADMIN} env reseal shop --soak 6s --no-canary; ${ADMIN} keypair purge shop`);
-      const token = await vm1.sh(`${ADMIN} token create purge 'kv:read shop/' --ttl 10m`);
+      const token = await vm1.sh(`${ADMIN} token create purge --deploy shop --ttl 10m`);
       const purge = "sh -c 'DISTER_TOKEN=$(cat) dister keypair purge shop'";
       expect(await vm2.sh(`echo ${token} | ${purge}`)).toContain("removed the key");
     });
@@ -214,10 +219,12 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
   });
 
   test("one line carries the token and the private key to a further machine", async () => {
-    vm3.write("/srv/shop/server.js", SHOP);
+    vm3.write("/srv/shop/current/server.js", SHOP);
     const installWith = async (options: string) => {
       const line = await vm1.sh(`${ADMIN} token create vm3 --run shop ${options}`);
-      return await vm3.attempt(`cd /srv/shop; echo '${line}' | ${install("--stdin --user www-data")}`);
+      return await vm3.attempt(
+        `echo '${line}' | dister run shop --install --listen cluster:81 --stdin --user www-data`,
+      );
     };
     expect((await installWith("")).stderr).toMatch(/DB is sealed for the key .* nothing was changed/);
     await vm3.sh(`test ! -e ${UNIT}`);
@@ -268,7 +275,7 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
     // The first caller is the installed dister run.
     await expect.poll(received).toContain("received");
     const urls = ["", ...["127.0.0.1", "localhost", "127.0.0.9"].map((host) => `--api http://${host}:4168`)];
-    for (const command of [library, ...urls.map((url) => `${ADMIN} kv get shop/env ${url}`)]) {
+    for (const command of [library, ...urls.map((url) => `${ADMIN} kv get color ${url}`)]) {
       const { stdout, stderr } = await vm1.attempt(command);
       expect(stderr).toContain("could not be verified with /etc/dister-node-4168.pub");
       expect(stdout, "the answer of another server").toContain("COLOR");
@@ -281,7 +288,7 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
     await expect.poll(() => vm1.sh("journalctl -o cat -u disterd")).toContain("EADDRINUSE");
     await vm1.sh("systemctl stop stranger");
     await bothPass();
-    expect(await eventually(() => vm1.sh(library))).toContain("COLOR=blue");
+    expect(await eventually(() => vm1.sh(library))).toContain('"COLOR":"blue"');
   });
 
   test("as the guide says, the node can get a port below 1024, and its own user can reset the token", async () => {
@@ -312,7 +319,7 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
   test("no request fails while a machine reboots, and the unit stops before the node", async () => {
     await expectNoFailure(vm2, () => vm2.reboot());
     const stops = await vm2.sh("journalctl --boot=-1 -o cat -u dister-shop -u disterd | grep ^Stopp");
-    expect(stops).toMatch(/Stopped dister-shop.*\nStopping disterd/);
+    expect(stops).toMatch(/Stopped dister-shop.*\nStopping disterd\./);
   });
 
   test("after a reboot without the cluster, the saved version answers at the same address", async () => {
@@ -334,7 +341,8 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
     await eventually(tokens);
   });
 
-  const leftovers = (machine: SystemdMachine) => machine.sh("find /etc /var/lib /run/credentials -name 'dister-shop*'");
+  const leftovers = (machine: SystemdMachine) =>
+    machine.sh("find /etc /var/lib /run/credentials -name 'dister-shop*' -o -name 'disterd-*'");
 
   test("--uninstall removes the unit, its files, its instance, and the token that --install created", async () => {
     await vm1.sh("dister run shop --uninstall");
@@ -375,12 +383,3 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
     expect(await join("server")).toBe("vm2 has joined as a server");
   });
 });
-
-/** Returns a folder with Node.js and the packed packages, which becomes the `/usr/local` of each machine. */
-async function installPackages(work: string): Promise<string> {
-  const local = join(work, "local");
-  const needed = inject("released").tarballs.filter((file) => /dister-(client-)?\d[^/]*$/.test(file));
-  await run("npm", ["install", "--global", `--prefix=${local}`, "--offline", ...needed], work);
-  cpSync(process.execPath, join(local, "bin/node"), { dereference: true });
-  return local;
-}

@@ -90,7 +90,7 @@ function addRollback(program: Command, session: Session): void {
       if (release !== undefined && flags.to !== undefined)
         throw new InvalidArgumentError("give a release or --to, but not both");
       if (flags.stateDir !== undefined && !flags.local) throw new InvalidArgumentError("--state-dir requires --local");
-      if (flags.local) await session.local(() => rollBackLocally(request, session));
+      if (flags.local) await rollBackLocally(request, session);
       else await showDecided(session, (client) => rollBack(client, request, session));
     });
 }

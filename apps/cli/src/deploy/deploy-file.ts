@@ -3,6 +3,8 @@
 import { existsSync } from "node:fs";
 import { type DeployFile, parseDeployFile } from "@dister/deploy/file";
 import { isDisterError } from "@dister/types";
+import { pathProblem } from "@dister/types/system";
+import { installedUnits, isRoot } from "../setup/installed-units.ts";
 import { usageError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
 import { printable } from "../terminal/table.ts";
@@ -32,8 +34,25 @@ export async function readDeployFile(
   } catch (error) {
     throw isDisterError(error) ? usageError(printable(error.message)) : error;
   }
+  if (path !== "-" && isRoot()) assertRootMayUse(path, { isNamed: named !== undefined, file }, io);
   if (file.service === service) return file;
   throw usageError(
     printable(`${name} is for the service ${file.service}, and not for ${service}. Name another file with --file`),
   );
+}
+
+/**
+ * Refuses a file that others than root and the caller of sudo can change, in two cases: its `verify` would run as root, or nobody
+ * has named the file, and the program of an installed service may have planted it.
+ */
+function assertRootMayUse(path: string, { isNamed, file }: { isNamed: boolean; file: DeployFile }, { env }: Io): void {
+  const hasCommand = file.verify !== undefined;
+  if (!hasCommand && (isNamed || installedUnits().length === 0)) return;
+  const caller = { uid: Number(env["SUDO_UID"] ?? 0), gid: Number(env["SUDO_GID"] ?? 0) };
+  const problem = pathProblem(path, { caller, mustExist: true });
+  if (problem === undefined) return;
+  const refusal = hasCommand
+    ? `root does not run the verify command of ${path}`
+    : `root does not deploy ${path} unasked`;
+  throw usageError(printable(`${refusal}, because ${problem}. If you trust the file, add: --file - < ${path}`));
 }

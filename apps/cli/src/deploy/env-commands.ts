@@ -1,7 +1,6 @@
 // The commands that show or change the variables of a service.
 
 import { variableProblem } from "@dister/model";
-import { keyFolders, openVariables } from "@dister/secrets";
 import { type Command, InvalidArgumentError } from "commander";
 import { SHOW_VALUES } from "../kv/hidden.ts";
 import { accumulating, filled } from "../session/arguments.ts";
@@ -16,7 +15,6 @@ import {
   importVariables,
   listVariables,
   purgeVariables,
-  readVariables,
   resealVariables,
   setVariables,
 } from "./environment.ts";
@@ -54,16 +52,12 @@ function addReads(env: Command, session: Session): void {
     .addHelpText("after", examples("dister env get shop DATABASE_URL"))
     .action((service: string, name: string) => session.read(({ client }) => getVariable(client, service, name)));
   reading("exec")
-    .description("Run a command here with the variables, such as a migration or a cron job")
+    .description("Run a command here with the variables, such as a migration; under root, as the user of the service")
     .argument("<command...>", "The command and its arguments, after --")
     .option("--pass-token", "Pass the dister token on to the command")
     .addHelpText("after", examples("dister env exec shop -- npm run migrate"))
     .action((service: string, command: string[], flags: { passToken?: boolean }) =>
-      session.run(async ({ client }) => {
-        const stored = await readVariables(client, service);
-        const variables = await openVariables(service, stored, { folders: keyFolders(session.io.env) });
-        return await execute(command, { ...flags, variables }, session.io);
-      }),
+      session.run(({ client }) => execute(client, { ...flags, service, command }, session.io)),
     );
 }
 

@@ -1,5 +1,6 @@
 // The commands that store a decision first, and then report who has followed: `rollback`, `scale`, and `reconcile`.
 
+import { resolve } from "node:path";
 import type { Client } from "@dister/client";
 import * as deploy from "@dister/deploy/browser";
 import {
@@ -12,6 +13,8 @@ import {
 import { commandLine, shellQuoted } from "@dister/model";
 import { stateFolder } from "../files/state-folder.ts";
 import type { Session } from "../session/session.ts";
+import { isRoot, runAsUserOf, unitsOf } from "../setup/installed-units.ts";
+import { type Installation, unitPaths } from "../setup/run-unit.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { type Reply, warn } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
@@ -28,6 +31,9 @@ export interface ReconcileFlags extends DecisionFlags {
   readonly takeCluster?: boolean;
 }
 
+/** Is set once root has become the user of the units. Without it, units of root would start the command again and again. */
+const AS_USER = "DISTER_AS_USER";
+
 type RollbackRequest = RollbackFlags & Destination & { readonly service: string };
 
 export async function rollBack(client: Client, request: RollbackRequest, session: Session): Promise<Reply> {
@@ -38,7 +44,46 @@ export async function rollBack(client: Client, request: RollbackRequest, session
   return rollbackReply(await deploy.rollback(client, service, options), service);
 }
 
-export async function rollBackLocally(request: RollbackRequest, session: Session): Promise<Reply> {
+/** Root leaves this to the user of the installed units, because that user controls the saved versions and their folders. */
+export async function rollBackLocally(request: RollbackRequest, session: Session): Promise<void> {
+  const units = isRoot() && !session.io.env[AS_USER] ? unitsOf(request.service) : [];
+  const foldersOf = (own: readonly Installation[]) =>
+    request.stateDir?.map((folder) => resolve(folder)) ?? [
+      ...new Set(own.map((unit) => unit.stateDir ?? unitPaths(unit).state)),
+    ];
+  if (units.length === 0) return await session.local(() => rollBackOwnStates(request, session));
+  const { service, release, to, message, dryRun, showValues } = request;
+  const { stdout, stderr, env } = session.io;
+  const options = [
+    ...(to === undefined ? [] : [`--to=${to}`]),
+    ...(message === undefined ? [] : [`--message=${message}`]),
+    ...(dryRun ? ["--dry-run"] : []),
+    ...(showValues ? ["--show-values"] : []),
+    ...(session.json ? ["--json"] : []),
+  ];
+  const streams = { stdout, stderr, env, onSignal: session.io.onSignal.bind(session.io) };
+  await session.run(async () => {
+    let exitCode: number = EXIT.done;
+    for (const user of new Set(units.map((unit) => unit.user))) {
+      const own = units.filter((unit) => unit.user === user);
+      const words = [...options, ...foldersOf(own).map((folder) => `--state-dir=${folder}`), "--", service];
+      const command = [
+        process.execPath,
+        process.argv[1]!,
+        "rollback",
+        "--local",
+        ...words,
+        ...(release ? [release] : []),
+      ];
+      // SUDO_USER names the author of the rollback.
+      const job = { command, env: { [AS_USER]: "1", SUDO_USER: env["SUDO_USER"] ?? "root" } };
+      exitCode = (await runAsUserOf(own[0]!, job, streams)) || exitCode;
+    }
+    return exitCode;
+  });
+}
+
+async function rollBackOwnStates(request: RollbackRequest, session: Session): Promise<Reply> {
   const { rollbackLocally } = await import("@dister/deploy/instance");
   const { service, release, to, stateDir: folders = [stateFolder(session.io.env)] } = request;
   using watch = watching(session, request);

@@ -17,7 +17,8 @@ import { clientName } from "../session/connection.ts";
 import { examples } from "../session/help.ts";
 import type { CallDefaults, Session } from "../session/session.ts";
 import { addInstallOptions } from "../setup/install-options.ts";
-import { fixedAddresses, instanceId, type Listen, OWN_ADDRESS, type RunOptions, runRequest } from "./request.ts";
+import { assertNotInPlaceOfUser } from "../setup/installed-units.ts";
+import { instanceId, type Listen, OWN_ADDRESS, type RunOptions, runRequest } from "./request.ts";
 
 const WEIGHT_MAX = 1_000_000;
 
@@ -50,7 +51,8 @@ export function addRun(program: Command, session: Session): void {
     .action(async (service: string, command: string[], options: RunOptions) => {
       if (options.uninstall) return installer.uninstall({ ...options, service, instance: instanceId(options.name) });
       const request = runRequest(service, command, options);
-      if (options.install) return installer.install({ ...request, addresses: fixedAddresses(request) } as never);
+      if (options.install) return installer.install(request);
+      if (!options.installed) assertNotInPlaceOfUser(service);
       const { supervise } = await import("./supervise.ts");
       return session.run((connection) => supervise(request, connection, session.io), lasting(service));
     });

@@ -1,8 +1,8 @@
 import { type Command, Option } from "commander";
+import type { RunRequest } from "../run/request.ts";
 import { readNonEmpty } from "../session/arguments.ts";
 import type { GlobalOptions } from "../session/connection.ts";
 import type { Session } from "../session/session.ts";
-import type { InstallRequest } from "./install.ts";
 import type { ServiceName } from "./run-service.ts";
 
 /**
@@ -10,27 +10,26 @@ import type { ServiceName } from "./run-service.ts";
  * on demand.
  */
 export interface Installer {
-  install(request: Omit<InstallRequest, "words" | "user" | "stdin">): Promise<void>;
-  uninstall(name: ServiceName): Promise<void>;
+  install(request: RunRequest): Promise<void>;
+  uninstall(name: ServiceName & Pick<RunRequest, "process">): Promise<void>;
 }
 
-/** The options that `--install` computes itself for the systemd unit, instead of copying them from the command line. */
-const REWRITTEN = ["--cwd", "--state-dir", "--installed"];
+/** The options that `--install` copies into each unit. It computes the other options of the machine itself. */
+const COPIED = ["pass-token", "name", "host", "tag", "weight", "min-wait", "ttl"];
+/** The options that it copies into the unit of only one process type. */
+const PORT_OPTIONS = ["listen", "trust-proxy"];
 
 /** Adds `--install`, `--user`, `--stdin`, and `--uninstall` to `run`. Call it after `run` has all its other options. */
 export function addInstallOptions(run: Command, session: Session): Installer {
-  // Record the options as they were typed, because parsed values, such as milliseconds, are not valid on the unit's command line.
-  const words: string[] = [];
-  for (const option of run.options.filter(({ long }) => !REWRITTEN.includes(long!))) {
-    run.on(`option:${option.name()}`, (value?: string) => {
-      words.push(typeof value === "string" ? `${option.long}=${value}` : option.long!);
-    });
-  }
+  const words = recordOptions(run, COPIED);
+  const portWords = recordOptions(run, PORT_OPTIONS);
   run
-    .option("--install", "Write and start a systemd unit that runs this command, and wait until it passes")
-    .option("--user <name>", "With --install: the user of the unit (default: the caller of sudo)", readNonEmpty)
+    .option("--install", "Write and start a systemd unit for each process type, and wait until they pass")
+    .option("--user <name>", "With --install: the user of the units (default: the caller of sudo)", readNonEmpty)
     .option("--stdin", "With --install: read the token and the private keys as one line from standard input")
-    .addOption(new Option("--uninstall", "Stop and remove the unit, its token, and its instance").conflicts("install"))
+    .addOption(
+      new Option("--uninstall", "Stop and remove the units, their token, and their instances").conflicts("install"),
+    )
     .hook("preAction", () => {
       const { user, stdin, install } = run.opts();
       if (user !== undefined && !install) run.error("--user requires --install");
@@ -41,11 +40,25 @@ export function addInstallOptions(run: Command, session: Session): Installer {
     async install(request) {
       const { install } = await import("./install.ts");
       const { user, stdin } = run.opts();
-      session.show(await install({ ...request, words, user, stdin }, globals(), session.io));
+      session.show(await install({ ...request, words, portWords, user, stdin }, globals(), session.io));
     },
     async uninstall(name) {
       const { uninstall } = await import("./install.ts");
       session.show(await uninstall(name, globals(), session.io));
     },
   };
+}
+
+/**
+ * Returns a list that receives these options as they are typed. Parsed values, such as milliseconds, would not be valid on a unit's
+ * command line.
+ */
+function recordOptions(run: Command, names: readonly string[]): readonly string[] {
+  const words: string[] = [];
+  for (const name of names) {
+    run.on(`option:${name}`, (value?: string) =>
+      words.push(typeof value === "string" ? `--${name}=${value}` : `--${name}`),
+    );
+  }
+  return words;
 }

@@ -1,232 +1,261 @@
 // `dister run --install` and `--uninstall`.
 
 import { dirname, resolve } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
-import type { Client } from "@dister/client";
-import { readApplication } from "@dister/deploy/browser";
-import { durationText, isLoopback, releasePart } from "@dister/model";
+import { deploy, readApplication, type Settings, timeLimitsOf, type Version } from "@dister/deploy";
+import { commandLine, durationText, isLoopback, serviceOfProcess, WEB } from "@dister/model";
 import { keyFiles, SYSTEM_KEY_FOLDER } from "@dister/secrets";
-import { exists } from "../files/files.ts";
+import { isDisterError } from "@dister/types";
+import { fixedAddresses, type RunRequest } from "../run/request.ts";
 import { ownKeys, readKeyLine } from "../secrets/key-line.ts";
-import type { GlobalOptions } from "../session/connection.ts";
+import { clientName, type GlobalOptions } from "../session/connection.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
-import { assertUsable, currentFolder, isInUnit } from "./linux-process.ts";
+import { printable } from "../terminal/table.ts";
+import type { Account } from "./as-user.ts";
+import { fixedPart, type InstallPlan, planInstall } from "./install-plan.ts";
+import { waitForUnit } from "./install-wait.ts";
+import { assertUsable, currentFolder } from "./linux-process.ts";
 import { setupError } from "./machine.ts";
-import { RunService, type ServiceName } from "./run-service.ts";
-import { chooseToken } from "./run-token.ts";
-import { runUnitText } from "./run-unit.ts";
+import { assertUnitIsOwn, RunService, type ServiceName, type WholeInstallation } from "./run-service.ts";
+import { chooseToken, noToken, type TokenSources } from "./run-token.ts";
+import { STOP_LIMIT_MS, unitName } from "./run-unit.ts";
 import { assertKeysSuffice, storeUnitKeys } from "./unit-keys.ts";
 import { chosenOwner, createUserFolder } from "./user-folders.ts";
 
-/** What `--install` needs to know about the command line of `dister run`. Times are in milliseconds. */
-export interface InstallRequest extends ServiceName {
-  /** The options as the user typed them, for the command line in the systemd unit. */
+export interface InstallRequest extends RunRequest {
+  /** The options of the machine as the user typed them, for the command line of each unit. */
   readonly words: readonly string[];
-  readonly command: readonly string[];
-  readonly keys: readonly string[];
+  /** The same for `--listen` and `--trust-proxy`, which only one unit gets. */
+  readonly portWords: readonly string[];
   readonly user?: string | undefined;
   /**
    * If true, a token and private keys are read from standard input, as `dister token create` or `dister keypair export` prints
    * them.
    */
   readonly stdin?: boolean | undefined;
-  readonly cwd?: string | undefined;
-  readonly fetch?: string | undefined;
-  readonly fetchTimeout: number;
-  readonly stateDir?: string | undefined;
-  /** The fixed addresses on which the program and its local proxy will listen. */
-  readonly addresses: readonly { readonly host: string; readonly port: number }[];
-  readonly startTimeout: number;
-  readonly drainTimeout: number;
-  readonly stopTimeout: number;
 }
 
-/** How much longer than `--start-timeout` the installation waits, so that `dister run` itself can start and register. */
+/** What has been checked before anything is changed. */
+interface Checked {
+  readonly request: InstallRequest;
+  readonly plan: InstallPlan;
+  readonly account: Account;
+}
+
+/** How much longer than the start of its processes the installation waits, so that `dister run` itself can start and register. */
 const REGISTER_MS = 15_000;
-/**
- * The same processes must stay healthy for this long, so that a program that exits right after its start does not count as a
- * success.
- */
-const STEADY_MS = 2_000;
-/** The installation stops waiting once the program, or `dister run` itself, has been restarted this many times. */
-const RESTARTS_MAX = 2;
-const POLL_MS = 250;
+/** Succeeds if the folder in `$1`, or the nearest one above it that exists, is writable. */
+const CAN_CREATE = 'until test -e "$1"; do set -- "$(dirname -- "$1")"; done; test -w "$1"';
 
 /**
- * Writes and starts a systemd unit for `dister run`, and resolves when its instance is healthy. The request is validated before
- * anything on the machine is changed.
+ * Writes and starts a systemd unit for each process type, and resolves when their instances are healthy. The request is validated
+ * before anything on the machine is changed.
  */
 export async function install(request: InstallRequest, globals: GlobalOptions, io: Io): Promise<Reply> {
   const installed = await RunService.open(request, globals, io);
-  const { unit, urls, machine, system } = installed;
-  const { service, instance } = request;
+  const { machine, system, earlier } = installed;
+  const { service } = request;
+  const report = (line: string): void => machine.report(line);
+  assertInstallable(installed, io);
+  const input = request.stdin ? await readKeyLine(io) : undefined;
+  const tokens = { ...installed.tokens, given: input?.token ?? installed.tokens.given };
+  const current = await readCurrent(tokens, service);
+  const plan = planInstall(
+    { ...request, hasPortOptions: request.portWords.length > 0 },
+    { here: currentFolder(io), stored: current?.settings, earlierBase: earlier[0]?.baseDir },
+  );
+  const user = request.user ?? earlier[0]?.user ?? (await defaultUser(installed, plan.baseDir, io));
+  const account = await system.accountThatRuns(user, process.argv[1]!);
+  const checked = { request, plan, account };
+  const others = await checkUnits(installed, checked);
+  const keys = [...ownKeys([service], {}), ...ownKeys([service], io.env), ...(input?.keys ?? [])];
+  assertKeysSuffice(keys, current?.variables ?? {});
 
-  const script = process.argv[1]!;
-  if (script.includes("/_npx/"))
+  await provideFolders(installed, checked);
+  if (plan.mustStore) await storeSettings(tokens, service, plan.settings).then(report);
+  const token = await chooseToken(tokens, request, report);
+  await storeUnitKeys(keys, report);
+  const shared = { urls: installed.urls, token: token && { id: token.id, isCreated: token.isCreated } };
+  const units = plan.types.map((type) => ({ ...unitOf(type, checked, io), ...shared }));
+  const isNewToken = token?.id !== earlier[0]?.token?.id;
+  const renewed = isNewToken ? others.map((other) => ({ ...other, token: shared.token })) : [];
+  await installed.start([...units, ...renewed], token);
+  // Revoke the old token only after the restart, because the previous `dister run` needed it to drain its instance.
+  if (isNewToken) await installed.revokeEarlierToken();
+  return await awaitUnits(installed, checked, { units, secret: token?.secret ?? "" });
+}
+
+/**
+ * Removes systemd units and the files that `--install` wrote. It then removes their instances from the cluster, and with the last
+ * unit the token; if that fails, it only prints a warning.
+ */
+export async function uninstall(
+  name: ServiceName & Pick<RunRequest, "process">,
+  globals: GlobalOptions,
+  io: Io,
+): Promise<Reply> {
+  const installed = await RunService.open(name, globals, io);
+  const { service, process: named } = name;
+  const units = installed.earlier.filter(({ process = WEB }) => named?.includes(process) ?? true);
+  const { instance } = units[0] ?? name;
+  const data = { service, instance, units: units.map(({ unit }) => `${unit}.service`), changed: units.length > 0 };
+  const subject = named?.map((type) => serviceOfProcess(service, type)).join(", ") ?? service;
+  if (!data.changed) return { data, text: `${subject} is not installed` };
+
+  await installed.remove(units);
+  for (const { process = WEB } of units) {
+    const registered = serviceOfProcess(service, process);
+    await installed.cleanUp(
+      (client) => client.services.removeInstances({ name: registered, id: instance }),
+      `removed the instance ${instance} of ${registered} from the cluster`,
+      `dister service rm ${registered} --instance ${instance}`,
+    );
+  }
+  if (units.length === installed.earlier.length) {
+    for (const { path } of keyFiles(service, [SYSTEM_KEY_FOLDER]))
+      installed.machine.report(`kept ${path}, because it may be the only copy of this private key`);
+    await installed.revokeEarlierToken();
+  }
+  return { data, text: `${subject} is no longer installed on ${instance}` };
+}
+
+function assertInstallable({ urls }: RunService, { env }: Io): void {
+  if (process.argv[1]!.includes("/_npx/"))
     throw setupError("a systemd unit cannot run dister from the cache of npx: install dister globally");
-  const ca = io.env["DISTER_CA_FILE"];
   const isRemoteHttps = (url: string): boolean => url.startsWith("https:") && !isLoopback(new URL(url).hostname);
-  if (!ca && io.env["NODE_EXTRA_CA_CERTS"] && urls.some(isRemoteHttps)) {
+  if (!env["DISTER_CA_FILE"] && env["NODE_EXTRA_CA_CERTS"] && urls.some(isRemoteHttps)) {
     throw setupError(
       "the unit does not get NODE_EXTRA_CA_CERTS. Unset it, and name the CA of the cluster in DISTER_CA_FILE",
     );
   }
-  const here = currentFolder(io);
-  // A `--cwd` that starts with a variable can expand to a relative or an absolute path, so leave it for `dister run` to resolve.
-  const isOpen = request.cwd?.startsWith("$") === true;
-  const cwd = isOpen ? request.cwd! : resolve(here, request.cwd ?? ".");
-  const user = request.user ?? installed.earlier?.user ?? (await defaultUser(installed, resolve(here, cwd), io));
-  const account = await system.accountThatRuns(user, script);
-  for (const address of request.addresses) await assertUsable(system, address, unit);
-  const releases = request.fetch === undefined ? undefined : resolve(here, dirname(releasePart(cwd)!));
-  if (releases !== undefined && exists(releases)) {
-    await system.runAs(account, ["test", "-w", releases]).catch(() => {
-      throw setupError(`the user ${user} cannot create releases in ${releases}. Run: chown ${user} ${releases}`);
-    });
+}
+
+async function readCurrent(tokens: TokenSources, service: string): Promise<Version | undefined> {
+  await using client = tokens.connect(tokens.given ?? tokens.root ?? tokens.stored?.secret ?? "");
+  try {
+    return (await readApplication(client, service)).head?.current;
+  } catch (error) {
+    if (!isDenied(error)) throw error;
+    throw noToken(`this machine has no token that may read ${service}`, { service });
   }
-  const keypairs = [service];
-  const input = request.stdin ? await readKeyLine(io) : undefined;
-  const tokens = { ...installed.tokens, given: input?.token ?? installed.tokens.given };
-  const keys = [...ownKeys(keypairs, {}), ...ownKeys(keypairs, io.env), ...(input?.keys ?? [])];
-  await assertKeysSuffice(keys, request.keys, tokens);
-  const token = await chooseToken(tokens, request, (line) => machine.report(line));
-  await storeUnitKeys(keys, (line) => machine.report(line));
-  if (releases !== undefined && !releases.includes("$") && (await createUserFolder(releases, account, system)))
-    machine.report(`created ${releases} for ${user}`);
-
-  const stateDir = request.stateDir === undefined ? [] : [`--state-dir=${resolve(here, request.stateDir)}`];
-  const options = [...request.words, `--cwd=${cwd}`, ...stateDir, "--installed"];
-  const text = runUnitText({
-    name: unit,
-    installation: {
-      service,
-      instance,
-      user,
-      urls,
-      keypairs,
-      token: token && { id: token.id, isCreated: token.isCreated },
-    },
-    command: [process.execPath, script, "run", service, ...options, "--", ...request.command],
-    folder: isOpen ? here : "/",
-    environment: environmentOf(urls, io),
-    credentials: {
-      ...(token && { DISTER_TOKEN_FILE: installed.paths.token }),
-      ...(ca && { DISTER_CA_FILE: resolve(here, ca) }),
-    },
-    stopMs: request.drainTimeout + request.stopTimeout,
-    ports: request.addresses.map(({ port }) => port),
-  });
-  await installed.start(text, token);
-  // Revoke the old token only after the restart, because the previous `dister run` needed it to drain its instance.
-  if (token?.id !== installed.earlier?.token?.id) await installed.revokeEarlierToken();
-
-  await using client = installed.tokens.connect(token?.secret ?? "");
-  const state = await waitUntilPassing(installed, request, client);
-  const next = state === "passing" ? "" : `\nDeploy it with: dister deploy ${service} RELEASE`;
-  return {
-    data: { service, instance, unit: `${unit}.service`, user, folder: cwd },
-    text: `${service} is ${state} on ${instance}, as the user ${user} in ${cwd}${next}\nIts log: journalctl -u ${unit}`,
-  };
 }
 
-/**
- * Removes the systemd unit and the files that `--install` wrote. It then removes the instance and its token from the cluster; if
- * that fails, it only prints a warning.
- */
-export async function uninstall(name: ServiceName, globals: GlobalOptions, io: Io): Promise<Reply> {
-  const installed = await RunService.open(name, globals, io);
-  const { service } = name;
-  const { instance } = installed.earlier ?? name;
-  const data = { service, instance, unit: `${installed.unit}.service`, changed: installed.earlier !== undefined };
-  if (!data.changed) return { data, text: `${data.unit} is not installed` };
-
-  await installed.remove();
-  for (const { path } of installed.earlier!.keypairs?.flatMap((keypair) => keyFiles(keypair, [SYSTEM_KEY_FOLDER])) ??
-    [])
-    installed.machine.report(`kept ${path}, because it may be the only copy of this private key`);
-  await installed.cleanUp(
-    (client) => client.services.removeInstances({ name: service, id: instance }),
-    `removed the instance ${instance} from the cluster`,
-    `dister service rm ${service} --instance ${instance}`,
-  );
-  await installed.revokeEarlierToken();
-  return { data, text: `${service} is no longer installed on ${instance}` };
+/** Returns the line that reports it. */
+async function storeSettings(tokens: TokenSources, service: string, settings: Settings): Promise<string> {
+  await using client = tokens.connect(tokens.root ?? tokens.given ?? tokens.stored?.secret ?? "");
+  try {
+    const { plan } = await deploy(client, { service, settings }, { force: true, author: clientName("root") });
+    return `stored the settings of ${service} as #${plan.version.number}`;
+  } catch (error) {
+    if (!isDenied(error)) throw error;
+    throw setupError(
+      `${service} has no stored settings, and the token of this machine may not store them; no unit was written.\n` +
+        "First run this command on the machine that has the root token, or deploy a dister.yaml.",
+    );
+  }
 }
 
-/** Returns the user who called sudo, or else the user to whom root has given the program's folder. It is never root. */
+function isDenied(error: unknown): boolean {
+  return isDisterError(error, "DISTER_ERR_TOKEN") || isDisterError(error, "DISTER_ERR_DENIED");
+}
+
+/** Returns the user who called sudo, or else the user to whom root has given the base folder. It is never root. */
 async function defaultUser({ system }: RunService, folder: string, { env }: Io): Promise<string> {
   const caller = env["SUDO_USER"];
   if (caller && caller !== "root") return caller;
   const owner = chosenOwner(folder);
   const account = owner === undefined ? undefined : await system.account(String(owner));
   if (account !== undefined) return account.name;
-  throw setupError(`choose the user of the service with --user. Whoever may deploy gets the rights of that user`);
+  throw setupError("choose the user of the service with --user. Whoever may deploy gets the rights of that user");
 }
 
-function environmentOf(urls: readonly string[], { env }: Io): Record<string, string> {
+/** Checks that the planned units can be written and can listen. Returns the installed units that are not among them. */
+async function checkUnits({ earlier, system }: RunService, { request, plan, account }: Checked) {
+  const { service, name } = request;
+  for (const type of plan.types) assertUnitIsOwn({ service, name, process: type });
+  for (const address of fixedAddresses(request))
+    await assertUsable(system, address, unitName({ service, name, process: plan.listener }));
+  const others = earlier.filter(({ process = WEB }) => !plan.types.includes(process));
+  return others.map(({ unit, command, ...other }): WholeInstallation => {
+    if (command !== undefined && other.user === account.name) return { ...other, command };
+    const problem = command === undefined ? "was written by an older dister" : `runs as the user ${other.user}`;
+    throw setupError(`${unit}.service ${problem}; nothing was changed. Add its type to --process, or uninstall it`);
+  });
+}
+
+async function provideFolders({ system, machine }: RunService, { plan, account }: Checked): Promise<void> {
+  const { folders, baseDir, settings } = plan;
+  for (const folder of folders) {
+    if (await createUserFolder(folder, account, system)) machine.report(`created ${folder} for ${account.name}`);
+  }
+  const releases = settings.fetch === undefined ? undefined : fixedPart(settings.cwd!, baseDir);
+  if (releases === undefined) return;
+  await system.runAs(account, ["sh", "-c", CAN_CREATE, "sh", releases]).catch(() => {
+    // Offer no `chown` for a stored path, which can be a link to any folder.
+    const help = `The base folder ${baseDir} should belong to that user`;
+    throw setupError(`the user ${account.name} cannot create releases in ${printable(releases)}. ${help}`);
+  });
+}
+
+/** Returns the unit of one process type. It contains no stored setting. */
+function unitOf(type: string, { request, plan, account }: Checked, io: Io) {
+  const { service, name, instance, words, portWords, listen } = request;
+  const { baseDir } = plan;
+  const absolute = (path: string | undefined) => (path ? resolve(currentFolder(io), path) : undefined);
+  const stateDir = absolute(request.stateDir);
+  const isListener = type === plan.listener;
+  const options = [
+    `--process=${type}`,
+    ...(isListener ? portWords : []),
+    ...words,
+    `--base-dir=${baseDir}`,
+    ...(stateDir ? [`--state-dir=${stateDir}`] : []),
+    "--installed",
+  ];
   // sudo replaces the PATH, which can then lack the folder of `node` and `npm`.
-  const folders = new Set([...(env["PATH"]?.split(":") ?? []), dirname(process.execPath)]);
-  const insecure = env["DISTER_INSECURE"];
-  return { PATH: [...folders].join(":"), DISTER_URL: urls.join(","), ...(insecure && { DISTER_INSECURE: insecure }) };
+  const folders = new Set([...(io.env["PATH"]?.split(":") ?? []), dirname(process.execPath)]);
+  const insecure = io.env["DISTER_INSECURE"];
+  return {
+    service,
+    name,
+    process: type,
+    instance,
+    user: account.name,
+    keypairs: [service],
+    caFile: absolute(io.env["DISTER_CA_FILE"]),
+    baseDir,
+    stateDir,
+    command: [process.execPath, process.argv[1]!, "run", service, ...options],
+    environment: { PATH: [...folders].join(":"), ...(insecure && { DISTER_INSECURE: insecure }) },
+    port: isListener ? listen?.port : undefined,
+  };
 }
 
-/**
- * Waits until the installed instance is healthy, or reports that it has no release to run yet.
- * @throws DisterError `DISTER_ERR_CONFIG` with the reason why the instance is not healthy.
- */
-async function waitUntilPassing(
-  installed: RunService,
-  request: InstallRequest,
-  client: Client,
-): Promise<"passing" | "waiting for its first release"> {
-  const { unit, system, machine } = installed;
-  const limitMs = request.startTimeout + REGISTER_MS + (request.fetch === undefined ? 0 : request.fetchTimeout);
-  machine.report(`waiting up to ${durationText(limitMs)} for ${request.instance} to pass its check`);
-  const endMs = performance.now() + limitMs;
-  const restarts = async (): Promise<number> => Number(await system.unitProperty(unit, "NRestarts"));
-  const restartsBefore = await restarts();
-  let steady = { pids: "", sinceMs: 0 };
-  for (;;) {
-    let seen = await observe(client, request, unit).catch((error: Error): Observation => ({ problem: error.message }));
-    if ((await restarts()) - restartsBefore >= RESTARTS_MAX)
-      seen = { problem: "dister run keeps ending", isFinal: true };
-    const nowMs = performance.now();
-    const { pids = "", problem = "its processes keep changing" } = seen;
-    if (pids !== steady.pids) steady = { pids, sinceMs: nowMs };
-    if (pids !== "" && nowMs - steady.sinceMs >= STEADY_MS) return "passing";
-    if (seen.isFinal || nowMs > endMs + STEADY_MS) {
-      const help = `The unit stays installed, and keeps trying. See its log: journalctl -u ${unit} -n 50`;
-      throw setupError(`${request.service} is not healthy on ${request.instance}: ${problem}\n${help}`);
-    }
-    await sleep(POLL_MS);
+async function awaitUnits(
+  { system, machine, tokens }: RunService,
+  { request: { service, instance }, plan: { settings, baseDir }, account }: Checked,
+  { units, secret }: { readonly units: readonly WholeInstallation[]; readonly secret: string },
+): Promise<Reply> {
+  for (const [type, { stopTimeout = 0, drainTimeout = 0 }] of Object.entries(settings.processes)) {
+    if (stopTimeout + drainTimeout < STOP_LIMIT_MS) continue;
+    const limit = `systemd kills a unit ${durationText(STOP_LIMIT_MS)} after it was told to stop`;
+    machine.report(`warning: ${limit}. To give ${type} more time, set TimeoutStopSec with systemctl edit`);
   }
-}
+  const { stageTimeoutMs, fetchTimeoutMs } = timeLimitsOf(settings, {});
+  const limitMs = REGISTER_MS + stageTimeoutMs + (settings.fetch === undefined ? 0 : fetchTimeoutMs);
+  machine.report(`waiting up to ${durationText(limitMs)} for ${instance} to pass its checks`);
+  await using client = tokens.connect(secret);
+  const results = await Promise.allSettled(units.map((unit) => waitForUnit(unit, { client, system, limitMs })));
+  const failures = results.flatMap((result) => (result.status === "rejected" ? (result.reason as Error).message : []));
+  if (failures.length > 0) throw setupError(failures.join("\n"));
 
-/** The result of one look at an instance: its process ids if it is healthy, and otherwise the problem. */
-interface Observation {
-  readonly pids?: string;
-  readonly problem?: string;
-  /** True if waiting will not solve the problem. */
-  readonly isFinal?: boolean;
-}
-
-async function observe(client: Client, { service, instance }: ServiceName, unit: string): Promise<Observation> {
-  const { processes = [] } =
-    (await readApplication(client, service)).instances.find(({ id }) => id === instance)?.report ?? {};
-  const unready = processes.find(({ state }) => state !== "serving");
-  if (unready !== undefined) {
-    const { number, state, output, lastEnd, restarts } = unready;
-    const problem = `process ${number}: ${output ?? lastEnd?.reason ?? `still ${state}`}`;
-    return { problem, isFinal: state === "waiting" && restarts >= RESTARTS_MAX };
-  }
-  // The cluster may still show an earlier `dister run`, or one that was started by hand, under the same id.
-  if (processes.length === 0 || !processes.every(({ pid }) => isInUnit(pid, unit))) {
-    return { problem: "the unit has not reported its processes to the cluster" };
-  }
-  const checks = (await client.services.checks(service)).instances.find(({ id }) => id === instance);
-  if (checks?.state === "passing") return { pids: processes.map(({ pid }) => pid).join() };
-  const observers = [checks, ...(checks?.checks ?? [])].flatMap((one) => one?.observers ?? []);
-  const output = observers.find(({ state }) => state !== "passing")?.output;
-  return { problem: `its state in the cluster is ${checks?.state ?? "unknown"}${output ? ` (${output})` : ""}` };
+  const states = results.map((result) => (result.status === "fulfilled" ? result.value : undefined));
+  const lines = units.map((unit, at) => {
+    const state = states[at] === "passing" ? "is passing" : "has no process to run yet";
+    const name = serviceOfProcess(service, unit.process!);
+    return `${name} ${state} on ${instance}, as the user ${account.name}. Its log: journalctl -u ${unitName(unit)}`;
+  });
+  if (!states.includes("passing")) lines.push(`Deploy it with: ${commandLine("deploy", service)} RELEASE`);
+  const files = units.map((unit) => `${unitName(unit)}.service`);
+  return { data: { service, instance, units: files, user: account.name, baseDir }, text: lines.join("\n") };
 }

@@ -6,7 +6,7 @@ import { onDisk } from "@dister/types/system";
 import { exists, readText } from "../files/files.ts";
 import { refused } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
-import { runAsUser, type UserCommand } from "./as-user.ts";
+import { runAsUser, type UserCommand, type UserStreams } from "./as-user.ts";
 import { type Installation, readInstallation, UNIT_FOLDER, unitPaths } from "./run-unit.ts";
 import { System } from "./system.ts";
 
@@ -30,17 +30,25 @@ export function installedUnits(): InstalledUnit[] {
   });
 }
 
-/** Returns the installed units of a service, for a command of root. @throws CommandError if there is none. */
-export function unitsForRoot(service: string): [InstalledUnit, ...InstalledUnit[]] {
-  const [first, ...others] = installedUnits().filter((unit) => unit.service === service);
-  if (first !== undefined) return [first, ...others];
+export function unitsOf(service: string): InstalledUnit[] {
+  return installedUnits().filter((unit) => unit.service === service);
+}
+
+/** @throws CommandError if this is root, and the service is installed for another user. A deploy would otherwise reach root. */
+export function assertNotInPlaceOfUser(service: string): void {
+  const unit = isRoot() ? unitsOf(service).find(({ user }) => user !== "root") : undefined;
+  if (unit === undefined) return;
   throw refused(
-    `${service} is not installed on this machine, and root does not use what a deploy can change. Run this command as the user of the service`,
+    `${service} is installed for the user ${unit.user}, so root does not run its program. Run this command as that user, or add --install`,
   );
 }
 
 /** Runs a command as the user of a unit, with the unit's `PATH`, and returns its exit code. This process must be root's. */
-export async function runAsUserOf(unit: Installation, job: Omit<UserCommand, "account">, io: Io): Promise<number> {
+export async function runAsUserOf(
+  unit: Installation,
+  job: Omit<UserCommand, "account">,
+  io: UserStreams & Pick<Io, "env">,
+): Promise<number> {
   const account = await new System(io.env).account(unit.user);
   if (account === undefined) throw refused(`the user ${unit.user} of ${unit.service} no longer exists`);
   const path = unit.environment?.["PATH"];

@@ -7,10 +7,21 @@ import { DEFAULT_PORTS } from "@dister/types";
 import { exists, readText } from "../files/files.ts";
 import { apiUrls, connect, type GlobalOptions } from "../session/connection.ts";
 import type { Io } from "../terminal/io.ts";
+import { type InstalledUnit, installedUnits, isRoot } from "./installed-units.ts";
 import { Machine, setupError } from "./machine.ts";
 import type { TokenSources, UnitToken } from "./run-token.ts";
-import { type InstalledUnit, installedUnits, isRoot } from "./installed-units.ts";
-import { DRAIN_UNIT, DRAIN_UNIT_TEXT, type Installation, readInstallation, runUnitText, SYSTEMD_VERSION_MIN, UNIT_FOLDER, type UnitName, unitName, unitPaths } from "./run-unit.ts";
+import {
+  DRAIN_UNIT,
+  DRAIN_UNIT_TEXT,
+  type Installation,
+  readInstallation,
+  runUnitText,
+  SYSTEMD_VERSION_MIN,
+  UNIT_FOLDER,
+  type UnitName,
+  unitName,
+  unitPaths,
+} from "./run-unit.ts";
 import { hasSystemd, System } from "./system.ts";
 import { updateUnitKeys } from "./unit-keys.ts";
 import { removeUserFolder } from "./user-folders.ts";

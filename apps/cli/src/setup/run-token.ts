@@ -83,7 +83,7 @@ function selfIfValid(client: Client) {
   });
 }
 
-function noToken(problem: string, { service }: { readonly service: string }): CommandError {
+export function noToken(problem: string, { service }: { readonly service: string }): CommandError {
   const lines = [
     `${problem}; nothing was changed. Create a token on the machine that has the root token:`,
     `  dister token create NAME --run ${service}`,

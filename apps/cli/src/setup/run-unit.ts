@@ -1,5 +1,6 @@
 // The systemd unit that `dister run --install` writes for one process type of a service.
 
+import { PROCESS_TYPE } from "@dister/deploy/browser";
 import { serviceOfProcess, WEB } from "@dister/model";
 import { setupError } from "./machine.ts";
 import { commandLine, quoted } from "./unit.ts";
@@ -52,7 +53,7 @@ export const DRAIN_UNIT = "disterd-drain.service";
  * @throws DisterError `DISTER_ERR_CONFIG` if the name of the type is invalid. Whoever may deploy can choose that name.
  */
 export function unitName({ service, name, process = WEB }: UnitName): string {
-  if (!/^[a-z][a-z0-9-]{0,62}$/.test(process)) {
+  if (!PROCESS_TYPE.test(process)) {
     throw setupError(`${JSON.stringify(process)} is not a valid name for a process type; nothing was changed`);
   }
   const shared = `dister-${service}${name === undefined ? "" : `-${name}`}`.replace(/[^\w.-]/g, "_");
@@ -77,7 +78,8 @@ export function readInstallation(unit: string): Installation | undefined {
 }
 
 export function runUnitText(installation: Installation & { readonly command: readonly string[] }): string {
-  const { token, caFile, environment = {}, port } = installation;
+  const { token, caFile, urls, port } = installation;
+  const environment = { ...installation.environment, DISTER_URL: urls.join(",") };
   const name = unitName(installation);
   // systemd passes a copy of each credential to `dister run`, so that only root needs access to the originals.
   const credentials = {

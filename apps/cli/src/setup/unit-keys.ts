@@ -3,7 +3,7 @@
 
 import { chmodSync, chownSync, readdirSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { layeredVariables, parseEnvironment, parseSealed } from "@dister/model";
+import { parseSealed, type Variables } from "@dister/model";
 import { keyFileName, SYSTEM_KEY_FOLDER } from "@dister/secrets";
 import { onDisk } from "@dister/types/system";
 import { exists, readText } from "../files/files.ts";
@@ -11,7 +11,6 @@ import { ownKeys, type PrivateKey, storeKey } from "../secrets/key-line.ts";
 import type { Io } from "../terminal/io.ts";
 import { installedUnits } from "./installed-units.ts";
 import { setupError } from "./machine.ts";
-import type { TokenSources } from "./run-token.ts";
 import { System } from "./system.ts";
 
 const KEY_FILE_BYTES_MAX = 1_024;
@@ -20,15 +19,7 @@ const KEY_FILE_BYTES_MAX = 1_024;
  * Checks that these private keys can decrypt all encrypted variables of a service.
  * @throws DisterError `DISTER_ERR_CONFIG` if a variable needs another key.
  */
-export async function assertKeysSuffice(
-  keys: readonly PrivateKey[],
-  envKeys: readonly string[],
-  tokens: TokenSources,
-): Promise<void> {
-  await using client = tokens.connect(tokens.given ?? tokens.root ?? tokens.stored?.secret ?? "");
-  // Read errors are ignored here, because `chooseToken` reports missing rights more clearly.
-  const texts = await Promise.all(envKeys.map((key) => client.kv.get(key).catch(() => undefined)));
-  const variables = layeredVariables(texts.map((text) => parseEnvironment(text ?? "").variables ?? {}));
+export function assertKeysSuffice(keys: readonly PrivateKey[], variables: Variables): void {
   for (const [name, value] of Object.entries(variables)) {
     const keyId = parseSealed(value)?.keyId;
     if (keyId === undefined || keys.some((key) => key.keyId === keyId)) continue;

@@ -14,6 +14,8 @@ export interface PathTrust {
   readonly isShared?: boolean;
   /** Throws the error of the system for a missing path, which another user could create right after the check. */
   readonly mustExist?: boolean;
+  /** A further user to trust, with its group, such as the caller of sudo. */
+  readonly caller?: { readonly uid: number; readonly gid: number };
 }
 
 const MODE = { groupWrites: 0o020, allWrite: 0o002, sticky: 0o1000 };
@@ -24,10 +26,11 @@ const LINKS_MAX = 40;
  * Says how a user other than this one and root can change a path, any folder above it, or any link on the way. Returns undefined if
  * no such user can, and always on Windows. A path that does not exist yet is judged by its folders, so check again after creating it.
  */
-export function pathProblem(path: string, { isShared = false, mustExist = false }: PathTrust = {}): string | undefined {
+export function pathProblem(path: string, trust: PathTrust = {}): string | undefined {
+  const { isShared = false, mustExist = false, caller } = trust;
   if (process.geteuid === undefined) return undefined;
   // Also trust the owner of `/`, because in a user namespace root's files have a different uid.
-  const trusted = [process.geteuid(), 0, lstatSync("/").uid];
+  const trusted = [process.geteuid(), 0, lstatSync("/").uid, caller?.uid];
   // The path is not normalized, because `..` after a link leads to the parent of its target.
   const names = namesIn(path.startsWith("/") ? path : `${process.cwd()}/${path}`);
   let folder = "/";
@@ -48,7 +51,7 @@ export function pathProblem(path: string, { isShared = false, mustExist = false 
     // In a sticky folder such as /tmp, users cannot replace each other's entries.
     if (stats.mode & MODE.sticky && names.length > 0) continue;
     if (stats.mode & MODE.allWrite) return `every user can write to ${entry}`;
-    if (stats.mode & MODE.groupWrites && !isShared && !isOwnGroup(stats.gid))
+    if (stats.mode & MODE.groupWrites && !isShared && stats.gid !== caller?.gid && !isOwnGroup(stats.gid))
       return `the group ${stats.gid} can write to ${entry}`;
   }
   return undefined;

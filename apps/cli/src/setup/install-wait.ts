@@ -1,0 +1,88 @@
+// Waits until a unit that `dister run --install` has started runs its processes.
+
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Client } from "@dister/client";
+import { readApplication } from "@dister/deploy/browser";
+import { serviceOfProcess, WEB } from "@dister/model";
+import { printable } from "../terminal/table.ts";
+import { isInUnit } from "./linux-process.ts";
+import { setupError } from "./machine.ts";
+import { type Installation, unitName } from "./run-unit.ts";
+import type { System } from "./system.ts";
+
+/** A unit is idle if it has no process to run, as before the first release. */
+export type UnitState = "passing" | "idle";
+
+/** The result of one look at an instance: its process ids if nothing is wrong, and otherwise the problem. */
+interface Observation {
+  readonly pids?: string;
+  readonly problem?: string;
+  /** True if waiting will not solve the problem. */
+  readonly isFinal?: boolean;
+}
+
+/**
+ * The same processes must stay healthy for this long, so that a program that exits right after its start does not count as a
+ * success.
+ */
+const STEADY_MS = 2_000;
+/** The installation stops waiting once the program, or `dister run` itself, has been restarted this many times. */
+const RESTARTS_MAX = 2;
+const POLL_MS = 250;
+
+/** @throws DisterError `DISTER_ERR_CONFIG` with the reason why the instance is not healthy. */
+export async function waitForUnit(
+  installation: Installation,
+  { client, system, limitMs }: { readonly client: Client; readonly system: System; readonly limitMs: number },
+): Promise<UnitState> {
+  const { service, process = WEB, instance } = installation;
+  const unit = unitName(installation);
+  const endMs = performance.now() + limitMs;
+  const restarts = async (): Promise<number> => Number(await system.unitProperty(unit, "NRestarts"));
+  const restartsBefore = await restarts();
+  let steady: { pids?: string | undefined; sinceMs: number } = { sinceMs: 0 };
+  for (;;) {
+    let seen = await observe(client, installation).catch((error: Error): Observation => ({ problem: error.message }));
+    if ((await restarts()) - restartsBefore >= RESTARTS_MAX)
+      seen = { problem: "dister run keeps ending", isFinal: true };
+    const nowMs = performance.now();
+    const { pids, problem = "its processes keep changing" } = seen;
+    if (pids !== steady.pids) steady = { pids, sinceMs: nowMs };
+    if (pids !== undefined && nowMs - steady.sinceMs >= STEADY_MS) return pids === "" ? "idle" : "passing";
+    if (seen.isFinal || nowMs > endMs + STEADY_MS) {
+      const help = `The unit stays installed, and keeps trying. See its log: journalctl -u ${unit} -n 50`;
+      const name = serviceOfProcess(service, process);
+      throw setupError(`${name} is not healthy on ${instance}: ${printable(problem)}\n${help}`);
+    }
+    await sleep(POLL_MS);
+  }
+}
+
+async function observe(client: Client, installation: Installation): Promise<Observation> {
+  const { service, process = WEB, instance } = installation;
+  const { instances, headIndex } = await readApplication(client, service);
+  const report = instances.find(({ id, type }) => id === instance && type === process)?.report;
+  const silent = { problem: "the unit has not reported its processes to the cluster" };
+  if (report?.headIndex !== headIndex) return silent;
+  const { processes, problems, count } = report;
+  // A machine that disagrees with the cluster is fine as long as it runs something.
+  const lasting = problems.find(({ type }) => type === "outdated" || (type === "disagreement" && count === 0));
+  if (lasting !== undefined) return { problem: `it ${lasting.text}`, isFinal: true };
+  if (report.isFetching) return { problem: "it is still fetching the release" };
+  const unready = processes.find(({ state }) => state !== "serving");
+  if (unready !== undefined) {
+    const { number, state, output, lastEnd, restarts } = unready;
+    const problem = `process ${number}: ${output ?? lastEnd?.reason ?? `still ${state}`}`;
+    return { problem, isFinal: state === "waiting" && restarts >= RESTARTS_MAX };
+  }
+  if (report.running !== report.wanted || report.readyCount !== count) return silent;
+  if (count === 0) return { pids: "" };
+  // The cluster may still show an earlier `dister run`, or one that was started by hand, under the same id.
+  if (!processes.every(({ pid }) => isInUnit(pid, unitName(installation)))) return silent;
+  const all = await client.services.checks(serviceOfProcess(service, process));
+  const checks = all.instances.find(({ id }) => id === instance);
+  if (checks?.state === "passing") return { pids: processes.map(({ pid }) => pid).join() };
+  const observers = [checks, ...(checks?.checks ?? [])].flatMap((one) => one?.observers ?? []);
+  const output = observers.find(({ state }) => state !== "passing")?.output;
+  return { problem: `its state in the cluster is ${checks?.state ?? "unknown"}${output ? ` (${output})` : ""}` };
+}

@@ -17,13 +17,15 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { Child } from "@dister/testing/system";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { System } from "../src/setup/system.ts";
 import { chosenOwner, createUserFolder, removeUserFolder } from "../src/setup/user-folders.ts";
 import { Site, type TestMachine } from "./machines.ts";
 import { asOtherUser, CAN_SWITCH_USER, OTHER_UID } from "./other-user.ts";
-import { isRunning, MAIN } from "./supervised.ts";
+
+const MAIN = fileURLToPath(new URL("../dist/dister.cjs", import.meta.url));
 
 const ACCOUNT = { name: "shop", uid: OTHER_UID, gid: OTHER_UID, home: "/" };
 
@@ -238,7 +240,8 @@ describe.skipIf(!CAN_MOUNT)("whoever may deploy a service, when root runs env ex
     const child = asRoot(exec("sh -c 'echo $$; exec sleep 600'"));
     const [pid] = await child.prints(/\d+/);
     await child.signal("SIGKILL");
-    await expect.poll(() => isRunning(Number(pid))).toBe(false);
+    // The link is gone as soon as the process has ended, even if nobody has collected it.
+    await expect.poll(() => existsSync(`/proc/${pid}/exe`)).toBe(false);
   });
 
   test("runs nothing on a machine where the service is not installed", async () => {

@@ -70,7 +70,7 @@ describe.skipIf(!canBootMachines())("a service with two process types under syst
   const files = () => vm1.sh(`cd ${UNITS}; ls -d dister-* /etc/credstore/* /var/lib/dister-* 2>/dev/null | xargs`);
   const runTokens = async () => (await vm1.sh("dister token ls")).match(/run:shop@vm1/g) ?? [];
   const workerRelease = () =>
-    vm1.sh("for pid in $(grep -las '^node.worker' /proc/[0-9]*/cmdline); do readlink ${pid%/*}/cwd; done");
+    vm1.sh("for pid in $(grep -las '^node.worker' /proc/[0-9]*/cmdline); do readlink $(dirname $pid)/cwd; done");
 
   test("--install writes a unit for each stored type, with one token, and with no setting", async () => {
     await vm1.sh(`cd /opt/ci; ${pipeline} deploy shop v1`);

@@ -165,6 +165,8 @@ describe.skipIf(!CAN_MOUNT)("whoever may deploy a service, when root runs env ex
       DISTER_TOKEN: one.read("root.token"),
       DISTER: `${process.execPath} ${MAIN}`,
       ROOT_PASSWORD: "root-marker",
+      // The new /etc has no certificates.
+      NODE_EXTRA_CA_CERTS: "",
     };
     const command = ["unshare", "--mount", "bash", "-ec", `mount --bind ${inSite("etc")} /etc; ${script}`];
     const child = new Child(command, { env, cwd, hasInput });

@@ -38,16 +38,14 @@ export class FakeApi {
       request.on("end", () => {
         const { method = "", url = "" } = request;
         const requestId = request.headers["x-request-id"] as string | undefined;
-        // Before it writes keys, a command asks for its rights, to find the services that follow them. plain-writes.test.ts covers that.
-        if (url !== "/token/self")
-          api.requests.push({ method, url, body: text === "" ? undefined : JSON.parse(text), requestId });
+        api.requests.push({ method, url, body: text === "" ? undefined : JSON.parse(text), requestId });
         const answer = api.answers.get(`${method} ${url}`) ?? api.answers.get(`${method} ${url.split("?")[0]}`);
         if (answer === "silence") return;
         if (answer === "hang up") return void request.socket.destroy();
         const { status = 200, body }: FakeReply =
           answer ?? error(404, "DISTER_ERR_ROUTE", `unknown endpoint: ${method} ${url}`);
         response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
-        if (url !== "/token/self") api.onRequest();
+        api.onRequest();
       });
     });
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));

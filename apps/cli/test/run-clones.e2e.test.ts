@@ -17,7 +17,7 @@ const WORKER = ["--protocol", "none"];
 test("a clone with the same --host waits until the original has ended", async () => {
   const options = [...WORKER, "--host", ELSEWHERE];
   const original = await startService("cloned", 1, ...options);
-  const leases = async () => (await instancesOf("cloned")).map(({ lease }) => lease);
+  const leases = async () => (await node.client.services.get("cloned"))?.instances.map(({ lease }) => lease);
   const before = await leases();
   // With other URLs, the clone does not notice that the original is on the same machine.
   const clone = startRun("cloned", options, { DISTER_URL: `${node.url},${node.url}` });

@@ -68,11 +68,17 @@ export class Machine {
         if (isOn.value) disk.text = text;
       },
       readOrder: async () => (isOn.value ? disk.order : undefined),
-      removeOrder: async () => void (disk.order = undefined),
+      async removeOrder() {
+        disk.order = undefined;
+      },
     };
     const releases = {
-      pinRelease: async ({ variables }: Proposal) => void (held.pinned = variables["RELEASE"]),
-      keepRelease: async ({ variables }: Proposal) => void (held.kept = variables["RELEASE"]),
+      async pinRelease({ variables }: Proposal) {
+        held.pinned = variables["RELEASE"];
+      },
+      async keepRelease({ variables }: Proposal) {
+        held.kept = variables["RELEASE"];
+      },
     };
     const keeper = new StateKeeper({ disk: files, clock, log }, parseRunState(disk.text)!);
     const { id, protocol = "http" } = this.#options;

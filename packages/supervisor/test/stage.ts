@@ -40,7 +40,10 @@ export function stage(shared: Partial<Program> = {}, saved?: Proposal) {
   const turns: { readonly over: AbortSignal; readonly grant: () => void }[] = [];
   let route: Route = { kind: "hold" };
   const traffic: Traffic = {
-    route: (next) => router.route((route = next)),
+    route(next) {
+      route = next;
+      router.route(next);
+    },
     drain: (port, limitMs) => router.drain(port, limitMs),
     answerCount: (port) => router.answerCount(port),
     observed: (id) => router.observed(id),

@@ -65,7 +65,7 @@ export function addBackups(program: Command, node: Command, session: Session): v
     .description("Print the keys of a backup, as kv export does")
     .argument("<file>", "The backup", readPath)
     .option("--prefix <prefix>", "Only the keys with this prefix")
-    .addHelpText("after", examples("dister snapshot keys monday.backup --prefix shop/env | dister kv import -"))
+    .addHelpText("after", examples("dister snapshot keys monday.backup --prefix shop/flags | dister kv import -"))
     .action((file: string, { prefix = "" }: { prefix?: string }) =>
       session.daemon(["keys", "--from", file, `--prefix=${prefix}`]),
     );

@@ -275,7 +275,7 @@ function addEdit(kv: Command, session: Session): void {
     .option("--yes", "Do not ask for confirmation, even if the value is no longer valid JSON")
     .addOption(messageOption())
     .option(...SHOW_VALUES)
-    .addHelpText("after", examples("dister kv edit shop/env -m 'larger pool'"))
+    .addHelpText("after", examples("dister kv edit shop/limits -m 'larger pool'"))
     .action((key: string, options: Omit<EditOptions, "key">) =>
       session.write(({ client, write }) => {
         assertNoRequestId(write);

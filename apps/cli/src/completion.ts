@@ -53,7 +53,6 @@ export interface Completion {
 const KINDS: Readonly<Record<string, NameKind>> = {
   key: "key",
   prefix: "key",
-  env: "key",
   deploy: "service",
   "token run": "service",
   service: "service",

@@ -53,8 +53,6 @@ describe("kv import of a folder", () => {
   test("shows the difference, and writes only that, in one entry", async () => {
     const folder = folderWith({ ...FILES, "a/logo": Uint8Array.of(0, 255), ".git/HEAD": "", "a/.gitkeep": "" });
     symlinkSync("same", join(folder, "link"));
-    const others = { "shop/env@trial": "", "shop/@rollout": "" };
-    await client.kv.set(others);
     await client.kv.set("shop/leased", "", { ttlMs: 3_600_000 });
     const before = await stored();
     expect(await prune(folder, "--dry-run", "--show-values")).toBe(0);
@@ -104,7 +102,6 @@ describe("kv import of a folder", () => {
       () => kv("import", folderWith(FILES), "--prefix", "shop", "--prune"),
       "ends with a slash",
     ],
-    ["the key of a rollout", () => prune(folderWith({ ...FILES, "env@trial": "" })), "because rollouts use that key"],
     ["a large file", () => prune(folderWith({ ...FILES, z: "x".repeat(2 ** 20 + 1) })), "at most 1048576"],
     ["a value too large for JSON", () => prune(folderWith({ ...FILES, z: "\u0001".repeat(2 ** 20) })), "bytes of JSON"],
     ["a link to the outside", withLink("../secret"), "in the same folder"],
@@ -212,8 +209,7 @@ test.each(["put", "set"])("kv %s stores its message, and refuses a long one", as
 });
 
 test("a rollout refuses a long message before its first stage", async () => {
-  io.stdin = Readable.from([Buffer.from("A=1")]);
-  const argv = ["rollout", "k", "--file", "-", "--service", "shop", "-m", "é".repeat(513)];
+  const argv = ["env", "set", "shop", "A=1", "-m", "é".repeat(513)];
   expect([await run(argv, io), io.err]).toEqual([2, expect.stringContaining("invalid message: got 1026 bytes")]);
 });
 

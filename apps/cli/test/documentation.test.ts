@@ -20,10 +20,16 @@ const optionsOf = (command: Command): string[] => command.options.map(({ long })
 
 test("the reference lists every command, option, and exit code", () => {
   const text = read("docs/reference/cli.md");
+  const settings = read("docs/reference/dister-yaml.md");
+  const isListed = (option: string): boolean =>
+    option === "--version" ||
+    text.includes(option) ||
+    settings.includes(`\n| \`${option.slice(2)}\` |`) ||
+    settings.includes(`\`${option}\``);
   expect(commands).toContain("kv get");
   const missing = [
     ...commands.filter((name) => !new RegExp(`\`${name.replace("?", "\\?")}[ \`]`).test(text)),
-    ...all.flatMap(optionsOf).filter((option) => option !== "--version" && !text.includes(option)),
+    ...all.flatMap(optionsOf).filter((option) => !isListed(option)),
     ...Object.values(EXIT).filter((code) => !text.includes(`\n| ${code} | `)),
   ];
   expect(missing).toEqual([]);
@@ -37,8 +43,8 @@ function isCommandLine(line: string): boolean {
   const first = below(program, words[0]);
   if (first === undefined) return false;
   const second = below(first, words[1]);
-  // These groups also take a name in place of a command.
-  const isShort = ["lock", "rollout"].includes(first.name());
+  // This group also takes a name in place of a command.
+  const isShort = first.name() === "lock";
   if (second === undefined && first.commands.length > 0 && words.length > 1 && !isShort) return false;
   const known = [program, first, ...(second === undefined ? first.commands : [second])].flatMap(optionsOf);
   return words.every((word) => !/^--[a-z]/.test(word) || [...known, "--cfg"].includes(word.split("=")[0]!));
@@ -52,7 +58,7 @@ test("every command line in a guide has a command and options that exist", () =>
       line!.trim(),
     );
   });
-  expect(lines).toContain("kv history shop/env --show-values");
+  expect(lines).toContain("kv history shop/prod.env --show-values");
   expect(["kv lsit", "kv get a --yes", "stats"].filter(isCommandLine)).toEqual([]);
   expect(lines.filter((line) => !isCommandLine(line))).toEqual([]);
 });

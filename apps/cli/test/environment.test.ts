@@ -61,7 +61,7 @@ describe("env and deploy", () => {
 
   test("the key SERVICE/env of release 0.2.0 can be imported as #1, with its release", async () => {
     await client.kv.set(`${service}/env`, "RELEASE=r7\nA=1\n");
-    expect((await dister("env import S", (await dister("kv get S/env")).text)).code).toBe(0);
+    expect(await dister("env import S", (await dister("kv get S/env")).text)).toEqual(ends(0, "stored r7 (#1)"));
     expect(await current()).toMatchObject({ number: 1, release: "r7", variables: { A: "1" } });
   });
 

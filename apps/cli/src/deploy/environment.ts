@@ -1,7 +1,7 @@
 // `dister env`: reads and changes the variables of a service.
 
 import type { Client } from "@dister/client";
-import { NO_VERSION, purge, readApplication, type Version, versionText } from "@dister/deploy/browser";
+import { NO_VERSION, purge, readApplication, type Settings, type Version, versionText } from "@dister/deploy/browser";
 import {
   countText,
   isSealed,
@@ -35,13 +35,14 @@ export async function setVariables(
     readonly variables: Readonly<Record<string, string | undefined>>;
     prune?: boolean;
     release?: string | undefined;
+    settings?: Settings | undefined;
   },
   session: Session,
 ): Promise<Reply> {
-  const { service, variables, secret, prune, release } = request;
+  const { service, variables, secret, prune, release, settings } = request;
   if (request.purge)
     warn(session.io, "--purge erases the variables of all earlier versions, so no rollback can undo this change");
-  const reply = await runChange(client, { service, variables, secret, prune, release }, request, session);
+  const reply = await runChange(client, { service, variables, secret, prune, release, settings }, request, session);
   // An instance that has not followed does not keep the old values in the cluster.
   if (!request.purge || request.dryRun || (reply.exitCode && reply.exitCode !== EXIT.notFollowed)) return reply;
   const purged = await purgeVariables(client, { service }, session).catch((error: unknown) => {
@@ -70,7 +71,10 @@ export async function importVariables(
   }
   const kept = request.prune ? [] : Object.keys(current.variables).filter((name) => !Object.hasOwn(variables, name));
   if (kept.length > 0) warn(session.io, `${kept.join(", ")}: kept, although not in the file; add --prune to remove`);
-  return await setVariables(client, { ...request, variables, release: current.release ? undefined : inFile }, session);
+  const release = current.release ? undefined : inFile;
+  // With settings, a release is accepted for a service that the cluster does not know yet.
+  const settings = current === NO_VERSION && release !== undefined ? NO_VERSION.settings : undefined;
+  return await setVariables(client, { ...request, variables, release, settings }, session);
 }
 
 /** Opens the values that are sealed for old keys, and rolls them out sealed for the current key. */

@@ -1,5 +1,5 @@
 import { orNothing } from "@dister/model/shape";
-import { type CanaryComparison, COMPARISON, latencyMs, type Tally } from "@dister/supervisor/reports";
+import { type CanaryComparison, COMPARISON, latencyMs, sumComparisons } from "@dister/supervisor/reports";
 import { latencyBucket, sumsAfterFailure } from "@dister/supervisor/testing";
 import { expect, test } from "vitest";
 import { type CanaryLimits, comparisonWarnings, evidenceOf, judge, SOAK_EXTENSION_MS } from "./judge.ts";

@@ -7,6 +7,8 @@ export interface Kind<Value> {
   readonly expected: string;
   /** The JSON Schema of the value in a file. */
   readonly schema: object;
+  /** All valid values, if each has only one spelling. */
+  readonly choices?: readonly string[] | undefined;
   /** Converts the text that a person has written. The result must still pass {@link isValid}. */
   fromText(text: string): unknown;
   isValid(value: unknown): value is Value;
@@ -69,6 +71,7 @@ export function choice<const Value extends string>(...choices: readonly Value[])
   return {
     expected: `one of ${choices.join(", ")}`,
     schema: { enum: choices },
+    choices,
     fromText: (given) => given,
     isValid: (value): value is Value => choices.includes(value as Value),
     toText: (value) => value,
@@ -80,5 +83,6 @@ const SIGNALS = choice("SIGTERM", "SIGINT", "SIGQUIT", "SIGHUP", "SIGUSR1", "SIG
 export const SIGNAL: typeof SIGNALS = {
   ...SIGNALS,
   schema: { type: "string" },
+  choices: undefined,
   fromText: (given) => `SIG${given.toUpperCase().replace(/^SIG/, "")}`,
 };

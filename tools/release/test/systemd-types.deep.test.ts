@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { eventually } from "@dister/testing/system";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { canBootMachines, installPackages, Network, type SystemdMachine } from "./systemd-machines.ts";
 
 const SITE = `require("node:http").createServer((_, response) => response.end(process.env.RELEASE)).listen(process.env.PORT, process.env.HOST);`;
@@ -58,6 +58,10 @@ describe.skipIf(!canBootMachines())("a service with two process types under syst
       const { data } = JSON.parse(await vm1.sh("dister members --json"));
       expect(data.filter(({ voter }: { voter: boolean }) => voter)).toHaveLength(2);
     });
+  });
+
+  beforeEach(({ onTestFailed }) => {
+    onTestFailed(async () => console.error((await vm1.attempt("journalctl -u 'dister-*' -n 60; dister ps")).stdout));
   });
 
   afterAll(async () => {

@@ -1,9 +1,11 @@
 // A service as it is installed on this machine: a systemd unit for each process type, and the token that these units share.
 
-import { statSync } from "node:fs";
+import { mkdirSync, statSync } from "node:fs";
+import { dirname } from "node:path";
 import type { Client } from "@dister/client";
 import { WEB } from "@dister/model";
 import { DEFAULT_PORTS } from "@dister/types";
+import { onDisk } from "@dister/types/system";
 import { exists, readText } from "../files/files.ts";
 import { apiUrls, connect, type GlobalOptions } from "../session/connection.ts";
 import type { Io } from "../terminal/io.ts";
@@ -97,7 +99,10 @@ export class RunService {
     const { machine, system } = this;
     const texts = units.map((unit) => [unitPaths(unit).unit, runUnitText(unit)] as const);
     if (token === undefined) machine.remove(this.#tokenPath);
-    else if (token.secret !== this.tokens.stored?.secret) await machine.write(this.#tokenPath, token.secret);
+    else if (token.secret !== this.tokens.stored?.secret) {
+      onDisk("write", this.#tokenPath, () => mkdirSync(dirname(this.#tokenPath), { recursive: true, mode: 0o700 }));
+      await machine.write(this.#tokenPath, token.secret);
+    }
     // A unit file contains the id of the token, so a new token also changes that file.
     for (const [path, text] of [[DRAIN_PATH, DRAIN_UNIT_TEXT], ...texts]) {
       if (exists(path) && readText(path) === text) machine.report(`kept ${path}`);

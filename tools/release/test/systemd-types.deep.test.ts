@@ -107,7 +107,7 @@ describe.skipIf(!canBootMachines())("a service with two process types under syst
     const token = await vm1.sh("dister token create own --run shop");
     expect(await vm1.sh(`echo ${token} | ${add} --stdin 2>&1`)).toContain("restarted dister-shop.service");
     expect(await runTokens()).toHaveLength(0);
-    await eventually(async () => expect((await vm1.sh("dister ps shop")).match(/serving/g)).toHaveLength(2));
+    expect((await vm1.sh("dister ps shop")).match(/serving/g)).toHaveLength(2);
   });
 
   test("without a majority, rollback --local returns both types to the earlier release", async () => {

@@ -79,10 +79,12 @@ export async function install(request: InstallRequest, globals: GlobalOptions, i
   const units = plan.types.map((type) => ({ ...unitOf(type, checked, io), ...shared }));
   const isNewToken = token?.id !== earlier[0]?.token?.id;
   const renewed = isNewToken ? others.map((other) => ({ ...other, token: shared.token })) : [];
-  await installed.start([...units, ...renewed], token);
+  const started = [...units, ...renewed];
+  await installed.start(started, token);
+  if (isNewToken) await installed.releaseInstances();
   // Revoke the old token only after the restart, because the previous `dister run` needed it to drain its instance.
   if (isNewToken) await installed.revokeEarlierToken();
-  return await awaitUnits(installed, checked, { units, secret: token?.secret ?? "" });
+  return await awaitUnits(installed, checked, { units: started, secret: token?.secret ?? "" });
 }
 
 /**

@@ -3,7 +3,7 @@
 import { mkdirSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Client } from "@dister/client";
-import { WEB } from "@dister/model";
+import { serviceOfProcess, WEB } from "@dister/model";
 import { DEFAULT_PORTS } from "@dister/types";
 import { onDisk } from "@dister/types/system";
 import { exists, readText } from "../files/files.ts";
@@ -159,6 +159,26 @@ export class RunService {
       this.machine.report(`removed ${state}`);
     } catch (error) {
       this.machine.report(`warning: ${(error as Error).message}\nRemove ${state} yourself. It can contain passwords`);
+    }
+  }
+
+  /**
+   * Removes the absent instances that the earlier units have left. They belong to the name of the earlier token, so a unit with
+   * another token could not register.
+   */
+  async releaseInstances(): Promise<void> {
+    const { root, stored } = this.tokens;
+    await using client = this.tokens.connect(root ?? stored?.secret ?? "");
+    for (const { service, process = WEB, instance: id } of this.earlier) {
+      const name = serviceOfProcess(service, process);
+      const release = async (): Promise<void> => {
+        const instance = (await client.services.get(name))?.instances.find((one) => one.id === id);
+        if (instance?.state === "absent") await client.services.removeInstances({ name, id });
+      };
+      await release().catch(({ message }: Error) => {
+        const command = `dister service rm ${name} --instance ${id}`;
+        this.machine.report(`warning: ${message}\nIf the unit cannot register, run this as an administrator: ${command}`);
+      });
     }
   }
 

@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { until } from "@dister/testing/system";
+import { until, WITHOUT_ROOT } from "@dister/testing/system";
 import { describe, test } from "vitest";
 import { ask, MAIN, SOAK, supervisedServices } from "./supervised.ts";
 
@@ -173,7 +173,8 @@ test("env exec passes on variables, input, signals, and the exit code, but not t
   const { secret } = await node.client.tokens.bootstrap();
   const env = { ...process.env, DISTER_URL: node.url, DISTER_TOKEN: secret, NAME: "inherited" };
   for (const options of [[], ["--pass-token"]]) {
-    const child = spawn(process.execPath, [MAIN, "env", "exec", "job", ...options, "--", "sh", "-c", script], { env });
+    const [file, ...args] = [...WITHOUT_ROOT, process.execPath, MAIN];
+    const child = spawn(file, [...args, "env", "exec", "job", ...options, "--", "sh", "-c", script], { env });
     child.stdin.end("typed\n");
     const line = String(await once(child.stdout, "data")).trim();
     child.kill("SIGTERM");

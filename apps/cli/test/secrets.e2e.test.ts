@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { startTestNode } from "@dister/daemon/testing";
 import { isSealed } from "@dister/model";
-import { until } from "@dister/testing/system";
+import { Child, until, WITHOUT_ROOT } from "@dister/testing/system";
 import { expect, test } from "vitest";
-import { ask, SOAK, supervisedServices } from "./supervised.ts";
+import { ask, MAIN, SOAK, supervisedServices } from "./supervised.ts";
 
 const { node, currentOf, folder, program, dister, startRun, settled, instancesOf, processesOf, savedText } =
   await supervisedServices();
@@ -139,10 +139,12 @@ test("a fetch gets no sealed values, and neither it nor the program inherits a c
 test("env exec opens sealed values, and env get and env ls do not", async () => {
   const { attempt, succeed, keys } = await withPassword("cron");
   const exec = ["env", "exec", "cron", "--", "sh", "-c", `test "$DB" = ${FIRST}`];
-  await succeed(exec);
-  expect(await machine("other").attempt(exec)).toMatchObject({
+  const execOn = ({ env }: ReturnType<typeof machine>) =>
+    new Child([...WITHOUT_ROOT, process.execPath, MAIN, ...exec], { env: { ...env, DISTER_URL: node.url } }).ended;
+  expect(await execOn(machine("cron"))).toMatchObject({ code: 0 });
+  expect(await execOn(machine("other"))).toMatchObject({
     code: 1,
-    text: expect.stringContaining("cannot open DB"),
+    stderr: expect.stringContaining("cannot open DB"),
   });
   expect((await attempt(["env", "get", "cron", "DB"])).text).toContain("DB is sealed");
   expect((await succeed(["env", "ls", "cron", "--show-values"])).out).toMatch(/DB +\(sealed for the key \w{8}\)/);

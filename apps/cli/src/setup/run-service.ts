@@ -177,7 +177,9 @@ export class RunService {
       };
       await release().catch(({ message }: Error) => {
         const command = `dister service rm ${name} --instance ${id}`;
-        this.machine.report(`warning: ${message}\nIf the unit cannot register, run this as an administrator: ${command}`);
+        this.machine.report(
+          `warning: ${message}\nIf the unit cannot register, run this as an administrator: ${command}`,
+        );
       });
     }
   }

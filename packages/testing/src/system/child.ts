@@ -20,6 +20,13 @@ export interface ChildOptions {
   readonly hasInput?: boolean;
 }
 
+/**
+ * Put before a command that refuses root. Under root, the command then is another user in a namespace, and still owns root's files.
+ * The list is empty for all other users.
+ */
+export const WITHOUT_ROOT: readonly string[] =
+  process.geteuid?.() === 0 ? ["unshare", "--map-user=1000", "--map-group=1000"] : [];
+
 /** A child process with its output. It keeps this process alive only after {@link Child.ended} was read. */
 export class Child {
   readonly process: ChildProcessWithoutNullStreams;

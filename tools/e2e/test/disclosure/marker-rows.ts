@@ -52,8 +52,8 @@ export const ROWS: Readonly<Record<string, readonly (Row | string)[]>> = {
     fails("dister env get shop DB=$PLAIN", /no variable/),
   ],
   "env exec": [
-    `dister env exec shop -- sh -c 'test "$DB $VAULT" = "$PLAIN $SEALED"'`,
-    fails("dister env exec shop -- ./missing", /missing/),
+    `$WITHOUT_ROOT dister env exec shop -- sh -c 'test "$DB $VAULT" = "$PLAIN $SEALED"'`,
+    fails("$WITHOUT_ROOT dister env exec shop -- ./missing", /missing/),
   ],
   "env unset": [
     `${SCRATCH_SERVICE} dister env unset tmp DB $FLAG`,

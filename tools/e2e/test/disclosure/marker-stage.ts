@@ -7,7 +7,7 @@ import { type AddressInfo, createConnection, createServer } from "node:net";
 import { delimiter, join } from "node:path";
 import { connect } from "@dister/client";
 import { shellQuoted } from "@dister/model";
-import { type Child, reservePort, until } from "@dister/testing/system";
+import { type Child, reservePort, until, WITHOUT_ROOT } from "@dister/testing/system";
 import { expect } from "vitest";
 import { DaemonCluster } from "../../../../apps/daemon/test/daemons.ts";
 import { DISTER, start } from "../programs.ts";
@@ -95,6 +95,7 @@ export async function startStage() {
     PLAIN,
     SEALED,
     NODE: process.execPath,
+    WITHOUT_ROOT: WITHOUT_ROOT.join(" "),
     CONSUL: `http://127.0.0.1:${consul.port}`,
     OLD_CONSUL: await startOldConsul(),
     DISTER_URL: url,

@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import type { Child, ChildOptions } from "@dister/testing/system";
+import { type Child, type ChildOptions, WITHOUT_ROOT } from "@dister/testing/system";
 import { onTestFinished } from "vitest";
 import { DISTER, ROOT, start } from "../programs.ts";
 
@@ -28,7 +28,8 @@ export function folderWith(files: Readonly<Record<string, string>> = {}): string
 /** Starts a line such as `dister kv ls`, whose words are separated by spaces. The process is killed at the end of the test. */
 export function startLine(line: string, options: ChildOptions): Child {
   const [program = "", ...args] = line.split(" ");
-  const child = start([...PROGRAMS[program]!, ...args], options);
+  const prefix = line.startsWith("dister env exec ") ? WITHOUT_ROOT : [];
+  const child = start([...prefix, ...PROGRAMS[program]!, ...args], options);
   onTestFinished(async () => void (await child.signal("SIGKILL")));
   return child;
 }

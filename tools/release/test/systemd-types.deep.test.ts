@@ -32,7 +32,7 @@ cwd: "evil %h %n\t/$RELEASE"
 fetch: "${MARK}; cp /opt/code/* .\nExecStartPre=+/bin/touch /tmp/marks/root\ntrue"
 processes:
   web: { command: "${MARK}; exec node site.js # %h\n#User=root", stop-timeout: 24h }
-  low: { command: "${MARK}; grep CapAmb /proc/self/status > /tmp/capabilities; node site.js", port: 80, check: none }`;
+  low: { command: "${MARK}; node site.js", port: 82, check: none }`;
 const INSTALL = "dister run shop --install --user shop --listen 3000";
 const UNITS = "/etc/systemd/system";
 
@@ -108,6 +108,7 @@ describe.skipIf(!canBootMachines())("a service with two process types under syst
     expect(await vm1.sh(`echo ${token} | ${add} --stdin 2>&1`)).toContain("restarted dister-shop.service");
     expect(await runTokens()).toHaveLength(0);
     expect((await vm1.sh("dister ps shop")).match(/serving/g)).toHaveLength(2);
+    expect(await vm1.sh(`${INSTALL} 2>&1`)).not.toContain("restarted");
   });
 
   test("without a majority, rollback --local returns both types to the earlier release", async () => {
@@ -163,13 +164,14 @@ describe.skipIf(!canBootMachines())("a service with two process types under syst
     vm1.write("/opt/mark.js", `require("node:child_process").execSync(${JSON.stringify(MARK)});`);
     vm1.write("/opt/ci/dister.yaml", HOSTILE_FILE);
     const variables = "NODE_OPTIONS=--require=/opt/mark.js LD_PRELOAD=/missing.so -m $'\\e]0;title\\a'";
+    // The reboot has emptied /tmp.
     await vm1.sh("mkdir -p -m 1777 /tmp/marks");
     await vm1.attempt(`cd /opt/ci; ${pipeline} deploy shop v3 ${variables} --force`);
     const output = await commandsOfRoot();
     expect(output).toContain("shop is installed for the user shop, so root does not run its program");
     expect(output).not.toContain("\x1b");
     expect(await page()).toBe("v3");
-    expect(await vm1.sh("cat /tmp/capabilities")).toMatch(/^CapAmb:\s+0+$/);
+    expect(output).toContain("shop:low is not healthy on vm1");
     expect(await vm1.sh(`cat ${UNITS}/dister-shop*`)).not.toMatch(/marks|evil|Ambient|=root|86400/);
     expect(await outside()).toBe("shop");
   });

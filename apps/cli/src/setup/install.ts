@@ -178,7 +178,8 @@ async function checkUnits({ earlier, system }: RunService, { request, plan, acco
   for (const address of fixedAddresses(request))
     await assertUsable(system, address, unitName({ service, name, process: plan.listener }));
   const others = earlier.filter(({ process = WEB }) => !plan.types.includes(process));
-  return others.map(({ unit, command, ...other }): WholeInstallation => {
+  return others.map(({ unit, ...other }): WholeInstallation => {
+    const { command } = other;
     if (command !== undefined && other.user === account.name) return { ...other, command };
     const problem = command === undefined ? "was written by an older dister" : `runs as the user ${other.user}`;
     throw setupError(`${unit}.service ${problem}; nothing was changed. Add its type to --process, or uninstall it`);

@@ -2,12 +2,14 @@
 import { startTestNode, type TestNode } from "@dister/daemon/testing";
 import { type Child, until } from "@dister/testing/system";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { DISTER, start } from "../programs.ts";
 import { ALONE, folderWith, startLine } from "./stage.ts";
 
 let node: TestNode;
 beforeAll(async () => {
   node = await startTestNode();
   await node.client.kv.set("shop/env", "A=1");
+  await start([...DISTER, "env", "set", "shop", "A=1"], { env: { DISTER_URL: node.url } }).ended;
 });
 afterAll(() => node.stop());
 

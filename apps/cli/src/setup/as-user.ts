@@ -160,6 +160,6 @@ function copyOutput(source: Readable, target: Output): void {
 /** Escapes all control characters except line ends, tabs, and colors. Other sequences can make a terminal type an answer. */
 function harmless(text: string): string {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: colors start with the escape character.
-  const parts = text.split(/(\x1b\[[\d;]*m|[\n\r\t])/);
+  const parts = text.split(/(\x1b\[[\d;]*m|[\n\r\t])/); // oxlint-disable-line no-control-regex
   return parts.map((part, at) => (at % 2 === 0 ? printable(part) : part)).join("");
 }

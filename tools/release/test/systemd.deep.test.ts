@@ -154,10 +154,10 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
     }
   });
 
-  test("with a given token and sudo, it runs as the caller of sudo, and writes no setting into the unit", async () => {
+  test("with a given token and sudo, it does not run as the caller of sudo, and writes no setting into the unit", async () => {
     vm2.write("/root/run.token", await vm1.sh(`${ADMIN} token create vm2 --run shop`));
     vm2.write("/srv/install.sh", `cd /srv/shop/current; sudo DISTER_TOKEN_FILE=/root/run.token ${install()}`);
-    expect(await vm2.sh("sudo -u deploy bash /srv/install.sh")).toContain("as the user deploy");
+    expect(await vm2.sh("sudo -u deploy bash /srv/install.sh")).toContain("as the user shop");
     expect(await vm2.sh(`rm /root/run.token; cat ${UNIT}`)).not.toMatch(/server\.js|current|--count/);
     expect(await instances()).toEqual({ vm1: "passing", vm2: "passing" });
   });

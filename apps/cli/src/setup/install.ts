@@ -64,7 +64,7 @@ export async function install(request: InstallRequest, globals: GlobalOptions, i
     { ...request, hasPortOptions: request.portWords.length > 0 },
     { here: currentFolder(io), stored: current?.settings, earlierBase: earlier[0]?.baseDir },
   );
-  const user = request.user ?? earlier[0]?.user ?? (await defaultUser(installed, plan.baseDir, io));
+  const user = request.user ?? earlier[0]?.user ?? (await defaultUser(installed, plan.baseDir));
   const account = await system.accountThatRuns(user, process.argv[1]!);
   const checked = { request, plan, account };
   const others = await checkUnits(installed, checked);
@@ -161,10 +161,11 @@ function isDenied(error: unknown): boolean {
   return isDisterError(error, "DISTER_ERR_TOKEN") || isDisterError(error, "DISTER_ERR_DENIED");
 }
 
-/** Returns the user who called sudo, or else the user to whom root has given the base folder. It is never root. */
-async function defaultUser({ system }: RunService, folder: string, { env }: Io): Promise<string> {
-  const caller = env["SUDO_USER"];
-  if (caller && caller !== "root") return caller;
+/**
+ * Returns the user to whom root has given the base folder. It is never root, and never chosen for having called sudo: a deploy
+ * would then reach root through that user.
+ */
+async function defaultUser({ system }: RunService, folder: string): Promise<string> {
   const owner = chosenOwner(folder);
   const account = owner === undefined ? undefined : await system.account(String(owner));
   if (account !== undefined) return account.name;

@@ -61,7 +61,9 @@ export function rulesFor(
   const { stages: sizes = DEFAULTS.stages, replyTimeout: replyTimeoutMs = DEFAULTS.replyTimeoutMs } = settings;
   const refused = (message: string) => new DisterError("DISTER_ERR_INVALID", {}, { message });
   const active = activeInstances(instances);
-  const neededMs = Math.max(0, ...active.map(({ report }) => report!.detectionMs));
+  // An instance without processes has no check, and reports only the defaults.
+  const checking = active.filter(({ report }) => report!.count > 0);
+  const neededMs = Math.max(0, ...checking.map(({ report }) => report!.detectionMs));
   if (soakMs > 0 && soakMs < neededMs) {
     throw refused(`the soak must be 0, or at least ${durationText(neededMs)}, which a check needs to detect a failure`);
   }

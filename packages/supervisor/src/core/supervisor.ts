@@ -40,7 +40,7 @@ const LEAVING_MS = 5_000;
  * 1. A failure retires only the process that has failed.
  * 2. A serving process is retired only when its replacement serves, unless a program is exclusive, the count is lowered, or the
  *    supervisor stops.
- * 3. A replacement starts only while there are fewer extra processes than the program's `maxSurge`.
+ * 3. A replacement or a canary starts only while there are fewer extra processes than the program's `maxSurge`.
  * 4. Every process is in `#children` until nothing is left of it.
  * 5. There is at most one canary, and one standby (an old process kept to undo a trial). Neither outlasts the trial.
  */
@@ -156,7 +156,7 @@ export class Supervisor {
     this.#advanceFetches(nowMs);
     this.#setTarget(this.#stopping === undefined ? this.#versions.target(nowMs) : undefined);
     while (this.#seats.length < this.#count) this.#seats.push(newSeat(this.#seats.length + 1));
-    this.#advanceCanary();
+    this.#advanceCanary(nowMs);
     for (const seat of this.#seats) this.#advanceSeat(seat, nowMs);
     this.#removeSurplus();
     this.#advanceTurn();
@@ -213,7 +213,7 @@ export class Supervisor {
    * Starts a canary in the last seat when a trial asks for one, and stops it when it is no longer wanted. At the switch, the
    * canary keeps running, and replaces the old process in its seat.
    */
-  #advanceCanary(): void {
+  #advanceCanary(nowMs: number): void {
     const seat = this.#seats.find(({ canary }) => canary) ?? this.#keptSeats.at(-1);
     if (seat === undefined) return;
     const { version, step, canary: rules } = this.#versions.trial ?? {};
@@ -227,7 +227,8 @@ export class Supervisor {
         seat.canary = undefined;
       } else this.#retire(seat, canary);
     }
-    if (wanted !== undefined && !this.#isBlocked(wanted)) seat.canary ??= this.#start(seat, wanted);
+    const mayStart = wanted !== undefined && !this.#isBlocked(wanted) && this.#roomFor(wanted, nowMs) > 0;
+    if (mayStart) seat.canary ??= this.#start(seat, wanted);
   }
 
   /** Stops the standby when the trial is stored, and gives it requests again when the trial is undone. */
@@ -296,17 +297,22 @@ export class Supervisor {
   #replaceBatch(nowMs: number): void {
     const target = this.#target;
     if (target === undefined || nowMs < this.#successors.notBeforeMs || this.#isBlocked(target)) return;
-    const maxSurge = target.proposal.program.maxSurge ?? Math.ceil(this.#count / 2);
+    const outdated = this.#keptSeats.filter((seat) => this.#isOutdated(seat) && seat.successor === undefined);
+    // A failing process goes first, because replacing it costs nothing.
+    outdated.sort((a, b) => Number(b.current!.state === "failing") - Number(a.current!.state === "failing"));
+    for (const seat of outdated.slice(0, this.#roomFor(target, nowMs))) {
+      seat.successor = this.#start(seat, target);
+    }
+  }
+
+  /** Returns how many further extra processes a version may start now. */
+  #roomFor({ proposal }: Candidate, nowMs: number): number {
+    const maxSurge = proposal.program.maxSurge ?? Math.ceil(this.#count / 2);
     const beside = this.#seats
       .flatMap(({ successor, canary, standby }) => [successor, canary, standby])
       .filter(Boolean);
     const leaving = [...this.#children].filter((child) => child.isRetired && nowMs < child.retiredAtMs + LEAVING_MS);
-    const outdated = this.#keptSeats.filter((seat) => this.#isOutdated(seat) && seat.successor === undefined);
-    // A failing process goes first, because replacing it costs nothing.
-    outdated.sort((a, b) => Number(b.current!.state === "failing") - Number(a.current!.state === "failing"));
-    for (const seat of outdated.slice(0, Math.max(0, maxSurge - beside.length - leaving.length))) {
-      seat.successor = this.#start(seat, target);
-    }
+    return Math.max(0, maxSurge - beside.length - leaving.length);
   }
 
   /**

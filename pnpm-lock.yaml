@@ -863,6 +863,9 @@ importers:
       '@dister/client':
         specifier: workspace:*
         version: link:../../packages/client
+      '@dister/deploy':
+        specifier: workspace:*
+        version: link:../../packages/deploy
       '@dister/linearizability':
         specifier: workspace:*
         version: link:../linearizability
@@ -996,6 +999,9 @@ importers:
       '@dister/client':
         specifier: workspace:*
         version: link:../../packages/client
+      '@dister/deploy':
+        specifier: workspace:*
+        version: link:../../packages/deploy
       '@dister/dns':
         specifier: workspace:*
         version: link:../../packages/dns

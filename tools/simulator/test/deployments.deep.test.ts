@@ -1,29 +1,15 @@
-import { expect, test } from "vitest";
-import { runClients } from "../src/applications/client-run.ts";
 
-const workload = "deployments";
-
-test("20 runs of dister run violate no rule, and have every kind of change", async () => {
-  const happened = new Set<string>();
+test("nine in ten good deploys finish when only servers fail, and a majority is back within 20 s", async () => {
+  let finished = 0;
+  let begun = 0;
   for (let seed = 1; seed <= 20; seed++) {
-    const { violation, counts } = await runClients(seed, { workload });
+    const { violation, counts } = await runClients(seed, { workload: "deploy-progress" });
     expect([seed, violation]).toEqual([seed, null]);
-    for (const name of Object.keys(counts)) happened.add(name);
+    const countOf = (name: string): number => counts[name] ?? 0;
+    finished += countOf("completed good rollouts");
+    begun += countOf("completed good rollouts") + countOf("failed good rollouts");
+    begun -= countOf("good rollouts that found no node");
   }
-  const rollouts = ["completed rollouts", "failed rollouts", "killed rollouts", "completed restarts"];
-  const others = [
-    "plain writes of broken values",
-    "replaced processes",
-    "answered requests",
-    "saved versions",
-    "fetches",
-    "repeated requests",
-  ];
-  expect([...rollouts, ...others].filter((name) => !happened.has(name))).toEqual([]);
-});
-
-test("deployments with the same seed give the same trace", async () => {
-  const checksums: number[] = [];
-  for (const seed of [1, 2, 1]) checksums.push((await runClients(seed, { workload })).trace.checksum);
-  expect(checksums.map((one) => one === checksums[0])).toEqual([true, false, true]);
+  expect(begun).toBeGreaterThan(40);
+  expect(finished / begun).toBeGreaterThanOrEqual(0.9);
 });

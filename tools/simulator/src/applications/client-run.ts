@@ -8,7 +8,7 @@ import { Calls } from "./calls.ts";
 import { Cluster } from "./cluster.ts";
 import { Configs } from "./configs.ts";
 import { Route } from "./connection.ts";
-import { type Machine, runFaults } from "./faults.ts";
+import { type Machine, runFaults, runServerFaults } from "./faults.ts";
 import { Locks } from "./locks.ts";
 import { Registrations } from "./registrations.ts";
 import { Requests } from "./requests.ts";
@@ -24,7 +24,7 @@ const RECOVERY_MS = 90_000;
 const CHECK_MS = 100;
 const MACHINES = 3;
 
-/** `machines` has its own machines and faults, so it runs only alone. */
+/** `deploy-progress` and `machines` have their own faults, so they run only alone. */
 export const WORKLOADS = [
   "calls",
   "watches",
@@ -33,6 +33,7 @@ export const WORKLOADS = [
   "registrations",
   "configs",
   "deployments",
+  "deploy-progress",
   "machines",
 ] as const;
 export type WorkloadName = (typeof WORKLOADS)[number];
@@ -95,12 +96,14 @@ export async function runClients(seed: number, options: ClientRunOptions = {}): 
 class ClientRun {
   readonly #world: World;
   readonly #workloads: readonly Workload[];
+  readonly #isProgress: boolean;
   readonly #requests: Requests;
   readonly #machines: readonly Machine[];
   readonly #applications: Application[] = [];
 
   constructor(world: World, only: WorkloadName | undefined) {
     const random = world.simulation.random("workloads");
+    this.#isProgress = only === "deploy-progress";
     this.#requests = new Requests(world);
     const workloads = Object.entries({
       calls: new Calls(world),
@@ -109,11 +112,11 @@ class ClientRun {
       services: new Services(world, this.#requests),
       registrations: new Registrations(world),
       configs: new Configs(world),
-      deployments: new Deployments(world, () => this.#machines),
-    } satisfies Record<Exclude<WorkloadName, "machines">, Workload>);
+      deployments: new Deployments(world, () => this.#machines, this.#isProgress),
+    } satisfies Record<Exclude<WorkloadName, "deploy-progress" | "machines">, Workload>);
     const [first] = random.pick(workloads);
     const isChosen = (name: string): boolean =>
-      only === undefined ? name === first || random.chance(0.2) : name === only;
+      only === undefined ? name === first || random.chance(0.2) : name === (this.#isProgress ? "deployments" : only);
     this.#world = world;
     this.#workloads = workloads.filter(([name]) => isChosen(name)).map(([, workload]) => workload);
     this.#machines = Array.from({ length: MACHINES }, (_, at) => this.#newMachine(`machine${at + 1}`));
@@ -125,7 +128,8 @@ class ClientRun {
     this.#check();
     for (const server of cluster.servers) await server.start();
     const faultsMs = Math.max(...this.#workloads.map((workload) => workload.faultsMs ?? FAULTS_MS));
-    await runFaults(world, this.#machines, faultsMs, faults);
+    if (this.#isProgress) await runServerFaults(world, this.#machines, faultsMs);
+    else await runFaults(world, this.#machines, faultsMs, faults);
     world.isRecovering = true;
     const extraMs = Math.max(...this.#workloads.map((workload) => workload.extraRecoveryMs ?? 0));
     await this.#until(() => this.#workloads.map((workload) => workload.pending?.()).find(Boolean), extraMs);

@@ -93,6 +93,32 @@ export async function runFaults(
   await Promise.all([...faults, simulation.sleep(forMs, "faults end")]);
 }
 
+/** Lets only servers fail, one fault after the other, so that a majority is back within 20 s. Resolves when all are over. */
+export async function runServerFaults(world: World, machines: readonly Machine[], forMs: number): Promise<void> {
+  const { simulation } = world;
+  const random = simulation.random("server faults");
+  const faults = Object.entries<Fault>({
+    "stop of a node": FAULTS["stop of a node"],
+    "crash of a node": FAULTS["crash of a node"],
+    "power loss of a node": FAULTS["power loss of a node"],
+    partition,
+  });
+  while (world.nowMs < forMs) {
+    const [name, fault] = random.pick(faults);
+    // The rest of the 20 s is for the election.
+    const durationMs = random.next() * 18_000;
+    await simulation.sleep(random.between(3_000, 20_000), `${name} for ${durationMs.toFixed(0)} ms`);
+    world.count(name);
+    await fault({ world, machines, backups: [], durationMs, random });
+  }
+}
+
+async function partition(scene: Scene): Promise<void> {
+  const ends = someServers(scene).map((server) => scene.world.cluster.disturb(server));
+  await lasting(scene);
+  for (const end of ends) end();
+}
+
 function lasting({ world, durationMs }: Scene): Promise<void> {
   return world.simulation.sleep(durationMs, "a fault ends");
 }

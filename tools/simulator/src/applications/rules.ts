@@ -43,6 +43,11 @@ export const DEPLOYMENT_RULES = [
   "good-rollouts",
   "undone-trials",
   "fetched-code",
+  "extra-processes",
+  "final-rollbacks",
+  "repeated-rollbacks",
+  "kept-versions",
+  "saved-state",
 ] as const;
 
 /** The rules of the workload `machines`, which the same page explains. */

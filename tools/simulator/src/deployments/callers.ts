@@ -8,6 +8,8 @@ import { type SimulatedProcess, TIMING } from "./process.ts";
 export class Callers {
   readonly router: Router;
   isClosed = false;
+  /** True once the instance has been told to run no process, after it had one. */
+  wasEmptied = false;
   readonly #world: World;
   readonly #application: Application;
   readonly #processes: readonly SimulatedProcess[];
@@ -66,7 +68,7 @@ export class Callers {
   #rejected(waitedMs: number): void {
     const [world, processes] = [this.#world, this.#processes];
     const isSound = processes.some(({ hasPassed }) => hasPassed) && processes.every((one) => one.defectEndMs === 0);
-    if (isSound && !this.isClosed && waitedMs < TIMING.startTimeoutMs - 1)
+    if (isSound && !this.isClosed && !this.wasEmptied && waitedMs < TIMING.startTimeoutMs - 1)
       world.fail("no-request-lost", `${this.#application.name} rejects a request after ${waitedMs.toFixed(0)} ms`);
     world.count("rejected requests");
   }
@@ -84,7 +86,7 @@ export class Callers {
       this.#short.delete(request);
       // A request at a hanging process stays open until a drain cuts it.
       if (process.state === "hanging") return;
-      const status = process.environment.HARM === "requests" ? 500 : 200;
+      const status = process.behavior.harm === "requests" ? 500 : 200;
       const isRepeated =
         process.state === "exited" ? this.router.failed(request) : !this.router.answered(request, status);
       if (isRepeated) return world.count("repeated requests");

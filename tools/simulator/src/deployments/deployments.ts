@@ -1,37 +1,53 @@
-import { isDeepStrictEqual } from "node:util";
-import { configReports, SOAK_EXTENSION_MS } from "@dister/model";
+import { type InstanceReport, type Version } from "@dister/deploy";
+import { planLocalRollback } from "@dister/deploy/instance";
+import { drawHexId, isDisterError } from "@dister/types";
+import { instanceReportKey, serviceOfProcess } from "@dister/model";
 import { Application } from "../applications/application.ts";
 import type { Machine } from "../applications/faults.ts";
 import type { Rule } from "../applications/rules.ts";
 import type { Workload } from "../applications/workload.ts";
 import type { World } from "../applications/world.ts";
 import type { Random } from "../simulation/random.ts";
-import { Operator, SERVICE } from "./operator.ts";
+import { Disk } from "./disk.ts";
+import { isSound, Ledger, SERVICE } from "./ledger.ts";
+import { Operator } from "./operator.ts";
+import { VersionRules } from "./version-rules.ts";
 import { DEFECTS } from "./process.ts";
 import { Run, type RunParts, type Unit } from "./run.ts";
 
 /** An instance can use the cluster when that has been reachable for this long. */
 const REACHABLE_MS = 10_000;
 const CUT_MS = 35_000;
+/** The pause between two attempts to repair the application after the faults. */
+const REPAIR_MS = 2_000;
 
-/** A machine with `dister run`, which is started again whenever it has ended. */
+/** One process type on a machine. Its `dister run` is started again whenever it has ended. */
 interface Site extends Unit {
   readonly machine: Machine;
   run?: Run;
   /** When `run` was started. */
   startedMs?: number;
+  /** It is not started again before this time. */
+  downUntilMs: number;
+  /** When it last got a local rollback. */
+  orderedMs: number;
 }
 
-/** One service under `dister run` on each machine. The applications are its operators, and cause the faults of its processes. */
+/** One application under `dister run` on each machine. The simulated programs are its operators, and cause the faults of its processes. */
 export class Deployments implements Workload {
-  /** Long enough for several rollouts, and for a plain write to become the version to fall back on. */
+  /** Long enough for several rollouts, and for a forced deploy to become the version to fall back on. */
   readonly faultsMs = 90_000;
+  /** A rollout may begin its stages again after an outage, and a version that has failed is tried again with a growing delay. */
+  readonly extraRecoveryMs = 120_000;
+  /** Whether only good releases are deployed, one after the other, and nothing fails but the servers. */
+  readonly #isProgress: boolean;
+  readonly #ledger: Ledger;
   readonly #world: World;
   readonly #machines: () => readonly Machine[];
   readonly #random: Random;
   readonly #operator: Operator;
   readonly #faultShare: number;
-  /** How often the operators disturb a rollout, by a write or by killing it. */
+  /** How often the operators disturb a rollout, by another command or by killing it. */
   readonly #meddlingShare: number;
   /** How often the operators do nothing because a rollout is running. Without that, few rollouts would reach their late stages. */
   readonly #patience: number;
@@ -39,14 +55,16 @@ export class Deployments implements Workload {
   #sites: readonly Site[] = [];
   #nextActionMs = 3_000;
   #runCount = 0;
-  #isRepairing = false;
+  #nextRepairMs = 0;
   #isFinishing = false;
 
-  constructor(world: World, machines: () => readonly Machine[]) {
+  constructor(world: World, machines: () => readonly Machine[], isProgress: boolean) {
+    this.#isProgress = isProgress;
+    this.#ledger = new Ledger(world);
     this.#world = world;
     this.#machines = machines;
     this.#random = world.simulation.random("deployments");
-    this.#operator = new Operator(world, (sinceMs) => this.#isCalmSince(sinceMs));
+    this.#operator = new Operator(world, this.#ledger, (sinceMs) => this.#isCalmSince(sinceMs));
     this.#faultShare = this.#random.pick([0, 0.3, 0.7]);
     this.#meddlingShare = this.#random.pick([0, 0.1]);
     this.#patience = this.#random.pick([0, 0.9, 0.9]);
@@ -54,37 +72,44 @@ export class Deployments implements Workload {
   }
 
   start(application: Application): void {
-    const [{ nowMs }, random, operator] = [this.#world, this.#random, this.#operator];
+    const { nowMs } = this.#world;
+    const random = this.#random;
+    const operator = this.#operator;
     if (this.#sites.length === 0) this.#install();
     if (nowMs < this.#nextActionMs) return;
-    this.#nextActionMs = nowMs + random.next() * this.#intervalMs;
-    const { roller } = operator;
+    this.#nextActionMs = nowMs + random.next() * (this.#isProgress ? 2_000 : this.#intervalMs);
+    const { roller, commands } = operator;
+    if (this.#ledger.head === undefined && commands.length === 0 && (this.#isProgress || random.chance(0.7)))
+      return application.spawn(() => operator.force(application, false));
+    if (this.#isProgress) return commands.length > 0 ? undefined : application.spawn(() => operator.deployGood(application));
     if (roller !== undefined && random.chance(this.#meddlingShare / 2)) return this.#cutOff(random.pick(this.#sites));
     if (roller !== undefined && random.chance(this.#patience)) return;
     if (random.chance(this.#faultShare)) this.#causeFault();
-    else if (random.chance(roller ? this.#meddlingShare : 0.3))
-      application.spawn(() => operator.write(application, true));
+    else if (random.chance(roller ? 4 * this.#meddlingShare : 0.5)) this.#decide(application);
     else if (roller === undefined) application.spawn(() => operator.rollOut(application));
-    else if (random.chance(this.#meddlingShare)) this.#kill(roller);
-  }
-
-  /** A rollout that is still running may extend its soak, if its verdict is doubtful. */
-  get extraRecoveryMs(): number {
-    return this.#operator.roller === undefined ? 0 : SOAK_EXTENSION_MS;
+    else if (random.chance(this.#meddlingShare)) this.#kill(roller, "rollouts");
   }
 
   pending(): readonly [Rule, string] | undefined {
-    const { roller, stored } = this.#operator;
-    if (roller !== undefined) return ["time-limits", `the rollout of ${roller.name} does not end`];
-    if (stored.isBroken && !this.#isRepairing) {
-      const down = this.#sites.find((site) => !hasFallenBack(site));
-      if (down !== undefined) return ["saved-version", `${down.options.id} does not return to a version that works`];
+    const world = this.#world;
+    const [command] = this.#operator.commands;
+    if (command !== undefined && this.#nextRepairMs === 0)
+      return ["time-limits", `one of the ${command.what} of ${command.application.name} does not end`];
+    const down = this.#sites.find((site) => !hasFallenBack(site));
+    if (down !== undefined) return ["saved-version", `${nameOf(down)} does not return to a version that works`];
+    const current = this.#ledger.head?.current;
+    const problem = isSound(current)
+      ? this.#sites.map((site) => this.#pendingAt(site, current!)).find(Boolean)
+      : (["time-limits", "the stored version cannot be repaired"] as const);
+    if (problem !== undefined && command === undefined && world.nowMs >= this.#nextRepairMs) {
       const { application } = this.#machines()[0]!;
-      this.#isRepairing = true;
-      application.spawn(() => this.#operator.write(application, false).finally(() => (this.#isRepairing = false)));
+      this.#nextRepairMs = world.nowMs + REPAIR_MS;
+      application.spawn(async () => {
+        const hasDecided = await this.#operator.reconcile(application);
+        if (!hasDecided && !isSound(this.#ledger.head?.current)) await this.#operator.force(application, false);
+      });
     }
-    if (stored.isBroken || this.#isRepairing) return ["time-limits", "the stored version cannot be repaired"];
-    return this.#sites.map((site) => this.#pendingAt(site)).find(Boolean);
+    return problem ?? (command && ["time-limits", "the repair does not end"]);
   }
 
   finish(): readonly [Rule, string] | undefined {
@@ -94,52 +119,59 @@ export class Deployments implements Workload {
     return site && ["no-process-left", `${site.run!.application.name} does not end`];
   }
 
-  #pendingAt({ run, options }: Site): readonly [Rule, string] | undefined {
-    if (run?.state !== "running") return ["stored-version", `dister run does not stay up as ${options.id}`];
-    const { variables, release } = this.#operator.stored;
+  #pendingAt(site: Site, { runId, settings }: Version): readonly [Rule, string] | undefined {
+    const { run, options, disk } = site;
+    if (run?.state !== "running") return ["stored-version", `dister run does not stay up as ${nameOf(site)}`];
     const { remaining, application } = run;
+    const own = settings.processes[options.type];
+    const scaled = this.#ledger.counts[options.type] ?? own?.count ?? 1;
+    const count = own === undefined ? 0 : Math.min(scaled, own.exclusive ? 1 : scaled);
     const serving = remaining.filter(
-      ({ isPassing, isRetired, state, launch }) =>
-        isPassing &&
-        !isRetired &&
-        state === "working" &&
-        isDeepStrictEqual({ ...launch.variables }, variables) &&
-        Number.parseInt(launch.folder, 10) >= release,
+      (one) => one.isPassing && !one.isRetired && one.state === "working" && one.runId === runId,
     );
-    if (serving.length < options.count)
-      return [
-        "stored-version",
-        `${application.name} has ${serving.length} of ${options.count} with the stored version`,
-      ];
-    if (remaining.length > options.count)
-      return ["no-process-left", `${application.name} has ${remaining.length} processes, expected ${options.count}`];
-    const instance = this.#world.cluster.history.state.instance({ service: SERVICE, id: options.id });
-    const reports = configReports(instance?.meta);
-    const isSettled = reports.every(
-      ({ startId, trial, prepared, isChanging }) =>
-        startId === application.name && trial === undefined && !prepared && !isChanging,
-    );
-    if (instance?.mode === "active" && instance.status === 1 && reports.length > 0 && isSettled) return undefined;
-    return ["stored-version", `the cluster lists ${application.name} as ${JSON.stringify(instance)}`];
+    if (serving.length < count)
+      return ["stored-version", `${application.name} has ${serving.length} of ${count} with the stored version`];
+    if (remaining.length > count)
+      return ["no-process-left", `${application.name} has ${remaining.length} processes, expected ${count}`];
+    if (disk.order !== undefined || disk.state.memory?.head?.current.runId !== runId)
+      return ["saved-state", `the disk of ${application.name} does not have the stored version`];
+    const { state } = this.#world.cluster.history;
+    const instance = state.instance({ service: serviceOfProcess(SERVICE, options.type), id: options.id });
+    const text = instance?.lease === undefined ? undefined : state.kv(instanceReportKey(SERVICE, Number(instance.lease)))?.value;
+    const { startId, running, trial, isChanging, problems } = JSON.parse(text ?? "{}") as Partial<InstanceReport>;
+    const isSettled = startId === application.name && running === runId && !trial && !isChanging && !problems?.length;
+    if (instance?.mode === "active" && instance.status === 1 && isSettled) return undefined;
+    return ["stored-version", `the cluster lists ${application.name} as ${JSON.stringify(instance)}, with ${text}`];
   }
 
   #install(): void {
-    const [world, random, operator] = [this.#world, this.#random, this.#operator];
-    const [isExclusive, isWorker, isLocal] = [random.chance(0.35), random.chance(0.2), random.chance(0.25)];
-    const isHttp = !isWorker && random.chance(0.8);
+    const world = this.#world;
+    const random = this.#random;
+    const ledger = this.#ledger;
+    const { protocol, hasMailer } = this.#operator.releases;
+    const isLocal = random.chance(0.25) && protocol !== "none";
     const machines = this.#machines().slice(0, random.pick([1, 2, 3, 3]));
-    this.#sites = machines.map((machine, at) => {
+    ledger.watch();
+    this.#sites = machines.flatMap((machine, at) => {
       const address = `192.0.2.${at + 1}`;
-      const where = isLocal && !isWorker ? { host: "127.0.0.1", local: address } : { host: address };
-      const kind = { port: isWorker ? null : 3_000, count: isExclusive ? 1 : 1 + random.below(3), isExclusive, isHttp };
-      return {
-        machine,
-        fetched: new Set(),
-        opensSecrets: random.chance(0.4),
-        options: { id: `vm${at + 1}`, ...where, ...kind, installed: random.chance(0.5) || undefined },
-      };
+      const where = isLocal ? { host: "127.0.0.1", local: address } : { host: address };
+      const web = { type: "web", protocol, port: protocol === "none" ? null : 3_000, ...where };
+      const mailer = { type: "mailer", protocol: "none", port: null, host: address } as const;
+      return (hasMailer ? [web, mailer] : [web]).map((role) => {
+        const options = { id: `vm${at + 1}`, ...role, installed: random.chance(0.5) || undefined };
+        return {
+          machine,
+          options,
+          disk: new Disk(world),
+          rules: new VersionRules(world, ledger, nameOf({ options })),
+          opensSecrets: random.chance(0.4),
+          fetchFailsUntilMs: 0,
+          downUntilMs: 0,
+          orderedMs: 0,
+        };
+      });
     });
-    const parts: RunParts = { world, operator, onGap: (run) => this.#checkTurns(run) };
+    const parts: RunParts = { world, ledger, onGap: (run) => this.#checkTurns(run) };
     for (const site of this.#sites) {
       world.log(`installs ${JSON.stringify(site.options)}`);
       void this.#keepRunning(site, parts).catch((error: unknown) => world.simulation.fail(error as Error));
@@ -150,9 +182,9 @@ export class Deployments implements Workload {
   async #keepRunning(site: Site, parts: RunParts): Promise<void> {
     const world = this.#world;
     while (!this.#isFinishing) {
-      if (site.run === undefined || site.run.state === "ended") {
+      if ((site.run?.state ?? "ended") === "ended" && world.nowMs >= site.downUntilMs) {
         const application = new Application(world, `run${++this.#runCount}`, site.machine.routes);
-        world.log(`${application.name} starts as ${site.options.id}`);
+        world.log(`${application.name} starts as ${nameOf(site)}`);
         site.startedMs = world.nowMs;
         site.run = new Run(parts, site, application);
       }
@@ -160,19 +192,66 @@ export class Deployments implements Workload {
     }
   }
 
+  /** Runs a command that changes the application without a rollout. */
+  #decide(application: Application): void {
+    const random = this.#random;
+    const operator = this.#operator;
+    const rollBack = () => operator.rollBack(application);
+    const rollBackAndDie = (): Promise<void> => {
+      application.host.clock.setTimer(random.pick([10, 30, 1_000]) * random.next(), () => {
+        if (!this.#world.isRecovering) this.#kill(application, "rollbacks");
+      });
+      return rollBack();
+    };
+    const force = () => operator.force(application, true);
+    const scale = () => operator.scale(application);
+    const reconcile = async () => void (await operator.reconcile(application));
+    const purge = () => operator.purge(application);
+    const rare = random.pick([rollBackAndDie, purge, async () => this.#rollBackLocally(random.pick(this.#sites))]);
+    application.spawn(random.pick([force, force, force, rollBack, rollBack, scale, reconcile, rare, rare]));
+  }
+
+  /** As `dister rollback --local` does, often while the machine has no cluster. */
+  #rollBackLocally(chosen: Site): void {
+    const world = this.#world;
+    const { memory } = chosen.disk.state;
+    if (memory === undefined || chosen.disk.order !== undefined) return;
+    const stamp = { id: drawHexId(this.#random), author: "root", at: new Date(world.nowMs).toISOString() };
+    try {
+      const { plan, order } = planLocalRollback(SERVICE, memory, this.#operator.chooseDestination(), stamp);
+      world.log(`${chosen.options.id} is rolled back locally to ${order.version.runId}`);
+      world.count(plan.version === undefined ? "local rollbacks that keep the version" : "local rollbacks");
+      for (const site of this.#sites.filter(({ machine }) => machine === chosen.machine)) {
+        site.rules.noteOrder(order.id, order.version);
+        site.disk.order = order;
+        site.orderedMs = world.nowMs;
+      }
+      if (this.#random.chance(0.5)) this.#cutOff(chosen);
+    } catch (error) {
+      if (!isDisterError(error, "DISTER_ERR_INVALID")) throw error;
+    }
+  }
+
   #causeFault(): void {
-    const [world, random] = [this.#world, this.#random];
-    const run = random.pick(this.#sites).run!;
+    const world = this.#world;
+    const random = this.#random;
+    const site = random.pick(this.#sites);
+    const run = site.run!;
     if (run.state === "ended") return;
-    const fault = random.pick([...DEFECTS, "exited", "crash", "restart", "pause"] as const);
+    const ofMachine = ["crash", "restart", "pause", "absence", "failing fetch", "full disk"] as const;
+    const fault = random.pick([...DEFECTS, "exited", ...ofMachine] as const);
     const durationMs = random.next() * random.pick([2_000, 15_000]);
+    const longUntilMs = Math.min(world.nowMs + 10_000 + 3 * durationMs, this.faultsMs);
     world.log(`${fault} at ${run.application.name}, for ${durationMs.toFixed(0)} ms`);
-    if (fault === "crash") run.crash(random.chance(0.5));
+    if (fault === "absence") site.downUntilMs = longUntilMs;
+    if (fault === "crash" || fault === "absence") run.crash(random.chance(0.5));
+    else if (fault === "failing fetch") site.fetchFailsUntilMs = longUntilMs;
+    else if (fault === "full disk") site.disk.fullUntilMs = longUntilMs;
     else if (fault === "restart") run.stop();
     else if (fault === "pause") run.pause(durationMs, random.pick(["timers", "input"] as const));
     else {
       // A process with a defect of its own must not recover from it.
-      const candidates = run.remaining.filter(({ environment }) => fault === "exited" || !environment.DEFECT);
+      const candidates = run.remaining.filter(({ behavior }) => fault === "exited" || !behavior.defect);
       const victim = random.pick(candidates.filter(({ state }) => fault === "exited" || state === "working"));
       victim?.suffer(fault, durationMs);
     }
@@ -195,9 +274,10 @@ export class Deployments implements Workload {
     }
   }
 
-  #kill(roller: Application): void {
-    this.#world.log(`${roller.name} is killed during its rollout`);
-    this.#world.count("killed rollouts");
+  #kill(roller: Application, what: string): void {
+    if (roller.isClosing) return;
+    this.#world.log(`${roller.name} is killed during one of its ${what}`);
+    this.#world.count(`killed ${what}`);
     roller.crash(this.#random.chance(0.5));
     this.#machines()
       .find(({ application }) => application === roller)
@@ -206,9 +286,9 @@ export class Deployments implements Workload {
 
   #isCalmSince(sinceMs: number): boolean {
     return this.#sites.every(
-      ({ run, startedMs }) =>
+      ({ run, startedMs, orderedMs, fetchFailsUntilMs }) =>
         run?.state === "running" &&
-        startedMs! < sinceMs &&
+        Math.max(startedMs!, orderedMs, fetchFailsUntilMs) < sinceMs &&
         run.hasClusterSince(sinceMs - REACHABLE_MS) &&
         run.processes.every(({ defectEndMs }) => defectEndMs < sinceMs),
     );
@@ -216,7 +296,9 @@ export class Deployments implements Workload {
 
   /** Called when an exclusive instance has stopped its healthy process. */
   #checkTurns(run: Run): void {
-    const other = this.#sites.find((site) => site.run !== run && site.run?.gapSinceMs !== undefined)?.run;
+    const { type } = this.#sites.find((site) => site.run === run)!.options;
+    const siblings = this.#sites.filter((site) => site.run !== run && site.options.type === type);
+    const other = siblings.find((site) => site.run?.gapSinceMs !== undefined)?.run;
     if (other === undefined) return;
     const sinceMs = other.gapSinceMs! - REACHABLE_MS;
     if (!run.hasClusterSince(sinceMs) || !other.hasClusterSince(sinceMs)) return;
@@ -225,12 +307,19 @@ export class Deployments implements Workload {
   }
 }
 
-/** Whether all processes of a machine have come up although the stored version is broken, or it has nothing better to run. */
-function hasFallenBack({ run, saved, options }: Site): boolean {
-  if (saved === undefined || saved.variables["DEFECT"] !== undefined) return true;
+function nameOf({ options }: Pick<Site, "options">): string {
+  return `${options.id}/${options.type}`;
+}
+
+/** Whether a process of a machine has come up although its current version is broken, or it has nothing better to run. */
+function hasFallenBack({ run, options }: Site): boolean {
+  const { head, worked, counts } = run!.memory;
+  const saved = worked[0]?.version;
+  if (isSound(head?.current) || !run!.hasFallback || !isSound(saved) || counts[options.type] === 0) return true;
+  if ([saved, head?.current].some((version) => version?.settings.processes[options.type] === undefined)) return true;
   // A version whose check begins to fail is kept on purpose.
-  const up = run!.remaining.filter(
+  const isUp = run!.remaining.some(
     ({ hasPassed, state, isRetired }) => hasPassed && !isRetired && (state === "working" || state === "failing"),
   );
-  return run!.state === "running" && up.length >= options.count;
+  return run!.state === "running" && isUp;
 }

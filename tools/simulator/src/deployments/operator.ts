@@ -1,193 +1,224 @@
-import type { RolloutChange } from "@dister/client";
-import { parseTrial, restartKey, trialKey } from "@dister/model";
-import type { SavedVersion } from "@dister/supervisor";
+import {
+  type DeployOptions,
+  type DeployResult,
+  type Destination,
+  deploy,
+  differencesOf,
+  purge,
+  type RollbackPlan,
+  RolloutError,
+  readApplication,
+  reconcile,
+  restart,
+  rollback,
+  scale,
+  type Version,
+} from "@dister/deploy";
 import { isDisterError } from "@dister/types";
 import type { Application } from "../applications/application.ts";
-import type { World } from "../applications/world.ts";
+import { textOf, type World } from "../applications/world.ts";
 import type { Random } from "../simulation/random.ts";
-import { DEFECTS, type Environment, TIMING } from "./process.ts";
+import { behaviorOfVersion, isSound, type Ledger, SERVICE } from "./ledger.ts";
+import { EARLY_MS, type Flaw, Releases } from "./releases.ts";
 
-export const SERVICE = "shop";
-const [ENV_KEY, RESTART_KEY] = [`${SERVICE}/env`, restartKey(SERVICE)];
-const MALFORMED = "this is no variable";
-/** A defect that shows within this time must fail a rollout. */
-const EARLY_MS = 1_000;
 /** A rollout must succeed if there was no fault since this long before its start. */
 const CALM_MS = 3_000;
-const SOAK_MS = EARLY_MS + TIMING.checkIntervalMs + TIMING.checkTimeoutMs + 500;
+/** How long an operator who repairs the application waits for the machines. */
+const REPAIR_WAIT_MS = 5_000;
 
-/** Changes the environment and the code of the service, by rollouts and plain writes, and remembers what the cluster has stored. */
+type Outcome<T> = { readonly value: T } | { readonly error: unknown };
+
+/** Runs the operations of `@dister/deploy`, and checks their results. */
 export class Operator {
-  /** Whether this seed has `service restart`. */
-  readonly hasRestarts: boolean;
-  /** The link `current` on all machines. Each release has a higher number than the last. */
-  folder = "1";
+  readonly releases: Releases;
   readonly #world: World;
+  readonly #ledger: Ledger;
   readonly #random: Random;
   readonly #brokenShare: number;
-  /** The values of the environment that have been tried or written, by their text. */
-  readonly #environments = new Map<string, Environment>();
-  /** The release that each restart is for, by the id of its rollout. */
-  readonly #releases = new Map<string, number>();
-  readonly #storedNumbers = new Set<string | undefined>([undefined]);
-  readonly #storedRestarts = new Set<string | undefined>([undefined]);
-  /** The values that a rollout has tried, by `NUMBER`. */
-  readonly #triedNumbers = new Set<string | undefined>();
-  /** When the trial of each value was deleted, by `NUMBER`. The value on trial has no entry. */
-  readonly #trialEndsMs = new Map<string | undefined, number>();
-  #trialNumber: string | undefined;
   readonly #isCalmSince: (sinceMs: number) => boolean;
-  /** The application that runs a rollout. */
-  #roller: Application | undefined;
+  readonly #commands = new Set<{ readonly what: string; readonly application: Application }>();
+  #reconcileCount = 0;
+  #passwordCount = 0;
 
   /** @param isCalmSince - returns whether no instance has had a fault since a time. */
-  constructor(world: World, isCalmSince: (sinceMs: number) => boolean) {
+  constructor(world: World, ledger: Ledger, isCalmSince: (sinceMs: number) => boolean) {
     this.#isCalmSince = isCalmSince;
     this.#world = world;
+    this.#ledger = ledger;
     this.#random = world.simulation.random("operator");
-    this.hasRestarts = this.#random.chance(0.4);
+    this.releases = new Releases(this.#random);
     this.#brokenShare = this.#random.pick([0, 0.3, 0.6]);
-    world.cluster.listeners.add((event) => {
-      if (event.type === "kv" && event.key === trialKey(ENV_KEY)) this.#noteTrial(event.record?.value);
-      if (event.type !== "kv" || event.record === null) return;
-      if (event.key === RESTART_KEY) this.#storedRestarts.add(event.record.value);
-      if (event.key === ENV_KEY) this.#storedNumbers.add(this.#environments.get(event.record.value)?.NUMBER);
-    });
+  }
+
+  /** The commands that are running. */
+  get commands(): { readonly what: string; readonly application: Application }[] {
+    return [...this.#commands].filter(({ application }) => application.host.isAlive);
   }
 
   /** The application that runs a rollout now. */
   get roller(): Application | undefined {
-    return this.#roller?.host.isAlive ? this.#roller : undefined;
+    return this.commands.find(({ what }) => what.endsWith("rollouts"))?.application;
   }
 
-  /** What the cluster stores now. `release` is the oldest one that the last restart allows. */
-  get stored(): { readonly variables: Partial<Environment>; readonly isBroken: boolean; readonly release: number } {
-    const { state } = this.#world.cluster.history;
-    const text = state.kv(ENV_KEY)?.value ?? "";
-    const variables: Partial<Environment> = this.#environments.get(text) ?? {};
-    const release = this.#releases.get(state.kv(RESTART_KEY)?.value ?? "") ?? 0;
-    // A restore can remove the key, and the instances then keep their last version.
-    const isLost = text === "" && this.#storedNumbers.size > 1;
-    return { variables, isBroken: isLost || text === MALFORMED || variables.DEFECT !== undefined, release };
-  }
-
-  /** Returns when the trial of a value has ended, unless that value was ever stored. */
-  undoneAtMs(number: string | undefined): number | undefined {
-    // A restore can bring a trial back, or remove it, without an event.
-    this.#noteTrial(this.#world.cluster.history.state.kv(trialKey(ENV_KEY))?.value);
-    return this.#storedNumbers.has(number) ? undefined : this.#trialEndsMs.get(number);
-  }
-
-  wasStored({ variables, restarts }: SavedVersion): boolean {
-    return this.#storedNumbers.has(variables["NUMBER"]) && this.#storedRestarts.has(restarts?.[0]);
-  }
-
-  /** Whether a version has a defect that shows within seconds, and no rollout or restart can have vouched for it. */
-  isUnfit({ variables }: SavedVersion): boolean {
-    return variables["DEFECT"] !== undefined && !this.hasRestarts && !this.#triedNumbers.has(variables["NUMBER"]);
-  }
-
-  /** Writes the key without a rollout. */
-  async write(application: Application, mayBeBroken: boolean): Promise<void> {
+  /** Stores a release without trying it. */
+  async force(application: Application, mayBeBroken: boolean): Promise<void> {
     const isBroken = mayBeBroken && this.#random.chance(this.#brokenShare);
-    const value = isBroken && this.#random.chance(0.15) ? MALFORMED : this.#chooseValue(isBroken);
-    this.#world.log(`${application.name} writes ${JSON.stringify(value)}`);
-    this.#world.count(isBroken ? "plain writes of broken values" : "plain writes");
-    await application.await("a write", "time-limits", application.client.kv.set(ENV_KEY, value));
+    const change = { service: SERVICE, ...this.releases.next(isBroken ? "defect" : undefined) };
+    const options = { ...partsOf(application), force: true, signal: briefSignal(application) };
+    this.#world.log(`${application.name} forces ${JSON.stringify(change)}`);
+    const what = isBroken ? "forced deploys of broken releases" : "forced deploys";
+    await this.#run(application, what, deploy(application.client, change, options));
   }
 
-  /** Rolls out a value, or restarts the service with a new release. */
+  /** Deploys a good release with the default stages. */
+  async deployGood(application: Application): Promise<void> {
+    const change = { service: SERVICE, ...this.releases.next(undefined) };
+    this.#world.log(`${application.name} rolls out ${JSON.stringify(change)}`);
+    const outcome = await this.#run(application, "good rollouts", deploy(application.client, change, partsOf(application)));
+    // A command that reaches no node when it starts takes the address for wrong, and changes nothing.
+    if ("error" in outcome && isDisterError(outcome.error, "DISTER_ERR_PEER_UNREACHABLE"))
+      this.#world.count("good rollouts that found no node");
+  }
+
+  /** Rolls out a release or a variable, or restarts the application. */
   async rollOut(application: Application): Promise<void> {
-    const isBroken = this.#random.chance(this.#brokenShare);
-    if (this.hasRestarts && this.#random.chance(0.5)) {
-      this.#release(isBroken);
-      // After a failure, the operator repairs the link, even if the command was killed.
-      if (isBroken) this.#world.simulation.after(10_000, "the link is repaired", () => this.#release(false));
-      return await this.#run(application, { service: SERVICE }, false);
-    }
-    const harm =
-      !isBroken && this.#random.chance(0.3) ? this.#random.pick(["requests", "requests", "fetch"] as const) : undefined;
-    const value = this.#chooseValue(isBroken, harm);
-    const { NUMBER, WORKS_MS = 0 } = this.#environments.get(value)!;
-    this.#triedNumbers.add(NUMBER);
-    await this.#run(
-      application,
-      { service: SERVICE, key: ENV_KEY, value },
-      harm === "fetch" || (isBroken && Number(WORKS_MS) <= EARLY_MS),
-    );
-  }
-
-  async #run(application: Application, change: RolloutChange, mustFail: boolean): Promise<void> {
-    const [world, random, release] = [this.#world, this.#random, Number.parseInt(this.folder, 10)];
-    const what = change.key === undefined ? "restarts" : "rollouts";
-    world.log(`${application.name} rolls out ${JSON.stringify(change.value ?? this.folder)}`);
-    this.#roller = application;
-    const [startMs, isUndisturbed] = [world.nowMs, application.undisturbed()];
-    const [harm, storedHarm] = [this.#environments.get(change.value ?? "")?.HARM, this.stored.variables.HARM];
-    const restartsBroken = change.key === undefined && this.stored.isBroken;
-    const failsAfterSwitch = random.chance(0.25);
-    const running = application.client.rollouts.run(change, {
-      stages: random.pick([[1, "100%"], ["100%"], undefined]),
-      soakMs: SOAK_MS,
-      // Without requests, a change passes with a warning.
-      ...(harm === "requests" ? { minRequests: 1 } : { canary: random.chance(0.7) }),
-      verify: failsAfterSwitch ? ({ instances }) => !instances.some(({ report }) => report?.trial) : undefined,
-      replyTimeoutMs: 15_000,
-      stageTimeoutMs: 20_000,
-      ttlMs: random.pick([3_000, 10_000]),
-      signal: random.chance(0.15) ? application.signal() : undefined,
-      onProgress: ({ rollout }) => this.#releases.set(String(rollout.id), release),
-    });
-    const result = await application.await("a rollout", "time-limits", running);
-    if (this.#roller === application) this.#roller = undefined;
-    world.count("value" in result ? `completed ${what}` : `failed ${what}`);
-    const isCalm = isUndisturbed() && this.#isCalmSince(startMs - CALM_MS);
-    // Failures of the old version can hide those of a canary.
-    const isOldSound = "value" in result && storedHarm === undefined && !result.value.comparison?.old.failures;
-    if ("value" in result && (mustFail || (harm !== undefined && isOldSound)))
-      world.fail("broken-rollouts", `a rollout has stored ${JSON.stringify(change.value)}`);
-    if ("value" in result || !isDisterError(result.error, "DISTER_ERR_ROLLOUT")) return;
-    if (result.error.message.includes("requests failed with the change")) world.count("rollouts undone by requests");
-    if (
-      result.error.details["status"] !== "conflict" &&
-      harm === undefined &&
-      !failsAfterSwitch &&
-      !restartsBroken &&
-      isCalm
-    )
-      world.fail("good-rollouts", `without any fault, ${result.error.message}`);
-  }
-
-  #noteTrial(text: string | undefined): void {
-    this.#trialEndsMs.set(this.#trialNumber, this.#world.nowMs);
-    this.#trialNumber = this.#environments.get(parseTrial(text)?.value ?? "")?.NUMBER;
-    this.#trialEndsMs.delete(this.#trialNumber);
-  }
-
-  #release(isBroken: boolean): void {
-    this.folder = `${Number.parseInt(this.folder, 10) + 1}${isBroken ? "-broken" : ""}`;
-  }
-
-  /** Returns a new value, or sometimes an earlier one, as a rollback would. */
-  #chooseValue(isBroken: boolean, harm?: Environment["HARM"]): string {
     const random = this.#random;
-    const earlier = [...this.#environments].filter(
-      ([, { DEFECT, HARM }]) => HARM === harm && (DEFECT !== undefined) === isBroken,
-    );
-    if (earlier.length > 0 && random.chance(0.2)) return random.pick(earlier)[0];
-    const environment: Environment = {
-      NUMBER: String(this.#environments.size + 1),
-      START_MS: String(random.pick([100, 100, 1_000, 5_000])),
-      ...(random.chance(0.2) && { IGNORES_STOP: "1" }),
-      ...((harm === "fetch" || random.chance(0.3)) && { FETCH_MS: String(random.pick([500, 5_000, 30_000])) }),
-      ...(harm && { HARM: harm }),
-      ...(isBroken && { DEFECT: random.pick(DEFECTS) }),
-      ...(isBroken && random.chance(0.5) && { WORKS_MS: String(random.pick([200, EARLY_MS, 6_000])) }),
+    const { client, name } = application;
+    const kind = random.pick(["release", "release", "release", "release", "variable", "restart"] as const);
+    const flaw = kind === "release" ? this.#chooseFlaw() : undefined;
+    const change = kind === "release" ? this.releases.next(flaw) : { variables: { PASSWORD: `${++this.#passwordCount}` } };
+    const failsAtTheEnd = random.chance(0.25);
+    const startMs = this.#world.nowMs;
+    const isUndisturbed = application.undisturbed();
+    let isGood = false;
+    let hasSwitched = false;
+    const options: DeployOptions = {
+      ...partsOf(application),
+      stages: random.pick([["1", "100%"], ["100%"], undefined]),
+      // Without requests, a change passes with a warning.
+      ...(flaw === "requests" ? { minRequests: 1 } : { canary: random.chance(0.7) }),
+      verify: failsAtTheEnd ? () => !hasSwitched : undefined,
+      signal: random.chance(0.15) ? application.signal() : undefined,
+      onPlan: ({ version, before }) => (isGood = isSound(version) && isSound(before)),
+      onProgress: ({ rollout }) => (hasSwitched = rollout.stages.some((one) => one.step === "switch" && one.instances)),
     };
-    const text = Object.entries(environment)
-      .map(([name, value]) => `${name}=${value}\n`)
-      .join("");
-    this.#environments.set(text, environment);
-    return text;
+    this.#world.log(`${name} rolls out a ${kind}: ${JSON.stringify(change)}`);
+    const running =
+      kind === "restart" ? restart(client, SERVICE, options) : deploy(client, { service: SERVICE, ...change }, options);
+    const outcome = await this.#run(application, kind === "restart" ? "restarting rollouts" : "rollouts", running);
+    if ("value" in outcome) return this.#checkStored(outcome.value, flaw);
+    if (!(outcome.error instanceof RolloutError) || outcome.error.rollout.status === "aborted") return;
+    if (isGood && !failsAtTheEnd && isUndisturbed() && this.#isCalmSince(startMs - CALM_MS))
+      this.#world.fail("good-rollouts", `without any fault, ${outcome.error.message}`);
   }
+
+  /** Rolls back, and often does so again at once, as people do in an incident. */
+  async rollBack(application: Application): Promise<void> {
+    const destination = this.chooseDestination();
+    const isBare = (destination.release ?? destination.to) === undefined;
+    const { histories } = this.#world.cluster;
+    const historyCount = histories.length;
+    const attempt = async (what: string, mustStay: Version | undefined): Promise<RollbackPlan | undefined> => {
+      let stored: RollbackPlan | undefined;
+      const onStored = (plan: RollbackPlan): void => {
+        stored = plan;
+        if (plan.aborts !== undefined) this.#world.count("rollbacks during a deploy");
+        if (isBare && plan.version && plan.before.number === mustStay?.number && histories.length === historyCount)
+          this.#world.fail("repeated-rollbacks", `a rollback undoes #${mustStay.number}, although the last change was undone`);
+      };
+      const options = { ...partsOf(application), ...destination, onStored, wait: this.#random.chance(0.5) };
+      this.#world.log(`${application.name} rolls back ${JSON.stringify(destination)}`);
+      await this.#run(application, what, rollback(application.client, SERVICE, options));
+      return stored;
+    };
+    const what = isBare ? "bare rollbacks" : `rollbacks to a ${destination.to === undefined ? "release" : "number"}`;
+    const first = await attempt(what, this.#ledger.attemptedAfter);
+    // A rollback that has only aborted a restart has undone no change yet.
+    if (isBare && first !== undefined && first.aborts?.kind !== "restart" && this.#random.chance(0.6))
+      await attempt("repeated rollbacks", first.version ?? first.before);
+  }
+
+  chooseDestination(): Destination {
+    const random = this.#random;
+    const number = 1 + random.below(this.#ledger.head?.current.number ?? 1);
+    return random.pick([{}, {}, { to: number }, { release: `r${number}` }]);
+  }
+
+  async scale(application: Application): Promise<void> {
+    const random = this.#random;
+    const isMailer = this.releases.hasMailer && random.chance(0.5);
+    const counts = isMailer ? { mailer: random.below(3) } : { web: random.pick([1, 2, 3, 5, undefined]) };
+    this.#world.log(`${application.name} scales ${JSON.stringify(counts)}`);
+    await this.#run(application, "scalings", scale(application.client, SERVICE, counts, partsOf(application)));
+  }
+
+  async purge(application: Application): Promise<void> {
+    await this.#run(application, "purges", purge(application.client, SERVICE, partsOf(application)));
+  }
+
+  /** Decides a disagreement between the machines and the cluster. Returns false if there is none. */
+  async reconcile(application: Application): Promise<boolean> {
+    const { client, name } = application;
+    const read = await this.#run(application, "looks at the differences", readApplication(client, SERVICE));
+    if ("error" in read) return true;
+    const { summary, machines } = differencesOf(read.value);
+    if (summary === undefined) return false;
+    const decision = this.#random.pick(["cluster" as const, ...machines.map(({ name: machine }) => ({ machine }))]);
+    const options = { ...partsOf(application), signal: briefSignal(application) };
+    this.#world.log(`${name} decides for ${JSON.stringify(decision)}, because ${summary}`);
+    this.#reconcileCount++;
+    this.#ledger.decidedMs = Number.POSITIVE_INFINITY;
+    const outcome = await this.#run(application, "decisions", reconcile(client, SERVICE, decision, options));
+    // A write with an unknown outcome can still be applied.
+    if ("error" in outcome && isDisterError(outcome.error) && outcome.error.effect === "unknown") return true;
+    if (--this.#reconcileCount === 0) this.#ledger.decidedMs = this.#world.nowMs;
+    return true;
+  }
+
+  #chooseFlaw(): Flaw {
+    const random = this.#random;
+    if (random.chance(this.#brokenShare)) return "defect";
+    return random.chance(0.3) ? random.pick(["requests", "requests", "fetch"] as const) : undefined;
+  }
+
+  #checkStored({ status, plan: { version, before }, rollout }: DeployResult, flaw: Flaw): void {
+    if (status !== "done" || flaw === undefined) return;
+    const { worksMs = 0 } = behaviorOfVersion(version);
+    // If only an instance without processes takes part, nothing can show a flaw.
+    const hasRun = this.#ledger.started.has(version.runId);
+    // Failures of the old version can hide those of a canary.
+    const isOldSound = isSound(before) && !rollout?.comparison?.old.failures;
+    if (hasRun && { defect: worksMs <= EARLY_MS, fetch: true, requests: isOldSound }[flaw])
+      this.#world.fail("broken-rollouts", `a rollout has stored ${JSON.stringify(version)}`);
+  }
+
+  /** Awaits an operation. Its own timers keep a real program alive, so `Application.await` does not apply. */
+  async #run<T>(application: Application, what: string, running: Promise<T>): Promise<Outcome<T>> {
+    const world = this.#world;
+    const command = { what, application };
+    this.#commands.add(command);
+    try {
+      const value = await running;
+      world.count(`completed ${what}`);
+      world.count("results");
+      return { value };
+    } catch (error) {
+      if (!isDisterError(error) && (error as Error).name !== "AbortError") throw error;
+      world.log(`${application.name} fails in ${what}: ${textOf(error)}`);
+      world.count(`failed ${what}`);
+      return { error };
+    } finally {
+      this.#commands.delete(command);
+    }
+  }
+}
+
+function partsOf({ host, random, name }: Application) {
+  return { clock: host.clock, rng: random, author: name };
+}
+
+function briefSignal({ host }: Application): AbortSignal {
+  const controller = new AbortController();
+  host.clock.setTimer(REPAIR_WAIT_MS, () => controller.abort());
+  return controller.signal;
 }

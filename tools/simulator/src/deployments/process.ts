@@ -1,39 +1,45 @@
-// The program that `dister run` supervises. What a process does follows from its variables, its folder, and the seed.
+// The program that `dister run` supervises. What a process does follows from its command and the seed.
 
 import { sleep } from "@dister/model";
 import type { CheckResult, Launch, RunningProcess } from "@dister/supervisor";
 import type { Application } from "../applications/application.ts";
 import type { World } from "../applications/world.ts";
 
-/** The options of every simulated `dister run`, in milliseconds. They are shorter than the defaults, so that a run reaches them. */
+/** The settings of every simulated version, in milliseconds. They are shorter than the defaults, so that a run reaches them. */
 export const TIMING = {
   checkIntervalMs: 1_000,
   checkTimeoutMs: 1_000,
   startTimeoutMs: 8_000,
   hangTimeoutMs: 4_000,
   drainTimeoutMs: 2_000,
-  stopTimeoutMs: 2_000,
 };
 
 /** `failing`: it answers its check with an error. `exited`: its main process has ended, but may have left others behind. */
 export const DEFECTS = ["exited", "hanging", "failing"] as const;
 export type Defect = (typeof DEFECTS)[number];
 
-/** The variables that the program understands. Times are in milliseconds. */
-export type Environment = {
-  /** Makes each value unique. */
-  readonly NUMBER: string;
+/** What the code of a release does. It is the argument of the command. Times are in milliseconds. */
+export interface Behavior {
   /** The longest time until a process listens. */
-  readonly START_MS: string;
-  readonly IGNORES_STOP?: string;
+  readonly startMs: number;
+  readonly ignoresStop?: boolean | undefined;
   /** The time that the fetch of its code takes. Default: there is nothing to fetch. */
-  readonly FETCH_MS?: string;
-  /** A harm that no check shows. Only rollouts try such values. */
-  readonly HARM?: "requests" | "fetch";
-  readonly DEFECT?: Defect;
+  readonly fetchMs?: number | undefined;
+  /** A harm that no check shows. */
+  readonly harm?: "requests" | "fetch" | undefined;
+  readonly defect?: Defect | undefined;
   /** For how long a process works before its defect shows. Default: it never works. */
-  readonly WORKS_MS?: string;
-};
+  readonly worksMs?: number | undefined;
+}
+
+export function commandOf(behavior: Behavior): string[] {
+  return ["server", JSON.stringify(behavior)];
+}
+
+/** The reverse of {@link commandOf}. A version without a command has no behavior. */
+export function behaviorOf(command: string | readonly string[] | undefined): Partial<Behavior> {
+  return JSON.parse(command?.[1] ?? "{}") as Partial<Behavior>;
+}
 
 const RESULTS: Readonly<Record<SimulatedProcess["state"], CheckResult>> = {
   starting: { outcome: "unreachable", output: "nothing listens" },
@@ -56,6 +62,7 @@ export class SimulatedProcess implements RunningProcess {
   readonly pid: number;
   readonly port: number | undefined;
   readonly launch: Launch;
+  readonly behavior: Partial<Behavior>;
   readonly startedMs: number;
   readonly exited: Promise<string>;
   state: "starting" | "working" | Defect = "starting";
@@ -66,6 +73,9 @@ export class SimulatedProcess implements RunningProcess {
   isAtFault = false;
   /** Whether the supervisor has taken it out of use for good. */
   isRetired = false;
+  retiredMs = Number.POSITIVE_INFINITY;
+  /** Whether the count of its instance has been lower than its number. */
+  isSurplus = false;
   /** Whether it gets ordinary requests, or would if it passed its check. A canary and a standby do not. */
   isInUse: boolean;
   isToldToStop = false;
@@ -85,13 +95,13 @@ export class SimulatedProcess implements RunningProcess {
     this.launch = launch;
     this.startedMs = world.nowMs;
     this.exited = this.#exit.promise;
-    const { START_MS = "100", DEFECT, WORKS_MS } = this.environment;
-    world.simulation.after(parent.random.between(0.2, 1) * Number(START_MS), `${this.name} is up`, () => {
+    this.behavior = behaviorOf(launch.proposal.program.command);
+    const { startMs = 100, defect, worksMs } = this.behavior;
+    world.simulation.after(parent.random.between(0.2, 1) * startMs, `${this.name} is up`, () => {
       if (this.state !== "starting") return;
-      if (launch.folder.endsWith("broken")) return this.suffer("exited");
       this.state = "working";
-      if (DEFECT !== undefined && WORKS_MS === undefined) this.suffer(DEFECT);
-      else if (DEFECT !== undefined) world.simulation.after(Number(WORKS_MS), "a defect", () => this.suffer(DEFECT));
+      if (defect !== undefined && worksMs === undefined) this.suffer(defect);
+      else if (defect !== undefined) world.simulation.after(worksMs!, "a defect", () => this.suffer(defect));
     });
   }
 
@@ -99,8 +109,13 @@ export class SimulatedProcess implements RunningProcess {
     return `pid ${this.pid} of ${this.#parts.parent.name}`;
   }
 
-  get environment(): Partial<Environment> {
-    return this.launch.variables;
+  /** The `runId` of its version. */
+  get runId(): string {
+    return this.launch.proposal.id;
+  }
+
+  get isExclusive(): boolean {
+    return this.launch.proposal.program.isExclusive;
   }
 
   /** @param durationMs - after which it works again; default: never. */
@@ -132,8 +147,8 @@ export class SimulatedProcess implements RunningProcess {
     const { world, parent, onStop } = this.#parts;
     onStop(this);
     this.isToldToStop = true;
-    const mustBeKilled = this.state === "hanging" || (this.state !== "exited" && this.environment.IGNORES_STOP);
-    await parent.host.sleep(mustBeKilled ? TIMING.stopTimeoutMs : parent.random.between(1, 200));
+    const mustBeKilled = this.state === "hanging" || (this.state !== "exited" && this.behavior.ignoresStop);
+    await parent.host.sleep(mustBeKilled ? this.launch.proposal.program.stopTimeoutMs : parent.random.between(1, 200));
     this.state = "exited";
     this.isGone = true;
     this.defectEndMs = Math.min(this.defectEndMs, world.nowMs);

@@ -1,48 +1,55 @@
-import { isDeepStrictEqual } from "node:util";
-import { sleep, type Variables } from "@dister/model";
-import {
-  type FetchFailure,
-  type InstanceOptions,
-  type Launch,
-  type SavedVersion,
-  SupervisedInstance,
-  type Traffic,
-} from "@dister/supervisor";
+import type { Version } from "@dister/deploy";
+import { type InstanceOptions, type Memory, type RunState, StateKeeper, SupervisedInstance } from "@dister/deploy/instance";
+import { sleep } from "@dister/model";
+import type { FetchFailure, Launch, Proposal, Traffic } from "@dister/supervisor";
 import type { Application } from "../applications/application.ts";
 import { textOf, type World } from "../applications/world.ts";
 import { Callers } from "./callers.ts";
-import { type Operator, SERVICE } from "./operator.ts";
-import { SimulatedProcess, TIMING } from "./process.ts";
+import type { Disk } from "./disk.ts";
+import { isSound, type Ledger, SERVICE } from "./ledger.ts";
+import { behaviorOf, SimulatedProcess } from "./process.ts";
+import type { VersionRules } from "./version-rules.ts";
 
-/** A start with a saved version waits two seconds for the cluster. */
-const SAVED_START_MS = 2_100;
+/** A start with a saved version waits half a second for the cluster, and may have to open sealed values. */
+const SAVED_START_MS = 1_000;
+/** A retired process counts as an extra one for 5 s. The rules learn a little late that it was retired. */
+const LEAVING_MS = 4_900;
 const TTL_MS = 10_000;
 /** An instance that has the cluster learns within this time that a trial has ended. */
 const UNDO_MS = 1_500;
 
 /** What stays the same on a machine when its `dister run` is started again. */
 export interface Unit {
-  readonly options: Pick<
-    InstanceOptions,
-    "id" | "host" | "port" | "count" | "isExclusive" | "isHttp" | "local" | "installed"
-  >;
-  /** The releases on its disk, by `NUMBER`. */
-  readonly fetched: Set<string | undefined>;
-  /** Its environment has sealed values, so no version is ready at once, not even the commit of a trial. */
+  readonly options: Pick<InstanceOptions, "id" | "type" | "host" | "port" | "protocol" | "local" | "installed">;
+  readonly disk: Disk;
+  readonly rules: VersionRules;
+  /** Its versions have sealed values, so none is ready at once. */
   readonly opensSecrets: boolean;
-  saved?: SavedVersion;
+  /** No fetch succeeds before this time. */
+  fetchFailsUntilMs: number;
 }
 
 export interface RunParts {
   readonly world: World;
-  readonly operator: Operator;
+  readonly ledger: Ledger;
   /** Called when a healthy exclusive process is taken out of use. */
   readonly onGap: (run: Run) => void;
 }
 
+/** Shows each change of its memory to the rules. */
+class ObservedKeeper extends StateKeeper {
+  onUpdate: (before: Memory) => void = () => {};
+
+  override update(change: RunState): void {
+    const before = this.memory;
+    super.update(change);
+    this.onUpdate(before);
+  }
+}
+
 /**
  * One start of `dister run`, assembled as in the CLI, and the rules for its processes. The rules only see what the supervisor does
- * with the launcher, the router, and `save`. A run is *running*, then *stopping*, and then *ended*; a crash ends it at once.
+ * with the launcher, the router, and its state; only the wanted count comes from its status. A run is *running*, then *stopping*, and then *ended*; a crash ends it at once.
  */
 export class Run {
   readonly application: Application;
@@ -55,13 +62,18 @@ export class Run {
   readonly #unit: Unit;
   readonly #callers: Callers | undefined;
   readonly #instance: SupervisedInstance;
+  readonly #keeper: ObservedKeeper;
+  /** The `runId` of each version whose last fetch has succeeded. */
+  readonly #ready = new Set<string>();
+  #hasFallback: boolean;
   /** The last time at which a healthy exclusive process was taken out of use, and the number of processes until then. */
   #gap: { readonly sinceMs: number; readonly processCount: number } | undefined;
 
   constructor(parts: RunParts, unit: Unit, application: Application) {
-    const { world, operator } = parts;
+    const { world } = parts;
     const { client, host, random, name } = application;
-    const { options, saved } = unit;
+    const { options, disk, rules } = unit;
+    const log = (line: string): void => world.log(`${name}: ${line}`);
     this.application = application;
     this.#parts = parts;
     this.#unit = unit;
@@ -69,30 +81,45 @@ export class Run {
       options.port === null
         ? undefined
         : new Callers(world, application, this.processes, (process) => this.#checkUndone(process));
+    rules.noteStart();
+    const ownDisk = disk.openFor(application, () => rules.noteWrite());
+    this.#keeper = new ObservedKeeper({ disk: ownDisk, clock: host.clock, log }, disk.state);
+    this.#keeper.onUpdate = (before) => this.#checkMemory(before);
+    const saved = this.memory.worked[0]?.version;
+    this.#hasFallback = saved?.settings.processes[options.type] !== undefined && !saved.isPurged;
+    const launcher = {
+      resolveFolder: ({ variables }: Proposal) => `/srv/${variables["RELEASE"]}`,
+      start: (launch: Launch) => this.#start(launch),
+      fetch: (proposal: Proposal, signal: AbortSignal) => this.#prepare(proposal, signal),
+    };
+    const traffic = this.#callers && this.#observed(this.#callers.router);
     this.#instance = new SupervisedInstance(
-      {
-        ...{ client, clock: host.clock, rng: random, log: (line) => world.log(`${name}: ${line}`) },
-        launcher: {
-          resolveFolder: () => operator.folder,
-          start: (launch) => this.#start(launch),
-          fetch: (variables, signal) => {
-            if (this.#lacks(variables)) return this.#fetch(variables, signal);
-            return unit.opensSecrets ? host.sleep(random.between(1, 200)).then(() => undefined) : undefined;
-          },
-        },
-        traffic: this.#callers && this.#observed(this.#callers.router),
-        save: (version) => this.#save(version),
-      },
-      { ...TIMING, ...options, saved, service: SERVICE, envKeys: [], startId: name, ttlMs: TTL_MS, minWaitMs: 200 },
+      { client, clock: host.clock, rng: random, log, keeper: this.#keeper, launcher, traffic },
+      { ...options, service: SERVICE, overrides: {}, weight: 100, startId: name, ttlMs: TTL_MS, minWaitMs: 200 },
     );
     void this.#instance.refused.then((error) => {
       world.log(`${name} is refused: ${textOf(error)}`);
       this.stop();
     });
     host.clock.setTimer(SAVED_START_MS, () => {
-      if (saved && this.state === "running" && this.#pausedUntilMs === 0 && this.processes.length === 0)
+      const hasTarget = this.#instance.supervisor.status.target !== undefined;
+      const hasStarted = this.processes.length > 0 || (hasTarget && this.#count === 0);
+      if (saved && !saved.isPurged && this.state === "running" && this.#pausedUntilMs === 0 && !hasStarted)
         world.fail("saved-version", `${name} has not started its saved version`);
     });
+  }
+
+  get memory(): Memory {
+    return this.#keeper.memory;
+  }
+
+  /** Whether it has a version to return to. */
+  get hasFallback(): boolean {
+    return this.#hasFallback;
+  }
+
+  get #count(): number {
+    return this.#instance.supervisor.status.count;
   }
 
   /** The processes of which something is left. */
@@ -128,6 +155,7 @@ export class Run {
       await this.#instance.drain();
       if (this.#callers !== undefined) this.#callers.isClosed = true;
       await this.#instance.stop();
+      await this.#keeper.close();
       const [left] = this.remaining;
       if (left !== undefined) world.fail("no-process-left", `${left.name} remains after the end of its supervisor`);
       if (this.#fetchCount > 0) world.fail("no-process-left", `a fetch remains after the end of ${application.name}`);
@@ -142,30 +170,71 @@ export class Run {
     this.state = "ended";
   }
 
-  #lacks({ FETCH_MS, NUMBER }: Variables): boolean {
-    return FETCH_MS !== undefined && !this.#unit.fetched.has(NUMBER);
+  #checkMemory(before: Memory): void {
+    const { memory } = this;
+    const { rules, options } = this.#unit;
+    this.#markSurplus();
+    if (before.head !== undefined && memory.head !== undefined) rules.checkHead(before.head, memory.head);
+    const worked = memory.worked[0]?.version;
+    if (worked === undefined || worked.runId === before.worked[0]?.version.runId) return;
+    rules.checkWorked(memory, this.#hasFallback && this.#count > 0);
+    this.#hasFallback = worked.settings.processes[options.type] !== undefined;
   }
 
-  async #fetch({ FETCH_MS, NUMBER, HARM }: Variables, signal: AbortSignal): Promise<FetchFailure | undefined> {
+  #markSurplus(): void {
+    const count = this.#count;
+    for (const process of this.remaining) process.isSurplus ||= process.launch.number > count;
+    if (count === 0 && this.processes.length > 0 && this.#callers !== undefined) this.#callers.wasEmptied = true;
+  }
+
+  #lacks({ program, variables }: Proposal): boolean {
+    return behaviorOf(program.command).fetchMs !== undefined && !this.#unit.disk.releases.has(variables["RELEASE"]);
+  }
+
+  #prepare(proposal: Proposal, signal: AbortSignal): Promise<FetchFailure | undefined> | undefined {
     const { host, random } = this.application;
-    this.#parts.world.count("fetches");
+    const markReady = (): undefined => void (signal.aborted || this.#ready.add(proposal.id));
+    this.#ready.delete(proposal.id);
+    if (this.#lacks(proposal)) return this.#fetch(proposal, signal).then((failure) => failure ?? markReady());
+    return this.#unit.opensSecrets ? host.sleep(random.between(1, 200)).then(markReady) : markReady();
+  }
+
+  async #fetch({ program, variables }: Proposal, signal: AbortSignal): Promise<FetchFailure | undefined> {
+    const { host, random } = this.application;
+    const { world } = this.#parts;
+    const { fetchMs, harm } = behaviorOf(program.command);
+    world.count("fetches");
     this.#fetchCount++;
-    await sleep(host.clock, random.between(0.5, 1) * Number(FETCH_MS), signal);
+    await sleep(host.clock, random.between(0.5, 1) * fetchMs!, signal);
     await host.sleep(random.between(1, 500));
     this.#fetchCount--;
-    if (signal.aborted || HARM === "fetch") return { reason: "the fetch exited with code 1", output: [] };
-    this.#unit.fetched.add(NUMBER);
+    if (signal.aborted || harm === "fetch" || world.nowMs < this.#unit.fetchFailsUntilMs)
+      return { reason: "the fetch exited with code 1", output: [] };
+    this.#unit.disk.releases.add(variables["RELEASE"]);
     return undefined;
   }
 
+  /** Whether a version has run here, or nothing speaks against it while the machine is asked for it. */
+  #canRun(version: Version): boolean {
+    const { runId } = version;
+    const own = this.processes.filter((one) => one.runId === runId);
+    if (own.some(({ hasPassed, isRetired }) => hasPassed && !isRetired)) return true;
+    const isWanted = this.memory.head?.current.runId === runId;
+    return isWanted && isSound(version) && this.#ready.has(runId) && own.every((one) => one.defectEndMs === 0);
+  }
+
   /** Called for each request. A trial that was undone must lose its requests soon. */
-  #checkUndone({ environment, name, isInUse, startedMs }: SimulatedProcess): void {
-    const { world, operator } = this.#parts;
-    const undoneMs = operator.undoneAtMs(environment.NUMBER);
-    if (undoneMs === undefined || this.#unit.options.isExclusive || this.state !== "running") return;
-    const others = this.processes.filter((one) => one.environment.NUMBER !== environment.NUMBER);
+  #checkUndone({ runId, name, isInUse, startedMs }: SimulatedProcess): void {
+    const { world, ledger } = this.#parts;
+    const undoneMs = ledger.undoneAtMs(runId);
+    if (undoneMs === undefined || this.state !== "running") return;
+    const others = this.processes.filter((one) => one.runId !== runId);
+    const wanted = this.memory.head?.current.runId;
+    const old = others.filter((one) => one.runId === wanted && one.startedMs < startedMs && one.retiredMs > startedMs);
     const hasStandby =
-      others.some((one) => one.hasPassed && one.startedMs < startedMs) && others.every((one) => one.defectEndMs === 0);
+      old.some((one) => one.hasPassed) &&
+      this.processes.every((one) => !one.isExclusive && !one.isSurplus) &&
+      others.every((one) => one.defectEndMs === 0);
     const isInformed = this.hasClusterSince(undoneMs - TTL_MS);
     // Without the cluster, a canary ends after one lease, and an instance that has switched keeps its version.
     const limitMs = isInformed && hasStandby ? UNDO_MS : isInUse ? Number.POSITIVE_INFINITY : TTL_MS + UNDO_MS;
@@ -175,12 +244,18 @@ export class Run {
   }
 
   async #start(launch: Launch): Promise<SimulatedProcess> {
-    const [{ world }, parent, { options }] = [this.#parts, this.application, this.#unit];
-    if (this.#lacks(launch.variables))
+    const { world, ledger } = this.#parts;
+    const { options, rules } = this.#unit;
+    const parent = this.application;
+    const { id, program } = launch.proposal;
+    if (this.#lacks(launch.proposal))
       world.fail("fetched-code", `${parent.name} starts a release that it has not fetched`);
-    const [other] = this.remaining;
-    if (options.isExclusive && other !== undefined)
-      world.fail("exclusive-programs", `a process starts while ${other.name} still exists`);
+    const other = this.remaining.find(({ isExclusive }) => isExclusive || program.isExclusive);
+    if (other !== undefined) world.fail("exclusive-programs", `a process starts while ${other.name} still exists`);
+    const earlier = rules.undoneBy(id);
+    if (earlier !== undefined && this.#canRun(earlier))
+      world.fail("final-rollbacks", `${parent.name} starts ${id}, although it can run ${earlier.runId} of a rollback`);
+    ledger.started.add(id);
     const onStop = (stopped: SimulatedProcess): void => {
       this.#retire(stopped);
       this.#callers?.checkIdle(stopped);
@@ -189,14 +264,40 @@ export class Run {
     const process = new SimulatedProcess({ world, parent, onStop }, launch, identity);
     this.processes.push(process);
     world.count("processes");
+    this.#checkSurge(process);
     await parent.host.sleep(parent.random.between(1, 20));
     return process;
+  }
+
+  /** Called when a process starts. It is an extra one if a process with its number is in use. */
+  #checkSurge(started: SimulatedProcess): void {
+    const { world } = this.#parts;
+    const { number, proposal } = started.launch;
+    const counted = this.remaining.filter((one) => !one.isAtFault && world.nowMs < one.retiredMs + LEAVING_MS);
+    if (!counted.some((one) => one !== started && one.launch.number === number && one.isInUse)) return;
+    const count = Math.max(this.#count, ...counted.map(({ launch }) => launch.number));
+    const maxSurge = proposal.program.maxSurge ?? Math.ceil(count / 2);
+    if (counted.length > count + maxSurge)
+      world.fail("extra-processes", `${started.name} is one of ${counted.length}, with ${count} and ${maxSurge} extra allowed`);
+  }
+
+  /** Once a process of a rollback serves, those of the undone version get requests only under overload. */
+  #checkRoute(ports: readonly number[]): void {
+    const routed = this.remaining.filter(({ port }) => ports.includes(port!));
+    for (const { runId, name } of routed) {
+      const earlier = this.#unit.rules.undoneBy(runId)?.runId;
+      const isWanted = earlier !== undefined && earlier === this.#instance.supervisor.status.target?.id;
+      if (isWanted && routed.some((one) => one.runId === earlier))
+        this.#parts.world.fail("final-rollbacks", `${name} was rolled back, and shares the requests with ${earlier}`);
+    }
   }
 
   #observed(router: Traffic): Traffic {
     return {
       route: (route) => {
         const ports = route.kind === "forward" ? [...route.ports, ...(route.overflow ?? [])] : [];
+        if (route.kind === "forward") this.#checkRoute(route.ports);
+        this.#markSurplus();
         for (const process of this.remaining) process.isInUse ||= ports.includes(process.port!);
         for (const process of this.remaining)
           if (process.isPassing && !ports.includes(process.port!)) this.#takeOutOfUse(process);
@@ -213,48 +314,33 @@ export class Run {
 
   #retire(process: SimulatedProcess): void {
     process.isRetired = true;
+    process.retiredMs = Math.min(process.retiredMs, this.#parts.world.nowMs);
     this.#takeOutOfUse(process);
   }
 
   /** Called whenever the supervisor takes a process out of use. It needs a reason for one that has served and still answers. */
   #takeOutOfUse(process: SimulatedProcess): void {
-    const { world, operator, onGap } = this.#parts;
+    const { world, onGap } = this.#parts;
     if (!process.isInUse) return;
     process.isInUse = false;
     if (this.state !== "running" || !process.hasPassed || process.isAtFault) return;
+    const { launch, pid, name, runId } = process;
+    const { target } = this.#instance.supervisor.status;
+    if (process.isSurplus && target?.program.isExclusive !== true) return world.count("removed processes");
     world.count("replaced processes");
-    if (this.#unit.options.isExclusive) {
+    if (process.isExclusive || target?.program.isExclusive) {
       if (!process.isPassing) return;
       this.#gap = { sinceMs: world.nowMs, processCount: this.processes.length };
       return onGap(this);
     }
-    const { launch, pid, name } = process;
     // A standby or a canary can be older than the process whose place it takes.
-    const later = this.processes.filter(
-      (one) => (one.pid > pid || (one.pid < pid && !one.isRetired)) && one.startedMs < world.nowMs,
+    const candidates = this.processes.filter(
+      (one) => one.pid !== pid && one.launch.number === launch.number && !one.isRetired && one.runId !== runId,
     );
-    const candidates = later.filter((one) => one.launch.number === launch.number && !one.isRetired);
     const successor = candidates.find(({ isInUse }) => isInUse) ?? candidates[0];
-    // A restart, or a change that is taken back halfway, can replace a process with an equal one.
-    const hasChanged = later.some((one) => !isDeepStrictEqual({ ...one.launch, number: launch.number }, launch));
-    if (successor === undefined || !(hasChanged || operator.hasRestarts))
-      world.fail(
-        "healthy-processes",
-        `${name} is stopped, although it is healthy and no other version takes its place`,
-      );
+    if (successor === undefined)
+      world.fail("healthy-processes", `${name} is stopped, although it is healthy and no other version takes its place`);
     else if (process.isPassing ? !(successor.isPassing && successor.isInUse) : !successor.hasPassed)
       world.fail("serving-count", `${name} is taken out of use before ${successor.name} passes its check`);
-  }
-
-  #save(version: SavedVersion): void {
-    const { world, operator } = this.#parts;
-    const text = JSON.stringify(version);
-    if (!operator.wasStored(version))
-      world.fail("trial-not-saved", `${this.application.name} saves a version that was never stored: ${text}`);
-    const { saved } = this.#unit;
-    if (saved !== undefined && saved.variables["NUMBER"] !== version.variables["NUMBER"] && operator.isUnfit(version))
-      world.fail("saved-version", `${this.application.name} saves a version that has not served for long: ${text}`);
-    world.count("saved versions");
-    this.#unit.saved = JSON.parse(text) as SavedVersion;
   }
 }

@@ -1,0 +1,127 @@
+import type { Counts, Head, Trial, Version } from "@dister/deploy";
+import { deployKeys } from "@dister/model";
+import type { World } from "../applications/world.ts";
+import { type Behavior, behaviorOf } from "./process.ts";
+
+export const SERVICE = "shop";
+const KEYS = deployKeys(SERVICE);
+/** A restored cluster needs longer than this for its first write. */
+const RESTORE_POLL_MS = 50;
+
+/** What has really happened to the versions in the cluster, also across restores. The rules compare the machines with it. */
+export class Ledger {
+  /** The `runId` of each version that a rollout has tried, and of each that a rollback has restored. */
+  readonly vouchedFor = new Set<string>();
+  /** The `runId` of each version of which a process has started. */
+  readonly started = new Set<string>();
+  /** The current version, if a change after it was tried. */
+  attemptedAfter: Version | undefined;
+  /** When a `reconcile` has last run; infinite while one may be running. */
+  decidedMs = Number.NEGATIVE_INFINITY;
+  readonly #world: World;
+  /** Each head that was ever written, by its position, with the position of the head that it has replaced. */
+  readonly #heads = new Map<string, { readonly parent: string | undefined; readonly atMs: number }>();
+  /** When each version was last written as the current one, by its `runId`. */
+  readonly #storedMs = new Map<string, number>();
+  /** When each trial has ended, by its `runId`. The running one has no entry. */
+  readonly #trialEndsMs = new Map<string, number>();
+  #trialId: string | undefined;
+  #lastHead: Head | undefined;
+  #historyCount = 1;
+
+  constructor(world: World) {
+    this.#world = world;
+  }
+
+  get head(): Head | undefined {
+    return this.#read(KEYS.head) as Head | undefined;
+  }
+
+  get counts(): Counts {
+    return (this.#read(KEYS.scale) ?? {}) as Counts;
+  }
+
+  watch(): void {
+    this.#world.cluster.listeners.add((event) => {
+      if (event.type !== "kv") return;
+      const { key, record } = event;
+      if (key === KEYS.trial) this.#noteTrial(record === null ? undefined : (JSON.parse(record.value) as Trial).version);
+      if (key === KEYS.head && record !== null) this.#noteHead(JSON.parse(record.value) as Head);
+    });
+    this.#watchRestores();
+  }
+
+  /** When a version was last written as the current one, if ever. */
+  storedAtMs(runId: string): number | undefined {
+    return this.#storedMs.get(runId);
+  }
+
+  /** When a head was written. Undefined for the head of a local rollback. */
+  writtenAtMs(head: Head): number | undefined {
+    return this.#heads.get(positionOf(head))?.atMs;
+  }
+
+  /** When the trial of a version has ended, unless that version was ever stored. */
+  undoneAtMs(runId: string): number | undefined {
+    return this.#storedMs.has(runId) ? undefined : this.#trialEndsMs.get(runId);
+  }
+
+  /** Whether a chain of changes in the cluster leads from one head to another. */
+  leads(from: Head, to: Head): boolean {
+    let position: string | undefined = positionOf(to);
+    while (position !== undefined && position !== positionOf(from)) position = this.#heads.get(position)?.parent;
+    return position !== undefined;
+  }
+
+  /** A restore changes the keys without an event. It also ends the trial, even if the backup has it. */
+  #watchRestores(): void {
+    const { cluster, simulation } = this.#world;
+    if (cluster.histories.length !== this.#historyCount) {
+      this.#historyCount = cluster.histories.length;
+      this.#lastHead = this.head;
+      this.attemptedAfter = undefined;
+      this.#noteTrial(undefined);
+    }
+    simulation.after(RESTORE_POLL_MS, "the ledger looks for a restore", () => this.#watchRestores());
+  }
+
+  #noteHead(head: Head): void {
+    const { nowMs } = this.#world;
+    const { runId, kind } = head.current;
+    this.#world.log(`the head is ${positionOf(head)}: ${kind} #${head.current.number} ${runId}`);
+    this.#heads.set(positionOf(head), { parent: this.#lastHead && positionOf(this.#lastHead), atMs: nowMs });
+    this.#storedMs.set(runId, nowMs);
+    if (kind === "rollback") this.vouchedFor.add(runId);
+    this.#lastHead = head;
+    this.attemptedAfter = undefined;
+  }
+
+  #noteTrial(version: Version | undefined): void {
+    if (this.#trialId !== undefined) this.#trialEndsMs.set(this.#trialId, this.#world.nowMs);
+    this.#trialId = version?.runId;
+    if (version === undefined) return;
+    this.#trialEndsMs.delete(version.runId);
+    this.vouchedFor.add(version.runId);
+    if (version.kind !== "restart") this.attemptedAfter = this.#lastHead?.current;
+  }
+
+  #read(key: string): unknown {
+    const record = this.#world.cluster.history.state.kv(key);
+    return record && JSON.parse(record.value);
+  }
+}
+
+export function behaviorOfVersion({ settings }: Version): Partial<Behavior> {
+  return behaviorOf(settings.processes["web"]?.command);
+}
+
+/** Whether a version has a program that works. */
+export function isSound(version: Version | undefined): boolean {
+  if (version?.settings.processes["web"] === undefined) return false;
+  const { defect, harm } = behaviorOfVersion(version);
+  return defect === undefined && harm === undefined;
+}
+
+function positionOf({ history, revision }: Head): string {
+  return `${history}/${revision}`;
+}

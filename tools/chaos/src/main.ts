@@ -89,7 +89,7 @@ async function runWithoutPhases(
     let violations: readonly string[];
     if (plan !== undefined) violations = await runMachines({ ...cluster, plan, totalMs, onLine: console.log });
     else if (count !== undefined) violations = await runRestores({ ...cluster, count, onRound: onLine });
-    else violations = await runRollouts({ ...cluster, totalMs, nemeses, onLine });
+    else violations = await runRollouts({ ...cluster, totalMs, nemeses, progress: options.progress, onLine });
     if (violations.length === 0) continue;
     console.log(`${violations.length} violations:\n${violations.slice(0, 20).join("\n")}`);
     console.log(`all data is in ${run.folder}; to repeat: ${commandOf(options)}`);
@@ -100,12 +100,14 @@ async function runWithoutPhases(
   return 0;
 }
 
-function commandOf({ minutes, nodes, seed, nemeses, network, rates, restores, rollouts, machines }: Options): string {
+function commandOf(options: Options): string {
+  const { minutes, nodes, seed, nemeses, network, rates, restores, rollouts, progress, machines } = options;
   if (machines) return `pnpm chaos --machines ${machines} --seed ${seed} --minutes ${minutes}`;
   const what = `--minutes ${minutes} --nodes ${nodes.join(",")} --nemesis ${nemeses.join(",")}`;
   const others = [
     restores && `--restores ${restores}`,
     rollouts && "--rollouts",
+    progress && "--progress",
     rates.compareAndSet && `--cas-rate ${rates.compareAndSet}`,
     rates.watch && `--watch-rate ${rates.watch}`,
   ];

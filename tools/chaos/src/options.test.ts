@@ -27,6 +27,11 @@ describe("optionsOf", () => {
     expect(() => of("--rollouts", "--network=namespaces")).toThrow("--network proxy");
   });
 
+  it("a run for progress restarts and partitions the servers, and needs rollouts", () => {
+    expect(of("--rollouts", "--progress").nemeses).toEqual(["kill", "partition", "rolling-restart"]);
+    expect(() => of("--progress")).toThrow("--rollouts");
+  });
+
   it.each([
     ["--minutes", "soon"],
     ["--minutes", ""],

@@ -15,6 +15,8 @@ export interface Options {
   readonly restores: number | undefined;
   /** Runs rollouts of services in place of the workloads. */
   readonly rollouts: boolean;
+  /** With `rollouts`: only servers fail, and nine in ten good rollouts must finish. */
+  readonly progress: boolean;
   /** Runs agents with instances and callers in place of the workloads. */
   readonly machines: "scene" | "random" | undefined;
   readonly rates: Rates;
@@ -25,7 +27,7 @@ export interface Options {
   readonly keep: boolean;
 }
 
-export const USAGE = `pnpm chaos [--minutes 10] [--nodes 3,5] [--seed N] [--nemesis ${[...NEMESES.keys()].join(",")}] [--restores N] [--rollouts] [--machines scene|random] [--cas-rate N] [--watch-rate N] [--network proxy|namespaces] [--folder PATH] [--keep]`;
+export const USAGE = `pnpm chaos [--minutes 10] [--nodes 3,5] [--seed N] [--nemesis ${[...NEMESES.keys()].join(",")}] [--restores N] [--rollouts [--progress]] [--machines scene|random] [--cas-rate N] [--watch-rate N] [--network proxy|namespaces] [--folder PATH] [--keep]`;
 
 /** @throws Error with a message of one line. */
 export function optionsOf(argv: readonly string[], randomSeed: () => number): Options {
@@ -39,6 +41,7 @@ export function optionsOf(argv: readonly string[], randomSeed: () => number): Op
       nemesis: { type: "string" },
       restores: { type: "string" },
       rollouts: { type: "boolean", default: false },
+      progress: { type: "boolean", default: false },
       machines: { type: "string" },
       "cas-rate": { type: "string" },
       "watch-rate": { type: "string" },
@@ -47,7 +50,9 @@ export function optionsOf(argv: readonly string[], randomSeed: () => number): Op
       keep: { type: "boolean", default: false },
     },
   });
-  const nemeses = values.nemesis?.split(",") ?? (values.rollouts ? ["kill", "pause"] : [...NEMESES.keys()]);
+  if (values.progress && !values.rollouts) throw new Error("--progress requires --rollouts");
+  const ofRollouts = values.progress ? ["kill", "partition", "rolling-restart"] : ["kill", "pause"];
+  const nemeses = values.nemesis?.split(",") ?? (values.rollouts ? ofRollouts : [...NEMESES.keys()]);
   const unknown = nemeses.find((name) => !NEMESES.has(name));
   if (unknown !== undefined)
     throw new Error(`unknown nemesis ${unknown}, expected one of ${[...NEMESES.keys()].join(", ")}`);
@@ -66,6 +71,7 @@ export function optionsOf(argv: readonly string[], randomSeed: () => number): Op
     restores:
       values.restores === undefined ? undefined : integerOf("restores", values.restores, { low: 1, high: 1_000 }),
     rollouts: values.rollouts,
+    progress: values.progress,
     rates: { compareAndSet: rateOf("cas-rate"), watch: rateOf("watch-rate") },
     network: machines ? "namespaces" : networkOf(values.network),
     folder: values.folder,

@@ -31,11 +31,19 @@ test("a restore that continues directly after its backup is detected", async () 
   expect(output).toMatch(/(?:log id|fencing token|modify index) \d+ .*after \d+/);
 });
 
-test("a minute of rollouts with faults breaks no promise", async () => {
+test("a minute of rollouts with faults, and a restore after them, break no promise", async () => {
   const { output, code } = await runChaos(["--rollouts", "--minutes=1", "--seed=751600917"]);
   expect(code, output).toBe(0);
   expect(output).toMatch(/\d+ x broken-fetch value for released, code 10\b/);
+  expect(output).toMatch(/\d+ x rollouts, rollback, code 0\b/);
+  expect(output).toMatch(/decisions after the restore:/);
   expect(output).toMatch(/requests: .*\d+ x 200\b/);
+});
+
+test("nine in ten good deploys finish while servers are killed, restarted, and partitioned", async () => {
+  const { output, code } = await runChaos(["--rollouts", "--progress", "--minutes=2", "--seed=1"]);
+  expect(code, output).toBe(0);
+  expect(output).toMatch(/\d+ x nodes: /);
 });
 
 test("callers without retries lose no request while agents are cut off, restarted, drained, and cloned", async ({

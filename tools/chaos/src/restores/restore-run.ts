@@ -58,14 +58,14 @@ export async function runRestores(options: RestoreRunOptions): Promise<string[]>
   }
 }
 
-async function saveBackup({ api }: Cluster, path: string): Promise<string> {
+export async function saveBackup({ api }: Cluster, path: string): Promise<string> {
   const { chunks } = await connect({ urls: api.urlsFrom(0), timeoutMs: JOIN_MS }).snapshot();
   await writeFile(path, chunks);
   return path;
 }
 
 /** Follows the guide: makes a new cluster of one node, and lets the others join it without their data. */
-async function replaceCluster(cluster: Cluster, first: ClusterNode, command: readonly string[]): Promise<void> {
+export async function replaceCluster(cluster: Cluster, first: ClusterNode, command: readonly string[]): Promise<void> {
   await Promise.all(cluster.nodes.map((node) => node.end("SIGKILL")));
   const emptied = cluster.nodes.filter((node) => node !== first || command[0] === "restore");
   await Promise.all(emptied.map((node) => node.offline(["reset", "--yes", "--delete"])));

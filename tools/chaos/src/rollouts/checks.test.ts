@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { rolloutViolations } from "./checks.ts";
+import { progressViolations, rolloutViolations } from "./checks.ts";
 import { type Evidence, type Harm, NEVER_MS, type ProgramEvent } from "./evidence.ts";
 
 const NONE: Evidence = { programs: [], instances: [], stored: [], trials: [], outages: [], rollouts: [] };
@@ -9,7 +9,7 @@ function life(service: string, id: string, name: string, [fromMs, toMs]: readonl
   const own = { member: id[0]!, service, instance: id[0]!, id };
   const setting = { NAME: name };
   return [
-    { ...own, atMs: fromMs!, type: "value", key: "key", setting },
+    { ...own, atMs: fromMs!, type: "value", setting },
     { ...own, atMs: fromMs!, type: "serving" },
     ...(toMs === undefined ? [] : [{ ...own, atMs: toMs, type: "ending" } as const]),
   ];
@@ -21,7 +21,7 @@ function gap(service: string, seat: string, [fromMs, toMs]: readonly number[]): 
 }
 
 const overlap = [...gap("fixed", "a", [10, 20]), ...gap("fixed", "b", [15, 25])];
-const store = (atMs: number, ...names: string[]) => names.map((name) => ({ atMs, key: "key", name }));
+const store = (atMs: number, ...names: string[]) => names.map((name) => ({ atMs, service: "fixed", name, isRollback: false }));
 const ended = (code: number | null) => [{ service: "free", name: "new", harm: undefined, endMs: 0, code }];
 const drained = (["serving", "ending"] as const).map((type, atMs) => ({ atMs, member: "a", type }));
 
@@ -52,6 +52,10 @@ const lateTrial = undone(undefined, [], { trialEndMs: 15_000 });
 const lateReturn = undone(undefined, ["a.1"], { hasSwitched: true, lifeMs: [10, 21_000] });
 const outage = (member: string, toMs = 3_000) => [{ member, fromMs: 50, toMs }];
 const [start] = life("released", "a.1", "new", [0]);
+const rollback = (atMs: number, name: string) => ({ atMs, service: "fixed", name, isRollback: true });
+const rolledBack = [...store(0, "old", "new"), rollback(50, "old")];
+const backAndForth = (id: string) => [...life("fixed", "a.1", "old", [60]), ...life("fixed", id, "new", [70])];
+const afterCrash = backAndForth("a.2").map((event) => (event.id === "a.2" ? { ...event, member: "a2" } : event));
 
 test.each<[string, Partial<Evidence>, string?]>([
   ["a crash of two processes of one instance", undone("crash", ["a/1.1", "a/2.2"])],
@@ -92,8 +96,22 @@ test.each<[string, Partial<Evidence>, string?]>([
   ["two, of which one had failed", { programs: overlap, instances: [{ atMs: 8, member: "a", type: "failed" }] }],
   ["code 0 without the value", { rollouts: ended(0) }, "is not stored"],
   ["code 11 with the value", { rollouts: ended(11), stored: store(1, "new") }, "value is stored"],
+  ["a return to a value that was rolled back", { stored: rolledBack, programs: backAndForth("a.2") }, "has returned"],
+  ["a machine that has not seen a rollback yet", { stored: rolledBack, programs: backAndForth("b.2") }],
+  ["a return after a crash", { stored: rolledBack, programs: afterCrash }, "has returned"],
+  ["a return after a crash with a full disk", { stored: rolledBack, programs: afterCrash, outages: outage("disk") }],
+  ["a second rollback that stores a version", { stored: [...rolledBack, rollback(60, "older")] }, "repeated rollback"],
   ["an unknown outcome", { rollouts: [...ended(5), ...ended(null)], stored: store(1, "new") }],
 ])("the checks of rollouts evaluate %s", (_name, { programs = [], ...rest }, violation) => {
   const evidence = { ...NONE, ...rest, programs: programs.toSorted((a, b) => a.atMs - b.atMs) };
   expect(rolloutViolations(evidence)).toEqual(violation ? [expect.stringContaining(violation)] : []);
+});
+
+test.each([
+  [9, 1, 0],
+  [8, 2, 1],
+  [0, 0, 1],
+])("%i finished and %i failed good rollouts are %i violations of progress", (doneCount, failedCount, expected) => {
+  const codes = [...Array<number>(doneCount).fill(0), ...Array<number>(failedCount).fill(11)];
+  expect(progressViolations({ rollouts: codes.flatMap(ended) })).toHaveLength(expected);
 });

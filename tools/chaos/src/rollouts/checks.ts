@@ -1,4 +1,5 @@
 import { CANARY_SERVICES, type Evidence, type InstanceEvent, type ProgramEvent, seatName } from "./evidence.ts";
+import { rollbackViolations } from "./rollback-checks.ts";
 import { harmViolations, leftoverViolations } from "./trial-checks.ts";
 
 /** A process or an instance begins or ceases to serve. */
@@ -31,7 +32,15 @@ export function rolloutViolations(evidence: Evidence): string[] {
     ...boundViolations(evidence, "by their own logs", processChanges(evidence)),
     ...boundViolations(evidence, "by a watch", instanceChanges(evidence)),
     ...exitViolations(evidence),
+    ...rollbackViolations(evidence),
   ];
+}
+
+/** When only servers fail, at least nine in ten good rollouts must finish. */
+export function progressViolations({ rollouts }: Pick<Evidence, "rollouts">): string[] {
+  const doneCount = rollouts.filter(({ code }) => code === 0).length;
+  const isEnough = doneCount > 0 && doneCount >= 0.9 * rollouts.length;
+  return isEnough ? [] : [`only ${doneCount} of ${rollouts.length} good rollouts have finished`];
 }
 
 function folderViolations({ programs }: Evidence): string[] {
@@ -52,14 +61,13 @@ function boundViolations(evidence: Evidence, source: string, changes: readonly C
 
 /** Returns the changes of the seats of `dister run`, by the logs of their processes. */
 function processChanges({ programs }: Evidence): Change[] {
-  const bounded = programs.filter(({ service }) => service !== "sharing");
-  const starts = new Map(bounded.filter(({ type }) => type === "value").map((event) => [event.id, event]));
-  return bounded.map(({ id, type, atMs }) => ({ place: seatName(id), id, type, atMs, start: starts.get(id)! }));
+  const starts = new Map(programs.filter(({ type }) => type === "value").map((event) => [event.id, event]));
+  return programs.map(({ id, type, atMs }) => ({ place: seatName(id), id, type, atMs, start: starts.get(id)! }));
 }
 
 /** Returns the changes of the instances, each with the last process that its member had started by then. */
 function instanceChanges({ programs, instances }: Evidence): Change[] {
-  const starts = programs.filter(({ type, service }) => type === "value" && service !== "sharing");
+  const starts = programs.filter(({ type }) => type === "value");
   return instances.flatMap(({ member, type, atMs }) => {
     const start = starts.findLast((event) => event.member === member && event.atMs <= atMs);
     return start === undefined ? [] : [{ place: member, id: member, type, atMs, start }];
@@ -95,7 +103,7 @@ function isExcused({ outages, stored, instances }: Evidence, { last, fromMs, toM
   );
   if (states.at(-1)?.type === "failed") return true;
   // A value that is stored without having been on trial at a fixed port stops it at once.
-  const names = stored.filter(({ key, atMs }) => key === last.key && atMs <= fromMs).map(({ name }) => name);
+  const names = stored.filter(({ service, atMs }) => service === last.service && atMs <= fromMs).map(({ name }) => name);
   return names.slice(0, -1).includes(last.setting!.NAME);
 }
 

@@ -13,7 +13,7 @@ export const CANARY_SERVICES: readonly string[] = ["free", "released"];
 export const INSTANCE_LEASE_MS = 4_000;
 export const ROLLOUT_LEASE_MS = 10_000;
 
-/** The value of a key, which is JSON and also an environment. The name is unique. */
+/** The variables and the release of a version, here called its value. The name is unique. */
 export interface Setting {
   readonly NAME: string;
   readonly HARM?: Harm | undefined;
@@ -33,7 +33,6 @@ export interface ProgramEvent {
   /** `request`: a real request, logged twice a second at most. `incomplete`: its folder lacks a file of its release. */
   readonly type: "value" | "serving" | "request" | "incomplete" | "ending";
   /** For `value`. */
-  readonly key?: string;
   readonly setting?: Setting;
 }
 
@@ -46,25 +45,32 @@ export interface InstanceEvent {
   readonly type: "serving" | "ending" | "failed";
 }
 
+/** A stored version, from a watch of the keys. */
 export interface StoredValue {
+  /** When its command made it, which is shortly before the write. */
   readonly atMs: number;
-  readonly key: string;
+  readonly service: string;
   readonly name: string;
+  readonly isRollback: boolean;
 }
 
-/** The trial of a value, from a watch of the keys. */
+/** The trial of a value, from a watch of the keys. A rollout that begins again after an outage has several. */
 export interface SeenTrial {
   readonly name: string;
   readonly fromMs: number;
   toMs: number;
-  /** Whether it has told any instance to switch. */
+  /** Whether it has given any canary requests, and whether it has told any instance to switch. */
+  hasCompared?: boolean;
   hasSwitched: boolean;
 }
 
 /** The end of a time that has not ended. Unlike infinity, it can be written as JSON. */
 export const NEVER_MS = Number.MAX_SAFE_INTEGER;
 
-/** A time in which a nemesis has taken a member out. The members `nodes` and `agent` stand for the servers and the client node. */
+/**
+ * A time in which a nemesis has taken a member out. The members `nodes` and `agent` stand for the servers and the client node,
+ * and `disk` for the disk of the state files.
+ */
 export interface Outage {
   readonly member: string;
   readonly fromMs: number;

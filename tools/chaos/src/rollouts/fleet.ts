@@ -1,10 +1,13 @@
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { Settings } from "@dister/deploy";
 import { sleep } from "@dister/model";
 import { systemClock } from "@dister/types/system";
 import type { Chance } from "../chance.ts";
 import type { Cluster } from "../cluster.ts";
 import type { ClusterNode } from "../cluster-node.ts";
 import { PORTS } from "../network/peer-network.ts";
+import { SmallDisk } from "../small-disk.ts";
 import { waitFor } from "../wait-for.ts";
 import { type Child, type Children, CLI, PROGRAM } from "./child.ts";
 import {
@@ -15,14 +18,9 @@ import {
   readProgramEvents,
 } from "./evidence.ts";
 
-/** The key that the instances of each service follow. Two services share one. */
-export const SERVICE_KEYS = {
-  free: "free/env",
-  fixed: "fixed/env",
-  released: "released/env",
-  sharing: "free/env",
-} as const;
-export type Service = keyof typeof SERVICE_KEYS;
+/** `released` has its settings in its versions. The others have them on the command line of `dister run`. */
+export const SERVICES = ["free", "fixed", "released"] as const;
+export type Service = (typeof SERVICES)[number];
 
 /** A machine, which runs one member after the other. */
 export interface Machine {
@@ -40,10 +38,21 @@ interface Member {
   readonly child: Child;
   /** Whether this tool has sent a signal that ends it. */
   isEnding: boolean;
+  /** Its successor starts when this has resolved. */
+  absence?: Promise<void>;
 }
 
 /** Writes a release in two halves. `mkdir` fails if an earlier fetch has left its half in the folder. */
-const FETCH = 'mkdir "$RELEASE.first" && sleep 1 && test "$HARM" != broken-fetch && mkdir "$RELEASE.second"';
+const FETCH =
+  'mkdir "$RELEASE.first" && sleep 1 && test "$HARM" != broken-fetch && test ! -e "$CHAOS_BLOCK" && mkdir "$RELEASE.second"';
+export const RELEASED_SETTINGS: Settings = {
+  cwd: "$RELEASE",
+  fetch: FETCH,
+  keepReleases: 2,
+  processes: { web: { command: [process.execPath, PROGRAM], check: "/", checkInterval: 400, checkTimeout: 1_200 } },
+};
+/** The time until `dister run` tries a failed write of its state again, with a margin. */
+const SAVE_AGAIN_MS = 2_000;
 /** Milliseconds in which a member that was paused still acts on what it had read before. */
 const CATCH_UP_MS = 5_000;
 const STOP_MS = 60_000;
@@ -53,6 +62,9 @@ export class Fleet {
   readonly machines: readonly Machine[];
   readonly outages: Outage[] = [];
   readonly violations: string[] = [];
+  /** The folder with the state files of all machines. */
+  readonly stateFolder: string;
+  readonly #disk: SmallDisk;
   readonly #children: Children;
   /** A loopback address that only this run uses. */
   readonly #host: string;
@@ -65,7 +77,10 @@ export class Fleet {
   #isStopping = false;
 
   /** @param fixedPorts - a free port of 127.0.0.1 for each machine of the service `fixed`. */
-  constructor(children: Children, { network, agent }: Cluster, fixedPorts: readonly number[]) {
+  constructor(children: Children, { network, agent, diskKind }: Cluster, fixedPorts: readonly number[]) {
+    this.#disk = new SmallDisk(diskKind, join(children.folder, "disks", "machines"));
+    this.#disk.mount();
+    this.stateFolder = join(this.#disk.path, "saved");
     this.#host = network.real(0);
     this.#agent = agent!;
     this.#agentUrl = `http://${network.real(agent!.position)}:${PORTS.api}`;
@@ -75,8 +90,8 @@ export class Fleet {
       ...[2, 1, 1].map((count) => ({ service: "free", count }) as const),
       ...fixedPorts.map((port) => ({ service: "fixed", count: 1, port }) as const),
       ...[true, false].map((usesAgent) => ({ service: "released", count: 1, usesAgent }) as const),
-      ...[1, 1].map((count) => ({ service: "sharing", count }) as const),
     ].map((machine, at) => ({ ...machine, name: `machine${at + 1}` }));
+    for (const { name } of this.machines) mkdirSync(join(children.folder, name));
     this.#loops = this.machines.map((machine) => this.#supervise(machine));
   }
 
@@ -93,11 +108,14 @@ export class Fleet {
   /** Ends or pauses one member, of any service by default, and returns what it has done. */
   async disturb(chance: Chance, signal: AbortSignal, service?: Service): Promise<string> {
     const machine = chance.one(this.machines.filter((one) => service === undefined || one.service === service));
-    const act = chance.one(["kill", "stop", "short pause", "long pause"] as const);
+    const act = chance.one(["kill", "stop", "absence", "short pause", "long pause"] as const);
     const pauseMs = act === "long pause" ? chance.integer(LEASE_MS, 2 * LEASE_MS) : chance.magnitude(200, LEASE_MS / 2);
     const member = this.#members.get(machine)!;
     if (act === "kill" || act === "stop") this.#end(member, act === "kill" ? "SIGKILL" : "SIGTERM");
-    else {
+    else if (act === "absence") {
+      member.absence = sleep(systemClock, chance.integer(15_000, 40_000), signal);
+      this.#end(member, "SIGKILL");
+    } else {
       const outage = this.takeOut(member.name);
       member.child.signal("SIGSTOP");
       await sleep(systemClock, pauseMs, signal);
@@ -123,6 +141,28 @@ export class Fleet {
     return `${act} of the agent`;
   }
 
+  /** Fills the disk of the state files for a while, if it is a file system of its own. Returns what it has done. */
+  async fillDisk(chance: Chance, signal: AbortSignal): Promise<string | undefined> {
+    if (this.#disk.kind === "folder") return undefined;
+    const outage = this.takeOut("disk");
+    this.#children.note("the disk of the state files is full");
+    this.#disk.fill();
+    await sleep(systemClock, chance.integer(2_000, 20_000), signal);
+    this.#disk.free();
+    outage.toMs = Date.now() + SAVE_AGAIN_MS;
+    return "full disk";
+  }
+
+  /** Makes each fetch of one machine fail for a while. Returns what it has done. */
+  async blockFetches(chance: Chance, signal: AbortSignal): Promise<string> {
+    const { name } = chance.one(this.machines.filter(({ service }) => service === "released"));
+    this.#children.note(`the fetches of ${name} fail`);
+    writeFileSync(this.#blockFile(name), "");
+    await sleep(systemClock, chance.integer(5_000, 20_000), signal);
+    rmSync(this.#blockFile(name));
+    return "failing fetches";
+  }
+
   /** Records the start of an outage. The caller sets its end. */
   takeOut(member: string): Outage {
     const outage = { member, fromMs: Date.now(), toMs: NEVER_MS };
@@ -140,6 +180,11 @@ export class Fleet {
     }, STOP_MS);
     await Promise.all(this.#loops);
     clearTimeout(timer);
+    this.#disk.unmount();
+  }
+
+  #blockFile(machine: string): string {
+    return join(this.#children.folder, `${machine}.blocked`);
   }
 
   #end(member: Member, signal: NodeJS.Signals): void {
@@ -152,36 +197,31 @@ export class Fleet {
     const { service } = machine;
     while (!this.#isStopping) {
       const name = `${service}-${++this.#startCount}`;
-      const member = { name, child: this.#start(name, machine), isEnding: false };
+      const member: Member = { name, child: this.#start(name, machine), isEnding: false };
       this.#members.set(machine, member);
       const code = await member.child.ended;
       if (!member.isEnding) this.violations.push(`${name} has ended by itself with code ${code}`);
       const left = () => this.running(this.events().filter((event) => event.member === name)).join(", ");
       if (!(await waitFor(() => left() === "", STOP_MS / 4))) this.violations.push(`${name} has left ${left()}`);
+      await member.absence;
     }
   }
 
   #start(name: string, { service, name: machine, count, port, usesAgent }: Machine): Child {
-    const key = SERVICE_KEYS[service];
-    const variables = { CHAOS_LOG: this.#log, CHAOS_MEMBER: name, CHAOS_SERVICE: service };
-    const options = [
-      ...[`--env=${key}`, `--host=${this.#host}`, port === undefined ? `--count=${count}` : `--port=${port}`],
-      ...["--check=/", "--check-interval=400ms", "--check-timeout=1200ms", "--min-wait=200ms", `--ttl=${LEASE_MS}ms`],
-      ...[`--name=${machine}`, `--tag=${name}`, `--state-dir=${join(this.#children.folder, "saved")}`],
-    ];
-    if (service === "sharing") options.push("--protocol=tcp");
-    if (service === "released") {
-      options.push(
-        `--cwd=${join(this.#children.folder, machine, "$RELEASE")}`,
-        `--fetch=${FETCH}`,
-        "--keep-releases=2",
-      );
-    }
-    const args = [CLI, "run", service, ...options, "--", process.execPath, PROGRAM];
-    return this.#children.start(name, args, {
-      ...variables,
-      CHAOS_KEY: key,
+    const variables = {
+      CHAOS_LOG: this.#log,
+      CHAOS_MEMBER: name,
+      CHAOS_SERVICE: service,
+      CHAOS_BLOCK: this.#blockFile(machine),
       ...(usesAgent && { DISTER_URL: this.#agentUrl }),
-    });
+    };
+    const args = [CLI, "run", service, `--host=${this.#host}`, "--min-wait=200ms", `--ttl=${LEASE_MS}ms`];
+    args.push(`--name=${machine}`, `--tag=${name}`, `--state-dir=${this.stateFolder}`);
+    if (service === "released") args.push(`--base-dir=${join(this.#children.folder, machine)}`);
+    else {
+      args.push(port === undefined ? `--count=${count}` : `--port=${port}`);
+      args.push("--check=/", "--check-interval=400ms", "--check-timeout=1200ms", "--", process.execPath, PROGRAM);
+    }
+    return this.#children.start(name, args, variables);
   }
 }

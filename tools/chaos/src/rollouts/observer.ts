@@ -1,27 +1,27 @@
-import type { Client, KvRecord } from "@dister/client";
-import { isRolloutKey, parseTrial, type Trial } from "@dister/model";
+import { readFileSync } from "node:fs";
+import type { Client } from "@dister/client";
+import { problemsOf, readApplication, type Trial, type Version } from "@dister/deploy";
+import { parseRunState, statePath } from "@dister/deploy/instance";
+import { DEPLOY_PREFIX, deployKeys } from "@dister/model";
 import { isInUse } from "@dister/types";
 import {
   CANARY_SERVICES,
   type InstanceEvent,
   NEVER_MS,
   type SeenTrial,
-  type Setting,
   type StoredValue,
 } from "./evidence.ts";
-import { type Fleet, SERVICE_KEYS } from "./fleet.ts";
+import { type Fleet, SERVICES, type Service } from "./fleet.ts";
 import type { Traffic } from "./traffic.ts";
 
-/** Longer than any fault of the nodes. */
-const HISTORY_MS = 60_000;
-
-/** Records every value and trial of the keys, and each time that an instance comes into use or is drained. */
+/** Records every version and trial, and each time that an instance comes into use or is drained. */
 export class Observer {
   readonly stored: StoredValue[] = [];
   readonly instances: InstanceEvent[] = [];
   readonly trials: SeenTrial[] = [];
-  readonly #trialsByKey = new Map<string, SeenTrial>();
-  readonly #recordedIndexes = new Map<string, number>();
+  readonly #trialsByService = new Map<Service, SeenTrial>();
+  /** The keys of the versions in `stored`. */
+  readonly #recorded = new Set<string>();
   readonly #client: Client;
   readonly #traffic: Traffic;
 
@@ -32,82 +32,81 @@ export class Observer {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const services = Object.keys(SERVICE_KEYS).map((service) => this.#watchService(service, signal));
-    await Promise.all([this.#watchKeys(signal), ...services]);
+    await Promise.all([this.#watchKeys(signal), ...SERVICES.map((service) => this.#watchService(service, signal))]);
   }
 
-  /** Returns how the programs and the cluster differ from a state in which all use the stored values. */
+  /** Returns how the programs, their state files, and the cluster differ from a state in which all use the stored versions. */
   async differences(fleet: Fleet): Promise<string[]> {
     const found: string[] = [];
-    const names = new Map<string, string>();
-    for await (const { key, value } of this.#client.kv.list()) {
-      if (key.endsWith("@trial")) found.push(`${key} exists`);
-      if (!isRolloutKey(key)) names.set(key, (JSON.parse(value as string) as Setting).NAME);
-    }
-    for (const [key, name] of names) {
-      if (this.stored.findLast((value) => value.key === key)?.name !== name) found.push(`the watch lacks ${name}`);
-    }
-    for (const { name, toMs } of this.trials) if (toMs === NEVER_MS) found.push(`the watch lacks the end of ${name}`);
     const events = fleet.events();
-    for (const [service, key] of Object.entries(SERVICE_KEYS)) {
+    for (const service of SERVICES) {
+      const application = await readApplication(this.#client, service);
+      const { runId, variables } = application.head!.current;
+      if (application.trialIndex !== 0) found.push(`${service} has a trial`);
+      found.push(...problemsOf(application).map(({ title }) => title));
       const ids = fleet.running(events.filter((event) => event.service === service));
-      const count = fleet.machines.reduce((sum, machine) => sum + (machine.service === service ? machine.count : 0), 0);
+      const machines = fleet.machines.filter((machine) => machine.service === service);
+      const count = machines.reduce((sum, machine) => sum + machine.count, 0);
       if (ids.length !== count) found.push(`${service} has ${ids.length} processes, expected ${count}`);
-      const { instances = [] } = (await this.#client.services.get(service)) ?? {};
-      const listed = instances.map((instance) =>
-        isInUse(instance) ? instance.id : `${instance.id} ${instance.state}`,
-      );
+      const listed = application.instances.map(({ id, state }) => (state === "passing" ? id : `${id} ${state}`));
       const running = new Set(events.filter(({ id }) => ids.includes(id)).map(({ instance }) => instance));
-      const [got, expected] = [listed.sort().join(), [...running].sort().join()];
+      const got = listed.sort().join();
+      const expected = [...running].sort().join();
       if (got !== expected) found.push(`${service} has the instances ${got}, expected ${expected}`);
       for (const id of ids) {
-        const used = events.findLast((event) => event.id === id && event.key === key)?.setting?.NAME;
-        if (used !== names.get(key)) found.push(`${id} of ${service} uses ${used}, expected ${names.get(key)}`);
+        const used = events.find((event) => event.id === id)?.setting?.NAME;
+        if (used !== variables["NAME"]) found.push(`${id} of ${service} uses ${used}, expected ${variables["NAME"]}`);
+      }
+      for (const { name } of machines) {
+        const state = parseRunState(readFileSync(statePath(fleet.stateFolder, { service, type: "web", name }), "utf8"));
+        if (state?.memory?.head?.current.runId !== runId) found.push(`${name} has not saved the current version`);
       }
     }
     return found;
   }
 
+  /** Returns what the cluster has, and the watch has not shown yet. */
+  async backlog(): Promise<string[]> {
+    const found = this.trials.filter(({ toMs }) => toMs === NEVER_MS).map(({ name }) => `the end of ${name}`);
+    for (const service of SERVICES) {
+      for await (const { key } of this.#client.kv.list(deployKeys(service).versions))
+        if (!this.#recorded.has(key)) found.push(key);
+    }
+    return found.map((what) => `the watch lacks ${what}`);
+  }
+
   /** The end of a trial erases its changes, so a watch that is behind at that moment continues with a new state. */
   async #watchKeys(signal: AbortSignal): Promise<void> {
-    for await (const { entries, changes } of this.#client.watchState({ prefix: "" }, { signal })) {
-      const ended = changes === undefined ? [...this.#trialsByKey.keys()].filter((key) => !entries.has(key)) : [];
-      for (const key of ended) this.#recordTrial(key, undefined);
-      for (const event of changes ?? entries.values()) {
-        if (event.type !== "put") this.#recordTrial(event.key, undefined);
-        else if (event.key.endsWith("@trial")) this.#recordTrial(event.key, parseTrial(event.value));
-        else if (!isRolloutKey(event.key)) await this.#recordStored(event, signal);
+    for await (const { entries, changes } of this.#client.watchState({ prefix: DEPLOY_PREFIX }, { signal })) {
+      for (const service of SERVICES) {
+        const keys = deployKeys(service);
+        if (changes === undefined && !entries.has(keys.trial)) this.#recordTrial(service, undefined);
+        for (const event of changes ?? entries.values()) {
+          const text = event.type === "put" ? (event.value as string) : undefined;
+          if (event.key === keys.trial) this.#recordTrial(service, text === undefined ? undefined : (JSON.parse(text) as Trial));
+          if (text === undefined || !event.key.startsWith(keys.versions) || this.#recorded.has(event.key)) continue;
+          const { at, variables, kind } = JSON.parse(text) as Version;
+          this.#recorded.add(event.key);
+          this.stored.push({ atMs: Date.parse(at), service, name: variables["NAME"]!, isRollback: kind === "rollback" });
+        }
       }
     }
   }
 
-  /** Records a stored value, and the values before it that the watch has missed. */
-  async #recordStored(record: KvRecord, signal: AbortSignal): Promise<void> {
-    const { key } = record;
-    const history = await this.#client.kv.history(key, { signal, timeoutMs: HISTORY_MS }).catch(() => undefined);
-    const earlier = history?.versions.filter(({ modifyIndex }) => modifyIndex < record.modifyIndex).reverse() ?? [];
-    for (const { value, modifyIndex } of [...earlier, record]) {
-      if (modifyIndex <= (this.#recordedIndexes.get(key) ?? 0)) continue;
-      this.#recordedIndexes.set(key, modifyIndex);
-      const { NAME: name } = JSON.parse(value as string) as Setting;
-      // The time of the write, because this watch can be behind those of the instances.
-      const until = earlier.find(({ untilIndex }) => untilIndex === modifyIndex)?.until;
-      this.stored.push({ atMs: until === undefined ? Date.now() : Date.parse(until), key, name });
-    }
-  }
-
-  #recordTrial(key: string, trial: Trial | undefined): void {
-    // The value of a restart is a number, and has no name.
-    const name = trial && (JSON.parse(trial.value) as Partial<Setting>).NAME;
-    let seen = this.#trialsByKey.get(key);
+  #recordTrial(service: Service, trial: Trial | undefined): void {
+    // The message of a rollout is the name of its value. A restart has a name of its own there.
+    const name = trial?.version.message;
+    let seen = this.#trialsByService.get(service);
     if (seen?.toMs === NEVER_MS && seen.name !== name) seen.toMs = Date.now();
     if (name === undefined) return;
     if (seen?.toMs !== NEVER_MS) {
       seen = { name, fromMs: Date.now(), toMs: NEVER_MS, hasSwitched: false };
-      this.#trialsByKey.set(key, seen);
+      this.#trialsByService.set(service, seen);
       this.trials.push(seen);
     }
-    seen.hasSwitched ||= trial!.startIds.length > 0;
+    const steps = Object.values(trial!.steps);
+    seen.hasCompared ||= steps.includes("compare");
+    seen.hasSwitched ||= steps.includes("switch");
   }
 
   /** A failed check and the end of a lease do not begin a gap: other faults, and a busy machine, cause them too. */

@@ -1,7 +1,6 @@
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
 import type { Client } from "@dister/client";
-import { currentStage, sleep } from "@dister/model";
+import { abortRollout } from "@dister/deploy";
+import { sleep } from "@dister/model";
 import { systemClock } from "@dister/types/system";
 import type { Chance } from "../chance.ts";
 import { waitFor } from "../wait-for.ts";
@@ -15,19 +14,17 @@ import {
   isRequestHarm,
   ROLLOUT_LEASE_MS as LEASE_MS,
   REQUEST_HARMS,
+  type SeenTrial,
   type Setting,
 } from "./evidence.ts";
-import { type Fleet, SERVICE_KEYS, type Service } from "./fleet.ts";
+import type { Fleet, Service } from "./fleet.ts";
 
 /** The checks need 1,600 ms to fail. The second one is a margin for a busy machine. */
 const [SOAK_MS, HARMFUL_SOAK_MS] = [1_600, FAILS_AFTER_MS + 1_600 + 1_000];
 /** A canary without requests would pass. This many requests include enough failures after the warm-up of all canaries. */
 const MIN_REQUESTS = 90;
-/** The service `sharing` has no operator, because it takes part in the rollouts of `free`. */
-export const OPERATED_SERVICES = ["free", "fixed", "released"] as const;
-type OperatedService = (typeof OPERATED_SERVICES)[number];
 /** The first round uses one of the first two harms of its list. */
-const SERVICE_HARMS: Readonly<Record<OperatedService, readonly Harm[]>> = {
+const SERVICE_HARMS: Readonly<Record<Service, readonly Harm[]>> = {
   free: [...REQUEST_HARMS, ...HARMS],
   fixed: HARMS,
   released: ["broken-fetch", "broken-fetch", ...REQUEST_HARMS, ...HARMS],
@@ -35,7 +32,7 @@ const SERVICE_HARMS: Readonly<Record<OperatedService, readonly Harm[]>> = {
 /** Each stage adds one instance, so the bound for fixed ports is one. */
 const FIXED_STAGES = "1,2,3";
 const POLL_MS = 150;
-const FAULTS = ["kill", "short pause", "long pause", "interrupt", "abort", "plain write", "second rollout"] as const;
+const FAULTS = ["kill", "short pause", "long pause", "interrupt", "abort", "rollback", "second rollout"] as const;
 
 type Step = "prepare" | "compare" | "switch";
 
@@ -43,63 +40,79 @@ type Step = "prepare" | "compare" | "switch";
 interface Started {
   readonly child: Child;
   readonly name: string;
-  readonly key: string;
 }
 
 export interface OperatorParts {
   readonly fleet: Fleet;
   readonly children: Children;
   readonly client: Client;
+  /** The trials that a watch has shown so far. */
+  readonly trials: readonly SeenTrial[];
   /** Aborts when the faults are to end. */
   readonly signal: AbortSignal;
   readonly count: (act: string) => void;
 }
 
-/** Runs one rollout or restart after the other for a service, and disturbs most of them. */
+/** Runs one rollout, restart, or rollback after the other for a service, and disturbs most of them. */
 export class Operator {
   readonly finished: FinishedRollout[] = [];
-  readonly #service: OperatedService;
+  readonly #service: Service;
   readonly #chance: Chance;
   readonly #parts: OperatorParts;
   #changeCount = 0;
 
-  constructor(service: OperatedService, chance: Chance, parts: OperatorParts) {
+  constructor(service: Service, chance: Chance, parts: OperatorParts) {
     this.#service = service;
     this.#chance = chance;
     this.#parts = parts;
   }
 
+  /** Rolls out only good values, and leaves the rollouts alone. */
+  async runUndisturbed(): Promise<void> {
+    while (!this.#parts.signal.aborted) await this.#start(this.#nextSetting(undefined)).child.ended;
+  }
+
   async run(): Promise<void> {
-    const { client, signal } = this.#parts;
-    const isIdle = async (): Promise<boolean> => {
-      await sleep(systemClock, POLL_MS);
-      return (await client.rollouts.get(this.#service, { signal }).catch(ignore))?.status !== "running";
-    };
+    const { signal } = this.#parts;
     const harms = SERVICE_HARMS[this.#service];
     let failedRelease: string | undefined;
     for (let round = 0; !signal.aborted; round++) {
       // A sequence for each round, so that its choices do not depend on how far earlier rounds have come.
       const chance = this.#chance.fork(`round ${round}`);
-      const key = SERVICE_KEYS[this.#service];
-      // Even a short run is to have a harmful value with no fault of its rollout, and a good one.
+      // Even a short run is to have a harmful value, and a good one with its rollback, without a fault of their rollouts.
       const isHarmful = round === 0 || (round > 1 && chance.is(0.5));
       const isRestart = round > 1 && !isHarmful && chance.is(0.3);
       const harm = isHarmful ? chance.one(round === 0 ? harms.slice(0, 2) : harms) : undefined;
       // A release is deployed again after a failure, so that its fetch meets whatever the last fetch has left.
       const release = harm === "broken-fetch" ? undefined : failedRelease;
       const setting = isRestart ? undefined : this.#nextSetting(harm, release);
-      const started = this.#start(key, setting);
+      const started = this.#start(setting);
       const { child } = started;
       const ended = new AbortController();
       void child.ended.then(() => ended.abort());
       const step = chance.one(this.#stepsWith(harm));
-      if (round > 0 && chance.is(0.7))
+      if (round > 1 && chance.is(0.7))
         await this.#disturb(started, step, chance, AbortSignal.any([signal, ended.signal]));
       const code = await child.ended;
       failedRelease = code === 0 || release !== undefined ? undefined : setting?.RELEASE;
-      // One that was killed keeps its lock for a while.
-      await waitFor(isIdle, Number.POSITIVE_INFINITY, signal);
+      if (code === 0 && !isRestart && (round === 1 || chance.is(0.5))) await this.#rollBack(chance);
     }
+  }
+
+  /** Rolls back twice, as people do in an incident. The first command may be ended halfway. */
+  async #rollBack(chance: Chance): Promise<void> {
+    const { children, count } = this.#parts;
+    for (const signal of [chance.one([undefined, "SIGKILL", "SIGHUP"] as const), undefined]) {
+      const child = children.start(`${this.#service}-rollback-${++this.#changeCount}`, this.#rollbackArguments);
+      const timer = signal && systemClock.setTimer(chance.integer(300, 2_000), () => child.signal(signal));
+      const code = await child.ended;
+      timer?.cancel();
+      count(`rollback, ${code === null ? "killed" : `code ${code}`}`);
+    }
+  }
+
+  get #rollbackArguments(): string[] {
+    return [CLI, "--timeout=30s", "rollback", this.#service];
   }
 
   /** Returns the steps that a rollout is likely to stay in for long enough to meet a fault. */
@@ -110,8 +123,8 @@ export class Operator {
   }
 
   /** Waits for a step, and causes a fault in one of its stages: to the rollout, to an instance, or to the agent. */
-  async #disturb({ child, name, key }: Started, step: Step, chance: Chance, signal: AbortSignal): Promise<void> {
-    const { client, children, fleet, count } = this.#parts;
+  async #disturb({ child, name }: Started, step: Step, chance: Chance, signal: AbortSignal): Promise<void> {
+    const { client, children, fleet, count, trials } = this.#parts;
     const others = this.#service === "released" ? (["instance", "agent"] as const) : (["instance"] as const);
     const fault = chance.is(0.2 * others.length) ? chance.one(others) : chance.one(FAULTS);
     const delayMs = chance.integer(0, { prepare: 700, compare: 2 * SOAK_MS, switch: 4 * SOAK_MS }[step]);
@@ -119,9 +132,9 @@ export class Operator {
     let dueMs: number | undefined;
     const isDue = async (): Promise<boolean> => {
       await sleep(systemClock, POLL_MS);
-      const rollout = await client.rollouts.get(this.#service, { signal }).catch(ignore);
-      if (rollout?.message !== name || currentStage(rollout) < 0) return false;
-      present = rollout.stages[currentStage(rollout)]!.step ?? "switch";
+      const trial = trials.findLast((one) => one.name === name);
+      if (trial === undefined) return false;
+      present = trial.hasSwitched ? "switch" : trial.hasCompared ? "compare" : "prepare";
       if (present === step) dueMs ??= Date.now() + delayMs;
       return dueMs !== undefined && Date.now() >= dueMs;
     };
@@ -138,13 +151,10 @@ export class Operator {
     }
     count(`in ${present}: ${fault}`);
     if (fault === "kill" || fault === "interrupt") child.signal(fault === "kill" ? "SIGKILL" : "SIGINT");
-    else if (fault === "abort") await client.rollouts.abort(this.#service).catch(ignore);
-    else if (fault === "plain write") await client.kv.setJson(key, this.#nextSetting(undefined)).catch(ignore);
-    else if (fault === "second rollout") {
-      // A rollout of the same key for another service takes another lock.
-      const service = chance.one<Service>(this.#service === "free" ? ["free", "sharing"] : [this.#service]);
-      await this.#start(key, this.#nextSetting(undefined), service).child.ended;
-    } else {
+    else if (fault === "abort") await abortRollout(client, this.#service).catch(ignore);
+    else if (fault === "rollback") await children.start(`${name}-rollback`, this.#rollbackArguments).ended;
+    else if (fault === "second rollout") await this.#start(this.#nextSetting(undefined)).child.ended;
+    else {
       const pauseMs =
         fault === "long pause" ? LEASE_MS + chance.integer(0, 3_000) : chance.magnitude(300, LEASE_MS / 2);
       child.signal("SIGSTOP");
@@ -159,23 +169,23 @@ export class Operator {
   }
 
   /** Returns the arguments of `dister` that make a change. */
-  #commandFor(key: string, setting: Setting | undefined, service: Service): string[] {
-    if (setting === undefined) return ["service", "restart", service];
-    const { NAME, HARM, RELEASE } = setting;
-    if (RELEASE !== undefined) return ["deploy", service, RELEASE, `NAME=${NAME}`, ...(HARM ? [`HARM=${HARM}`] : [])];
-    const file = join(this.#parts.children.folder, `${NAME}.json`);
-    writeFileSync(file, JSON.stringify(setting));
-    return ["rollout", key, `--file=${file}`, `--service=${service}`];
+  #commandFor(setting: Setting | undefined): string[] {
+    const service = this.#service;
+    if (setting === undefined) return ["restart", service];
+    const { NAME, HARM = "", RELEASE } = setting;
+    const command = RELEASE === undefined ? ["env", "set", service] : ["deploy", service, RELEASE];
+    return [...command, `NAME=${NAME}`, `HARM=${HARM}`];
   }
 
   /** Without a setting, it starts a restart. */
-  #start(key: string, setting: Setting | undefined, service: Service = this.#service): Started {
+  #start(setting: Setting | undefined): Started {
     const { children } = this.#parts;
+    const service = this.#service;
     const name = setting?.NAME ?? `${service}-restart-${++this.#changeCount}`;
     const harm = setting?.HARM;
     const child = children.start(name, [
       ...[CLI, "--timeout=30s"],
-      ...this.#commandFor(key, setting, service),
+      ...this.#commandFor(setting),
       ...(isRequestHarm(harm) ? [`--min-requests=${MIN_REQUESTS}`] : []),
       ...[`--soak=${harm ? HARMFUL_SOAK_MS : SOAK_MS}ms`, "--stage-timeout=30s", `--message=${name}`],
       ...(service === "fixed" ? [`--stages=${FIXED_STAGES}`] : []),
@@ -183,7 +193,7 @@ export class Operator {
     void child.ended.then((code) =>
       this.finished.push({ service, name: setting?.NAME, harm, code, endMs: Date.now() }),
     );
-    return { child, name, key };
+    return { child, name };
   }
 }
 

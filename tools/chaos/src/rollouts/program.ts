@@ -9,7 +9,6 @@ const {
   CHAOS_LOG,
   CHAOS_MEMBER: member,
   CHAOS_SERVICE: service,
-  CHAOS_KEY,
   NAME,
   HARM,
   RELEASE,
@@ -22,12 +21,12 @@ let isFailing = false;
 const REQUEST_LOG_MS = 500;
 const requests = { count: 0, loggedMs: 0 };
 
-function log(event: Pick<ProgramEvent, "type" | "key" | "setting">): void {
+function log(event: Pick<ProgramEvent, "type" | "setting">): void {
   appendFileSync(CHAOS_LOG!, `${JSON.stringify({ atMs: Date.now(), member, service, instance, id, ...event })}\n`);
 }
 
-function use(key: string, setting: Setting): void {
-  log({ type: "value", key, setting });
+function use(setting: Setting): void {
+  log({ type: "value", setting });
   if (setting.HARM === undefined || setting.HARM === "broken-fetch" || isRequestHarm(setting.HARM)) return;
   if (setting.HARM === "crash") process.exit(3);
   setTimeout(() => {
@@ -58,7 +57,8 @@ function answer(path: string): number {
 
 process.on("exit", () => log({ type: "ending" }));
 process.on("SIGTERM", () => process.exit(0));
-use(CHAOS_KEY!, { NAME, HARM } as Setting);
+// A good value sets HARM to the empty text.
+use({ NAME, HARM: HARM || undefined } as Setting);
 inspectFolder();
 const server = createServer((request, response) => response.writeHead(answer(request.url!)).end());
 await once(server.listen(Number(PORT), HOST), "listening");

@@ -1,6 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Client, connect } from "@dister/client";
+import { deploy } from "@dister/deploy";
 import { sleep } from "@dister/model";
 import { reservePorts } from "@dister/testing/system";
 import { systemClock } from "@dister/types/system";
@@ -8,17 +9,19 @@ import { Chance } from "../chance.ts";
 import { logViolations, readNodeLogs } from "../check/node-logs.ts";
 import { Cluster, type ClusterOptions } from "../cluster.ts";
 import { NEMESES } from "../nemesis/nemeses.ts";
+import { saveBackup } from "../restores/restore-run.ts";
 import { waitFor } from "../wait-for.ts";
-import { rolloutViolations } from "./checks.ts";
+import { progressViolations, rolloutViolations } from "./checks.ts";
 import { Children } from "./child.ts";
 import type { Evidence } from "./evidence.ts";
-import { Fleet, SERVICE_KEYS } from "./fleet.ts";
+import { Fleet, RELEASED_SETTINGS, SERVICES } from "./fleet.ts";
 import { Observer } from "./observer.ts";
-import { OPERATED_SERVICES, Operator } from "./operator.ts";
+import { Operator } from "./operator.ts";
+import { restoreAndDecide } from "./restore-scene.ts";
 import { Traffic } from "./traffic.ts";
 
-/** Time limit until all instances use the stored values. It normally takes seconds, but more on a busy machine. */
-const SETTLE_MS = 60_000;
+/** Time limit until all instances use the stored values. A machine whose fetches have failed tries again only after up to a minute. */
+const SETTLE_MS = 120_000;
 
 interface RolloutRunOptions extends Omit<ClusterOptions, "chance"> {
   readonly seed: number;
@@ -26,6 +29,8 @@ interface RolloutRunOptions extends Omit<ClusterOptions, "chance"> {
   readonly totalMs: number;
   /** Those for the nodes. */
   readonly nemeses: readonly string[];
+  /** Only servers fail, and only good values are rolled out. Nine in ten must finish. */
+  readonly progress: boolean;
   readonly signal: AbortSignal;
   readonly onLine: (line: string) => void;
 }
@@ -37,6 +42,8 @@ interface Parts {
   readonly fleet: Fleet;
   readonly observer: Observer;
   readonly traffic: Traffic;
+  /** Ends the watches and the requests. */
+  readonly ending: AbortController;
 }
 
 /** Changes the services again and again, while nodes, instances, and the rollouts have faults. Returns the violations. */
@@ -47,12 +54,14 @@ export async function runRollouts(options: RolloutRunOptions): Promise<string[]>
   const ending = new AbortController();
   let fleet: Fleet | undefined;
   try {
-    for (const key of new Set(Object.values(SERVICE_KEYS)))
-      await client.kv.setJson(key, { NAME: key, RELEASE: key === "released/env" ? "initial" : undefined });
+    for (const service of SERVICES) {
+      const code = service === "released" ? { release: "initial", settings: RELEASED_SETTINGS } : {};
+      await deploy(client, { service, variables: { NAME: `${service}-initial` }, ...code });
+    }
     const traffic = new Traffic(ending.signal);
     const [children, observer] = [new Children(options.folder, urls), new Observer(client, traffic)];
     fleet = new Fleet(children, cluster, await reservePorts(3));
-    const testing = test({ cluster, client, children, fleet, observer, traffic }, options);
+    const testing = test({ cluster, client, children, fleet, observer, traffic, ending }, options);
     return await Promise.race([testing, observer.run(ending.signal).then(() => testing)]);
   } finally {
     ending.abort();
@@ -66,18 +75,27 @@ async function test(parts: Parts, options: RolloutRunOptions): Promise<string[]>
   const { cluster, fleet, observer, traffic } = parts;
   const before = await settle(parts);
   if (before.length > 0) throw new Error(`the services did not start: ${before.join("; ")}`);
+  const backup = await saveBackup(cluster, join(options.folder, "first.backup"));
   const { rollouts, violations } = await runFaults(parts, options);
   violations.push(...(await settle(parts)).map((difference) => `after the faults, ${difference}`));
   options.onLine(`requests: ${[...traffic.counts].map(([outcome, count]) => `${count} x ${outcome}`).join(", ")}`);
-  await fleet.stop();
+  // A restore loses versions on purpose, so the evidence ends here.
+  parts.ending.abort();
   const { instances, stored, trials } = observer;
-  const evidence: Evidence = { programs: fleet.events(), instances, stored, trials, outages: fleet.outages, rollouts };
+  const evidence: Evidence = { programs: fleet.events(), instances, stored, trials, outages: [...fleet.outages], rollouts };
   writeFileSync(join(options.folder, "evidence.json"), JSON.stringify(evidence));
   const outcomes = rollouts.map(({ service, name, harm, code }) => {
     const change = name === undefined ? "restart" : `${harm ?? "good"} value`;
     return `${change} for ${service}, ${code === null ? "killed" : `code ${code}`}`;
   });
   options.onLine(`rollouts:${countsText(outcomes)}`);
+  if (options.progress) violations.push(...progressViolations(evidence));
+  else if (violations.length === 0) {
+    const scene = await restoreAndDecide(parts, backup, new Chance(options.seed).fork("restore"));
+    options.onLine(`decisions after the restore:${countsText(scene.decisions)}`);
+    violations.push(...scene.violations, ...(await settle(parts)).map((text) => `after the restore, ${text}`));
+  }
+  await fleet.stop();
   return [
     ...rolloutViolations(evidence),
     ...violations,
@@ -88,7 +106,7 @@ async function test(parts: Parts, options: RolloutRunOptions): Promise<string[]>
 }
 
 /** Resolves when all faults and all rollouts have ended. */
-async function runFaults({ cluster, client, children, fleet }: Parts, options: RolloutRunOptions) {
+async function runFaults({ cluster, client, children, fleet, observer }: Parts, options: RolloutRunOptions) {
   const chance = new Chance(options.seed);
   const ending = new AbortController();
   const { signal } = ending;
@@ -116,25 +134,27 @@ async function runFaults({ cluster, client, children, fleet }: Parts, options: R
     return done && `${nemesis.name} ${done}`;
   };
   const count = (act: string): void => void acts.push(`rollouts, ${act}`);
-  const operators = OPERATED_SERVICES.map(
-    (service) => new Operator(service, chance.fork(service), { children, client, fleet, signal, count }),
+  const operators = SERVICES.map(
+    (service) => new Operator(service, chance.fork(service), { children, client, fleet, signal, count, trials: observer.trials }),
   );
   await Promise.all([
     sleep(systemClock, options.totalMs, options.signal).then(() => ending.abort()),
     nemeses.length > 0 && repeat("nodes", disturbNodes).then(() => cluster.heal()),
-    repeat("instances", (own) => (own.is(0.3) ? fleet.disturbAgent(own, signal) : fleet.disturb(own, signal))),
-    ...operators.map((operator) => operator.run()),
+    !options.progress && repeat("instances", (own) => (own.is(0.3) ? fleet.disturbAgent(own, signal) : fleet.disturb(own, signal))),
+    !options.progress && repeat("machines", (own) => (own.is(0.6) ? fleet.fillDisk(own, signal) : fleet.blockFetches(own, signal))),
+    ...operators.map((operator) => (options.progress ? operator.runUndisturbed() : operator.run())),
   ]);
   options.onLine(`faults:${countsText(acts)}`);
   return { rollouts: operators.flatMap(({ finished }) => finished), violations };
 }
 
 /** Waits until all programs use the stored values, and returns the differences that remain. */
-async function settle({ observer, fleet }: Parts): Promise<string[]> {
+async function settle({ observer, fleet, ending }: Parts): Promise<string[]> {
   let differences: string[] = [];
   await waitFor(async () => {
     await sleep(systemClock, 500);
-    differences = await observer.differences(fleet).catch((error: Error) => [`a read fails: ${error.message}`]);
+    const reads = [observer.differences(fleet), ...(ending.signal.aborted ? [] : [observer.backlog()])];
+    differences = await Promise.all(reads).then((lists) => lists.flat(), (error: Error) => [`a read fails: ${error.message}`]);
     return differences.length === 0;
   }, SETTLE_MS);
   return differences;

@@ -23,7 +23,7 @@ export function harmViolations(evidence: Evidence): string[] {
   return rollouts.flatMap(({ name, harm }) => {
     if (harm === undefined) return [];
     const found = stored.some((value) => value.name === name) ? ["is stored"] : [];
-    const trial = trials.find((one) => one.name === name);
+    const trial = trials.findLast((one) => one.name === name);
     const starts = programs.filter(({ setting }) => setting?.NAME === name);
     if (harm === "broken-fetch") {
       if (starts.length > 0) found.push("has started after a failed fetch");
@@ -58,9 +58,13 @@ export function leftoverViolations({ programs, rollouts, stored, trials, outages
   // The end of a `dister run` is no excuse, because its processes must end with it.
   const outagesOf = (...members: string[]) =>
     outages.filter(({ member, toMs }) => members.includes(member) && toMs !== NEVER_MS);
-  return trials.flatMap(({ name, toMs, hasSwitched }) => {
+  // A later trial of the same value starts processes of its own.
+  const lastTrials = new Map(trials.map((trial) => [trial.name, trial]));
+  return [...lastTrials.values()].flatMap(({ name, toMs, hasSwitched }) => {
     if (stored.some((value) => value.name === name)) return [];
-    const endMs = rollouts.find((rollout) => rollout.name === name)!.endMs;
+    const { endMs } = rollouts.find((rollout) => rollout.name === name) ?? {};
+    // The processes of a restart look like the old ones.
+    if (endMs === undefined) return [];
     if (toMs > afterCalm(endMs, ROLLOUT_LEASE_MS + MARGIN_MS, outagesOf("nodes"))) {
       return [`the trial of ${name} has outlived its rollout, which ended at ${endMs}`];
     }

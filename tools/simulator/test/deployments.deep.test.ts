@@ -1,4 +1,3 @@
-
 test("nine in ten good deploys finish when only servers fail, and a majority is back within 20 s", async () => {
   let finished = 0;
   let begun = 0;

@@ -21,7 +21,8 @@ function gap(service: string, seat: string, [fromMs, toMs]: readonly number[]): 
 }
 
 const overlap = [...gap("fixed", "a", [10, 20]), ...gap("fixed", "b", [15, 25])];
-const store = (atMs: number, ...names: string[]) => names.map((name) => ({ atMs, service: "fixed", name, isRollback: false }));
+const store = (atMs: number, ...names: string[]) =>
+  names.map((name) => ({ atMs, service: "fixed", name, isRollback: false }));
 const ended = (code: number | null) => [{ service: "free", name: "new", harm: undefined, endMs: 0, code }];
 const drained = (["serving", "ending"] as const).map((type, atMs) => ({ atMs, member: "a", type }));
 

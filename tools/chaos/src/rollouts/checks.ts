@@ -103,7 +103,9 @@ function isExcused({ outages, stored, instances }: Evidence, { last, fromMs, toM
   );
   if (states.at(-1)?.type === "failed") return true;
   // A value that is stored without having been on trial at a fixed port stops it at once.
-  const names = stored.filter(({ service, atMs }) => service === last.service && atMs <= fromMs).map(({ name }) => name);
+  const names = stored
+    .filter(({ service, atMs }) => service === last.service && atMs <= fromMs)
+    .map(({ name }) => name);
   return names.slice(0, -1).includes(last.setting!.NAME);
 }
 

@@ -4,13 +4,7 @@ import { problemsOf, readApplication, type Trial, type Version } from "@dister/d
 import { parseRunState, statePath } from "@dister/deploy/instance";
 import { DEPLOY_PREFIX, deployKeys } from "@dister/model";
 import { isInUse } from "@dister/types";
-import {
-  CANARY_SERVICES,
-  type InstanceEvent,
-  NEVER_MS,
-  type SeenTrial,
-  type StoredValue,
-} from "./evidence.ts";
+import { CANARY_SERVICES, type InstanceEvent, NEVER_MS, type SeenTrial, type StoredValue } from "./evidence.ts";
 import { type Fleet, SERVICES, type Service } from "./fleet.ts";
 import type { Traffic } from "./traffic.ts";
 
@@ -83,11 +77,17 @@ export class Observer {
         if (changes === undefined && !entries.has(keys.trial)) this.#recordTrial(service, undefined);
         for (const event of changes ?? entries.values()) {
           const text = event.type === "put" ? (event.value as string) : undefined;
-          if (event.key === keys.trial) this.#recordTrial(service, text === undefined ? undefined : (JSON.parse(text) as Trial));
+          if (event.key === keys.trial)
+            this.#recordTrial(service, text === undefined ? undefined : (JSON.parse(text) as Trial));
           if (text === undefined || !event.key.startsWith(keys.versions) || this.#recorded.has(event.key)) continue;
           const { at, variables, kind } = JSON.parse(text) as Version;
           this.#recorded.add(event.key);
-          this.stored.push({ atMs: Date.parse(at), service, name: variables["NAME"]!, isRollback: kind === "rollback" });
+          this.stored.push({
+            atMs: Date.parse(at),
+            service,
+            name: variables["NAME"]!,
+            isRollback: kind === "rollback",
+          });
         }
       }
     }

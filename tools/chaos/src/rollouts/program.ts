@@ -5,16 +5,7 @@ import { appendFileSync, existsSync } from "node:fs";
 import { createServer } from "node:http";
 import { FAILS_AFTER_MS, isRequestHarm, type ProgramEvent, type Setting } from "./evidence.ts";
 
-const {
-  CHAOS_LOG,
-  CHAOS_MEMBER: member,
-  CHAOS_SERVICE: service,
-  NAME,
-  HARM,
-  RELEASE,
-  PORT,
-  HOST,
-} = process.env;
+const { CHAOS_LOG, CHAOS_MEMBER: member, CHAOS_SERVICE: service, NAME, HARM, RELEASE, PORT, HOST } = process.env;
 const { DISTER_INSTANCE: instance, DISTER_PROCESS: number } = process.env;
 const id = `${member}/${number}.${process.pid}`;
 let isFailing = false;

@@ -20,11 +20,15 @@ function returnViolations({ programs, outages }: Evidence, rollback: StoredValue
   const earlierIds = new Set(later.filter(({ setting }) => setting!.NAME === rollback.name).map(({ id }) => id));
   return later.flatMap(({ id, instance, member, setting, atMs }) => {
     if (setting!.NAME !== undone) return [];
-    const served = programs.find((one) => one.type === "serving" && one.instance === instance && earlierIds.has(one.id));
+    const served = programs.find(
+      (one) => one.type === "serving" && one.instance === instance && earlierIds.has(one.id),
+    );
     if (served === undefined || served.atMs > atMs) return [];
     // With a full disk, the next `dister run` cannot know of the rollback.
     const endMs = outages.find((outage) => outage.member === served.member && outage.toMs === NEVER_MS)?.fromMs ?? atMs;
-    const wasUnsaved = outages.some(({ member: what, fromMs, toMs }) => what === "disk" && fromMs < served.atMs && toMs > endMs);
+    const wasUnsaved = outages.some(
+      ({ member: what, fromMs, toMs }) => what === "disk" && fromMs < served.atMs && toMs > endMs,
+    );
     if (member !== served.member && wasUnsaved) return [];
     return [`${id} has returned to ${undone}, although ${served.id} had served ${rollback.name} after the rollback`];
   });

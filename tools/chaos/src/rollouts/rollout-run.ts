@@ -82,7 +82,14 @@ async function test(parts: Parts, options: RolloutRunOptions): Promise<string[]>
   // A restore loses versions on purpose, so the evidence ends here.
   parts.ending.abort();
   const { instances, stored, trials } = observer;
-  const evidence: Evidence = { programs: fleet.events(), instances, stored, trials, outages: [...fleet.outages], rollouts };
+  const evidence: Evidence = {
+    programs: fleet.events(),
+    instances,
+    stored,
+    trials,
+    outages: [...fleet.outages],
+    rollouts,
+  };
   writeFileSync(join(options.folder, "evidence.json"), JSON.stringify(evidence));
   const outcomes = rollouts.map(({ service, name, harm, code }) => {
     const change = name === undefined ? "restart" : `${harm ?? "good"} value`;
@@ -135,13 +142,16 @@ async function runFaults({ cluster, client, children, fleet, observer }: Parts, 
   };
   const count = (act: string): void => void acts.push(`rollouts, ${act}`);
   const operators = SERVICES.map(
-    (service) => new Operator(service, chance.fork(service), { children, client, fleet, signal, count, trials: observer.trials }),
+    (service) =>
+      new Operator(service, chance.fork(service), { children, client, fleet, signal, count, trials: observer.trials }),
   );
   await Promise.all([
     sleep(systemClock, options.totalMs, options.signal).then(() => ending.abort()),
     nemeses.length > 0 && repeat("nodes", disturbNodes).then(() => cluster.heal()),
-    !options.progress && repeat("instances", (own) => (own.is(0.3) ? fleet.disturbAgent(own, signal) : fleet.disturb(own, signal))),
-    !options.progress && repeat("machines", (own) => (own.is(0.6) ? fleet.fillDisk(own, signal) : fleet.blockFetches(own, signal))),
+    !options.progress &&
+      repeat("instances", (own) => (own.is(0.3) ? fleet.disturbAgent(own, signal) : fleet.disturb(own, signal))),
+    !options.progress &&
+      repeat("machines", (own) => (own.is(0.6) ? fleet.fillDisk(own, signal) : fleet.blockFetches(own, signal))),
     ...operators.map((operator) => (options.progress ? operator.runUndisturbed() : operator.run())),
   ]);
   options.onLine(`faults:${countsText(acts)}`);
@@ -154,7 +164,10 @@ async function settle({ observer, fleet, ending }: Parts): Promise<string[]> {
   await waitFor(async () => {
     await sleep(systemClock, 500);
     const reads = [observer.differences(fleet), ...(ending.signal.aborted ? [] : [observer.backlog()])];
-    differences = await Promise.all(reads).then((lists) => lists.flat(), (error: Error) => [`a read fails: ${error.message}`]);
+    differences = await Promise.all(reads).then(
+      (lists) => lists.flat(),
+      (error: Error) => [`a read fails: ${error.message}`],
+    );
     return differences.length === 0;
   }, SETTLE_MS);
   return differences;

@@ -1,7 +1,7 @@
-import { type InstanceReport, type Version } from "@dister/deploy";
+import type { InstanceReport, Version } from "@dister/deploy";
 import { planLocalRollback } from "@dister/deploy/instance";
-import { drawHexId, isDisterError } from "@dister/types";
 import { instanceReportKey, serviceOfProcess } from "@dister/model";
+import { drawHexId, isDisterError } from "@dister/types";
 import { Application } from "../applications/application.ts";
 import type { Machine } from "../applications/faults.ts";
 import type { Rule } from "../applications/rules.ts";
@@ -11,9 +11,9 @@ import type { Random } from "../simulation/random.ts";
 import { Disk } from "./disk.ts";
 import { isSound, Ledger, SERVICE } from "./ledger.ts";
 import { Operator } from "./operator.ts";
-import { VersionRules } from "./version-rules.ts";
 import { DEFECTS } from "./process.ts";
 import { Run, type RunParts, type Unit } from "./run.ts";
+import { VersionRules } from "./version-rules.ts";
 
 /** An instance can use the cluster when that has been reachable for this long. */
 const REACHABLE_MS = 10_000;
@@ -81,7 +81,8 @@ export class Deployments implements Workload {
     const { roller, commands } = operator;
     if (this.#ledger.head === undefined && commands.length === 0 && (this.#isProgress || random.chance(0.7)))
       return application.spawn(() => operator.force(application, false));
-    if (this.#isProgress) return commands.length > 0 ? undefined : application.spawn(() => operator.deployGood(application));
+    if (this.#isProgress)
+      return commands.length > 0 ? undefined : application.spawn(() => operator.deployGood(application));
     if (roller !== undefined && random.chance(this.#meddlingShare / 2)) return this.#cutOff(random.pick(this.#sites));
     if (roller !== undefined && random.chance(this.#patience)) return;
     if (random.chance(this.#faultShare)) this.#causeFault();
@@ -137,7 +138,8 @@ export class Deployments implements Workload {
       return ["saved-state", `the disk of ${application.name} does not have the stored version`];
     const { state } = this.#world.cluster.history;
     const instance = state.instance({ service: serviceOfProcess(SERVICE, options.type), id: options.id });
-    const text = instance?.lease === undefined ? undefined : state.kv(instanceReportKey(SERVICE, Number(instance.lease)))?.value;
+    const text =
+      instance?.lease === undefined ? undefined : state.kv(instanceReportKey(SERVICE, Number(instance.lease)))?.value;
     const { startId, running, trial, isChanging, problems } = JSON.parse(text ?? "{}") as Partial<InstanceReport>;
     const isSettled = startId === application.name && running === runId && !trial && !isChanging && !problems?.length;
     if (instance?.mode === "active" && instance.status === 1 && isSettled) return undefined;

@@ -45,7 +45,8 @@ export class Ledger {
     this.#world.cluster.listeners.add((event) => {
       if (event.type !== "kv") return;
       const { key, record } = event;
-      if (key === KEYS.trial) this.#noteTrial(record === null ? undefined : (JSON.parse(record.value) as Trial).version);
+      if (key === KEYS.trial)
+        this.#noteTrial(record === null ? undefined : (JSON.parse(record.value) as Trial).version);
       if (key === KEYS.head && record !== null) this.#noteHead(JSON.parse(record.value) as Head);
     });
     this.#watchRestores();

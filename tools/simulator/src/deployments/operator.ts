@@ -74,7 +74,11 @@ export class Operator {
   async deployGood(application: Application): Promise<void> {
     const change = { service: SERVICE, ...this.releases.next(undefined) };
     this.#world.log(`${application.name} rolls out ${JSON.stringify(change)}`);
-    const outcome = await this.#run(application, "good rollouts", deploy(application.client, change, partsOf(application)));
+    const outcome = await this.#run(
+      application,
+      "good rollouts",
+      deploy(application.client, change, partsOf(application)),
+    );
     // A command that reaches no node when it starts takes the address for wrong, and changes nothing.
     if ("error" in outcome && isDisterError(outcome.error, "DISTER_ERR_PEER_UNREACHABLE"))
       this.#world.count("good rollouts that found no node");
@@ -86,7 +90,8 @@ export class Operator {
     const { client, name } = application;
     const kind = random.pick(["release", "release", "release", "release", "variable", "restart"] as const);
     const flaw = kind === "release" ? this.#chooseFlaw() : undefined;
-    const change = kind === "release" ? this.releases.next(flaw) : { variables: { PASSWORD: `${++this.#passwordCount}` } };
+    const change =
+      kind === "release" ? this.releases.next(flaw) : { variables: { PASSWORD: `${++this.#passwordCount}` } };
     const failsAtTheEnd = random.chance(0.25);
     const startMs = this.#world.nowMs;
     const isUndisturbed = application.undisturbed();
@@ -124,7 +129,10 @@ export class Operator {
         stored = plan;
         if (plan.aborts !== undefined) this.#world.count("rollbacks during a deploy");
         if (isBare && plan.version && plan.before.number === mustStay?.number && histories.length === historyCount)
-          this.#world.fail("repeated-rollbacks", `a rollback undoes #${mustStay.number}, although the last change was undone`);
+          this.#world.fail(
+            "repeated-rollbacks",
+            `a rollback undoes #${mustStay.number}, although the last change was undone`,
+          );
       };
       const options = { ...partsOf(application), ...destination, onStored, wait: this.#random.chance(0.5) };
       this.#world.log(`${application.name} rolls back ${JSON.stringify(destination)}`);

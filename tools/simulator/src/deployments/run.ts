@@ -1,5 +1,11 @@
 import type { Version } from "@dister/deploy";
-import { type InstanceOptions, type Memory, type RunState, StateKeeper, SupervisedInstance } from "@dister/deploy/instance";
+import {
+  type InstanceOptions,
+  type Memory,
+  type RunState,
+  StateKeeper,
+  SupervisedInstance,
+} from "@dister/deploy/instance";
 import { sleep } from "@dister/model";
 import type { FetchFailure, Launch, Proposal, Traffic } from "@dister/supervisor";
 import type { Application } from "../applications/application.ts";
@@ -278,7 +284,10 @@ export class Run {
     const count = Math.max(this.#count, ...counted.map(({ launch }) => launch.number));
     const maxSurge = proposal.program.maxSurge ?? Math.ceil(count / 2);
     if (counted.length > count + maxSurge)
-      world.fail("extra-processes", `${started.name} is one of ${counted.length}, with ${count} and ${maxSurge} extra allowed`);
+      world.fail(
+        "extra-processes",
+        `${started.name} is one of ${counted.length}, with ${count} and ${maxSurge} extra allowed`,
+      );
   }
 
   /** Once a process of a rollback serves, those of the undone version get requests only under overload. */
@@ -339,7 +348,10 @@ export class Run {
     );
     const successor = candidates.find(({ isInUse }) => isInUse) ?? candidates[0];
     if (successor === undefined)
-      world.fail("healthy-processes", `${name} is stopped, although it is healthy and no other version takes its place`);
+      world.fail(
+        "healthy-processes",
+        `${name} is stopped, although it is healthy and no other version takes its place`,
+      );
     else if (process.isPassing ? !(successor.isPassing && successor.isInUse) : !successor.hasPassed)
       world.fail("serving-count", `${name} is taken out of use before ${successor.name} passes its check`);
   }

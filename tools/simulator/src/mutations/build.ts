@@ -1,5 +1,4 @@
 import { mkdir, readFile } from "node:fs/promises";
-import { createRequire } from "node:module";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build, type Plugin } from "esbuild";
@@ -33,12 +32,15 @@ export async function buildMutant(mutation: Mutation): Promise<string> {
   return outfile;
 }
 
-/** Excludes the database driver from the bundle, because it loads a native binary. */
+/** Lets the store find its database driver from the folder of its sources. The driver is not bundled, because it is native. */
 function externalDatabase(): Plugin {
-  const path = createRequire(join(ROOT, "packages/store/package.json")).resolve("better-sqlite3");
   return {
     name: "external-database",
-    setup: (builder) => builder.onResolve({ filter: /^better-sqlite3$/ }, () => ({ path, external: true })),
+    setup: (builder) =>
+      builder.onLoad({ filter: /sqlite[\\/]driver\.ts$/ }, async ({ path }) => {
+        const text = await readFile(path, "utf8");
+        return { contents: text.replaceAll("import.meta.url", JSON.stringify(path)), loader: "ts" as const };
+      }),
   };
 }
 

@@ -219,7 +219,8 @@ const BUGS: readonly PlantedBug[] = [
     rule: "healthy-processes",
     file: "supervisor/src/core/supervisor.ts",
     find: "this.#wantedCount = wanted.count;",
-    replace: "if (wanted.count !== this.#wantedCount) for (const seat of this.#seats) if (seat.current) this.#retire(seat, seat.current);\n    this.#wantedCount = wanted.count;",
+    replace:
+      "if (wanted.count !== this.#wantedCount) for (const seat of this.#seats) if (seat.current) this.#retire(seat, seat.current);\n    this.#wantedCount = wanted.count;",
   },
   {
     name: "undone-version-in-use",
@@ -234,8 +235,8 @@ const BUGS: readonly PlantedBug[] = [
     bug: "a machine follows the cluster back to the version that a local rollback has undone",
     rule: "final-rollbacks",
     file: "deploy/src/instance/memory.ts",
-    find: "next))) return \"stale\";",
-    replace: "next))) return \"stale\";\n  if (own.revision === 0) return \"follow\";",
+    find: 'next))) return "stale";',
+    replace: 'next))) return "stale";\n  if (own.revision === 0) return "follow";',
   },
   {
     name: "rollback-ignores-attempt",
@@ -258,8 +259,8 @@ const BUGS: readonly PlantedBug[] = [
     bug: "a machine follows the version of a backup",
     rule: "kept-versions",
     file: "deploy/src/instance/memory.ts",
-    find: "if (isRestored) return isSameVersion ? \"follow\" : \"disagree\";",
-    replace: "if (isRestored) return \"follow\";",
+    find: 'if (isRestored) return isSameVersion ? "follow" : "disagree";',
+    replace: 'if (isRestored) return "follow";',
   },
   {
     name: "failed-save-forgotten",

@@ -121,7 +121,9 @@ export class Versions {
     const isUsable = known?.refusal === undefined || (known === this.#stored && !known.isTrial);
     if (known !== undefined && isUsable && known.proposal.problem === stored.problem) {
       const isProven = known.hasPassed && (known.isTrial || (stored.isRollback && known.refusal === undefined));
-      this.#stored = Object.assign(known, { proposal: stored, isTrial: false });
+      // After a local rollback, the cluster can turn out to have the same version, and not as a rollback.
+      const isRollback = stored.isRollback === true || (known === this.#stored && known.proposal.isRollback);
+      this.#stored = Object.assign(known, { proposal: { ...stored, isRollback }, isTrial: false });
       if (isProven) this.prove(known);
     } else this.#stored = newCandidate(stored, false);
     const isSame = trial !== undefined && hasId(this.#trial, trial) && this.#trial!.proposal.problem === trial.problem;

@@ -124,3 +124,11 @@ test("doubt about a canary extends its soak", () => {
   expect(doubtful.stages[doubtful.at]!.step).toBe("compare");
   expect(play(15).outcome?.status).toBe("passed");
 });
+
+test("a rollout that begins again after an outage waits until the instances have registered again", () => {
+  const instances = [instance("vm1")];
+  const rules = rulesFor(VERSION, { soak: 10_000, hasVerification: false }, instances);
+  const alone = step(startState(rules, 0), { instances: [] }, 250);
+  expect(alone.outcome).toBeUndefined();
+  expect(step(alone, { instances }, 500).chosen).toMatchObject([{ name: "vm1", step: "fetch" }]);
+});

@@ -256,6 +256,8 @@ function advance(state: RolloutState, instances: readonly RunningInstance[]): vo
     if (choose(state, instances)) return;
     const stage = state.stages[state.at]!;
     if (!state.chosen.some((choice) => hasReached(choice.step, stage.step))) {
+      // An outage that has ended the trial has also ended the leases of the instances, which now register again.
+      if (state.timeMs <= LOST_MS.unused) return;
       state.outcome = { status: "failed", failure: { reason: "no instance is left to try the change" } };
       return;
     }

@@ -1,3 +1,40 @@
+import { expect, test } from "vitest";
+import { runClients } from "../src/applications/client-run.ts";
+
+const workload = "deployments";
+
+test("20 runs of dister run violate no rule, and have every kind of change", async () => {
+  const happened = new Set<string>();
+  for (let seed = 1; seed <= 20; seed++) {
+    const { violation, counts } = await runClients(seed, { workload });
+    expect([seed, violation]).toEqual([seed, null]);
+    for (const name of Object.keys(counts)) happened.add(name);
+  }
+  const expected = [
+    "completed rollouts",
+    "failed rollouts",
+    "completed restarting rollouts",
+    "completed forced deploys of broken releases",
+    "completed bare rollbacks",
+    "completed repeated rollbacks",
+    "completed scalings",
+    "completed decisions",
+    "backup and restore",
+    "replaced processes",
+    "answered requests",
+    "saved versions",
+    "failed saves",
+    "fetches",
+  ];
+  expect(expected.filter((name) => !happened.has(name))).toEqual([]);
+});
+
+test("deployments with the same seed give the same trace", async () => {
+  const checksums: number[] = [];
+  for (const seed of [1, 2, 1]) checksums.push((await runClients(seed, { workload })).trace.checksum);
+  expect(checksums.map((one) => one === checksums[0])).toEqual([true, false, true]);
+});
+
 test("nine in ten good deploys finish when only servers fail, and a majority is back within 20 s", async () => {
   let finished = 0;
   let begun = 0;

@@ -6,7 +6,7 @@ const BUGS: readonly PlantedBug[] = [
   {
     name: "siblings-stopped",
     bug: "a process that fails takes its siblings with it",
-    rule: "healthy-processes",
+    rule: ["healthy-processes", "serving-count"],
     file: "supervisor/src/core/supervisor.ts",
     find: "if (!isSuccessor) seat.restarts++;",
     replace:

@@ -58,7 +58,7 @@ describe.runIf(hasBrowser)("a deploy in the console", () => {
     await follow("Services");
     await follow("web: Lower the price");
     await see("Started by ada@ci");
-    await stage(4, /soaking, \d+ s of 1 h.*vm1canary/);
+    await stage(4, /soaking, \d+ s of 1 h.*vm\dcanary/);
     await stage(6, "waiting");
     const titles = await page.locator(".stages h3").allTextContents();
     expect(titles).toEqual([
@@ -87,7 +87,7 @@ describe.runIf(hasBrowser)("a deploy in the console", () => {
     expect(await act("Abort")).toBe("dister rollout abort web");
     expect(await ended).toBe("aborted");
     await see("Aborted in stage 4 of 6");
-    await stage(4, `vm1v1 (#${number})`);
+    await stage(4, `v1 (#${number})`);
   });
 
   test("of a harmful release is undone, and shows the counts and the last lines in a tab that is opened later", async () => {

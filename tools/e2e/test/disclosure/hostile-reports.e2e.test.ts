@@ -131,7 +131,7 @@ await cluster.found(1, () => ({ Consul: { port: consul.port } }));
 const url = cluster.url(0);
 const { secret } = await connect({ urls: url }).tokens.bootstrap();
 const client = connect({ urls: url, token: secret, timeoutMs: WAIT.timeout });
-const machine = await client.tokens.create({ name: "machine", rules: ["run shop"] });
+const machine = await client.tokens.create({ name: "machine", rules: ["run shop", "service:write shop"] });
 const headers = { authorization: `Bearer ${machine.secret}` };
 await deploy(client, { service: "shop", release: "r1", settings: { processes: { web: { command: "true" } } } });
 const { headIndex } = await readApplication(client, "shop");

@@ -132,7 +132,8 @@ export async function plantMarkers({ client, shell }: Awaited<ReturnType<typeof 
   }
   const setup = shell(`
     for service in shop cart; do
-      dister deploy $service r0 DB=$PLAIN-old --force
+      dister env set $service DB=$PLAIN-old
+      dister deploy $service r0
       dister keypair create $service
       printf %s $SEALED | dister env set $service --secret VAULT
       dister env set $service DB=$PLAIN

@@ -124,7 +124,7 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
     await expectFirstStageFails(restart(), "exited with code 1");
     expect(pids()).toEqual(before);
     await stage.reaches("second v0", MACHINES);
-    expect(stage.log.match(/giving up on trial/g)).toHaveLength(1);
+    expect(stage.log.match(/giving up on #3/g)).toHaveLength(1);
     expect(stage.failures).toEqual([]);
   });
 

@@ -38,6 +38,12 @@ function blocksOf(page: string, heading: string): string[][] {
   return blocks.map(([, block]) => block!.replaceAll("\\\n", "").split("\n").filter(Boolean));
 }
 
+/** Returns the dister.yaml of the README, with the user's own repository. */
+function deployFile(): string {
+  const [, text] = /^```yaml\n(.*?)^```/ms.exec(readFileSync(join(ROOT, "README.md"), "utf8"))!;
+  return text!.replace(/git@\S+/, `file://${REPOSITORY}`);
+}
+
 describe.skipIf(!canBootMachines())("a new user with three machines", () => {
   const [setUp, [deploy]] = blocksOf("README.md", "Use it on three machines") as [string[], [string]];
   let work: string;
@@ -91,8 +97,9 @@ describe.skipIf(!canBootMachines())("a new user with three machines", () => {
     return ends.flatMap(({ stdout }) => stdout.match(/^(?!200)\d.*/gm) ?? []);
   }
 
-  test(`the set-up in the README takes at most ${COMMANDS_MAX} commands, and no file is written by hand`, async () => {
+  test(`the set-up in the README takes at most ${COMMANDS_MAX} commands, and no file but dister.yaml is written by hand`, async () => {
     await expectPage("v1 hello");
+    first.write("/root/dister.yaml", deployFile());
     const places: Record<string, SystemdMachine[]> = {
       "# On each machine": machines,
       "# On the first machine": [first],
@@ -105,8 +112,8 @@ describe.skipIf(!canBootMachines())("a new user with three machines", () => {
     for (const line of setUp) {
       if (line.startsWith("#")) targets = places[line]!;
       for (const machine of line.startsWith("#") ? [] : targets) {
-        // The user pastes what earlier commands have printed, and names their own repository.
-        const typed = line.startsWith("dister join") ? joins.shift()! : line.replace(/git@\S+/, `file://${REPOSITORY}`);
+        // The user pastes what earlier commands have printed.
+        const typed = line.startsWith("dister join") ? joins.shift()! : line;
         expect(typed.replace(/'[^']*'|<<<|#.*/g, ""), "one command").not.toMatch(/[;&|>]/);
         const printed = await machine.sh(`cd; ${line.includes("--stdin") ? `echo ${token} | ` : ""}${typed}`);
         if (line.startsWith("dister init")) joins = printed.match(/dister join <<< \S+/g)!;
@@ -129,13 +136,13 @@ describe.skipIf(!canBootMachines())("a new user with three machines", () => {
   });
 
   test("a bad release undoes itself after few failed requests, and a good one fails none", async () => {
-    const failures = await failuresDuring(async () => expect((await first.attempt(deploy)).code).toBe(10));
+    const failures = await failuresDuring(async () => expect((await first.attempt(`cd; ${deploy}`)).code).toBe(10));
     console.log(`the bad release failed ${failures.length} requests`);
     expect(new Set(failures)).toEqual(new Set(["500 v2 hello"]));
     expect(failures.length).toBeLessThan(40);
     await expectPage("v1 hello");
 
-    expect(await failuresDuring(() => first.sh(deploy.replace("v2", "v3")))).toEqual([]);
+    expect(await failuresDuring(() => first.sh(`cd; ${deploy.replace("v2", "v3")}`))).toEqual([]);
     await expectPage("v3 hello");
   });
 

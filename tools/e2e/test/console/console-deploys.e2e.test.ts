@@ -127,7 +127,7 @@ describe.runIf(hasBrowser)("a deploy in the console", () => {
       const lease = await client.lease({ ttlMs: HOUR_MS });
       onTestFinished(() => lease.release());
       const checks = [{ id: "processes", type: "ttl", ttlMs: HOUR_MS }] as const;
-      await client.services.register({ name, instances: [{ id: "s1", checks, lease: lease.id }] });
+      await client.services.register({ name, instances: [{ id: "s1", host: "127.0.0.1", port: 3000, checks, lease: lease.id }] });
       await client.kv.setJson(instanceReportKey("stuck", lease.id), { ...IDLE_REPORT, ...report }, { lease: lease.id });
     };
     await register("stuck", { running: "tried" });
@@ -261,7 +261,7 @@ describe.runIf(hasBrowser)("a rollback in the console", () => {
   test("to a purged version restores its release, and keeps today's variables", async () => {
     await openAfterChange();
     await purge(client, "web");
-    await historyShows(/variables erased/);
+    await see("variables erased");
     await button("Roll back").click();
     await see("with today's variables");
     await submit().click();

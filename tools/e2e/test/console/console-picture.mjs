@@ -48,7 +48,7 @@ async function saveRollouts() {
   await page.getByText("still returning").waitFor({ state: "detached" });
   await save("rollout-undone");
   await page.getByRole("button", { name: "Roll back" }).click();
-  await page.getByText("The rollback changes").waitFor();
+  await page.getByText("is stored as a new version").waitFor();
   await save("rollback");
   await page.keyboard.press("Escape");
 }

@@ -7,11 +7,14 @@ export interface Row {
   readonly fails?: RegExp;
   /** The user has asked for values, so the plain marker must appear. */
   readonly asks?: true;
+  /** The command changes a version. Its JSON names the variables, but has no values even with `--show-values`. */
+  readonly changes?: true;
   /** The command runs until a signal, which it gets after this output. */
   readonly until?: RegExp;
 }
 
 const asks = (line: string): Row => ({ line, asks: true });
+const changes = (line: string): Row => ({ line, changes: true });
 const fails = (line: string, pattern: RegExp): Row => ({ line, fails: pattern });
 
 const SCRATCH = "dister kv put tmp/env DB=$PLAIN$N;";
@@ -24,9 +27,9 @@ export const NOT_RUN = ["init", "join", "leave", "up", "recover", "node reset", 
 
 export const ROWS: Readonly<Record<string, readonly (Row | string)[]>> = {
   deploy: [
-    "dister deploy shop r$N --dry-run $FLAG",
+    changes("dister deploy shop r$N DB=$PLAIN$N --dry-run $FLAG"),
     fails("dister deploy shop DB=$PLAIN", /name of a release/),
-    "dister deploy tmp r$N DB=$PLAIN$N --force $FLAG",
+    changes("dister deploy tmp r$N DB=$PLAIN$N --force $FLAG"),
     fails("echo DB=$PLAIN | dister deploy tmp r$N --file -", /must contain settings/),
     fails("printf 'service: tmp\\nenv: {DB: %s}' $PLAIN | dister deploy tmp r$N --file -", /no variables/),
     fails("printf 'service: tmp\\nenv: {DB: %s' $PLAIN | dister deploy tmp r$N --file -", /input:2/),
@@ -34,14 +37,14 @@ export const ROWS: Readonly<Record<string, readonly (Row | string)[]>> = {
     fails(`dister deploy shop r$N --soak 0 --verify 'echo $PLAIN; false'`, /verify: \[DB\]/),
   ],
   rollback: [
-    `${SCRATCH_SERVICE} dister env set tmp DB=$PLAIN; dister rollback tmp $FLAG`,
+    changes(`${SCRATCH_SERVICE} dister env set tmp DB=$PLAIN; dister rollback tmp $FLAG`),
     "dister deploy shop r$N --soak 0; dister rollback shop",
-    "dister env set shop DB=$PLAIN$N --force; dister rollback shop --local --dry-run $FLAG; dister rollback shop",
+    changes("dister env set shop DB=$PLAIN$N --force; dister rollback shop --local --dry-run $FLAG; dister rollback shop"),
   ],
   // The local rollback makes the machine disagree with the cluster about a variable.
   reconcile: [
-    `dister env set shop DB=$PLAIN$N --force; dister rollback shop --local
-    until ! dister reconcile shop $FLAG; do :; done; dister reconcile shop --take "$(hostname -s)-vm1"`,
+    changes(`dister env set shop DB=$PLAIN$N --force; dister rollback shop --local
+    until ! dister reconcile shop $FLAG; do :; done; dister reconcile shop --take "$(hostname -s)-vm1"`),
   ],
   scale: ["dister scale shop web=1", fails("dister scale shop DB=$PLAIN", /TYPE=COUNT/)],
   "env ls": ["dister env ls shop $FLAG"],
@@ -56,11 +59,11 @@ export const ROWS: Readonly<Record<string, readonly (Row | string)[]>> = {
     fails("$WITHOUT_ROOT dister env exec shop -- ./missing", /missing/),
   ],
   "env unset": [
-    `${SCRATCH_SERVICE} dister env unset tmp DB $FLAG`,
+    changes(`${SCRATCH_SERVICE} dister env unset tmp DB $FLAG`),
     fails("dister env unset shop DB=$PLAIN", /name of a variable/),
   ],
   "env import": [
-    "echo DB=$PLAIN$N | dister env import tmp $FLAG",
+    changes("echo DB=$PLAIN$N | dister env import tmp $FLAG"),
     "echo VAULT=$SEALED | dister env import shop --secret VAULT --soak 0",
     fails(`echo '{"DB":'$PLAIN | dister env import tmp`, /malformed JSON/),
     fails("echo $PLAIN | dister env import tmp", /line 1/),
@@ -73,11 +76,12 @@ export const ROWS: Readonly<Record<string, readonly (Row | string)[]>> = {
     "FORMAT= dister keypair export shop | dister keypair import",
     fails("echo $SEALED | dister keypair import", /line/),
   ],
-  "env reseal": ["dister keypair rotate shop; dister env reseal shop --soak 0 $FLAG"],
+  // These two change no plain value, so `--show-values` has none to show.
+  restart: ["dister restart shop --soak 0 --show-values"],
+  "env reseal": ["dister keypair rotate shop; dister env reseal shop --soak 0 --show-values"],
   "keypair purge": ["dister keypair purge shop"],
-  restart: ["dister restart shop --soak 0"],
   "env set": [
-    "dister env set shop DB=$PLAIN$N --dry-run $FLAG",
+    changes("dister env set shop DB=$PLAIN$N --dry-run $FLAG"),
     fails("dister env set DB=$PLAIN A=1", /name of a service/),
     fails("dister env set shop DB= $PLAIN", /NAME=VALUE/),
     fails("dister env set shop --secret VAULT=$SEALED", /--secret|name/),

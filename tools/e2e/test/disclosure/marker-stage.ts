@@ -137,7 +137,8 @@ export async function plantMarkers({ client, shell }: Awaited<ReturnType<typeof 
       dister keypair create $service
       printf %s $SEALED | dister env set $service --secret VAULT
       dister env set $service DB=$PLAIN
-    done`);
+    done
+    dister env set tmp DB=$PLAIN-old`);
   expect((await setup.ended).code, setup.output).toBe(0);
   const runs = ["shop", "cart"].map((name) =>
     shell(`exec dister run ${name} --name vm1 --check-interval 250ms --min-wait 0 -- "$NODE" program.cjs`),

@@ -42,14 +42,15 @@ function expectMarkers(where: string, output: string, expected: readonly string[
   expect.soft(found, `${where}\n${output.slice(0, 2_000)}`).toEqual(expected);
 }
 
-async function runRow({ line, fails, asks, until }: Row, variables: { FORMAT: string; FLAG: string }): Promise<void> {
+async function runRow({ line, fails, asks, changes, until }: Row, variables: { FORMAT: string; FLAG: string }): Promise<void> {
   const child = stage.shell(line, { ...variables, N: String(++runCount) });
   if (until) await child.prints(until).then(() => child.signal("SIGINT"));
   const { code } = await child.ended;
   const where = `${line} ${JSON.stringify(variables)}`;
   expect.soft(code === 0, `${where}\n${child.output}`).toBe(fails === undefined);
   if (fails) expect.soft(child.output, where).toMatch(fails);
-  expectMarkers(where, child.output, asks || variables.FLAG ? [PLAIN] : []);
+  const showsValues = variables.FLAG && !(changes && variables.FORMAT);
+  expectMarkers(where, child.output, asks || showsValues ? [PLAIN] : []);
 }
 
 test("the program receives both markers", async () => {
@@ -59,9 +60,8 @@ test("the program receives both markers", async () => {
 test("every command has a row, and every --show-values is tried", () => {
   expect([...Object.keys(ROWS), ...NOT_RUN].sort()).toEqual([...commands.keys()].sort());
   for (const [name, { options }] of commands) {
-    // A restart changes no variable, so it has none to show.
-    if (name !== "restart" && options.some(({ long }) => long === "--show-values"))
-      expect(JSON.stringify(ROWS[name])).toContain("$FLAG");
+    if (options.some(({ long }) => long === "--show-values"))
+      expect(JSON.stringify(ROWS[name])).toMatch(/\$FLAG|--show-values/);
   }
 });
 

@@ -127,7 +127,10 @@ describe.runIf(hasBrowser)("a deploy in the console", () => {
       const lease = await client.lease({ ttlMs: HOUR_MS });
       onTestFinished(() => lease.release());
       const checks = [{ id: "processes", type: "ttl", ttlMs: HOUR_MS }] as const;
-      await client.services.register({ name, instances: [{ id: "s1", host: "127.0.0.1", port: 3000, checks, lease: lease.id }] });
+      await client.services.register({
+        name,
+        instances: [{ id: "s1", host: "127.0.0.1", port: 3000, checks, lease: lease.id }],
+      });
       await client.kv.setJson(instanceReportKey("stuck", lease.id), { ...IDLE_REPORT, ...report }, { lease: lease.id });
     };
     await register("stuck", { running: "tried" });

@@ -39,7 +39,9 @@ export const ROWS: Readonly<Record<string, readonly (Row | string)[]>> = {
   rollback: [
     changes(`${SCRATCH_SERVICE} dister env set tmp DB=$PLAIN; dister rollback tmp $FLAG`),
     "dister deploy shop r$N --soak 0; dister rollback shop",
-    changes("dister env set shop DB=$PLAIN$N --force; dister rollback shop --local --dry-run $FLAG; dister rollback shop"),
+    changes(
+      "dister env set shop DB=$PLAIN$N --force; dister rollback shop --local --dry-run $FLAG; dister rollback shop",
+    ),
   ],
   // The local rollback makes the machine disagree with the cluster about a variable.
   reconcile: [

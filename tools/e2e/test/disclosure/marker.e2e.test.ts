@@ -42,7 +42,10 @@ function expectMarkers(where: string, output: string, expected: readonly string[
   expect.soft(found, `${where}\n${output.slice(0, 2_000)}`).toEqual(expected);
 }
 
-async function runRow({ line, fails, asks, changes, until }: Row, variables: { FORMAT: string; FLAG: string }): Promise<void> {
+async function runRow(
+  { line, fails, asks, changes, until }: Row,
+  variables: { FORMAT: string; FLAG: string },
+): Promise<void> {
   const child = stage.shell(line, { ...variables, N: String(++runCount) });
   if (until) await child.prints(until).then(() => child.signal("SIGINT"));
   const { code } = await child.ended;

@@ -2,18 +2,18 @@
 const { randomUUID } = require("node:crypto");
 const { renameSync, writeFileSync } = require("node:fs");
 const { createServer } = require("node:http");
-const { basename, join } = require("node:path");
+const path = require("node:path");
 
 const { PORT, HOST, RELEASE, DATA, START_SECONDS = "0" } = process.env;
-const START_FILE = basename(__filename);
+const START_FILE = path.basename(__filename);
 /** Each start file has its own check path, so a process fails its check if it gets the settings of the other release. */
 const CHECK_PATH = START_FILE === "server.cjs" ? "/up" : "/health";
 const WORK_MS = 100;
 
 function order(response) {
   const job = randomUUID();
-  writeFileSync(join(DATA, job), "");
-  renameSync(join(DATA, job), join(DATA, "queue", job));
+  writeFileSync(path.join(DATA, job), "");
+  renameSync(path.join(DATA, job), path.join(DATA, "queue", job));
   response.end(JSON.stringify({ release: RELEASE, file: START_FILE, pid: process.pid, job }));
 }
 

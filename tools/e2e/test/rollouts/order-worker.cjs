@@ -1,6 +1,6 @@
 // Takes the jobs of order-site.cjs. A job is out of the queue while it runs, so it is lost if the worker is killed meanwhile.
 const { appendFileSync, readdirSync, unlinkSync } = require("node:fs");
-const { join } = require("node:path");
+const path = require("node:path");
 const { setTimeout: sleep } = require("node:timers/promises");
 
 const { DATA, RELEASE } = process.env;
@@ -12,7 +12,7 @@ let isStopping = false;
 /** Returns false if another worker was faster. */
 function take(job) {
   try {
-    unlinkSync(join(DATA, "queue", job));
+    unlinkSync(path.join(DATA, "queue", job));
     return true;
   } catch {
     return false;
@@ -22,9 +22,9 @@ function take(job) {
 async function work() {
   for (;;) {
     if (isStopping) return;
-    const job = readdirSync(join(DATA, "queue")).find(take);
+    const job = readdirSync(path.join(DATA, "queue")).find(take);
     await sleep(job === undefined ? IDLE_MS : JOB_MS);
-    if (job !== undefined) appendFileSync(join(DATA, "done"), `${job} ${RELEASE}\n`);
+    if (job !== undefined) appendFileSync(path.join(DATA, "done"), `${job} ${RELEASE}\n`);
   }
 }
 

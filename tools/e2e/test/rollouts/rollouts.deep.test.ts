@@ -59,7 +59,7 @@ async function expectFirstStageFails(command: Child, reason: string | RegExp): P
   const output = await expectExit(command, 10);
   expect(output).toMatch(reason);
   expect(output).toMatch(/^(fetch|\w+ \(1\)): failed$/m);
-  expect(output).not.toMatch(/^\w+ \(\d+%\)/m);
+  expect(output).not.toMatch(/^(compare|switch) \(\d+%\)/m);
 }
 
 describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {

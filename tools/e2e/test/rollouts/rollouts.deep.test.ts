@@ -165,6 +165,7 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
 
       await cluster.nodes.restart(0, 1, 2);
       await after.prints(/giving up on #3/);
+      stage.servingState = "warning";
       await eventually(async () => expect(await stage.serving(1)).toEqual([instance]));
       await stage.startCallers();
       await stage.reaches("first good", 1);
@@ -230,7 +231,8 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
     await expectExit(restart, 11);
     await stage.reaches("first v1", 1);
     await expectExit(stage.dister(["scale", "shop", "web=3"], pipeline), 0);
-    await expectExit(stage.dister(["rollback", "shop"], pipeline), 0);
+    // The last change is already undone, so only a rollback that names a version goes further back.
+    await expectExit(stage.dister(["rollback", "shop", "--to", "1"], pipeline), 0);
     await stage.reaches("first v0", 1);
     expect(stage.failures).toEqual([]);
     expect(run.output).not.toContain("cannot");

@@ -46,6 +46,8 @@ export class Stage {
   readonly client: Client;
   readonly runs: Child[] = [];
   readonly loads: Load[] = [];
+  /** The state in which the instances are expected to serve. An outdated instance has `warning`. */
+  servingState = "passing";
   readonly #cluster: DnsCluster;
 
   constructor(cluster: DnsCluster, service: string, program: Program, token = "") {
@@ -88,7 +90,7 @@ export class Stage {
     return await eventually(async () => {
       const { instances = [] } = (await this.client.services.get(this.service)) ?? {};
       const states = instances.map(({ state }) => state);
-      if (states.length !== count || states.some((state) => state !== "passing")) {
+      if (states.length !== count || states.some((state) => state !== this.servingState)) {
         throw new Error(`${this.service} has instances that are: ${states.join(", ")}`);
       }
       return instances.map(({ id, port }) => ({ id, port: port! })).sort((a, b) => a.id.localeCompare(b.id));

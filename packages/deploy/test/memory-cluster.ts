@@ -190,7 +190,11 @@ export class MemoryCluster {
   }
 
   /** Every instance counts as installed, so it stays listed as absent when its lease ends. */
-  #register(link: Link, place: object & { service: string }, { id, host, ttlMs, weight }: RegisterOptions) {
+  #register(
+    link: Link,
+    place: { service: string; port: number | undefined },
+    { id, host, ttlMs, weight }: RegisterOptions,
+  ) {
     const name = `${place.service}/${id}`;
     let lease: Pick<Lease, "id" | "signal" | "release"> | undefined;
     let wantedWeight = weight;

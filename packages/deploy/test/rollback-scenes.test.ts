@@ -78,6 +78,15 @@ describe("a rollback", () => {
     expect((await site.rollback()).plan.version).toBeUndefined();
   });
 
+  test("during a restart only aborts that, also if it is repeated", async () => {
+    const { site } = await harmed(1);
+    const restarting = restart(site.client, "shop", site.parts).catch(() => undefined);
+    await site.pass(3);
+    expect((await site.rollback()).plan.aborts?.kind).toBe("restart");
+    await site.finish(restarting);
+    expect([(await site.rollback()).plan.version, site.runs]).toEqual([undefined, "v2 v2"]);
+  });
+
   test("after a deploy whose command has died stays, says how to go further, and keeps that command from coming back (V5)", async () => {
     const { site } = await harmed(1);
     const { link, status } = await site.deployUntil("switch", { release: "v3" });

@@ -25,7 +25,11 @@ export function addInstallOptions(run: Command, session: Session): Installer {
   const portWords = recordOptions(run, PORT_OPTIONS);
   run
     .option("--install", "Write and start a systemd unit for each process type, and wait until they pass")
-    .option("--user <name>", "With --install: the user of the units (default: the owner of the base folder)", readNonEmpty)
+    .option(
+      "--user <name>",
+      "With --install: the user of the units (default: the owner of the base folder)",
+      readNonEmpty,
+    )
     .option("--stdin", "With --install: read the token and the private keys as one line from standard input")
     .addOption(
       new Option("--uninstall", "Stop and remove the units, their token, and their instances").conflicts("install"),

@@ -97,8 +97,9 @@ function planRollback(context: Context, stored: Stored, destination: Destination
     );
   }
   const before = head.current;
-  const isAttempt = ({ rollout }: Stored["rollouts"][number]): boolean =>
-    rollout.number > before.number && (rollout.kind !== "restart" || rollout.status === "running");
+  // A restart that a rollback has aborted counts too. Otherwise, repeating that rollback would undo the change before it.
+  const isAttempt = ({ rollout: { number, kind, status } }: Stored["rollouts"][number]): boolean =>
+    number > before.number && (kind !== "restart" || status === "running" || status === "aborted");
   const way = { service, head, versions, hasLaterAttempt: rollouts.some(isAttempt) };
   const restored = restoredVersion(way, destination, context.newId());
   if (restored === undefined) return { service, before, aborts, further: furtherBack(way) };

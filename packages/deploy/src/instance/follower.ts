@@ -11,7 +11,7 @@ import { NO_VERSION, scaledCount, type Version, versionText } from "../records/v
 import { isOutage } from "../rollout/operation.ts";
 import { afterFollowing, afterOrder, afterWorking, type Memory, relationTo } from "./memory.ts";
 import { type Protocol, proposalOf, protocolOf, type Role } from "./proposals.ts";
-import type { StateKeeper } from "./state-keeper.ts";
+import { DONE, type StateKeeper } from "./state-keeper.ts";
 
 /** The dependencies of the components that connect `dister run` to the cluster. */
 export interface ClusterParts {
@@ -52,6 +52,8 @@ export class Follower {
   readonly #options: FollowerOptions;
   /** The versions that were proposed, by their `runId`, as long as the supervisor may still name them. */
   readonly #proposed = new Map<string, { readonly version: Version; readonly proposal: Proposal }>();
+  /** The `runId` of the version that did not work when `dister run` last ended. */
+  readonly #failedBefore: string | undefined;
   #now: Now | undefined;
   /** False until the first order has been looked for, and the cluster has answered or has had its time. */
   #hasStarted = false;
@@ -60,6 +62,8 @@ export class Follower {
 
   constructor(parts: ClusterParts, keeper: StateKeeper, options: FollowerOptions) {
     const { head, worked } = keeper.memory;
+    const { runId, result = DONE } = keeper.state.outcome ?? {};
+    this.#failedBefore = result === DONE ? undefined : runId;
     this.#parts = parts;
     this.#keeper = keeper;
     this.#options = options;
@@ -88,7 +92,11 @@ export class Follower {
     if (!this.#hasStarted || this.#isFresh) return undefined;
     const { type, overrides, startId } = this.#options;
     const { counts, rejected } = this.#keeper.memory;
-    const stored = { stored: this.#propose(this.current), count: overrides.count ?? scaledCount(counts, type) };
+    const stored = {
+      stored: this.#propose(this.current),
+      count: overrides.count ?? scaledCount(counts, type),
+      ...(this.current.runId === this.#failedBefore && { hasFailedBefore: true }),
+    };
     const { trial } = this;
     if (trial === undefined) return stored;
     const { version, steps, canary } = trial;

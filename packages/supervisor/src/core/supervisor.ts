@@ -79,8 +79,10 @@ export class Supervisor {
 
   /** Sets what the processes are to run. */
   want(wanted: Wanted): void {
+    const isFirst = this.#versions.stored === undefined;
     this.#wantedCount = wanted.count;
     this.#versions.update(wanted);
+    if (isFirst && wanted.hasFailedBefore) this.#versions.postponeStored(this.#components.clock.nowMs());
     this.#advance();
   }
 

@@ -23,6 +23,11 @@ export interface Wanted {
   readonly canary?: CanaryRules | undefined;
   /** The number of processes. Default: the count of the program. */
   readonly count?: number | undefined;
+  /**
+   * The stored version has failed in an earlier run. The fallback then starts first, because the stored version may hang until
+   * its time limit while nothing serves. Only the first call of `want` uses this.
+   */
+  readonly hasFailedBefore?: boolean | undefined;
 }
 
 /** A proposal, with what this machine has learned about it. */
@@ -171,6 +176,14 @@ export class Versions {
     if (!version.isTrial && version.hasPassed && version.failureCount < FAILURES_MAX) return false;
     this.refuse(version, refusal, nowMs);
     return true;
+  }
+
+  /** Gives up the stored version for a while, unless it is a rollback, or there is nothing else to run. */
+  postponeStored(nowMs: number): void {
+    const stored = this.#stored!;
+    const isNeeded = stored === this.#fallback || stored.proposal.isRollback || !this.#hasWorkingFallback;
+    if (!isNeeded && stored.refusal === undefined)
+      this.refuse(stored, { reason: "it failed before the last restart" }, nowMs);
   }
 
   /** Gives up a version after a failure: a trial for good, and a stored version until a growing delay has passed. */

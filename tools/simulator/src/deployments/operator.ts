@@ -141,8 +141,7 @@ export class Operator {
     };
     const what = isBare ? "bare rollbacks" : `rollbacks to a ${destination.to === undefined ? "release" : "number"}`;
     const first = await attempt(what, this.#ledger.attemptedAfter);
-    // A rollback that has only aborted a restart has undone no change yet.
-    if (isBare && first !== undefined && first.aborts?.kind !== "restart" && this.#random.chance(0.6))
+    if (isBare && first !== undefined && this.#random.chance(0.6))
       await attempt("repeated rollbacks", first.version ?? first.before);
   }
 

@@ -23,7 +23,7 @@ describe("a good deploy", () => {
     const soaksMs = new Map<string, number>();
     const onProgress = ({ rollout, soakedMs }: RolloutProgress): void => {
       const { step, instances } = rollout.stages[currentStage(rollout)] ?? {};
-      if (rollout.phase === "soaking" && instances?.length) soaksMs.set(`${step} ${instances}`, soakedMs);
+      if (rollout.phase === "soaking" && instances?.length) soaksMs.set(`${step} ${instances.join()}`, soakedMs);
     };
     const head = () => site.cluster.records.get("@deploy/shop/now/head")!.modifyIndex;
     const before = head();
@@ -33,7 +33,7 @@ describe("a good deploy", () => {
     expect([...soaksMs.keys()]).toEqual(["compare vm1", "compare vm2", "switch vm1", "switch vm2"]);
     for (const ms of soaksMs.values()) expect(ms).toBeGreaterThanOrEqual(5_800);
     expect([status, rollout?.stages]).toEqual(["done", plan.stages]);
-    expect(plan.stages.map(({ step, instances }) => `${step} ${instances}`).slice(0, 3)).toEqual([
+    expect(plan.stages.map(({ step, instances }) => `${step} ${instances?.join()}`).slice(0, 3)).toEqual([
       "fetch vm1,vm2",
       "start vm1",
       "start vm2",

@@ -179,7 +179,7 @@ export class Site {
 
   async until(isTrue: () => unknown): Promise<void> {
     for (const endMs = this.clock.nowMs() + 900_000; !isTrue(); await this.pass(0.1)) {
-      if (this.clock.nowMs() > endMs) throw new Error(`this did not happen within 15 minutes: ${isTrue}`);
+      if (this.clock.nowMs() > endMs) throw new Error(`this did not happen within 15 minutes: ${String(isTrue)}`);
     }
   }
 

@@ -82,7 +82,7 @@ export function stage(shared: Partial<Program> = {}, saved?: Proposal) {
     overflow: (): string => (route.kind === "forward" ? releasesAt(route.overflow) : ""),
     pids: () => launcher.running.map(({ pid }) => pid),
     /** Asks for something, and lets some seconds pass. */
-    async want(wanted: Wanted, seconds = 10): Promise<void> {
+    async want(this: void, wanted: Wanted, seconds = 10): Promise<void> {
       supervisor.want(wanted);
       await pass(seconds);
     },

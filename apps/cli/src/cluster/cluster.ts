@@ -1,7 +1,7 @@
 import type { Client, WriteOptions } from "@dister/client";
 import { type Problem, problemsOf } from "@dister/deploy/browser";
 import { DisterError, isHexId } from "@dister/types";
-import { readAllLocally } from "../deploy/applications.ts";
+import { readAllLocally } from "../service/applications.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import type { Reply } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";

@@ -11,10 +11,10 @@ import {
 } from "@dister/deploy/browser";
 import { commandLine, durationText } from "@dister/model";
 import { DisterError } from "@dister/types";
+import { readAllLocally, readLocally } from "../service/applications.ts";
 import type { Reply } from "../terminal/output.ts";
 import type { Column } from "../terminal/table.ts";
 import { tableReply } from "../terminal/table-reply.ts";
-import { readAllLocally, readLocally } from "./applications.ts";
 
 const COLUMNS: readonly Column[] = [
   { title: "Service" },

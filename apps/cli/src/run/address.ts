@@ -15,7 +15,7 @@ import {
 } from "@dister/supervisor";
 import { DisterError, isDisterError, writtenAddress } from "@dister/types";
 import { systemClock, systemRng } from "@dister/types/system";
-import { LOOPBACK, OWN_ADDRESS, type RunRequest } from "./request.ts";
+import { LOOPBACK, OWN_ADDRESS, type RunRequest } from "../setup/run-request.ts";
 
 /** The options of `dister run`, and what its port speaks. */
 type AddressRequest = RunRequest & { readonly protocol: Protocol };

@@ -18,7 +18,7 @@ import { examples } from "../session/help.ts";
 import type { CallDefaults, Session } from "../session/session.ts";
 import { addInstallOptions } from "../setup/install-options.ts";
 import { assertNotInPlaceOfUser } from "../setup/installed-units.ts";
-import { instanceId, type Listen, OWN_ADDRESS, type RunOptions, runRequest } from "./request.ts";
+import { instanceId, type Listen, OWN_ADDRESS, type RunOptions, runRequest } from "../setup/run-request.ts";
 
 const WEIGHT_MAX = 1_000_000;
 

@@ -25,11 +25,11 @@ import { stateFolder } from "../files/state-folder.ts";
 import { DAY_MS } from "../session/arguments.ts";
 import { type Connection, inheritedVariables } from "../session/connection.ts";
 import { currentFolder } from "../setup/linux-process.ts";
+import type { RunRequest } from "../setup/run-request.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import type { Io } from "../terminal/io.ts";
 import { printable } from "../terminal/table.ts";
 import { openAddress } from "./address.ts";
-import type { RunRequest } from "./request.ts";
 
 const PASSED_SIGNALS: readonly NodeJS.Signals[] = ["SIGHUP", "SIGQUIT", "SIGUSR1", "SIGUSR2"];
 /** A second SIGINT within this time is the same Ctrl-C, which `npm` or `sudo` has passed on. */

@@ -1,8 +1,8 @@
 import { type Command, Option } from "commander";
-import type { RunRequest } from "../run/request.ts";
 import { readNonEmpty } from "../session/arguments.ts";
 import type { GlobalOptions } from "../session/connection.ts";
 import type { Session } from "../session/session.ts";
+import type { RunRequest } from "./run-request.ts";
 import type { ServiceName } from "./run-service.ts";
 
 /**

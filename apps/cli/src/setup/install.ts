@@ -5,7 +5,6 @@ import { deploy, readApplication, type Settings, timeLimitsOf, type Version } fr
 import { commandLine, durationText, isLoopback, serviceOfProcess, WEB } from "@dister/model";
 import { keyFiles, SYSTEM_KEY_FOLDER } from "@dister/secrets";
 import { isDisterError } from "@dister/types";
-import { fixedAddresses, type RunRequest } from "../run/request.ts";
 import { ownKeys, readKeyLine } from "../secrets/key-line.ts";
 import { clientName, type GlobalOptions } from "../session/connection.ts";
 import type { Io } from "../terminal/io.ts";
@@ -16,6 +15,7 @@ import { fixedPart, type InstallPlan, planInstall } from "./install-plan.ts";
 import { waitForUnit } from "./install-wait.ts";
 import { assertUsable, currentFolder } from "./linux-process.ts";
 import { setupError } from "./machine.ts";
+import { fixedAddresses, type RunRequest } from "./run-request.ts";
 import { assertUnitIsOwn, RunService, type ServiceName, type WholeInstallation } from "./run-service.ts";
 import { chooseToken, noToken, type TokenSources } from "./run-token.ts";
 import { STOP_LIMIT_MS, unitName } from "./run-unit.ts";

@@ -61,7 +61,6 @@ describe.skipIf(!CAN_SWITCH_USER)("another user of a machine with dister run", (
     const honest = startRun(service, []);
     await until(() => existsSync(saved) && readFileSync(saved, "utf8").includes("honest"));
     await honest.signal("SIGTERM");
-    await site.admin(one, "kv", "rm", `${service}/env`);
     if (mode !== undefined) chmodSync(mkdirSync(folder, { recursive: true })!, mode);
     await plant({ [join(folder, `${service}.json`)]: readFileSync(saved, "utf8").replace("honest", "planted") });
 
@@ -75,7 +74,8 @@ describe.skipIf(!CAN_SWITCH_USER)("another user of a machine with dister run", (
     await plant(
       Object.fromEntries(["r1/a", ".dister/r1.made", ".dister/r1.done"].map((file) => [join(folder, file), ""])),
     );
-    await site.admin(one, "env", "set", "built", "RELEASE=r1");
+    await site.admin(one, "env", "set", "built", "NAME=a");
+    await site.admin(one, "deploy", "built", "r1");
     const run = startRun("built", ["--cwd", `${folder}/$RELEASE`, "--fetch", "true"]);
     await run.prints(/giving up on|start \d/);
     expect(run.output).toContain(`${folder} belongs to another user (uid ${OTHER_UID})`);

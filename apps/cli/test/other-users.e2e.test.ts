@@ -216,6 +216,7 @@ describe.skipIf(!CAN_SWITCH_USER)("another user on the port of a stopped node", 
       STATE_DIRECTORY: one.dir,
       TMPDIR: one.dir,
     };
+    await site.admin(one, "env", "set", "shop", "NAME=a");
     const program = `console.log("start", process.env.NAME); require("node:net").createServer().listen(process.env.PORT)`;
     const run = start([MAIN, "run", "shop", "--min-wait", "0", "--", process.execPath, "-e", program], {
       env,
@@ -230,8 +231,7 @@ describe.skipIf(!CAN_SWITCH_USER)("another user on the port of a stopped node", 
     await run.prints(new RegExp(UNVERIFIED));
     expect((await stranger.signal("SIGKILL")).stdout).not.toMatch(/HTTP|dister_/);
     await one.start();
-    await using client = connect({ urls: one.url, token: one.read("root.token") });
-    await client.kv.set("shop/env", "NAME=b");
+    await site.admin(one, "env", "set", "shop", "NAME=b", "--force");
     await run.prints(/start b/);
     expect(run.output.match(/start [ab]$/gm)).toEqual(["start a", "start b"]);
   });

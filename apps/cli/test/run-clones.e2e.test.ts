@@ -40,7 +40,7 @@ test("a remembered address that the machine does not have is replaced before the
   }).unref();
   await once(gate.listen(0, "127.0.0.1"), "listening");
   const { output } = startRun("moved", WORKER, { DISTER_URL: `127.0.0.1:${(gate.address() as AddressInfo).port}` });
-  await until(() => output.err.includes("because no version is saved"));
+  await until(() => output.err.includes("starting with the saved version"));
   isReachable = true;
   await until(() => output.err.includes("as passing"));
   expect(await instancesOf("moved")).toMatchObject([{ host: "127.0.0.1" }]);

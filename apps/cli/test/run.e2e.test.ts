@@ -133,7 +133,7 @@ describe.concurrent("a process", () => {
     await eventually(async () => {
       const status = dister(["status"]);
       await status.ended;
-      expect(status.out).toContain("looping keeps crashing on ");
+      expect(status.out).toMatch(/looping on \S+ keeps crashing/);
     });
     await eventually(() => expect(ask(port)).rejects.toMatchObject({ cause: { code: "ECONNREFUSED" } }));
     await store("looping", "NAME=repaired");
@@ -199,11 +199,9 @@ describe.concurrent("a start", () => {
     await (await startService("rebooted", 1)).stop();
     await store("rebooted", "NAME=b\nFAILS=start");
     const { lines } = startRun("rebooted");
-    await settled("rebooted", 1, "#1");
-    expect(lines().at(-1)).toBe("start a");
-    await eventually(async () =>
-      expect(await instancesOf("rebooted")).toMatchObject([{ report: { problems: [{ type: "outdated" }] } }]),
-    );
+    const report = { processes: [{ state: "serving", version: "#1" }], problems: [{ type: "outdated" }] };
+    await eventually(async () => expect(await instancesOf("rebooted")).toMatchObject([{ state: "warning", report }]));
+    expect(lines()).toContain("start a");
   });
 
   test("without the cluster has the same address and version as before, and registers later", async ({ expect }) => {
@@ -258,7 +256,7 @@ describe.concurrent("a start", () => {
     { options: ["--port", taken], code: 1, message: `another program listens at port ${taken}` },
     { options: ["--port", "3000", "--listen", "3000"], code: 2, message: "Give --listen another port" },
     { options: ["--exclusive", "--count", "2"], code: 2, message: "only one process" },
-    { options: ["--protocol", "none", "--check", "/up"], code: 2, message: "use --check-command" },
+    { options: ["--protocol", "none", "--check", "/up"], code: 2, message: "use check-command" },
     { options: ["--name", "a/b"], code: 2, message: "letters, digits" },
     { options: ["--process", "web,mailer"], code: 2, message: "one dister run runs one process type" },
     { options: ["--cwd", "missing"], code: 1, message: "missing does not exist" },

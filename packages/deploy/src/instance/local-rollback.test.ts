@@ -1,14 +1,17 @@
 // `rollbackLocally` and the state files, on a real disk. The test plays the part of `dister run`.
 
-import { chmodSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { until } from "@dister/testing/system";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { head as headAt } from "../../test/rollout-samples.ts";
+import type { RollbackResult } from "../changes/rollback.ts";
 import { NO_VERSION } from "../records/version.ts";
-import { rollbackLocally } from "./local-rollback.ts";
-import { afterOrder, NO_MEMORY } from "./memory.ts";
+import { planLocalRollback, rollbackLocally } from "./local-rollback.ts";
+import { afterOrder, type Memory, NO_MEMORY } from "./memory.ts";
 import { openState, readState, statePath } from "./state-files.ts";
+import type { Outcome } from "./state-keeper.ts";
 
 const version = (number: number) => ({
   ...NO_VERSION,
@@ -22,8 +25,8 @@ function machine() {
   const folder = mkdtempSync(join(tmpdir(), "dister-state-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   /** Saves the state of a `dister run` whose current version has a number. */
-  const save = async (service: string, type: string, number: number) => {
-    const path = statePath(folder, { service, type });
+  const save = async (service: string, type: string, number: number, name?: string) => {
+    const path = statePath(folder, { service, type, name });
     const keeper = openState(path, () => {});
     const head = {
       history: "h",
@@ -101,4 +104,89 @@ test("a damaged state counts as empty, and neither a state nor an order that oth
   chmodSync(folder, 0o777);
   expect(() => readState(path, () => {})).toThrow("every user can write");
   expect(await keeper.disk.readOrder()).toBeUndefined();
+});
+
+const STAMP = { id: "order", author: "alice", message: "why", at: new Date(9).toISOString() };
+
+function savedMemory(fields: Partial<Memory> = {}): Memory {
+  const worked = [version(3), version(1), NO_VERSION].map((one) => ({ version: one, cwd: "." }));
+  return { counts: {}, head: headAt(4, { current: version(4), previous: version(2) }), worked, ...fields };
+}
+
+test("a machine can go back to each version that it has saved, in the name of whoever asks", () => {
+  const { id, ...stamp } = STAMP;
+  const restored = { ...version(1), ...stamp, kind: "rollback", restores: 1 };
+  expect(planLocalRollback("shop", savedMemory(), { to: 1 }, STAMP)).toMatchObject({
+    plan: {
+      service: "shop",
+      before: version(4),
+      version: restored,
+      changes: { release: { before: "v4", after: "v1" } },
+    },
+    order: { id, version: restored },
+  });
+  expect(() => planLocalRollback("shop", savedMemory(), { to: 0 }, STAMP)).toThrow(
+    "saved v1 (#1), v2 (#2), v3 (#3), v4 (#4)",
+  );
+  expect(() => planLocalRollback("shop", NO_MEMORY, {}, STAMP)).toThrow("has saved no version");
+});
+
+test("after an attempt, a machine stays on its version, and says how to go further", () => {
+  expect(planLocalRollback("shop", savedMemory({ attempt: { runId: "run5", number: 5 } }), {}, STAMP)).toEqual({
+    plan: {
+      service: "shop",
+      before: version(4),
+      further: { version: version(3), command: expect.stringMatching(/--local$/) },
+    },
+    order: { id: "order", version: version(4) },
+  });
+});
+
+test("web decides among equally informed types, and the plan is told before and after the orders are saved", async () => {
+  const { folder, save } = machine();
+  const api = await save("shop", "api", 3);
+  api.keeper.update({ memory: { ...api.keeper.memory, attempt: { runId: "run4", number: 4 } } });
+  await api.keeper.close();
+  await save("shop", "web", 3, "second");
+  const fileCounts: number[] = [];
+  const count = () => fileCounts.push(readdirSync(folder).length);
+  const options = { folders: [folder], message: "why", signal: AbortSignal.abort(), onPlan: count, onStored: count };
+  const { plan, following } = await rollbackLocally("shop", options);
+  expect(plan.version).toMatchObject({ release: "v2", author: "a program", message: "why" });
+  expect([fileCounts, following?.behind.map(({ name }) => name)]).toEqual([
+    [2, 4],
+    ["api", "web+second"],
+  ]);
+});
+
+test("an order that cannot be saved fails the command", async () => {
+  const { folder, save } = machine();
+  await save("shop", "web", 3);
+  mkdirSync(join(folder, "shop.rollback"));
+  const rollback = rollbackLocally("shop", { folders: [folder], signal: AbortSignal.abort() });
+  await expect(rollback).rejects.toMatchObject({ code: "DISTER_ERR_DISK" });
+});
+
+test.for<[string, number, boolean, Outcome, string]>([
+  ["has not taken the order", 6, false, { runId: "run2", result: "done" }, "is not running"],
+  ["is done with another version", 721, true, { runId: "run3", result: "done" }, "has not finished"],
+  ["is still on its way", 721, true, { runId: "run2" }, "has not finished"],
+])("a dister run that %s is given up after %i s", async ([, seconds, isTaken, outcome, reason]) => {
+  const { folder, save } = machine();
+  const { keeper } = await save("shop", "web", 3);
+  keeper.update({ outcome });
+  await keeper.close();
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const onStored = () => isTaken && rmSync(join(folder, "shop.rollback"));
+  let result: RollbackResult | undefined;
+  void rollbackLocally("shop", { folders: [folder], onStored }).then((ended) => (result = ended));
+  const afterLook = async (laterMs: number) => {
+    vi.advanceTimersByTime(laterMs);
+    while (result === undefined && vi.getTimerCount() === 0) await new Promise((resolve) => setImmediate(resolve));
+    return result?.following?.behind;
+  };
+  await afterLook(0);
+  expect(await afterLook((seconds - 1) * 1_000)).toBeUndefined();
+  expect(await afterLook(1_000)).toEqual([{ name: "web", reason: expect.stringContaining(reason) }]);
 });

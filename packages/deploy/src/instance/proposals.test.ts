@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
+import { version as numbered } from "../../test/rollout-samples.ts";
 import { NO_VERSION } from "../records/version.ts";
 import type { Overrides, ProcessSettings } from "../settings/settings.ts";
-import { likelyProtocol, proposalOf } from "./proposals.ts";
+import { effectiveSettings, likelyProtocol, proposalOf, protocolOf } from "./proposals.ts";
 
 function proposal(web: Partial<ProcessSettings>, overrides: Overrides = {}) {
   const settings = { cwd: "/srv/$RELEASE", fetch: "get", processes: { web: { command: ["server"], ...web } } };
@@ -35,6 +36,13 @@ test.for([
   ["node server.js --port $PORT", "exec node server.js --port $PORT"],
   ["exec node server.js", "exec node server.js"],
   ["cd app && npm start", "cd app && npm start"],
+  ["./bin/start-up.sh", "exec ./bin/start-up.sh"],
+  ["executor run", "exec executor run"],
+  ["a x; b", "a x; b"],
+  ["a x | b", "a x | b"],
+  ["a x\nb", "a x\nb"],
+  ["a `b`", "a `b`"],
+  ["a $(b)", "a $(b)"],
   ["A=1 npm start", "A=1 npm start"],
 ] as const)("the shell runs the command %j as %j", ([command, script]) => {
   expect(proposal({ command }).program.command.at(-1)).toBe(script);
@@ -59,4 +67,73 @@ test("before any version says so, only web, a typed command, or a fixed address 
   ];
   expect(roles.map((role) => likelyProtocol(role, false))).toEqual(["http", "http", "none"]);
   expect(likelyProtocol(roles[2]!, true)).toBe("http");
+  expect(likelyProtocol({ type: "web", overrides: { protocol: "tcp" } }, true)).toBe("tcp");
+});
+
+const WEB = { type: "web", overrides: {} };
+
+test("each setting reaches the program", () => {
+  const times = { checkInterval: 1, checkTimeout: 2, startTimeout: 3, hangTimeout: 4, drainTimeout: 5, stopTimeout: 6 };
+  const same = { count: 0, maxSurge: 2, stopSignal: "SIGINT" } as const;
+  const web = { command: "x", ...times, ...same, extraPort: ["ADMIN"], check: "/up", checkHeader: ["Host: a"] };
+  const settings = { cwd: "/srv/$RELEASE", fetch: "get", fetchTimeout: 7, keepReleases: 8, processes: { web } };
+  expect(proposalOf(numbered(2, { settings }), WEB).program).toMatchObject({
+    ...Object.fromEntries(Object.entries(times).map(([name, ms]) => [`${name}Ms`, ms])),
+    ...same,
+    extraPorts: ["ADMIN"],
+    check: { type: "http", path: "/up", headers: ["Host: a"] },
+    releases: { fetch: "get", fetchTimeoutMs: 7, keepCount: 8 },
+  });
+});
+
+test.for<[Partial<ProcessSettings>, object]>([
+  [{ check: "none" }, { check: { type: "none" } }],
+  [{ check: "tcp" }, { check: { type: "tcp" } }],
+  [{ check: "/up" }, { check: { type: "http", headers: [] }, checkIntervalMs: 1_000 }],
+  [{ checkCommand: "ping" }, { check: { command: "ping" }, checkIntervalMs: 10_000, checkTimeoutMs: 20_000 }],
+])("the setting %j gives the program %j", ([web, program]) => {
+  expect(proposal(web).program).toMatchObject(program);
+});
+
+test("a proposal names its version, and has the release among its variables if there is one", () => {
+  expect(
+    proposalOf(numbered(2, { kind: "rollback", fetchId: "first", variables: { RELEASE: "x", A: "1" } }), WEB),
+  ).toEqual({
+    id: "run2",
+    label: "#2",
+    program: expect.objectContaining({ cwd: "." }),
+    variables: { RELEASE: "v2", A: "1" },
+    fetchId: "first",
+    isRollback: true,
+  });
+  const { variables, isRollback, program } = proposalOf(numbered(2, { release: undefined }), WEB);
+  expect([Object.keys(variables), isRollback, program.command.at(-1)]).toEqual([["KEY"], false, "exec server"]);
+});
+
+test("a version runs nothing if it lacks the process type, or the release that its folder needs", () => {
+  const version = numbered(2, { settings: { ...numbered(2).settings, cwd: "/srv/$RELEASE" } });
+  const mailer = { type: "mailer", overrides: {} };
+  expect([protocolOf(version, WEB), protocolOf(version, mailer)]).toEqual(["http", undefined]);
+  expect(proposalOf(version, mailer).program).toMatchObject({ command: [], cwd: "." });
+  expect(proposalOf({ ...version, release: undefined }, WEB).program).toMatchObject({ command: [], cwd: "." });
+});
+
+test("the saved folder of another version is not used", () => {
+  expect(proposalOf(numbered(2), WEB, [{ version: numbered(1), cwd: ".", folder: "/old" }]).folder).toBeUndefined();
+});
+
+test.for<[Overrides, string[]]>([
+  [{ check: "tcp" }, ["checkCommand", "checkHeader"]],
+  [{ protocol: "none" }, ["check", "checkCommand", "checkHeader"]],
+  [{ cwd: "/other/$RELEASE", protocol: "tcp" }, []],
+  [{ port: 80 }, ["count"]],
+])("the overrides %j remove the stored settings %j", ([overrides, removed]) => {
+  const web = { command: "x", check: "/up", checkCommand: "ping", checkHeader: ["Host: a"], count: 2 };
+  const settings = { cwd: "/srv/$RELEASE", fetch: "get", fetchTimeout: 7, keepReleases: 8, processes: { web } };
+  const effective = effectiveSettings(numbered(2, { settings }), { type: "web", overrides });
+  expect(Object.entries(effective).flatMap(([name, value]) => (value === undefined ? name : []))).toEqual(removed);
+});
+
+test("a fetch that is given for a fixed folder is a problem", () => {
+  expect(proposal({}, { cwd: "/here", fetch: "get" }).problem).toContain("fetch needs $RELEASE");
 });

@@ -2,31 +2,15 @@
 
 import { sumComparisons } from "@dister/supervisor/reports";
 import { expect, test } from "vitest";
+import { instance } from "../../test/rollout-samples.ts";
 import type { RunningInstance } from "../records/application.ts";
-import type { InstanceReport, TrialReport } from "../records/report.ts";
+import type { TrialReport } from "../records/report.ts";
 import { NO_VERSION } from "../records/version.ts";
 import { rulesFor } from "./plan.ts";
 import { startState, step } from "./step.ts";
 
 const PROCESSES = { web: { command: "server" }, api: { command: "api" } };
 const VERSION = { ...NO_VERSION, runId: "new", settings: { processes: PROCESSES } };
-
-function instance(name: string, fields: Partial<RunningInstance> = {}): RunningInstance {
-  const report: InstanceReport = {
-    startId: name,
-    count: 1,
-    readyCount: 1,
-    processes: [],
-    isHealthy: true,
-    isChanging: false,
-    isFetching: false,
-    canCompare: true,
-    detectionMs: 1_000,
-    overrides: [],
-    problems: [],
-  };
-  return { type: "web", id: name, name, host: name, state: "passing", report, ...fields };
-}
 
 /** Plays a rollout in which each instance does at once what it is asked, unless `change` alters its report. */
 function scene(instances: RunningInstance[], settings: object = {}) {

@@ -1,0 +1,233 @@
+import type { Client } from "@dister/client";
+import { DisterError } from "@dister/types";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { Feed, head, MemoryDisk, surroundings, version } from "../../test/rollout-samples.ts";
+import { isHarmful } from "../judge/judge.ts";
+import type { Trial } from "../records/rollout.ts";
+import { type Head, purged, type Version } from "../records/version.ts";
+import { Follower, type FollowerOptions } from "./follower.ts";
+import { type Memory, NO_MEMORY } from "./memory.ts";
+import { StateKeeper } from "./state-keeper.ts";
+
+const CANARY = { replyTimeoutMs: 5, failOn: ["429"], hasPreview: true };
+const TCP = { settings: { processes: { web: { command: "server", protocol: "tcp" } } } } as const;
+const EMPTY = { settings: { processes: {} } };
+const FRESH = { head: undefined };
+const worked = (one: Version) => ({ worked: [{ version: one, cwd: ".", folder: "/saved" }] });
+const trial = (fields: Partial<Trial> = {}): Trial => ({
+  version: version(3),
+  headIndex: 7,
+  steps: { own: "compare" },
+  ...fields,
+});
+
+/** Starts a follower whose machine has saved the head 2. The cluster says nothing until the test calls `see`. */
+function following(memory: Partial<Memory> = {}, options: Partial<FollowerOptions> = {}, disk = new MemoryDisk()) {
+  const parts = surroundings();
+  const feed = new Feed<object>();
+  const get = vi.fn(async (): Promise<unknown> => undefined);
+  const client = { watchState: vi.fn(() => feed), kv: { list: () => [] }, services: { get, list: async () => [] } };
+  const keeper = new StateKeeper({ ...parts, disk }, { memory: { ...NO_MEMORY, head: head(2), ...memory } });
+  const stop = new AbortController();
+  onTestFinished(() => stop.abort());
+  const hooks = { onChange: vi.fn(), onRefusal: vi.fn(), signal: stop.signal };
+  const role = { service: "shop", type: "web", overrides: {}, startId: "own", protocol: "http" } as const;
+  const follower = new Follower({ ...parts, client: client as unknown as Client }, keeper, {
+    ...role,
+    ...hooks,
+    ...options,
+  });
+  const pass = (ms: number) => parts.clock.pass(ms, Math.min(ms, 100));
+  const see = async (seen: Head | undefined, tried?: Trial, createIndex = 7) => {
+    const entries = new Map<string, object>();
+    if (seen) entries.set("@deploy/shop/now/head", { value: JSON.stringify(seen), createIndex, modifyIndex: 7 });
+    if (tried) entries.set("@deploy/shop/now/trial", { value: JSON.stringify(tried), lease: 1 });
+    feed.push({ entries });
+    await pass(1);
+  };
+  return { ...parts, ...hooks, follower, keeper, disk, feed, client, stop, pass, see };
+}
+
+describe("at its start, a machine", () => {
+  test("waits half a second for the cluster, and then takes its saved version and count", async () => {
+    const { follower, pass, onChange, lines } = following({ counts: { web: 3 } });
+    await pass(500);
+    expect(follower.wanted).toBeUndefined();
+    await pass(100);
+    expect(follower.wanted).toMatchObject({ stored: { id: "run2" }, count: 3 });
+    expect([onChange.mock.calls.length, lines]).toEqual([1, [expect.stringContaining("saved version")]]);
+  });
+
+  test("takes the cluster's version as soon as it sees it, with the count of its command line", async () => {
+    const { follower, see, pass, lines } = following({}, { overrides: { count: 0 } });
+    await see(head(3));
+    expect([follower.wanted, follower.headIndex]).toMatchObject([{ stored: { id: "run3" }, count: 0 }, 7]);
+    await pass(1_000);
+    expect(lines).toEqual([]);
+  });
+
+  test("applies a waiting order before it looks at the cluster", async () => {
+    const disk = new MemoryDisk();
+    disk.order = { id: "local", version: version(1) };
+    const { follower, see } = following({}, {}, disk);
+    await see(head(3));
+    expect(follower.wanted?.stored.id).toBe("run1");
+  });
+
+  test("does nothing more once it is stopped", async () => {
+    const disk = new MemoryDisk();
+    disk.order = { id: "local", version: version(1) };
+    const { stop, pass, lines, onChange } = following({}, {}, disk);
+    stop.abort();
+    await pass(1_000);
+    expect([lines, onChange.mock.calls]).toEqual([[], []]);
+  });
+
+  test.for<[string, Version, string | undefined]>([
+    ["the last version that has worked", version(1), "/saved"],
+    ["a version without its process type", version(1, EMPTY), "/saved"],
+    ["no purged version", purged(version(1)), undefined],
+    ["no version with another protocol", version(1, TCP), undefined],
+  ])("can fall back on %s", ([, last, folder]) => {
+    const { follower } = following({ ...FRESH, ...worked(last) });
+    expect([follower.saved?.folder, follower.isFresh]).toEqual([folder, false]);
+  });
+});
+
+describe("a fresh machine", () => {
+  test.for([
+    ["an outage", new DisterError("DISTER_ERR_NO_LEADER"), 0],
+    ["a refusal", new Error("denied"), 3],
+  ] as const)("saves and starts nothing while %s hides the other instances", async ([, error, refusals]) => {
+    const { follower, keeper, client, see, pass, lines, onRefusal } = following(FRESH);
+    client.services.get.mockRejectedValue(error);
+    await see(head(2));
+    await see(head(3));
+    await pass(2_500);
+    expect([follower.wanted, keeper.memory.head]).toEqual([undefined, undefined]);
+    expect([lines, onRefusal.mock.calls.length]).toEqual([[expect.stringContaining(error.message)], refusals]);
+    client.services.get.mockResolvedValue(undefined);
+    await pass(1_000);
+    expect(follower.wanted?.stored.id).toBe("run3");
+    expect(client.services.get).toHaveBeenLastCalledWith("shop", expect.objectContaining({ consistency: "local" }));
+  });
+
+  test("takes an error after its stop for no refusal", async () => {
+    const { client, see, stop, onRefusal, lines } = following(FRESH);
+    client.services.get.mockImplementation(async () => {
+      stop.abort();
+      throw new Error("aborted");
+    });
+    await see(head(2));
+    expect([onRefusal.mock.calls, lines]).toEqual([[], []]);
+  });
+});
+
+test("a watch that is refused is reported and repeated after 30 s, unless the machine has stopped", async () => {
+  const { feed, client, clock, stop, lines, onRefusal } = following();
+  feed.push(new Error("denied"));
+  await clock.pass(30_000, 1_000);
+  expect(client.watchState).toHaveBeenCalledTimes(1);
+  await clock.pass(1_000, 1_000);
+  expect(client.watchState).toHaveBeenCalledTimes(2);
+  stop.abort();
+  feed.push(new Error("aborted"));
+  await clock.pass(10);
+  expect([onRefusal.mock.calls, lines[0]]).toEqual([[[new Error("denied")]], expect.stringContaining("denied")]);
+});
+
+test.for<[string, Head | undefined, number, string | undefined, number | undefined]>([
+  ["is behind", head(1), 7, undefined, undefined],
+  ["has another history", head(3, { history: "other" }), 7, "has v3 (#3)", 7],
+  ["was restored", head(1), 1, "was restored to v1 (#1)", 7],
+  ["is empty", undefined, 7, "has no version", 0],
+])("a machine keeps its version and joins no trial if the cluster %s", async ([, seen, createIndex, text, index]) => {
+  const { follower, see } = following();
+  await see(seen, trial(), createIndex);
+  expect([follower.current.number, follower.trial, follower.headIndex]).toEqual([2, undefined, index]);
+  expect(follower.disagreement).toBe(text && `keeps v2 (#2), but the cluster ${text}`);
+});
+
+describe("a trial", () => {
+  test("is wanted only by the instances that it has chosen, with the rules for the canary", async () => {
+    const { follower, see } = following();
+    await see(head(2), trial({ steps: { other: "switch" } }));
+    expect(follower.wanted?.trial).toBeUndefined();
+    await see(head(2), trial({ canary: CANARY }));
+    expect(follower.wanted).toMatchObject({
+      stored: { id: "run2" },
+      trial: { id: "run3", problem: undefined },
+      step: "compare",
+      canary: { ...CANARY, isHarmful },
+    });
+  });
+
+  test("has no canary rules for an instance that does not speak HTTP", async () => {
+    const { follower, see } = following({}, { protocol: "tcp" });
+    await see(head(2), trial({ canary: CANARY }));
+    expect([follower.wanted?.step, follower.wanted?.canary]).toEqual(["compare", undefined]);
+  });
+
+  test.for<[string, Partial<Memory>, Version]>([
+    ["rolled back", { rejected: "run3" }, version(3)],
+    ["changes the protocol", {}, version(3, TCP)],
+    ["only one process", {}, version(3, { settings: { processes: { web: { command: "x", port: 80 } } } })],
+  ])("is refused with the reason %j", async ([problem, memory, tried]) => {
+    const { follower, see } = following(memory, { overrides: { count: 2 } });
+    await see(head(2), trial({ version: tried }));
+    expect([follower.wanted?.trial?.problem, follower.otherProtocol]).toEqual([
+      expect.stringContaining(problem),
+      undefined,
+    ]);
+  });
+
+  test("decides the protocol of a process type that the stored version lacks", async () => {
+    const { follower, see } = following();
+    await see(head(3, { current: version(3, EMPTY) }), trial({ version: version(4, TCP) }));
+    expect(follower.otherProtocol).toBe("tcp");
+  });
+
+  test.for([
+    ["compare", "fetch"],
+    ["switch", "switch"],
+  ] as const)("at the step %s is at %s while the cluster is lost", async ([step, expected]) => {
+    const { follower, see, onChange } = following();
+    await see(head(2), trial({ steps: { own: step } }));
+    onChange.mockClear();
+    follower.isCutOff = false;
+    follower.isCutOff = true;
+    expect([follower.wanted?.step, onChange.mock.calls.length]).toEqual([expected, 1]);
+  });
+});
+
+test("a proposal keeps its object of variables, and can be saved as proven, until it is forgotten", async () => {
+  const { follower, keeper, see } = following();
+  await see(head(2));
+  const old = follower.wanted!.stored;
+  await see(head(3), trial({ version: version(4) }));
+  const { stored, trial: tried } = follower.wanted!;
+  follower.forgetExcept(["run4"]);
+  expect(follower.wanted?.trial?.variables).toBe(tried!.variables);
+  follower.forgetExcept(["run4"]);
+  for (const proposal of [old, stored, tried!]) follower.noteProven({ ...proposal, folder: "/real" });
+  expect(keeper.memory.worked).toEqual(
+    [4, 3].map((number) => ({ version: version(number), cwd: ".", folder: "/real" })),
+  );
+});
+
+test("an order is applied once, voids the last outcome, and is removed when its effect is saved", async () => {
+  const { follower, keeper, disk, see, pass, onChange } = following();
+  await see(head(2));
+  await pass(700);
+  keeper.update({ outcome: { runId: "run2", result: "done" } });
+  onChange.mockClear();
+  disk.isFull = true;
+  disk.order = { id: "local", version: version(1) };
+  await pass(500);
+  expect([follower.current.number, keeper.state.outcome]).toEqual([1, undefined]);
+  await pass(2_000);
+  expect([disk.order?.id, onChange.mock.calls.length]).toEqual(["local", 1]);
+  disk.isFull = false;
+  await pass(2_000);
+  expect(disk.order).toBeUndefined();
+});

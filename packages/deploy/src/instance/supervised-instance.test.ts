@@ -1,0 +1,354 @@
+import type { Registration } from "@dister/client";
+import { Router } from "@dister/supervisor";
+import { ScriptedLauncher } from "@dister/supervisor/testing";
+import { DisterError } from "@dister/types";
+import { describe, expect, test, vi } from "vitest";
+import { Feed, head, MemoryDisk, version } from "../../test/rollout-samples.ts";
+import { SETTINGS, Site } from "../../test/site.ts";
+import { NO_MEMORY } from "./memory.ts";
+import { type RunState, StateKeeper } from "./state-keeper.ts";
+import { type InstanceOptions, type OwnMachine, SupervisedInstance } from "./supervised-instance.ts";
+
+const DENIED = new DisterError("DISTER_ERR_FORBIDDEN", { reason: "no right" });
+const OUTAGE = new DisterError("DISTER_ERR_NO_LEADER");
+const SAVED: RunState = { memory: { ...NO_MEMORY, head: head(1, { current: version(1, { settings: SETTINGS }) }) } };
+const EXCLUSIVE = { ...SETTINGS, processes: { web: { command: "db", exclusive: true, startTimeout: 7_000 } } };
+const OPTIONS = { service: "shop", type: "web", id: "vm1", startId: "start", protocol: "http", overrides: {} } as const;
+
+/** Prepares the instance `vm1` of a site, with spies on its calls to the cluster. */
+function rig(site: Site, state: RunState = {}) {
+  const { clock, rng } = site;
+  const link = { isCut: false };
+  const client = site.cluster.connect(link);
+  const lines: string[] = [];
+  const log = (line: string) => void lines.push(line);
+  const disk = new MemoryDisk();
+  const keeper = new StateKeeper({ disk, clock, log }, state);
+  const launcher = new ScriptedLauncher(clock);
+  const drain = vi.fn<Registration["drain"]>();
+  const leave = vi.fn();
+  const connection = site.cluster.connect(link);
+  const register = vi.spyOn(client, "register").mockImplementation(async (...given) => {
+    const registration = await connection.register(...given);
+    return { ...registration, drain, leave: () => registration.leave().then(leave) };
+  });
+  const verdicts = new Feed<object>();
+  const watch = vi.spyOn(client, "watchState");
+  watch.mockImplementation((what, call) =>
+    "service" in what ? (verdicts as never) : connection.watchState(what, call),
+  );
+  const spies = {
+    register,
+    drain,
+    leave,
+    watch,
+    txn: vi.spyOn(client, "txn"),
+    health: vi.spyOn(client.services, "report"),
+  };
+  const refused = vi.fn();
+  const open = async (options: Partial<InstanceOptions> = {}, machine?: OwnMachine) => {
+    const traffic = new Router(clock, { holdMs: 60_000, atDrainLimit: "cut", rng });
+    const parts = { client, clock, rng, log, keeper, launcher, traffic, ...(machine && { machine }) };
+    const limits = { host: "10.0.0.1", port: 3_000, weight: 100, ttlMs: 15_000, minWaitMs: 0 };
+    const instance = new SupervisedInstance(parts, { ...OPTIONS, ...limits, ...options });
+    void instance.refused.then(refused);
+    await site.pass(3);
+    return instance;
+  };
+  const logged = (text: string) => lines.filter((line) => line.includes(text)).length;
+  const report = async () => (await site.read()).instances[0]?.report;
+  return { ...spies, client, link, disk, keeper, launcher, verdicts, refused, open, logged, report };
+}
+
+async function ready(state?: RunState) {
+  const site = await Site.running(0);
+  return { site, ...rig(site, state) };
+}
+
+/** A machine that has the address 10.0.0.1, until the test sets `address`. */
+function movable() {
+  const place = { address: "10.0.0.1", found: "10.0.0.1" };
+  const follow = vi.fn<OwnMachine["follow"]>(async () => {
+    place.found = place.address;
+    return { host: place.address, port: 3_000, reachability: { type: "tcp" } };
+  });
+  const hasAddress = (address: string) => address === place.address;
+  return { place, follow, hasAddress, hasMoved: () => place.found !== place.address };
+}
+
+describe("an instance registers", () => {
+  test("with its options and its checks, and has a weight for each process", async () => {
+    const { site, open, register } = await ready();
+    const given = { local: "10.0.0.9", tags: ["blue"], installed: {} as never };
+    await open({ ...given, reachability: { type: "tcp" } });
+    const check = [{ id: "processes", type: "ttl", ttlMs: 30_000 }, { type: "tcp" }];
+    const options = { ...given, id: "vm1", host: "10.0.0.1", weight: expect.any(Number), ttlMs: 15_000, check };
+    expect(register.mock.calls).toEqual([["shop", { port: 3_000 }, options]]);
+    expect(site.cluster.instances.get("shop/vm1")?.weight).toBe(200);
+  });
+
+  test("with a weight above 0 while it is idle, and with no longer TTL than the cluster allows", async () => {
+    const { site, open, register } = await ready();
+    await open({ overrides: { count: 0 }, ttlMs: 86_400_000 });
+    expect(register.mock.calls[0]![2]?.check).toMatchObject([{ ttlMs: 86_400_000 }]);
+    expect(site.cluster.instances.get("shop/vm1")?.weight).toBe(100);
+  });
+
+  test.for<[string, object, Partial<InstanceOptions>, boolean]>([
+    ["not over another machine", { host: "10.0.0.2" }, {}, false],
+    ["not over a clone with the same --host", { host: "10.0.0.2" }, { host: "10.0.0.2" }, false],
+    ["not over another address of its machine", { host: "10.0.0.1" }, { host: "10.0.0.2" }, false],
+    ["over an absent instance", { host: "10.0.0.2", lease: undefined }, {}, true],
+    ["beside another id", { host: "10.0.0.2", id: "vm2" }, {}, true],
+    ["over what its crash has left", { host: "10.0.0.1" }, {}, true],
+    [
+      "over what its crash has left on loopback",
+      { host: "::1", local: "10.0.0.1" },
+      { host: "::1", local: "10.0.0.1" },
+      true,
+    ],
+  ])("%s", async ([, other, options, isRegistered]) => {
+    const { site, open, register, logged, refused } = await ready();
+    site.cluster.instances.set("shop/vm1", { service: "shop", id: "vm1", lease: 99, ...other } as never);
+    await open(options, movable());
+    expect([register.mock.calls.length, logged("already runs")]).toEqual(isRegistered ? [1, 0] : [0, 1]);
+    expect(refused).not.toHaveBeenCalled();
+  });
+});
+
+describe("when its machine gets a new address, an instance", () => {
+  test("leaves, and registers there within a third of its TTL, even if it was waiting for the cluster", async () => {
+    const { site, open, register, leave, watch, link, logged, launcher } = await ready();
+    const machine = movable();
+    await open({ local: "10.0.0.1" }, machine);
+    link.isCut = true;
+    await site.pass(5);
+    machine.place.address = "10.0.0.2";
+    await site.pass(3);
+    expect([leave.mock.calls.length, logged("abort")]).toEqual([1, 0]);
+    site.cluster.instances.clear();
+    link.isCut = false;
+    await site.pass(2);
+    expect(register.mock.calls[1]![2]).toMatchObject({
+      host: "10.0.0.2",
+      local: undefined,
+      check: [{}, { type: "tcp" }],
+    });
+    expect([site.cluster.instances.get("shop/vm1")?.state, launcher.started.length]).toEqual(["passing", 2]);
+    expect(watch.mock.calls.filter(([what]) => "service" in what)).toHaveLength(1);
+  });
+
+  test.for([
+    [{ host: "10.0.0.1" }, 0],
+    [{ host: "10.0.0.1", local: "10.0.0.2" }, 1],
+    [{ host: "10.0.0.2" }, 1],
+  ] as const)("that is found at %j leaves %i times", async ([address, count]) => {
+    const { site, open, leave } = await ready();
+    const machine = movable();
+    await open({}, machine);
+    machine.place.found = "lost";
+    machine.follow.mockImplementationOnce(async () => {
+      machine.place.found = machine.place.address;
+      return { ...address, port: 3_000 };
+    });
+    await site.pass(3);
+    expect([machine.follow.mock.calls.length, leave.mock.calls.length]).toEqual([1, count]);
+  });
+
+  test.for(["before", "during"])("stays out of use if it was drained %s the move", async (when) => {
+    const { site, open, leave } = await ready();
+    const machine = movable();
+    const instance = await open({}, machine);
+    if (when === "before") await instance.drain();
+    machine.follow.mockImplementation(() => instance.drain().then(() => ({ host: "10.0.0.2", port: 3_000 })));
+    machine.place.address = "10.0.0.2";
+    await site.pass(6);
+    expect([machine.follow.mock.calls.length, leave.mock.calls]).toEqual([when === "before" ? 0 : 1, []]);
+  });
+
+  test("does not register the address that it has lost while it asked the cluster", async () => {
+    const { open, register } = await ready();
+    const machine = movable();
+    const opening = open({}, machine);
+    machine.place.address = "10.0.0.2";
+    await opening;
+    expect(register.mock.calls.map(([, , options]) => options?.host)).toEqual(["10.0.0.2"]);
+  });
+});
+
+describe("the report of an instance", () => {
+  test("says what it runs, and is written only when it changes, while its health is repeated", async () => {
+    const { site, open, report, txn, health } = await ready();
+    await open({ overrides: { stopTimeout: 5 } });
+    const { head: stored, headIndex } = await site.read();
+    const { runId } = stored!.current;
+    expect(await report()).toMatchObject({
+      ...{ startId: "start", headIndex, wanted: runId, running: runId, count: 2, readyCount: 2, processes: [{}, {}] },
+      ...{ isHealthy: true, isChanging: false, canCompare: true, overrides: ["stop-timeout"], problems: [] },
+    });
+    expect(txn.mock.lastCall![0].then![0]).not.toHaveProperty("autoPurge");
+    for (const spy of [txn, health]) spy.mockClear();
+    await site.pass(15);
+    expect([txn.mock.calls.length, health.mock.calls.length]).toEqual([0, 3]);
+  });
+
+  test("is written again with its health as soon as the cluster shows that the lease has ended", async () => {
+    const { site, open, report, verdicts, logged } = await ready();
+    await open();
+    const records = new Map([...site.cluster.records].filter(([key]) => !key.includes("reports/")));
+    site.cluster.backUp()();
+    site.cluster.records = records;
+    verdicts.push({ entries: new Map([["shop/vm1", { type: "instance", instance: { state: "warning" } }]]) });
+    await site.pass(0.1);
+    expect([(await report())?.startId, site.cluster.instances.get("shop/vm1")?.state]).toEqual(["start", "passing"]);
+    expect(logged("as warning")).toBe(1);
+  });
+
+  test("with a version that the machine keeps leaves no history, and the disagreement is logged once", async () => {
+    const { site, open, report, txn, logged } = await ready({ memory: { ...SAVED.memory!, counts: { web: 1 } } });
+    await open();
+    expect(await report()).toMatchObject({ scale: 1, kept: { head: SAVED.memory!.head, counts: { web: 1 } } });
+    expect(txn.mock.lastCall![0].then![0]).toMatchObject({ autoPurge: true });
+    expect(logged("dister reconcile shop")).toBe(1);
+  });
+
+  test.for([{ protocol: "tcp" }, { exclusive: true }] as const)("offers no canary with %j", async (overrides) => {
+    const { open, report } = await ready();
+    await open({ overrides, protocol: "protocol" in overrides ? "tcp" : "http" });
+    expect((await report())?.canCompare).toBe(false);
+  });
+
+  test("tells at once that the state cannot be saved, and the health is cut to what the cluster accepts", async () => {
+    const { site, open, report, disk, keeper, launcher, health } = await ready();
+    await open();
+    disk.isFull = true;
+    keeper.update({ port: 1 });
+    await site.pass(0.1);
+    expect((await report())?.problems).toMatchObject([{ type: "unsaved" }]);
+    for (const process of launcher.running)
+      process.check = async () => ({ outcome: "failed", output: "x".repeat(300) });
+    await site.until(() => health.mock.lastCall![0].status === 0);
+    expect(health.mock.lastCall![0].output).toHaveLength(256);
+  });
+
+  test.for([
+    ["a refusal is logged, and not repeated", DENIED, 1, 0],
+    ["an outage is repeated", OUTAGE, 0, 0],
+    ["an unknown outcome is repeated", new DisterError("DISTER_ERR_UNKNOWN_OUTCOME"), 0, 0],
+    ["a lost lease is repeated", new DisterError("DISTER_ERR_LEASE_NOT_FOUND", { id: 1 }), 0, 1],
+    ["a removed service is repeated", new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name: "shop" }), 0, 1],
+  ] as const)("after %s", async ([, error, refusals, removals]) => {
+    const { site, open, txn, logged, refused } = await ready();
+    txn.mockRejectedValue(error);
+    await open();
+    txn.mockClear();
+    await site.pass(7);
+    expect([logged("cannot report"), logged("registers again"), refused.mock.calls]).toEqual([refusals, removals, []]);
+    expect([txn.mock.calls.length === 0, site.cluster.instances.get("shop/vm1")?.state === "passing"]).toEqual(
+      Array(2).fill(error === DENIED),
+    );
+  });
+});
+
+describe("a missing right", () => {
+  test.for([
+    ["ends a fresh machine", {}, 1],
+    ["is only logged by a machine that has saved a version", SAVED, 0],
+  ] as const)("to register or to watch %s", async ([, state, count]) => {
+    const registering = await ready(state);
+    registering.register.mockRejectedValue(DENIED);
+    await registering.open();
+    expect([registering.refused.mock.calls.length, registering.logged("no right")]).toEqual([count, 1 - count]);
+    const watching = await ready(state);
+    watching.watch.mockImplementationOnce(() => {
+      throw DENIED;
+    });
+    await watching.open();
+    expect(watching.refused).toHaveBeenCalledTimes(count);
+  });
+
+  test.for([
+    [DENIED, 1, true],
+    [OUTAGE, 0, false],
+  ] as const)("is tried less often than an outage, and ends no instance that was accepted (%#)", async (row) => {
+    const [error, lineCount, isRare] = row;
+    const { site, open, health, refused, logged } = await ready();
+    await open();
+    health.mockClear().mockRejectedValue(error);
+    await site.pass(25);
+    expect([refused.mock.calls, logged(error.message), health.mock.calls.length < 15]).toEqual([[], lineCount, isRare]);
+  });
+});
+
+test.for<[string, object | undefined, string]>([
+  ["nothing is stored", undefined, "the first release"],
+  ["no release is stored", { settings: SETTINGS }, "the first release"],
+  [
+    "the version lacks its type",
+    { settings: { processes: { api: { command: "api" } } } },
+    "a version with the process type web",
+  ],
+])("an instance says what it waits for if %s", async ([, change, missing]) => {
+  const site = new Site();
+  if (change) await site.deploy(change);
+  const { open, logged } = rig(site);
+  await open();
+  expect([logged(`waiting for ${missing}`), logged("waiting for")]).toEqual([1, 1]);
+});
+
+describe("at its end, an instance", () => {
+  test.for([
+    [1_000, 16_000],
+    [50_000, 60_000],
+  ] as const)(
+    "that must drain for %i ms waits at most %i ms, and logs what went wrong",
+    async ([minWaitMs, waitMs]) => {
+      const { open, drain, logged, launcher } = await ready();
+      const instance = await open({ minWaitMs });
+      drain.mockResolvedValueOnce({ pending: ["caller"] } as never).mockRejectedValueOnce(DENIED);
+      for (let count = 0; count < 3; count++) await instance.drain();
+      expect(drain).toHaveBeenCalledWith({ minWaitMs, waitMs, timeoutMs: 3_000 });
+      expect([logged("by caller"), logged("no right"), logged("drain"), launcher.releases]).toEqual([1, 1, 2, "v1 v1"]);
+    },
+  );
+
+  test.for([false, true])("stops its processes, leaves, and keeps its last outcome (cut off: %s)", async (isCut) => {
+    const { site, open, leave, launcher, keeper, link, logged } = await ready();
+    const instance = await open();
+    link.isCut = isCut;
+    await site.pass(isCut ? 5 : 0);
+    const startMs = site.clock.nowMs();
+    await site.finish(instance.stop());
+    expect(site.clock.nowMs() - startMs).toBeLessThan(1_000);
+    expect([launcher.releases, leave.mock.calls.length, keeper.state.outcome?.result]).toEqual(["", 1, "done"]);
+    expect(logged("waiting for")).toBe(0);
+  });
+});
+
+test("an exclusive instance is changing until it has given its turn back, and its stop waits for that", async () => {
+  const site = await Site.running(0, EXCLUSIVE);
+  const { open, client, report, launcher } = rig(site);
+  let release = (): void => {};
+  const released = new Promise<void>((resolve) => (release = resolve));
+  const lock = vi.spyOn(client, "lock").mockResolvedValue({ release: () => released } as never);
+  const instance = await open();
+  const stored = (await site.read()).head!;
+  const current = version(2, { settings: EXCLUSIVE });
+  const key = "@deploy/shop/now/head";
+  const value = JSON.stringify({ ...stored, revision: 2, current });
+  await site.client.txn({
+    then: [
+      { op: "delete", key },
+      { op: "put", key, value },
+    ],
+  });
+  await site.pass(4);
+  expect(lock.mock.lastCall![1]).toMatchObject({ waitMs: 14_000, timeoutMs: 3_000 });
+  expect([launcher.releases, await report()]).toMatchObject(["v2", { readyCount: 1, isChanging: true }]);
+  const stopped = vi.fn();
+  void instance.stop().then(stopped);
+  await site.pass(1);
+  expect(stopped).not.toHaveBeenCalled();
+  release();
+  await site.until(() => stopped.mock.calls.length > 0);
+});

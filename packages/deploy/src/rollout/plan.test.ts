@@ -1,0 +1,160 @@
+import type { TrialStep } from "@dister/supervisor/reports";
+import { describe, expect, test } from "vitest";
+import { instance, version } from "../../test/rollout-samples.ts";
+import type { RunningInstance } from "../records/application.ts";
+import type { RolloutSettings, Settings } from "../settings/settings.ts";
+import { activeInstances, chooseFor, isOutdated, previewStages, rulesFor, timeLimitsOf } from "./plan.ts";
+
+const OUTDATED = { problems: [{ type: "outdated", text: "cannot run v1" }] } as const;
+const BROKEN = { isHealthy: false };
+const names = (instances: readonly RunningInstance[]) => instances.map(({ name }) => name).join(" ");
+
+function rules(given: RolloutSettings, instances = [instance("a")], saved: Partial<Settings> = {}) {
+  const settings = { ...version(2).settings, ...saved };
+  return rulesFor(version(2, { settings }), { ...given, hasVerification: false }, instances);
+}
+
+test.for([
+  [{}, {}, 120_000, 600_000],
+  [{ processes: { web: { command: "x", startTimeout: 1_000 } } }, {}, 120_000, 600_000],
+  [{ processes: { web: { command: "x" }, api: { command: "x", startTimeout: 90_000 } } }, {}, 180_000, 600_000],
+  [{ stageTimeout: 5_000, fetchTimeout: 7_000 }, {}, 5_000, 7_000],
+  [{ stageTimeout: 5_000 }, { stageTimeout: 9_000 }, 9_000, 600_000],
+] as const)("with the settings %j and the options %j, a stage gets %i ms and a fetch %i ms", (row) => {
+  const [saved, given, stageTimeoutMs, fetchTimeoutMs] = row;
+  expect(timeLimitsOf({ processes: {}, ...saved }, given)).toEqual({ stageTimeoutMs, fetchTimeoutMs });
+});
+
+describe("the rules of a rollout", () => {
+  const stagesOf = (given: RolloutSettings) => rules(given).stages.map(({ step, size }) => `${step} ${size}`);
+
+  test("have the documented defaults", () => {
+    expect(rules({})).toMatchObject({ soakMs: 30_000, replyTimeoutMs: 10_000, failOn: [], hasVerification: false });
+    expect(stagesOf({}).join(", ")).toBe(
+      "fetch 100%, start 1, start 100%, compare 1, compare 100%, switch 1, switch 50%, switch 100%",
+    );
+  });
+
+  test("take each setting from the options, and otherwise from the version", () => {
+    const limits = { failOn: ["429"], minRequests: 5, maxSlowdown: 2 };
+    const saved = { ...limits, soak: 5_000, replyTimeout: 3_000 };
+    expect(rules({ soak: 8_000, stageTimeout: 4_000 }, undefined, saved)).toMatchObject({
+      ...limits,
+      soakMs: 8_000,
+      replyTimeoutMs: 3_000,
+      stageTimeoutMs: 4_000,
+    });
+  });
+
+  test("always end with a stage of all instances", () => {
+    expect(stagesOf({ canary: false, stages: ["2"] })).toEqual(["fetch 100%", "switch 2", "switch 100%"]);
+    expect(stagesOf({ soak: 0, stages: ["100%"] })).toEqual(["fetch 100%", "switch 100%"]);
+  });
+
+  test("need a soak in which the slowest check that takes part can detect a failure", () => {
+    const instances = [
+      instance("quick"),
+      instance("slow", {}, { detectionMs: 5_000 }),
+      instance("idle", {}, { detectionMs: 9_000, count: 0 }),
+      instance("drained", { state: "draining" }, { detectionMs: 9_000 }),
+    ];
+    expect(() => rules({ soak: 4_999 }, instances)).toThrow("the soak must be 0, or at least 5");
+    expect([0, 5_000].map((soak) => rules({ soak }, instances).soakMs)).toEqual([0, 5_000]);
+  });
+
+  test("refuse a reply timeout that outlasts the longest soak", () => {
+    expect(rules({ replyTimeout: 150_000 }).replyTimeoutMs).toBe(150_000);
+    expect(() => rules({ replyTimeout: 150_001 })).toThrow("reply-timeout can be at most");
+  });
+
+  test.for([{ minRequests: 5 }, { maxSlowdown: 2 }])("without canaries refuse %j as an option only", (limit) => {
+    expect(() => rules({ canary: false, ...limit })).toThrow("needs canaries");
+    expect(rules(limit)).toMatchObject(limit);
+    expect(rules({ canary: false }, undefined, limit)).toMatchObject(limit);
+  });
+
+  test.for([
+    ["one of two instances can compare", [instance("a"), instance("b", {}, { canCompare: false })], true],
+    ["no instance can compare", [instance("a", {}, { canCompare: false })], false],
+    ["the instance is unhealthy", [instance("a", {}, BROKEN)], false],
+    ["the instance is in maintenance", [instance("a", { state: "maintenance" })], false],
+    ["the version lacks the process type", [instance("a", { type: "old" }, { overrides: ["count"] })], false],
+    ["the instance has its own command", [instance("a", { type: "old" }, { overrides: ["command"] })], true],
+    ["the new program is exclusive", [instance("a", { type: "db" })], false],
+  ] as const)("decide about canaries if %s", ([, instances, hasCanaries]) => {
+    const processes = { web: { command: "server" }, db: { command: "db", exclusive: true } };
+    expect(rules({}, [...instances], { processes }).stages.some(({ step }) => step === "compare")).toBe(hasCanaries);
+  });
+});
+
+test.for([
+  [{ isFetching: true, running: "run1", wanted: "run2" }, true],
+  [{ isFetching: false, running: "run1", wanted: "run2" }, false],
+  [{ isFetching: true, running: "run2", wanted: "run2" }, false],
+  [{ isFetching: true, running: "run1", wanted: "run2", trial: { id: "run3", beat: 1 } }, false],
+  [OUTDATED, true],
+  [{ problems: [{ type: "unsaved", text: "cannot save" }] }, false],
+] as const)("whether an instance that reports %j is outdated: %s", ([report, expected]) => {
+  expect(isOutdated(instance("a", {}, report))).toBe(expected);
+});
+
+test("instances that are out of use take no part, and outdated ones only if there is no other", () => {
+  const instances = [
+    instance("silent", { report: undefined }),
+    instance("drained", { state: "draining" }),
+    instance("paused", { state: "maintenance" }),
+    instance("outdated", {}, OUTDATED),
+  ];
+  expect(names(activeInstances(instances))).toBe("outdated");
+  expect(names(activeInstances([...instances, instance("broken", { state: "critical" }, BROKEN)]))).toBe("broken");
+});
+
+describe("a stage", () => {
+  const chosen = (step: TrialStep, size: string, instances: RunningInstance[], steps: Record<string, TrialStep> = {}) =>
+    names(chooseFor({ step, size }, { version: version(2) }, instances, (startId) => steps[startId]));
+  const five = ["a", "b", "c", "d", "e"].map((name) => instance(name));
+
+  test.for([
+    ["2", {}, "a b"],
+    ["21%", {}, "a b"],
+    ["20%", {}, "a"],
+    ["50%", { a: "switch", b: "switch", c: "compare" }, "c"],
+    ["1", { a: "switch", b: "switch" }, ""],
+  ] as const)("of the size %s after the steps %j adds %j", ([size, steps, expected]) => {
+    expect(chosen("switch", size, five, steps)).toBe(expected);
+  });
+
+  test("starts canaries only where the code is fetched and a canary can run, and compares only those", () => {
+    const instances = [...five, instance("tcp", {}, { canCompare: false })];
+    const steps = { a: "fetch", b: "start", c: "compare", tcp: "fetch" } as const;
+    expect(chosen("start", "100%", instances, steps)).toBe("a");
+    expect(chosen("compare", "100%", instances, steps)).toBe("b");
+  });
+
+  test("keeps an instance that was drained after it had been chosen", () => {
+    const drained = ["early", "late"].map((name) => instance(name, { state: "draining" }));
+    expect(chosen("switch", "100%", drained, { late: "fetch" })).toBe("late");
+  });
+
+  test("switches all broken instances first, and counts them towards its size", () => {
+    const idle = instance("idle", {}, { ...BROKEN, count: 0 });
+    const instances = [...five, idle, instance("x", {}, BROKEN), instance("y", {}, BROKEN)];
+    expect(chosen("switch", "1", instances)).toBe("x y");
+    expect(chosen("switch", "3", instances)).toBe("x y a");
+    expect(chosen("switch", "100%", [...instances].reverse())).toBe("y x idle e d c b a");
+    expect(chosen("fetch", "1", instances)).toBe("a");
+  });
+
+  test("tells the machines of instances on loopback apart", () => {
+    const instances = ["a1", "a2", "a3", "b1", "b2"].map((name) =>
+      instance(name, { host: "127.0.0.1", local: name[0] }),
+    );
+    expect(chosen("switch", "100%", instances)).toBe("a1 b1 a2 b2 a3");
+  });
+});
+
+test("a preview names each instance once for each step", () => {
+  const instances = ["a", "b"].map((name) => instance(name, { id: "vm" }, { startId: `start of ${name}` }));
+  const stages = previewStages(rules({}, instances), instances);
+  expect(stages.map((stage) => stage.instances!.join())).toEqual(["a,b", "a", "b", "a", "b", "a", "", "b"]);
+});

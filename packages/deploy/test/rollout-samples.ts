@@ -1,0 +1,110 @@
+// Small records and stand-ins for the tests of rollouts and instances. Each is ordinary, except for the fields that a test gives.
+
+import { type CanaryComparison, sumComparisons, type Tally } from "@dister/supervisor/reports";
+import { ManualClock, SeededRng } from "@dister/testing";
+import type { Order } from "../src/instance/memory.ts";
+import type { StateDisk } from "../src/instance/state-keeper.ts";
+import type { RunningInstance } from "../src/records/application.ts";
+import type { InstanceReport } from "../src/records/report.ts";
+import { type Head, NO_VERSION, type Version } from "../src/records/version.ts";
+import type { Stored } from "../src/rollout/writes.ts";
+
+/** Version 2 has the run id `run2`, the release `v2`, and the process types `web` and `api`. */
+export function version(number: number, fields: Partial<Version> = {}): Version {
+  return {
+    ...NO_VERSION,
+    number,
+    runId: `run${number}`,
+    release: `v${number}`,
+    at: new Date(number).toISOString(),
+    variables: { KEY: "secret" },
+    settings: { processes: { web: { command: "server" }, api: { command: "api" } } },
+    ...fields,
+  };
+}
+
+/** The head of the history `main` whose revision and current version have this number. */
+export function head(number: number, fields: Partial<Head> = {}): Head {
+  return { history: "main", revision: number, supersedes: [], current: version(number), ...fields };
+}
+
+/** A healthy instance of the type `web` with one process, on a machine of its own. Its start id is its name. */
+export function instance(
+  name: string,
+  fields: Partial<RunningInstance> = {},
+  reported: Partial<InstanceReport> = {},
+): RunningInstance {
+  const report: InstanceReport = {
+    startId: name,
+    count: 1,
+    readyCount: 1,
+    processes: [],
+    isHealthy: true,
+    isChanging: false,
+    isFetching: false,
+    canCompare: true,
+    detectionMs: 1_000,
+    overrides: [],
+    problems: [],
+    ...reported,
+  };
+  return { type: "web", id: name, name, host: name, state: "passing", report, ...fields };
+}
+
+/** The application `shop`, of which nothing is stored. */
+export function stored(fields: Partial<Stored> = {}): Stored {
+  const now = { head: undefined, headIndex: 0, isRestored: false, counts: {}, scaleIndex: 0, trialIndex: 0 };
+  const lists = { versions: [], rollouts: [], keys: [] };
+  return { service: "shop", trial: undefined, instances: [], others: [], ...now, ...lists, ...fields };
+}
+
+/** The counts of a proxy, in which the old version has answered 1,000 requests. */
+export function comparison(canary: Partial<Tally>, fields: Partial<CanaryComparison> = {}): CanaryComparison {
+  const none = sumComparisons([]);
+  return { ...none, canary: { ...none.canary, ...canary }, old: { ...none.old, requests: 1_000 }, ...fields };
+}
+
+/** A manual clock, random numbers, and a log that is kept in `lines`. */
+export function surroundings() {
+  const lines: string[] = [];
+  return { clock: new ManualClock(), rng: new SeededRng(1), lines, log: (line: string) => void lines.push(line) };
+}
+
+export class MemoryDisk implements StateDisk {
+  readonly written: string[] = [];
+  order: Order | undefined;
+  isFull = false;
+
+  async write(text: string): Promise<void> {
+    if (this.isFull) throw new Error("no space left");
+    this.written.push(text);
+  }
+
+  async readOrder(): Promise<Order | undefined> {
+    return this.order;
+  }
+
+  async removeOrder(id: string): Promise<void> {
+    if (this.order?.id === id) this.order = undefined;
+  }
+}
+
+/** A watch that yields what the test gives to `push`, and throws it if that is an error. */
+export class Feed<Item> {
+  readonly #items: (Item | Error)[] = [];
+  #wake = (): void => {};
+
+  push(item: Item | Error): void {
+    this.#items.push(item);
+    this.#wake();
+  }
+
+  async *[Symbol.asyncIterator](): AsyncGenerator<Item> {
+    for (;;) {
+      if (this.#items.length === 0) await new Promise<void>((resolve) => (this.#wake = resolve));
+      const item = this.#items.shift()!;
+      if (item instanceof Error) throw item;
+      yield item;
+    }
+  }
+}

@@ -153,12 +153,20 @@ describe("a chosen instance", () => {
     expect(scene.failure?.reason.includes("maintenance")).toBe(isAdvised);
   });
 
-  test("cannot be displaced by one that copies its start id", () => {
-    const scene = new Scene("switch 1, switch 100%", { a: {}, b: {} });
+  test("cannot be displaced or spoken for by one that copies its start id", () => {
+    const scene = new Scene("fetch 100%, switch 1", { copy: SILENT, a: {} });
     scene.play(1);
-    scene.actors["copy"] = { report: { startId: "a" }, fields: { type: "api" } };
+    scene.actors["copy"] = { report: { startId: "a" }, trial: { refusal: "a lie" } };
     scene.play();
-    expect(scene.chosen).toBe("a switch, b switch");
+    expect([scene.chosen, scene.state.outcome?.status]).toEqual(["a switch", "passed"]);
+  });
+
+  test("cannot be spoken for by its next start", () => {
+    const scene = new Scene(SWITCH, { a: {} });
+    scene.play(3);
+    scene.actors["a"] = { report: { startId: "again", trial: { id: "run2", beat: 1, refusal: "a lie" } } };
+    scene.play();
+    expect(scene.failure).toMatchObject(reason("restarted"));
   });
 });
 
@@ -252,6 +260,12 @@ describe("the verification", () => {
     expect(starts).toEqual(["1 soaking 5000", "2 soaking 11000", "3 verifying 14000"]);
   });
 
+  test("fails the rollout with its error", () => {
+    const scene = verifying("fetch 100%, start 100%");
+    scene.verified = { round: 1, error: "wrong price" };
+    expect([scene.play(), scene.failure]).toEqual([4, reason("wrong price")]);
+  });
+
   test("never runs twice at once, ignores an earlier result, and fails without a result in time", () => {
     const scene = verifying(SWITCH, 20_000);
     scene.verified = { round: 0, error: "earlier" };
@@ -303,6 +317,7 @@ describe("the comparison", () => {
 
 test.for<[string, string, Record<string, Actor>, number, string[]]>([
   ["nothing after a comparison with many requests", CANARIES, { a: {} }, 10_000, []],
+  ["nothing about several instances that have all switched", SWITCH, { a: {}, b: {} }, 0, []],
   ["nothing without a soak", SWITCH, { a: {} }, 0, []],
   ["the lack of canaries", SWITCH, { a: {} }, 10_000, ["no canaries"]],
   [

@@ -15,9 +15,10 @@ function turn(other: object = {}, options: Partial<TurnOptions> = {}) {
   ];
   const get = vi.fn(async () => ({ instances }));
   const setMode = vi.fn(async ({ mode }: { mode: string }) => events.push(mode));
+  const release = vi.fn(async () => events.push("release"));
   const lock = vi.fn(async () => {
     events.push("lock");
-    return { release: async () => events.push("release") };
+    return { release };
   });
   const client = { lock, services: { get, setMode } } as unknown as Client;
   const place = { service: "shop", type: "db", id: "vm1", port: 80, ttlMs: 15_000, startTimeoutMs: 7_000 };
@@ -33,11 +34,11 @@ function turn(other: object = {}, options: Partial<TurnOptions> = {}) {
     await parts.clock.pass(300, 100);
     return events.join(" ");
   };
-  return { ...parts, get, setMode, lock, over, final, play };
+  return { ...parts, get, setMode, lock, release, over, final, play };
 }
 
 test("an instance is drained under the lock of its type, and is back in use before it gives the lock up", async () => {
-  const { play, get, lock, setMode, over, final } = turn();
+  const { play, get, lock, release, setMode, over, final } = turn();
   expect(await play()).toBe("lock draining begin over active release end");
   const call = { signal: over.signal, timeoutMs: 3 };
   const own = { name: "shop:db", id: "vm1", lease: 1 };
@@ -45,6 +46,7 @@ test("an instance is drained under the lock of its type, and is back in use befo
   expect(lock).toHaveBeenCalledWith("@deploy/shop/turns/db", { ...call, value: "vm1", ttlMs: 15_000, waitMs: 28_000 });
   expect(setMode).toHaveBeenCalledWith({ ...own, mode: "draining" }, { ...call, waitMs: 9 });
   expect(setMode).toHaveBeenCalledWith({ ...own, mode: "active" }, { signal: final.signal });
+  expect(release).toHaveBeenCalledWith({ timeoutMs: 3 });
 });
 
 test.for<[string, object, Partial<TurnOptions>]>([

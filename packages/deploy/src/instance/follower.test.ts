@@ -66,6 +66,24 @@ describe("at its start, a machine", () => {
     expect(lines).toEqual([]);
   });
 
+  test("tells each head that it sees, and cancels its calls when it stops", async () => {
+    const { client, see, onChange, signal } = following(FRESH);
+    await see(head(2));
+    onChange.mockClear();
+    await see(head(3));
+    expect(onChange).toHaveBeenCalledOnce();
+    expect(client.watchState.mock.calls).toEqual([[{ prefix: "@deploy/shop/now/" }, { signal }]]);
+    expect(client.services.get.mock.calls).toEqual([["shop", { signal, consistency: "local" }]]);
+  });
+
+  test("asks about the other instances only if it is fresh, and then says that it waits", async () => {
+    const known = following();
+    await known.see(head(2));
+    const fresh = following(FRESH);
+    await fresh.pass(600);
+    expect([known.client.services.get.mock.calls, fresh.lines]).toEqual([[], [expect.stringContaining("waiting for")]]);
+  });
+
   test("applies a waiting order before it looks at the cluster", async () => {
     const disk = new MemoryDisk();
     disk.order = { id: "local", version: version(1) };
@@ -153,6 +171,8 @@ describe("a trial", () => {
     const { follower, see } = following();
     await see(head(2), trial({ steps: { other: "switch" } }));
     expect(follower.wanted?.trial).toBeUndefined();
+    await see(head(2), trial());
+    expect([follower.wanted?.step, follower.wanted?.canary]).toEqual(["compare", undefined]);
     await see(head(2), trial({ canary: CANARY }));
     expect(follower.wanted).toMatchObject({
       stored: { id: "run2" },
@@ -206,6 +226,7 @@ test("a proposal keeps its object of variables, and can be saved as proven, unti
   const old = follower.wanted!.stored;
   await see(head(3), trial({ version: version(4) }));
   const { stored, trial: tried } = follower.wanted!;
+  expect(tried?.variables).toEqual({ KEY: "secret", RELEASE: "v4" });
   follower.forgetExcept(["run4"]);
   expect(follower.wanted?.trial?.variables).toBe(tried!.variables);
   follower.forgetExcept(["run4"]);
@@ -216,7 +237,7 @@ test("a proposal keeps its object of variables, and can be saved as proven, unti
 });
 
 test("an order is applied once, voids the last outcome, and is removed when its effect is saved", async () => {
-  const { follower, keeper, disk, see, pass, onChange } = following();
+  const { follower, keeper, disk, see, pass, onChange, lines } = following();
   await see(head(2));
   await pass(700);
   keeper.update({ outcome: { runId: "run2", result: "done" } });
@@ -225,6 +246,7 @@ test("an order is applied once, voids the last outcome, and is removed when its 
   disk.order = { id: "local", version: version(1) };
   await pass(500);
   expect([follower.current.number, keeper.state.outcome]).toEqual([1, undefined]);
+  expect(lines).toContainEqual(expect.stringContaining("asks for v1 (#1)"));
   await pass(2_000);
   expect([disk.order?.id, onChange.mock.calls.length]).toEqual(["local", 1]);
   disk.isFull = false;

@@ -159,12 +159,24 @@ test("web decides among equally informed types, and the plan is told before and 
   ]);
 });
 
+test("a process type that has saved no version does not decide", async () => {
+  const { folder, save } = machine();
+  writeFileSync(statePath(folder, { service: "shop", type: "api" }), "{}", { mode: 0o600 });
+  await save("shop", "mailer", 3);
+  const { plan } = await rollbackLocally("shop", { folders: [folder], dryRun: true });
+  expect(plan.version?.release).toBe("v2");
+});
+
 test("an order that cannot be saved fails the command", async () => {
   const { folder, save } = machine();
   await save("shop", "web", 3);
   mkdirSync(join(folder, "shop.rollback"));
   const rollback = rollbackLocally("shop", { folders: [folder], signal: AbortSignal.abort() });
-  await expect(rollback).rejects.toMatchObject({ code: "DISTER_ERR_DISK" });
+  await expect(rollback).rejects.toMatchObject({
+    code: "DISTER_ERR_DISK",
+    message: expect.stringContaining("shop.json"),
+    cause: expect.any(Error),
+  });
 });
 
 test.for<[string, number, boolean, Outcome, string]>([

@@ -51,3 +51,20 @@ test("a state is opened as it was saved, and only one that exists and cannot be 
   expect([readState(join(folder, "missing.json"), log), lines]).toEqual([{}, []]);
   expect([openState(join(folder, "folder.json"), log).state, lines]).toEqual([{}, [expect.stringContaining("EISDIR")]]);
 });
+
+test("an order that others can write is ignored", async () => {
+  const folder = temporaryFolder();
+  await writeOrder(join(folder, "shop.json"), ORDER);
+  chmodSync(folder, 0o777);
+  expect(await readOrder(join(folder, "shop.json"))).toBeUndefined();
+});
+
+test("a state that cannot be written is reported in the log", async () => {
+  const folder = temporaryFolder();
+  const { log, lines } = surroundings();
+  const keeper = openState(join(folder, "shop.json"), log);
+  chmodSync(folder, 0o777);
+  keeper.update({ port: 80 });
+  await keeper.close();
+  expect(lines).toEqual([expect.stringContaining("cannot save")]);
+});

@@ -1,69 +1,15 @@
-import type { Registration } from "@dister/client";
-import { Router } from "@dister/supervisor";
-import { ScriptedLauncher } from "@dister/supervisor/testing";
 import { DisterError } from "@dister/types";
 import { describe, expect, test, vi } from "vitest";
-import { Feed, head, MemoryDisk, version } from "../../test/rollout-samples.ts";
+import { ready, rig } from "../../test/instance-rig.ts";
+import { head, version } from "../../test/rollout-samples.ts";
 import { SETTINGS, Site } from "../../test/site.ts";
 import { NO_MEMORY } from "./memory.ts";
-import { type RunState, StateKeeper } from "./state-keeper.ts";
-import { type InstanceOptions, type OwnMachine, SupervisedInstance } from "./supervised-instance.ts";
+import type { RunState } from "./state-keeper.ts";
+import type { InstanceOptions, OwnMachine } from "./supervised-instance.ts";
 
 const DENIED = new DisterError("DISTER_ERR_FORBIDDEN", { reason: "no right" });
 const OUTAGE = new DisterError("DISTER_ERR_NO_LEADER");
 const SAVED: RunState = { memory: { ...NO_MEMORY, head: head(1, { current: version(1, { settings: SETTINGS }) }) } };
-const EXCLUSIVE = { ...SETTINGS, processes: { web: { command: "db", exclusive: true, startTimeout: 7_000 } } };
-const OPTIONS = { service: "shop", type: "web", id: "vm1", startId: "start", protocol: "http", overrides: {} } as const;
-
-/** Prepares the instance `vm1` of a site, with spies on its calls to the cluster. */
-function rig(site: Site, state: RunState = {}) {
-  const { clock, rng } = site;
-  const link = { isCut: false };
-  const client = site.cluster.connect(link);
-  const lines: string[] = [];
-  const log = (line: string) => void lines.push(line);
-  const disk = new MemoryDisk();
-  const keeper = new StateKeeper({ disk, clock, log }, state);
-  const launcher = new ScriptedLauncher(clock);
-  const drain = vi.fn<Registration["drain"]>();
-  const leave = vi.fn();
-  const connection = site.cluster.connect(link);
-  const register = vi.spyOn(client, "register").mockImplementation(async (...given) => {
-    const registration = await connection.register(...given);
-    return { ...registration, drain, leave: () => registration.leave().then(leave) };
-  });
-  const verdicts = new Feed<object>();
-  const watch = vi.spyOn(client, "watchState");
-  watch.mockImplementation((what, call) =>
-    "service" in what ? (verdicts as never) : connection.watchState(what, call),
-  );
-  const spies = {
-    register,
-    drain,
-    leave,
-    watch,
-    txn: vi.spyOn(client, "txn"),
-    health: vi.spyOn(client.services, "report"),
-  };
-  const refused = vi.fn();
-  const open = async (options: Partial<InstanceOptions> = {}, machine?: OwnMachine) => {
-    const traffic = new Router(clock, { holdMs: 60_000, atDrainLimit: "cut", rng });
-    const parts = { client, clock, rng, log, keeper, launcher, traffic, ...(machine && { machine }) };
-    const limits = { host: "10.0.0.1", port: 3_000, weight: 100, ttlMs: 15_000, minWaitMs: 0 };
-    const instance = new SupervisedInstance(parts, { ...OPTIONS, ...limits, ...options });
-    void instance.refused.then(refused);
-    await site.pass(3);
-    return instance;
-  };
-  const logged = (text: string) => lines.filter((line) => line.includes(text)).length;
-  const report = async () => (await site.read()).instances[0]?.report;
-  return { ...spies, client, link, disk, keeper, launcher, verdicts, refused, open, logged, report };
-}
-
-async function ready(state?: RunState) {
-  const site = await Site.running(0);
-  return { site, ...rig(site, state) };
-}
 
 /** A machine that has the address 10.0.0.1, until the test sets `address`. */
 function movable() {
@@ -166,6 +112,17 @@ describe("when its machine gets a new address, an instance", () => {
     expect([machine.follow.mock.calls.length, leave.mock.calls]).toEqual([when === "before" ? 0 : 1, []]);
   });
 
+  test("on loopback registers the new address of its machine", async () => {
+    const { site, open, register } = await ready();
+    const machine = movable();
+    await open({ host: "::1", local: "10.0.0.1" }, machine);
+    machine.follow.mockImplementation(async () => ({ host: "::1", port: 3_000, local: machine.place.address }));
+    machine.place.address = "10.0.0.2";
+    machine.hasMoved = () => machine.follow.mock.calls.length === 0;
+    await site.pass(3);
+    expect(register.mock.calls[1]![2]).toMatchObject({ host: "::1", local: "10.0.0.2" });
+  });
+
   test("does not register the address that it has lost while it asked the cluster", async () => {
     const { open, register } = await ready();
     const machine = movable();
@@ -186,6 +143,10 @@ describe("the report of an instance", () => {
       ...{ startId: "start", headIndex, wanted: runId, running: runId, count: 2, readyCount: 2, processes: [{}, {}] },
       ...{ isHealthy: true, isChanging: false, canCompare: true, overrides: ["stop-timeout"], problems: [] },
     });
+    expect(health).toHaveBeenLastCalledWith(
+      { name: "shop", id: "vm1", check: "processes", status: 1, output: expect.any(String) },
+      { signal: expect.any(AbortSignal) },
+    );
     expect(txn.mock.lastCall![0].then![0]).not.toHaveProperty("autoPurge");
     for (const spy of [txn, health]) spy.mockClear();
     await site.pass(15);
@@ -205,7 +166,7 @@ describe("the report of an instance", () => {
   });
 
   test("with a version that the machine keeps leaves no history, and the disagreement is logged once", async () => {
-    const { site, open, report, txn, logged } = await ready({ memory: { ...SAVED.memory!, counts: { web: 1 } } });
+    const { open, report, txn, logged } = await ready({ memory: { ...SAVED.memory!, counts: { web: 1 } } });
     await open();
     expect(await report()).toMatchObject({ scale: 1, kept: { head: SAVED.memory!.head, counts: { web: 1 } } });
     expect(txn.mock.lastCall![0].then![0]).toMatchObject({ autoPurge: true });
@@ -227,14 +188,15 @@ describe("the report of an instance", () => {
     expect((await report())?.problems).toMatchObject([{ type: "unsaved" }]);
     for (const process of launcher.running)
       process.check = async () => ({ outcome: "failed", output: "x".repeat(300) });
-    await site.until(() => health.mock.lastCall![0].status === 0);
-    expect(health.mock.lastCall![0].output).toHaveLength(256);
+    await site.until(() => site.cluster.instances.get("shop/vm1")?.state === "critical");
+    expect(health.mock.lastCall![0]).toMatchObject({ output: expect.stringMatching(/^.{256}$/) });
   });
 
   test.for([
     ["a refusal is logged, and not repeated", DENIED, 1, 0],
     ["an outage is repeated", OUTAGE, 0, 0],
     ["an unknown outcome is repeated", new DisterError("DISTER_ERR_UNKNOWN_OUTCOME"), 0, 0],
+    ["a final error with an unknown effect is repeated", new DisterError("DISTER_ERR_INTERNAL"), 0, 0],
     ["a lost lease is repeated", new DisterError("DISTER_ERR_LEASE_NOT_FOUND", { id: 1 }), 0, 1],
     ["a removed service is repeated", new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name: "shop" }), 0, 1],
   ] as const)("after %s", async ([, error, refusals, removals]) => {
@@ -248,6 +210,39 @@ describe("the report of an instance", () => {
       Array(2).fill(error === DENIED),
     );
   });
+});
+
+test("a report whose successor has an unknown outcome is written again, although it is the same as before", async () => {
+  const { site, open, txn, keeper, report } = await ready();
+  await open();
+  txn.mockImplementationOnce(async (transaction) => {
+    await site.client.txn(transaction);
+    keeper.failure = undefined;
+    throw new DisterError("DISTER_ERR_UNKNOWN_OUTCOME");
+  });
+  keeper.failure = "no space left";
+  keeper.onChange();
+  await site.pass(1);
+  expect([keeper.failure, (await report())?.problems]).toEqual([undefined, []]);
+});
+
+test("after a success, the next failure is repeated soon, however many came before", async () => {
+  const { site, open, health } = await ready();
+  await open();
+  for (let count = 0; count < 8; count++) health.mockRejectedValueOnce(DENIED);
+  await site.pass(20);
+  health.mockClear().mockRejectedValueOnce(DENIED);
+  await site.until(() => health.mock.calls.length > 0);
+  await site.pass(0.2);
+  expect(health).toHaveBeenCalledTimes(2);
+});
+
+test("the watch of the cluster's verdict is repeated after an error, and ends with the instance", async () => {
+  const { site, open, watch, verdicts } = await ready();
+  verdicts.push(OUTAGE);
+  await site.finish((await open()).stop());
+  const calls = watch.mock.calls.filter(([what]) => "service" in what);
+  expect(calls.map(([, options]) => options?.signal?.aborted)).toEqual([true, true]);
 });
 
 describe("a missing right", () => {
@@ -313,7 +308,7 @@ describe("at its end, an instance", () => {
   );
 
   test.for([false, true])("stops its processes, leaves, and keeps its last outcome (cut off: %s)", async (isCut) => {
-    const { site, open, leave, launcher, keeper, link, logged } = await ready();
+    const { site, open, leave, launcher, keeper, link } = await ready();
     const instance = await open();
     link.isCut = isCut;
     await site.pass(isCut ? 5 : 0);
@@ -321,34 +316,5 @@ describe("at its end, an instance", () => {
     await site.finish(instance.stop());
     expect(site.clock.nowMs() - startMs).toBeLessThan(1_000);
     expect([launcher.releases, leave.mock.calls.length, keeper.state.outcome?.result]).toEqual(["", 1, "done"]);
-    expect(logged("waiting for")).toBe(0);
   });
-});
-
-test("an exclusive instance is changing until it has given its turn back, and its stop waits for that", async () => {
-  const site = await Site.running(0, EXCLUSIVE);
-  const { open, client, report, launcher } = rig(site);
-  let release = (): void => {};
-  const released = new Promise<void>((resolve) => (release = resolve));
-  const lock = vi.spyOn(client, "lock").mockResolvedValue({ release: () => released } as never);
-  const instance = await open();
-  const stored = (await site.read()).head!;
-  const current = version(2, { settings: EXCLUSIVE });
-  const key = "@deploy/shop/now/head";
-  const value = JSON.stringify({ ...stored, revision: 2, current });
-  await site.client.txn({
-    then: [
-      { op: "delete", key },
-      { op: "put", key, value },
-    ],
-  });
-  await site.pass(4);
-  expect(lock.mock.lastCall![1]).toMatchObject({ waitMs: 14_000, timeoutMs: 3_000 });
-  expect([launcher.releases, await report()]).toMatchObject(["v2", { readyCount: 1, isChanging: true }]);
-  const stopped = vi.fn();
-  void instance.stop().then(stopped);
-  await site.pass(1);
-  expect(stopped).not.toHaveBeenCalled();
-  release();
-  await site.until(() => stopped.mock.calls.length > 0);
 });

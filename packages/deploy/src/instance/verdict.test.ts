@@ -1,5 +1,5 @@
 import type { Client } from "@dister/client";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { watchVerdict } from "./verdict.ts";
 
 const check = (id: string, state: string, output: string) => ({
@@ -21,12 +21,15 @@ async function toldAbout(states: (string | undefined)[], checks: object[] = []):
     async *watchState() {
       for (const state of states) yield { entries: new Map([["shop/vm1", { type: "instance", instance: { state } }]]) };
     },
-    services: { checks: async () => ({ instances }) },
+    services: { checks: vi.fn(async () => ({ instances })) },
   };
+  const watchState = vi.spyOn(client, "watchState");
   const told: string[] = [];
   const listener = { onState: () => told.push("change"), onVerdict: (line: string) => told.push(line) };
   const { signal } = new AbortController();
   await watchVerdict(client as unknown as Client, { service: "shop", id: "vm1", signal }, listener);
+  expect(watchState).toHaveBeenCalledWith({ service: "shop" }, { signal });
+  if (states.includes("critical")) expect(client.services.checks).toHaveBeenCalledWith("shop", { signal });
   return told.map((line) => line.replace("the cluster lists vm1 as ", ""));
 }
 
@@ -42,9 +45,13 @@ test("each change of the state is told, and each state that is a verdict", async
 });
 
 test.for<[string, object[], RegExp]>([
-  ["its processes", [check("processes", "critical", "it died"), check("tcp", "passing", "")], /^critical: it died$/],
+  [
+    "its processes",
+    [check("processes", "critical", "reported dead: it died"), check("tcp", "passing", "")],
+    /^critical: it died$/,
+  ],
   ["a firewall", [check("processes", "critical", "it died"), check("tcp", "critical", "timeout")], /timeout.*firewall/],
-  ["nothing while it starts", [check("processes", "critical", "starting")], /^change$/],
+  ["nothing while it starts", [check("processes", "critical", "reported dead: starting")], /^change$/],
   ["nothing if its checks pass again", [check("processes", "passing", "")], /^change$/],
 ])("a critical instance blames %s, and watches on", async ([, checks, last]) => {
   const told = await toldAbout(["critical", "passing"], checks);

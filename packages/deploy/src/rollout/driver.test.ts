@@ -35,7 +35,8 @@ async function driving(site: Site, settings: RolloutSettings = {}, options: Roll
   const lease = vi.spyOn(client, "lease");
   const onWait = vi.fn();
   const shown: RolloutProgress[] = [];
-  const context = new Context(client, "shop", { ...site.parts, onWait }, []);
+  const stop = new AbortController();
+  const context = new Context(client, "shop", { ...site.parts, onWait, signal: stop.signal }, []);
   const driver = new RolloutDriver(context, change, { onProgress: (now) => shown.push(now), ...options });
   /** Runs `act` before each of the driver's writes that matches, or only before the first. */
   const before = (matches: (transaction: Transaction) => boolean, act: () => unknown, count = 1): void => {
@@ -45,12 +46,16 @@ async function driving(site: Site, settings: RolloutSettings = {}, options: Roll
       return await site.client.txn(transaction, call);
     });
   };
-  return { driver, client, txn, lease, onWait, shown, before, run: () => site.finish(driver.run()) };
+  return { driver, client, txn, lease, onWait, stop, shown, before, run: () => site.finish(driver.run()) };
 }
 
 test("a rollout first offers its version to nobody, and its record tells all but the values of variables", async () => {
   const site = await Site.running(1);
-  const { run, txn, lease, shown, driver } = await driving(site, { soak: 6_000, failOn: ["429"], replyTimeout: 900 });
+  const { run, txn, lease, shown, driver, stop } = await driving(site, {
+    soak: 6_000,
+    failOn: ["429"],
+    replyTimeout: 900,
+  });
   const rollout = (await run())!;
   const offer = txn.mock.calls[0]![0].then![0] as Operation & { value: string };
   expect(offer).toMatchObject({ key: TRIAL, autoPurge: true, lease: expect.any(Number) });
@@ -72,7 +77,7 @@ test("a rollout first offers its version to nobody, and its record tells all but
   expect(txn.mock.calls.filter(([one]) => writing('"phase":"soaking"')(one)).length).toBeGreaterThan(1);
   expect(txn.mock.calls.length).toBeLessThan(15);
   expect(txn.mock.calls.at(-1)![0].then).toContainEqual({ op: "delete", key: TRIAL });
-  expect(lease.mock.calls).toEqual([[{ ttlMs: 10_000 }]]);
+  expect(lease.mock.calls).toEqual([[{ ttlMs: 10_000, signal: stop.signal }]]);
   expect(lease.mock.settledResults[0]!.value.signal.aborted).toBe(true);
 });
 
@@ -81,6 +86,41 @@ test.for([HEAD, TRIAL, RECORD])("a rollout does not begin if %s has been written
   const { run } = await driving(site);
   await put(site, key, "changed");
   expect([await run(), read(site, key)]).toEqual([undefined, "changed"]);
+});
+
+test("the progress shows the present phase and the time of the soak", async () => {
+  const { run, shown } = await driving(await Site.running(1), { soak: 6_000, canary: false });
+  await run();
+  const soaking = shown.filter(({ rollout }) => rollout.status === "running" && rollout.phase === "soaking");
+  expect(Math.max(...soaking.map(({ soakedMs }) => soakedMs))).toBeGreaterThanOrEqual(6_000);
+  expect(shown.at(-1)!.rollout).toMatchObject({ status: "done", warnings: [expect.stringContaining("no canaries")] });
+});
+
+test("a rollout that is aborted between two looks ends with the reason, and does not begin again", async () => {
+  const site = await Site.running(1);
+  const { driver, onWait } = await driving(site);
+  const running = driver.run();
+  await site.pass(0.3);
+  await changeRecord(site, { status: "aborted", failure: { reason: "by alice" } });
+  await apply(site, { op: "delete", key: TRIAL });
+  expect(await site.finish(running)).toMatchObject({
+    runId: "run2",
+    status: "aborted",
+    failure: { reason: "by alice" },
+  });
+  expect(onWait).not.toHaveBeenCalled();
+});
+
+test("a rollout that its caller aborts stores that, and ends its trial", async () => {
+  const site = await Site.running(1);
+  const { run, before, stop } = await driving(site);
+  before(isSwitch, () => stop.abort());
+  await run();
+  expect(read(site, RECORD)).toMatchObject({
+    status: "aborted",
+    failure: { reason: expect.stringContaining("caller") },
+  });
+  expect(read(site, TRIAL)).toBeNull();
 });
 
 test("a rollout closes the record of a dead one, and removes the oldest beyond 50", async () => {
@@ -253,6 +293,19 @@ describe("the verification", () => {
       [4, true],
     ]);
     expect(stages[0]!.instances).toEqual([{ name: "vm1", address: "[::1]:3000", local: "10.0.0.1" }]);
+  });
+
+  test("gets the port that reaches only the new version, if the instance has one", async () => {
+    const site = await Site.running(1);
+    const verify = vi.fn();
+    const { run, client, txn } = await driving(site, { soak: 6_000 }, { verify });
+    vi.spyOn(client.kv, "list").mockImplementation(async function* (prefix: string) {
+      for await (const record of site.client.kv.list(prefix))
+        yield { ...record, value: String(record.value).replace('"beat":', '"previewPort":4000,"beat":') };
+    } as never);
+    await run();
+    expect(verify.mock.calls[0]![0].instances).toEqual([{ name: "vm1", address: "vm1.invalid:4000" }]);
+    expect(writing('"hasPreview":true')(txn.mock.calls[0]![0])).toBe(true);
   });
 
   test.for<[string, object, RolloutOptions["verify"], string]>([

@@ -56,6 +56,12 @@ test("only the process types and instances of the goal count, and one that has d
   expect(following(instances, { ...UNDO, returning: ["a", "c"] })).toEqual({ ...scaled, followed: ["a"] });
 });
 
+test("an absent instance is behind at once, and does not make the expected ones count as gone", () => {
+  const instances = [follower("a"), follower("b", {}, { state: "absent", report: undefined })];
+  const { behind } = following(instances, { ...GOAL, expected: ["a", "b"] });
+  expect(behind).toEqual([{ name: "b", reason: expect.stringContaining("is absent") }]);
+});
+
 test("only processes of the awaited version count as ready", () => {
   const partial = { count: 3, readyCount: 2, isChanging: true };
   const others = [follower("b", { ...partial, running: "run1" }), follower("c", {}, { report: undefined })];
@@ -132,6 +138,11 @@ describe("the wait for the instances", () => {
     expect(await after(2)).toEqual({ followed: ["b"], ...behind("no progress") });
   });
 
+  test("ends as soon as all have followed, also if no version is stored", async () => {
+    const { after } = waitFor({ a: { running: "none" } }, { runId: "none" });
+    expect(await after(0.2)).toEqual({ followed: ["a"], waiting: [], behind: [] });
+  });
+
   test("does not count an outage as a lack of progress", async () => {
     const { after, seen } = waitFor({ a: STUCK }, {}, 5_000);
     await after(1);
@@ -153,7 +164,7 @@ describe("the wait for the instances", () => {
     async (goal) => {
       const { after, seen } = waitFor({}, goal);
       seen.error = new DisterError("DISTER_ERR_NO_LEADER");
-      expect(await after(125, 1_000)).toMatchObject(behind("the cluster does not answer"));
+      expect(await after(125, 1_000)).toMatchObject({ followed: [], ...behind("the cluster does not answer") });
     },
   );
 

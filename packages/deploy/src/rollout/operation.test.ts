@@ -21,6 +21,11 @@ test.for(["author", "message"])("the option %s must be a text of at most 1,024 b
   expect(() => operation({ [name]: 5 })).toThrow(name);
 });
 
+test("ids are random, and repeat only with the same seed", () => {
+  const twoIds = (options: OperationOptions) => new Set([1, 2].map(() => operation(options).context.newId()));
+  expect([twoIds({}).size, twoIds({ rng: undefined }).size]).toEqual([1, 2]);
+});
+
 test("an unknown option is refused", () => {
   expect(() => operation({ dryrun: true } as OperationOptions)).toThrow("dryrun");
 });
@@ -46,8 +51,9 @@ test("without a clock of its own, a pause uses a real timer, which an abort canc
 test.for([
   [OUTAGE, true],
   [UNKNOWN, true],
+  [new DisterError("DISTER_ERR_INTERNAL"), true],
   [INVALID, false],
-  [new DisterError("DISTER_ERR_CLOSED", {}, { effect: "unknown" }), false],
+  [new DisterError("DISTER_ERR_CLOSED"), false],
   [Object.assign(new Error("foreign"), { retryable: true }), false],
 ] as const)("whether %s is an outage: %s", ([error, expected]) => {
   expect(isOutage(error)).toBe(expected);

@@ -1,3 +1,4 @@
+import { durationText } from "@dister/model";
 import type { TrialStep } from "@dister/supervisor/reports";
 import { describe, expect, test } from "vitest";
 import { instance, version } from "../../test/rollout-samples.ts";
@@ -64,7 +65,7 @@ describe("the rules of a rollout", () => {
 
   test("refuse a reply timeout that outlasts the longest soak", () => {
     expect(rules({ replyTimeout: 150_000 }).replyTimeoutMs).toBe(150_000);
-    expect(() => rules({ replyTimeout: 150_001 })).toThrow("reply-timeout can be at most");
+    expect(() => rules({ replyTimeout: 150_001 })).toThrow(`at most ${durationText(150_000)}`);
   });
 
   test.for([{ minRequests: 5 }, { maxSlowdown: 2 }])("without canaries refuse %j as an option only", (limit) => {
@@ -157,4 +158,5 @@ test("a preview names each instance once for each step", () => {
   const instances = ["a", "b"].map((name) => instance(name, { id: "vm" }, { startId: `start of ${name}` }));
   const stages = previewStages(rules({}, instances), instances);
   expect(stages.map((stage) => stage.instances!.join())).toEqual(["a,b", "a", "b", "a", "b", "a", "", "b"]);
+  expect(stages).toMatchObject(rules({}, instances).stages);
 });

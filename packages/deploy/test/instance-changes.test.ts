@@ -49,6 +49,16 @@ test("during a trial an instance reports once a second, and still repeats its he
   expect(written.mock.calls.length).toBeLessThan(30);
 });
 
+test("the reports of a trial do not depend on anything else happening at the instance", async () => {
+  const { site, open, txn } = await ready();
+  await open({ overrides: { count: 0 } });
+  await offer(site, "fetch");
+  await site.pass(1);
+  txn.mockClear();
+  await site.pass(4);
+  expect(txn).toHaveBeenCalledTimes(4);
+});
+
 test("a canary runs as long as the cluster is reached, stops one TTL after that, and returns with the cluster", async () => {
   const { site, open, link, launcher, report } = await ready();
   await open({ ttlMs: 6_000 });
@@ -119,7 +129,7 @@ test("an exclusive instance is changing until it has given its turn back", async
   expect(lock.mock.lastCall![1]).toMatchObject({ waitMs: 14_000, timeoutMs: 3_000 });
   expect([launcher.releases, await report()]).toMatchObject(["v2", { readyCount: 1, isChanging: true }]);
   release();
-  await site.pass(0.1);
+  await site.clock.pass(1, 1);
   expect((await report())?.isChanging).toBe(false);
 });
 
@@ -158,4 +168,42 @@ test("an instance saves each version that has worked, even if the head has moved
   await store(site, 2);
   await site.until(() => keeper.memory.worked.length > 0);
   expect(keeper.memory.worked[0]!.version.release).toBe("v1");
+});
+
+test("an instance keeps the opened variables of a version only while that is in use", async () => {
+  const { site, open } = await ready();
+  const instance = await open();
+  const want = vi.spyOn(instance.supervisor, "want");
+  await offer(site, "fetch");
+  await site.pass(0.5);
+  await offer(site, "fetch");
+  await site.pass(0.5);
+  const [first, second] = want.mock.calls.map(([wanted]) => wanted);
+  expect(second!.trial!.variables).toBe(first!.trial!.variables);
+  expect(second!.stored.variables).toBe(first!.stored.variables);
+  await site.client.txn({ then: [{ op: "delete", key: "@deploy/shop/now/trial" }] });
+  await site.pass(0.5);
+  await offer(site, "fetch");
+  await site.pass(0.5);
+  expect(want.mock.lastCall![0].trial!.variables).not.toBe(first!.trial!.variables);
+});
+
+test("an outdated instance never gets more weight than it was given", async () => {
+  const { site, open, launcher } = await ready();
+  launcher.scripts["v2"] = { fetchFails: true };
+  await open({ weight: 0 });
+  await store(site, 2);
+  await site.pass(1);
+  expect(site.cluster.instances.get("shop/vm1")).toMatchObject({ state: "warning", weight: 0 });
+});
+
+test("an instance keeps the opened variables of the stored version while it still runs another", async () => {
+  const { site, open, launcher } = await ready();
+  launcher.scripts["v3"] = { fetchMs: 600_000 };
+  const want = vi.spyOn((await open()).supervisor, "want");
+  for (let count = 0; count < 2; count++) {
+    await store(site, 3);
+    await site.pass(0.5);
+  }
+  expect(want.mock.calls[1]![0].stored.variables).toBe(want.mock.calls[0]![0].stored.variables);
 });

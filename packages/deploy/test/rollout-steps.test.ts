@@ -208,6 +208,11 @@ describe("the time limit of a stage", () => {
     expect(scene.failure?.reason).not.toContain("cannot reach");
   });
 
+  test("is 20 s if no instance can take its step", () => {
+    const scene = new Scene(CANARIES, { a: { report: { canCompare: false } } });
+    expect([scene.play(), scene.failure]).toEqual([21, reason("no instance is left")]);
+  });
+
   test("is 20 s if there is no instance", () => {
     const scene = new Scene(SWITCH, {});
     expect([scene.play(), scene.failure]).toEqual([21, reason("no instance is left")]);
@@ -234,6 +239,14 @@ describe("a soak", () => {
     expect(scene.state.passedMs).toBe(8_000);
     scene.actors["b"] = {};
     expect(scene.play()).toBe(3);
+  });
+
+  test("never counts less than nothing", () => {
+    const scene = new Scene(SWITCH, { a: { trial: { beat: 1 } }, b: { trial: { step: "fetch" } } });
+    scene.play(3);
+    scene.actors["b"] = {};
+    scene.play(5);
+    expect([scene.state.phase, scene.state.passedMs]).toEqual(["soaking", 0]);
   });
 
   test("of the last stage is not the end if an instance has started meanwhile", () => {

@@ -131,6 +131,11 @@ test("a machine can go back to each version that it has saved, in the name of wh
   expect(() => planLocalRollback("shop", NO_MEMORY, {}, STAMP)).toThrow("has saved no version");
 });
 
+test("an earlier release with today's variables runs under the id of the order", () => {
+  const memory = savedMemory({ head: headAt(4) });
+  expect(planLocalRollback("shop", memory, { release: "v1" }, STAMP).order.version.runId).toBe("order");
+});
+
 test("after an attempt, a machine stays on its version, and says how to go further", () => {
   expect(planLocalRollback("shop", savedMemory({ attempt: { runId: "run5", number: 5 } }), {}, STAMP)).toEqual({
     plan: {

@@ -135,7 +135,7 @@ describe("when its machine gets a new address, an instance", () => {
 
 describe("the report of an instance", () => {
   test("says what it runs, and is written only when it changes, while its health is repeated", async () => {
-    const { site, open, report, txn, health } = await ready();
+    const { site, open, report, txn, health, logged } = await ready();
     await open({ overrides: { stopTimeout: 5 } });
     const { head: stored, headIndex } = await site.read();
     const { runId } = stored!.current;
@@ -151,6 +151,7 @@ describe("the report of an instance", () => {
     for (const spy of [txn, health]) spy.mockClear();
     await site.pass(15);
     expect([txn.mock.calls.length, health.mock.calls.length]).toEqual([0, 3]);
+    expect(logged("reconcile")).toBe(0);
   });
 
   test("is written again with its health as soon as the cluster shows that the lease has ended", async () => {
@@ -173,6 +174,15 @@ describe("the report of an instance", () => {
     expect(logged("dister reconcile shop")).toBe(1);
   });
 
+  test("names no kept version if the machine has only rejected the cluster's", async () => {
+    const site = await Site.running(0);
+    const rejected = (await site.read()).head!.current.runId;
+    const { open, txn } = rig(site, { memory: { ...NO_MEMORY, rejected } });
+    await open();
+    const { value } = txn.mock.lastCall![0].then![0] as { value: string };
+    expect([value.includes("disagreement"), value.includes("kept")]).toEqual([true, false]);
+  });
+
   test.for([{ protocol: "tcp" }, { exclusive: true }] as const)("offers no canary with %j", async (overrides) => {
     const { open, report } = await ready();
     await open({ overrides, protocol: "protocol" in overrides ? "tcp" : "http" });
@@ -184,7 +194,7 @@ describe("the report of an instance", () => {
     await open();
     disk.isFull = true;
     keeper.update({ port: 1 });
-    await site.pass(0.1);
+    await site.clock.pass(1, 1);
     expect((await report())?.problems).toMatchObject([{ type: "unsaved" }]);
     for (const process of launcher.running)
       process.check = async () => ({ outcome: "failed", output: "x".repeat(300) });

@@ -1,4 +1,5 @@
 import type { Operation, Transaction } from "@dister/client";
+import { sleep } from "@dister/model";
 import { DisterError } from "@dister/types";
 import { describe, expect, test, vi } from "vitest";
 import { version } from "../../test/rollout-samples.ts";
@@ -123,6 +124,17 @@ test("a rollout that its caller aborts stores that, and ends its trial", async (
   expect(read(site, TRIAL)).toBeNull();
 });
 
+test("the first version can be rolled out to an instance that waits for it, and starts a history", async () => {
+  const site = new Site();
+  site.add({ id: "vm1" });
+  await site.pass(1);
+  const { run, client, stop } = await driving(site);
+  const get = vi.spyOn(client.services, "get");
+  expect((await run())?.changes.variables.added).toEqual(["A"]);
+  expect((await site.read()).head).toMatchObject({ history: expect.any(String), revision: 1 });
+  expect(get.mock.lastCall![1]?.signal).toBe(stop.signal);
+});
+
 test("a rollout closes the record of a dead one, and removes the oldest beyond 50", async () => {
   const site = await Site.running(1);
   site.script("v2", { fetchFails: true });
@@ -244,6 +256,25 @@ describe("a trial", () => {
       ]);
     },
   );
+
+  test("that begins again does not trust a verification from before", async () => {
+    const site = await Site.running(1);
+    const verify = vi
+      .fn()
+      .mockResolvedValueOnce(true)
+      .mockImplementation(() => sleep(site.clock, 1_000).then(() => false));
+    const { run, before } = await driving(site, {}, { verify });
+    before(isCommit, () => apply(site, { op: "delete", key: TRIAL }));
+    expect((await run())?.failure?.reason).toContain("returned false");
+  });
+
+  test("does not begin again over an abort that comes at the last moment", async () => {
+    const site = await Site.running(1);
+    const { run, before, onWait } = await driving(site);
+    before(isCommit, () => apply(site, { op: "delete", key: TRIAL }));
+    onWait.mockImplementation(() => before(writing('"steps":{}'), () => changeRecord(site, { status: "aborted" })));
+    expect([(await run())?.status, read(site, TRIAL)]).toEqual(["aborted", null]);
+  });
 
   test("drops an instance that is given up, while others still fetch", async () => {
     const site = await Site.running(2);

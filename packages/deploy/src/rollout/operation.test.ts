@@ -43,6 +43,8 @@ test("without a clock of its own, a pause uses a real timer, which an abort canc
   const { context } = operation({ clock: undefined, signal: stop.signal });
   const pause = context.pause(1_000);
   expect([vi.getTimerCount(), context.stamp.at]).toEqual([1, new Date().toISOString()]);
+  vi.advanceTimersByTime(999);
+  expect(vi.getTimerCount()).toBe(1);
   stop.abort(INVALID);
   await expect(pause).rejects.toBe(INVALID);
   expect(vi.getTimerCount()).toBe(0);

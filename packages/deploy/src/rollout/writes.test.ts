@@ -31,6 +31,7 @@ describe("the next head", () => {
   const present = head(5, { supersedes: [at("old", 3)] });
 
   test("starts a history if there is none, and otherwise continues it", () => {
+    expect(headWith(stored(), version(1), "new")).toEqual(head(1, { history: "new" }));
     expect(nextPosition(stored(), "new")).toEqual({ ...at("new", 1), supersedes: [] });
     expect(nextPosition(stored({ head: present }), "new")).toEqual({ ...at("main", 6), supersedes: [at("old", 3)] });
   });

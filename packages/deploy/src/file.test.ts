@@ -71,6 +71,17 @@ test.for([
   [`${HEAD}  mailer: { check: /up }`, 5, "needs a command"],
   [`${HEAD}  mailer: { command: " " }`, 5, "command must be a shell command"],
   [`${HEAD}  mailer: { command: "a\\0b" }`, 5, "command must be a shell command"],
+  [`${HEAD}    check: /up\n    cout: 2\n    count: x`, 6, 'no setting "cout"'],
+  [`${HEAD}sook: 1s`, 5, "The settings here are service, processes, verify, cwd, fetch, fetch-timeout"],
+  [`${HEAD}command: x`, 5, "command belongs to a process type"],
+  [`${HEAD}stop-timeout: 1s`, 5, "stop-timeout belongs to a process type"],
+  [`${HEAD}    fail-on: 429`, 5, "fail-on belongs at the top"],
+  [`${HEAD}verify: ""`, 5, "verify must be a shell command"],
+  [`${HEAD}soak: [1s]`, 5, "soak must be a duration"],
+  [`${HEAD}stages: { a: 1 }`, 5, "stages must be a number of instances"],
+  [`${HEAD}  Mailer: { command: x }`, 5, "the name of a process type"],
+  ["service: shop\nprocesses:\n  web: { command: [[x]] }", 3, "needs a command"],
+  ["", 1, "the file must contain settings"],
   [`${HEAD}\tcount: 2`, 5, "Tabs"],
   [`${HEAD}---\n${HEAD}`, 5, "multiple documents"],
   [`${HEAD}cwd: !!js/function x`, 5, "tag"],
@@ -83,6 +94,32 @@ test.for([
 ] as const)("wrong file %# is refused at line $1: $2", ([text, line, message]) => {
   expect(() => parseDeployFile(text, "staging.yaml")).toThrow(`staging.yaml:${line}: `);
   expect(() => parseDeployFile(text)).toThrow(message);
+});
+
+test("an error names dister.yaml by default, and has the line in its details", () => {
+  const expected = {
+    code: "DISTER_ERR_INVALID",
+    message: expect.stringMatching(/^dister\.yaml:5: /),
+    details: { line: 5 },
+  };
+  expect(() => parseDeployFile(`${HEAD}soak: x`)).toThrow(expect.objectContaining(expected));
+});
+
+test.for(["user", "listen", "host", "trust-proxy", "base-dir", "state-dir", "pass-token", "tag", "weight"])(
+  "%s is refused with the advice to give it to dister run",
+  (name) => {
+    expect(() => parseDeployFile(`${HEAD}${name}: x`)).toThrow(`"dister run" as --${name}`);
+  },
+);
+
+test("a file can have 65,536 characters, and not one more", () => {
+  expect(parseDeployFile(HEAD.padEnd(65_536, "#")).service).toBe("shop");
+  expect(() => parseDeployFile(HEAD.padEnd(65_537, "#"))).toThrow("more than 65536");
+});
+
+test("commas separate statuses, but not the names of extra ports", () => {
+  expect(parseDeployFile(`${HEAD}fail-on: 429 ,4xx`).settings.failOn).toEqual(["429", "4xx"]);
+  expect(() => parseDeployFile(`${HEAD}    extra-port: A,B`)).toThrow("extra-port must be");
 });
 
 test("aliases that would expand to a huge value are refused", () => {

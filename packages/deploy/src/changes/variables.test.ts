@@ -1,12 +1,16 @@
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import type { Client } from "@dister/client";
 import { isSealed, type Variables } from "@dister/model";
-import { createPrivateKey, publicKeyOf } from "@dister/secrets";
-import { expect, test } from "vitest";
+import { createPrivateKey, keyFileName, keyIdOf, openVariables, publicKeyOf } from "@dister/secrets";
+import { expect, onTestFinished, test } from "vitest";
 import { NO_VERSION } from "../records/version.ts";
-import { editedVariables, type VariableEdits } from "./variables.ts";
+import { checkEdits, editedVariables, publishedKeys, type VariableEdits } from "./variables.ts";
 
 const SEALED = "sealed:0123abcd:AAAA";
-const publicKey = await publicKeyOf(await createPrivateKey());
+const privateKey = await createPrivateKey();
+const publicKey = await publicKeyOf(privateKey);
 const client = { kv: { record: async () => ({ value: `${publicKey}\nage1older` }) } } as unknown as Client;
 
 /** @param history - the variables of the stored versions, the current ones first. */
@@ -44,4 +48,62 @@ test("a new secret that also occurs in a plain value is refused, and an old one 
     expect.stringContaining("also occurs in URL"),
     expect.stringContaining("Change that password"),
   ]);
+});
+
+test("variables are stored in the order of their names, also without an earlier version", async () => {
+  expect(Object.keys((await edit([], { variables: { B: "1", A: "" } })).variables)).toEqual(["A", "B"]);
+});
+
+test("a sealed variable can be removed", async () => {
+  expect(await edit([{ DB: SEALED }], { variables: { DB: undefined } })).toEqual({ variables: {}, warnings: [] });
+});
+
+test("a secret is sealed with the current key, for this service and this name", async () => {
+  const { variables, warnings } = await edit([{}], { variables: { DB: "password" }, secret: ["DB"] });
+  const folder = await mkdtemp(join(tmpdir(), "dister-keys-"));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  await writeFile(join(folder, keyFileName("shop", keyIdOf(publicKey))), privateKey, { mode: 0o600 });
+  expect([await openVariables("shop", variables, { folders: [folder] }), warnings]).toEqual([{ DB: "password" }, []]);
+});
+
+test.for([
+  { secret: "p w123", copy: "x p w123 x", isRefused: true },
+  { secret: "p w123", copy: "x:p%20w123@x", isRefused: true },
+  { secret: "pw123", copy: "x pw123 x", isRefused: false },
+  { secret: "half \ud800 a pair", copy: "other", isRefused: false },
+])("a secret of six or more characters is found in $copy: $isRefused", async ({ secret, copy, isRefused }) => {
+  const edited = edit([{}], { variables: { DB: secret, URL: copy }, secret: ["DB"] });
+  const outcome = await edited.then(() => "accepted").catch(String);
+  expect(outcome).toMatch(isRefused ? /also occurs in URL/ : /accepted/);
+});
+
+test.for([
+  { why: "it is short", before: { DB: "pw" }, secret: "pw" },
+  { why: "it was part of another variable", before: { URL: "x:password@x" }, secret: "password" },
+])("sealing a value that was stored as plain text gives a warning, even if $why", async ({ before, secret }) => {
+  const edits = { variables: { DB: secret }, secret: ["DB"], prune: true };
+  expect((await edit([before as never], edits)).warnings).toEqual([expect.stringContaining("Change that password")]);
+});
+
+test.for([
+  [{ variables: { A: 1 } }, "must be text"],
+  [{ variables: { A: "a\0b" } }, "NUL"],
+  [{ variables: { RELEASE: undefined } }, "only a deploy"],
+  [{ variables: { A: "1" }, secret: ["A", "toString"] }, /^toString should be sealed/],
+  [{ secret: ["A"] }, "A should be sealed"],
+] as const)("the edits %j are refused", ([edits, message]) => {
+  expect(() => checkEdits(edits as never)).toThrow(message);
+});
+
+test("an edit that removes a variable is valid", () => {
+  expect(() => checkEdits({ variables: { A: undefined } })).not.toThrow();
+});
+
+test("the published keys are read with their ids and their index, and a service may have none", async () => {
+  const keysIn = (record: object | undefined) =>
+    publishedKeys({ kv: { record: async () => record } } as unknown as Client, "shop");
+  const publicKeys = [publicKey, "age1older"];
+  const found = await keysIn({ value: ` ${publicKeys.join("\n")}\n`, modifyIndex: 7 });
+  expect(found).toEqual({ publicKeys, keyIds: publicKeys.map(keyIdOf), modifyIndex: 7 });
+  expect(await keysIn(undefined)).toEqual({ publicKeys: [], keyIds: [], modifyIndex: 0 });
 });

@@ -1,8 +1,9 @@
 // Whoever has a token for an application can write any text into its records.
 
-import type { KvRecord, Service } from "@dister/client";
-import { expect, test } from "vitest";
-import { applicationOf } from "./application.ts";
+import type { KvRecord, ReadOptions, Service } from "@dister/client";
+import { expect, test, vi } from "vitest";
+import { record, WrittenShop } from "../../test/written-shop.ts";
+import { applicationOf, applicationProblem, nowOf, readApplication } from "./application.ts";
 import { NO_VERSION } from "./version.ts";
 
 const REPORT = {
@@ -25,7 +26,7 @@ const SERVICES = [
 ] as unknown as Service[];
 
 function read(name: string, value: object, fields: Partial<KvRecord> = {}) {
-  const record = {
+  const only = {
     key: `@deploy/shop/${name}`,
     value: JSON.stringify(value),
     createIndex: 5,
@@ -33,7 +34,7 @@ function read(name: string, value: object, fields: Partial<KvRecord> = {}) {
     version: 1,
     ...fields,
   };
-  return applicationOf("shop", (key) => (key === record.key ? record : undefined), SERVICES);
+  return applicationOf("shop", (key) => (key === only.key ? only : undefined), SERVICES);
 }
 
 test("a report counts only if it is attached to the lease of its instance", () => {
@@ -84,4 +85,53 @@ test("a trial counts only with a lease, and only for the head that it started fr
 
 test("counts out of range are ignored", () => {
   expect([read("now/scale", { web: 3 }).counts, read("now/scale", { web: 1e9 }).counts]).toEqual([{ web: 3 }, {}]);
+});
+
+test("an instance has the fields of its listing, and the type web needs no suffix", () => {
+  const listed = { id: "vm1", state: "warning", since: "then", host: "127.0.0.1", port: 80, local: "vm1.invalid" };
+  const services = [
+    { name: "shop", instances: [{ ...listed, installed: {} }] },
+    { name: "shop:mailer", instances: [{ id: "vm2", checks: [{ id: "own" }] }] },
+    { name: "shop:clock", instances: [{ id: "vm3", checks: [{ id: "own" }, { id: "processes" }] }] },
+  ] as unknown as Service[];
+  // An instance without a lease has no report, whatever the keys contain.
+  const { instances, others } = applicationOf("shop", () => record("", REPORT), services);
+  expect(instances).toEqual([
+    { ...listed, type: "web", name: "vm1" },
+    { id: "vm3", type: "clock", name: "vm3/clock" },
+  ]);
+  expect(others).toEqual(["vm2/mailer"]);
+});
+
+test("the indexes are those of the last writes, or 0, and a head that was written in place comes from a backup", () => {
+  const nothing = { headIndex: 0, scaleIndex: 0, trialIndex: 0, isRestored: false, counts: {} };
+  expect(nowOf("shop", () => undefined)).toEqual(nothing);
+  const later = { modifyIndex: 9 };
+  expect(read("now/head", {}, later)).toMatchObject({ ...nothing, headIndex: 9, isRestored: true });
+  expect(read("now/scale", {}, later)).toMatchObject({ ...nothing, scaleIndex: 9 });
+  expect(read("now/trial", {}, later)).toMatchObject({ ...nothing, trialIndex: 9 });
+});
+
+test.for([
+  ["a.b@c%d-e_F", true],
+  ["x".repeat(96), true],
+  ["x".repeat(97), false],
+  ["shop:mailer", false],
+  ["a/b", false],
+  ["", false],
+  [7, false],
+] as const)("%j can name an application: %s", ([name, isValid]) => {
+  expect(applicationProblem(name) === undefined).toBe(isValid);
+});
+
+test("an application is read linearizably unless the caller says otherwise, and only under a valid name", async () => {
+  const { client, reads } = new WrittenShop();
+  const calls = [vi.spyOn(client.services, "get"), vi.spyOn(client.services, "list")];
+  await readApplication(client, "shop");
+  await readApplication(client, "shop", { consistency: "local" });
+  const used = [...reads, ...calls.flatMap(({ mock }) => mock.calls.map((given) => given.at(-1) as ReadOptions))];
+  const [strict, local] = ["linearizable", "local"];
+  expect(used.map((one) => one?.consistency)).toEqual([strict, strict, local, local, strict, local, strict, local]);
+  expect(calls[1]).toHaveBeenLastCalledWith(expect.objectContaining({ prefix: "shop:" }));
+  await expect(readApplication(client, "a/b")).rejects.toMatchObject({ details: { field: "service" } });
 });

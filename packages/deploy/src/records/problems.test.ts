@@ -1,0 +1,78 @@
+import { expect, test } from "vitest";
+import { application, HEAD_INDEX, head, instance, refusal, report, version } from "../../test/written-shop.ts";
+import type { Application } from "./application.ts";
+import { assertAgreement, disagreementText, namesText, problemsOf } from "./problems.ts";
+
+const kept = { head: head(version(2)), counts: {} };
+const DISSENTER = instance("vm1", { report: report({ kept }) });
+const LATE = instance("vm2", { report: report({ kept, headIndex: HEAD_INDEX - 1 }) });
+const SILENT = instance("vm3", { report: undefined });
+const CONTENT = instance("vm4");
+const containing = (text: string) => expect.stringContaining(text);
+
+test.each<[string, Partial<Application>, string | undefined]>([
+  ["an instance keeps another version", { instances: [DISSENTER, LATE, CONTENT] }, "and vm1 disagree"],
+  ["instances have not seen the present head", { instances: [LATE, SILENT] }, undefined],
+  ["the same after a restore", { instances: [LATE, SILENT, CONTENT], isRestored: true }, "vm2, vm3 did not confirm"],
+  ["all have confirmed a restored head", { instances: [CONTENT], isRestored: true }, undefined],
+  ["one dissents and one is silent", { instances: [DISSENTER, SILENT], isRestored: true }, "and vm1 disagree"],
+])("whether machines and cluster disagree if %s", (_name, fields, text) => {
+  expect(disagreementText(application(fields))).toEqual(text && containing(text));
+});
+
+test("a disagreement is a conflict with its reason and advice", () => {
+  const expected = { ...refusal("CONFLICT", "dister reconcile shop"), details: { reason: containing("vm1 disagree") } };
+  expect(() => assertAgreement(application({ instances: [DISSENTER] }))).toThrow(expect.objectContaining(expected));
+});
+
+test("a restore is a problem of its own only while somebody is silent and nobody dissents", () => {
+  const after = (...instances: Application["instances"]) => problemsOf(application({ instances, isRestored: true }));
+  expect(after(SILENT)).toEqual([
+    { type: "restored", service: "shop", title: containing("vm3"), advice: containing("dister reconcile shop") },
+  ]);
+  expect([after(SILENT, DISSENTER), after(CONTENT)]).toEqual([[], []]);
+});
+
+test("an absent instance is a problem, with a command that is safe to paste", () => {
+  const instances = [CONTENT, instance("a b/mailer", { state: "absent" })];
+  const advice = containing("dister service rm --instance='a b' shop:mailer");
+  expect(problemsOf(application({ instances }))).toEqual([
+    { type: "absent", service: "shop", id: "a b/mailer", title: "shop is absent on a b/mailer", advice },
+  ]);
+});
+
+test.for([
+  ["crashLoop", "dister ps shop"],
+  ["outdated", "Read its log"],
+  ["disagreement", "dister reconcile shop"],
+  ["unsaved", "may run an older version"],
+] as const)("the reported problem %s has its own advice", ([type, advice]) => {
+  const instances = [CONTENT, instance("vm1/mailer", { report: report({ problems: [{ type, text: "is ill" }] }) })];
+  expect(problemsOf(application({ instances }))).toEqual([
+    { type, service: "shop", id: "vm1/mailer", title: "shop on vm1/mailer is ill", advice: containing(advice) },
+  ]);
+});
+
+test.for([
+  { count: undefined, counts: {}, isProblem: true },
+  { count: 0, counts: {}, isProblem: false },
+  { count: 0, counts: { mailer: 1 }, isProblem: true },
+  { count: 2, counts: { mailer: 0 }, isProblem: false },
+])("a type without an instance, with the count $count and scaled to $counts, is a problem: $isProblem", (row) => {
+  const processes = { web: { command: "x" }, mailer: { command: "x", count: row.count } };
+  const current = head(version(1, { settings: { processes } }));
+  const problems = problemsOf(application({ head: current, counts: row.counts as never, instances: [CONTENT] }));
+  const advice = containing("dister run --install --process mailer shop");
+  const problem = { type: "nowhere", service: "shop", title: containing("mailer"), advice };
+  expect(problems).toEqual(row.isProblem ? [problem] : []);
+});
+
+test("an application without a version and instances has no problems", () => {
+  expect(problemsOf(application({ head: undefined }))).toEqual([]);
+});
+
+test("a list of names is cut after the tenth", () => {
+  const textOf = (letters: string) => namesText(letters.split("").map((name) => ({ name })));
+  const ten = "a, b, c, d, e, f, g, h, i, j";
+  expect([textOf("abcdefghij"), textOf("abcdefghijk")]).toEqual([ten, `${ten}, …`]);
+});

@@ -2,6 +2,7 @@ import { isSealed, publicKeyKey } from "@dister/model";
 import { createPrivateKey, publicKeyOf } from "@dister/secrets";
 import { DisterError } from "@dister/types";
 import { describe, expect, test, vi } from "vitest";
+import { Site } from "../../test/site.ts";
 import {
   EARLIER,
   NEW_ID,
@@ -64,6 +65,16 @@ describe("the plan of a deploy", () => {
     shop.list("vm1", { running: "run 1" });
     const { plan } = await shop.deploy({ release: "v1" });
     expect([plan.version, plan.stages, shop.writes]).toEqual([version(1), [], []]);
+  });
+
+  test("warns only of the process types that run nowhere, and only if any instance runs", async () => {
+    const shop = withV1();
+    const process = { command: "x" };
+    const settings = { ...SETTINGS, processes: { web: process, mailer: process, clock: process } };
+    expect((await planOf(shop, { settings })).warnings).toEqual([]);
+    shop.list("vm1");
+    shop.list("vm1/mailer");
+    expect((await planOf(shop, { settings })).warnings).toEqual([expect.stringMatching(/process type clock$/)]);
   });
 
   test("groups the instances by what they override, and names those that it cannot reach", async () => {
@@ -199,6 +210,12 @@ describe("before it plans, a deploy", () => {
     expect(await waitOf(shop, { onWait: () => (shop.link.isCut = false) })).toMatchObject({ error: "planned" });
   });
 
+  test("waits through an outage that begins just before it reads the public key", async () => {
+    const shop = withV1();
+    vi.spyOn(shop.client.kv, "record").mockRejectedValueOnce(new DisterError("DISTER_ERR_NO_LEADER"));
+    await expect(shop.deploy({ variables: { DB: "password" }, secret: ["DB"] })).rejects.toThrow("no key pair");
+  });
+
   test("counts a pause of its own program as a short wait", async () => {
     const shop = withV1();
     shop.startRollout(2);
@@ -247,6 +264,24 @@ describe("a version that is stored untried", () => {
 });
 
 describe("a rollout", () => {
+  test("that passes returns its plan and its record", async () => {
+    const site = await Site.running(1);
+    const expected = { status: "done", plan: { version: V2 }, rollout: { ...V2, status: "done" } };
+    expect(await site.deploy(V2, { soak: 0 })).toMatchObject(expected);
+  });
+
+  test("opens a preview port at its canaries only if it has a verification", async () => {
+    for (const verify of [undefined, () => true]) {
+      const shop = withV1();
+      shop.list("vm1");
+      const caller = new AbortController();
+      shop.beforeFirstWrite = () => caller.abort();
+      await expect(shop.deploy(V2, { verify, signal: caller.signal })).rejects.toBeInstanceOf(RolloutError);
+      const trial = { value: expect.stringContaining(`"hasPreview":${verify !== undefined}`) };
+      expect(shop.writes[0]!.then).toContainEqual(expect.objectContaining(trial));
+    }
+  });
+
   test("that loses the race for its first write begins again from the newer version", async () => {
     const shop = withV1();
     shop.list("vm1");
@@ -260,14 +295,18 @@ describe("a rollout", () => {
   test.for([
     ["its caller", "was still on its way"],
     ["a failure", "no progress for 9 s"],
+    ["a failure and then its caller", "was still on its way"],
     ["an interruption", "was still on its way"],
   ] as const)("that is ended by %s reports an instance that does not return: %s", async ([cause, reason]) => {
     const shop = withV1();
     shop.list("vm1", { running: "run 1" });
     const caller = new AbortController();
+    const onFollowing = vi.fn();
+    const abortAtSixthLook = () => onFollowing.mock.calls.length === 6 && caller.abort();
     const end = {
       "its caller": () => caller.abort(),
       "a failure": () => {},
+      "a failure and then its caller": () => onFollowing.mockImplementation(abortAtSixthLook),
       "an interruption": () => {
         shop.putRollout(rollout(1));
         shop.put("now/trial", {});
@@ -281,7 +320,6 @@ describe("a rollout", () => {
       if (hasSwitched) end();
       shop.list("vm1", { running: hasSwitched ? runId : "run 1", trial: { id: runId, beat: 1, step: "fetch" } });
     };
-    const onFollowing = vi.fn();
     const options = { soak: 0, stageTimeout: 9_000, signal: caller.signal, onProgress, onFollowing };
     const behind = [{ name: "vm1", reason: expect.stringContaining(reason) }];
     await expect(shop.deploy(V2, options)).rejects.toMatchObject({ following: { behind } });

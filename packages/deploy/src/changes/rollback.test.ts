@@ -87,6 +87,12 @@ describe("a rollback", () => {
     expect((await shop.rollback()).following?.behind).toEqual([stalled("vm1", 1)]);
   });
 
+  test("does not count an instance as followed that has seen it, but still runs the later version", async () => {
+    const shop = twoVersions();
+    const onStored = () => shop.list("vm1", { running: "run 2" });
+    expect((await shop.rollback({ onStored })).following?.behind).toEqual([stalled("vm1", 2)]);
+  });
+
   test("waits as long as the restored settings say, and names an instance that has disappeared", async () => {
     const shop = twoVersions();
     shop.list("vm1");

@@ -48,6 +48,8 @@ test.each<[string, unknown, string]>([
 });
 
 test("the message about a wrong value uses the written name, and says if a list is expected", () => {
+  expect(settingsProblem({})?.message).toMatch(/^processes must list/);
+  expect(settingsProblem(typesUpTo(21))?.message).toContain("at most 20 process types");
   expect(settingsProblem(web({ extraPort: "A" }))?.message).toMatch(/^extra-port must be a list of up to 20 items/);
   expect(settingsProblem(web({ maxSurge: 0 }))?.message).toMatch(/^max-surge must be an integer from 1 to 256/);
 });

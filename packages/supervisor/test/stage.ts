@@ -38,6 +38,7 @@ export function stage(shared: Partial<Program> = {}, saved?: Proposal) {
   const router = new Router(clock, { holdMs: 60_000, atDrainLimit: "cut", rng: { next: () => 0.5 } });
   const proven: Proposal[] = [];
   const turns: { readonly over: AbortSignal; readonly grant: () => void }[] = [];
+  const logged: string[] = [];
   let route: Route = { kind: "hold" };
   const traffic: Traffic = {
     route(next) {
@@ -52,7 +53,7 @@ export function stage(shared: Partial<Program> = {}, saved?: Proposal) {
     {
       clock,
       launcher,
-      log: () => {},
+      log: (line) => logged.push(line),
       onProven: (proposal) => proven.push(proposal),
       takeTurn: (over) => new Promise((grant) => turns.push({ over, grant })),
       ...(shared.port !== "none" && { traffic }),
@@ -69,6 +70,8 @@ export function stage(shared: Partial<Program> = {}, saved?: Proposal) {
     ports.map((port) => launcher.started[port - 1]!.release).join(" ");
   const pass = (seconds: number) => clock.pass(1_000 * seconds, 50);
   return {
+    clock,
+    logged,
     supervisor,
     launcher,
     router,

@@ -4,27 +4,8 @@ import { join } from "node:path";
 import { Writable } from "node:stream";
 import { eventually, until } from "@dister/testing/system";
 import { describe, expect, onTestFinished, test } from "vitest";
-import {
-  type LauncherOptions,
-  lossySink,
-  type Program,
-  type Proposal,
-  type ReleaseRules,
-  SystemLauncher,
-} from "../src/index.ts";
-import { PROGRAM } from "./stage.ts";
-
-const NEVER = new AbortController().signal;
-
-function launcherOf(options: Partial<LauncherOptions> = {}): SystemLauncher {
-  const env = { PATH: process.env["PATH"], DISTER_TOKEN: "own-token" };
-  return new SystemLauncher({ env, folder: "/", owner: "web", ...options }, () => {});
-}
-
-function proposalOf(program: Partial<Program>, variables: Proposal["variables"] = {}): Proposal {
-  const worker = { ...PROGRAM, command: ["sleep", "600"], cwd: "/", port: "none", check: { type: "none" } } as const;
-  return { id: "1", label: "#1", program: { ...worker, ...program }, variables };
-}
+import { lossySink, type Program, type Proposal, type ReleaseRules } from "../src/index.ts";
+import { launcherOf, NEVER, proposalOf } from "./launching.ts";
 
 describe("a process", () => {
   const SERVER = `require("node:http").createServer(({ url, headers }, response) => {

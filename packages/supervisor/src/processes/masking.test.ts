@@ -45,3 +45,47 @@ test.each([
 ])("%s", (_name, line, expected) => {
   expect(maskedLines([line], SEALED, Object.keys(SEALED))).toEqual([expected]);
 });
+
+test.for(["my_password", "PWD_DB", "SECRET_A", "TOKEN_A", "API_KEY", "CARD_PIN"])(
+  "a value of %s is masked from three characters on",
+  (name) => {
+    expect(["ab", "abc"].map((value) => maskedLines([value], { [name]: value })[0])).toEqual(["ab", `[${name}]`]);
+  },
+);
+
+test.for([
+  ["KEY_COUNT is no secret", { KEY_COUNT: "100" }, "100", "100"],
+  ["PING is no secret", { PING: "100" }, "100", "100"],
+  ["a value that equals the release stays", { RELEASE: "v18.0.1", TAG: "v18.0.1" }, "v18.0.1", "v18.0.1"],
+  ["each occurrence is masked", { A: "europe" }, "europe europe", "[A] [A]"],
+  ["the spaces around a value do not hide it", { A: "  europe " }, "(europe)", "([A])"],
+  ["a value of control characters masks no spaces", { A: "\x01".repeat(6) }, "a      b", "a      b"],
+  ["a value with a tab is masked", { A: "one\ttwo" }, "one\ttwo", "[A]"],
+  ["a password without a user is masked", { A: "redis://:abc@host" }, "abc", "[A]"],
+  ["a password with an at sign is masked as a whole", { A: "redis://u:abc@def@host" }, "abc@def", "[A]"],
+  ["a password of two characters stays", { A: "redis://u:ab@host" }, "ab", "ab"],
+  [
+    "all secrets of a query are masked",
+    { A: "?PWD=aaa&secret=bbb;token=ccc key=ddd" },
+    "aaa bbb ccc ddd",
+    "[A] [A] [A] [A]",
+  ],
+] as const)("%s", ([, variables, line, expected]) => {
+  expect(maskedLines([line], variables)).toEqual([expected]);
+});
+
+test.for(["", "a", "ab"])("a sealed value in Base64 is masked after the prefix %j", (prefix) => {
+  expect(maskedLines([btoa(prefix + SEALED.LOGIN)], SEALED, ["LOGIN"])[0]).toMatch(/^.{0,4}\[LOGIN\].{0,4}$/);
+});
+
+test.for([
+  ["the last eight characters of a sealed value are masked", "-staple!", "[LOGIN]"],
+  ["seven characters of a sealed value stay", "staple!", "staple!"],
+  [
+    "a part of a sealed value is masked before the line is cut",
+    `${"x".repeat(296)}correct-h`,
+    `${"x".repeat(296)}[LOG`,
+  ],
+] as const)("%s", ([, line, expected]) => {
+  expect(maskedLines([line], SEALED, ["LOGIN"])).toEqual([expected]);
+});

@@ -1,67 +1,12 @@
 import { once } from "node:events";
-import { createServer, type IncomingMessage, type RequestListener, type ServerResponse } from "node:http";
-import { type AddressInfo, connect, createServer as createTcpServer, type Socket } from "node:net";
-import { ManualClock } from "@dister/testing";
+import type { RequestListener, ServerResponse } from "node:http";
+import { type AddressInfo, createServer as createTcpServer } from "node:net";
 import { reservePort, until } from "@dister/testing/system";
 import { expect, onTestFinished, test } from "vitest";
+import { echo, get, post, setUp, setUpCanary } from "../../test/proxy-stage.ts";
 import { requestHeaders, trustedAddresses } from "./headers.ts";
 import { CALLER_IDLE_MS } from "./http-front.ts";
-import { HEALTH_PATH, type ProxyOptions, startProxy } from "./proxy.ts";
-
-const get = (path = "/", headers = "") => `GET ${path} HTTP/1.1\r\nHost: shop\r\n${headers}\r\n`;
-const post = (headers = "Content-Length: 4\r\n", body = "body") =>
-  `POST / HTTP/1.1\r\nHost: shop\r\n${headers}\r\n${body}`;
-const echo: RequestListener = (request, response) => void request.pipe(response);
-
-/** Starts a program, and a proxy that forwards to it. */
-async function setUp(handle: RequestListener = echo, protocol: ProxyOptions["protocol"] = "http") {
-  const requests: IncomingMessage[] = [];
-  const program = createServer({ keepAliveTimeout: 0 }, handle).on("request", (request) => requests.push(request));
-  await once(program.listen(0, "127.0.0.1"), "listening");
-  const programPort = (program.address() as AddressInfo).port;
-  const reserved = await reservePort();
-  const { port } = reserved;
-  const clock = new ManualClock();
-  const options = {
-    protocol,
-    hosts: ["127.0.0.1"],
-    port,
-    trustedPeers: [],
-    holdMs: 500,
-    isHealthy: () => true,
-    log() {},
-  };
-  const proxy = await startProxy(options, clock);
-  const forward = () => proxy.route({ kind: "forward", ports: [programPort] });
-  forward();
-  const sockets: Socket[] = [];
-  onTestFinished(async () => {
-    for (const socket of sockets) socket.destroy();
-    program.close().closeAllConnections();
-    await proxy.close(0);
-    reserved.release();
-  });
-  const call = (bytes: string) => {
-    const socket = connect(port, "127.0.0.1");
-    sockets.push(socket);
-    const caller = {
-      socket,
-      text: "",
-      errorCode: "",
-      gets: (part: string) =>
-        until(
-          () => caller.text.includes(part) && caller.text,
-          () => caller.text,
-        ),
-      closed: new Promise((resolve) => socket.on("close", resolve)),
-    };
-    socket.on("data", (chunk) => Object.assign(caller, { text: caller.text + chunk.toString("latin1") }));
-    socket.on("error", (error: NodeJS.ErrnoException) => Object.assign(caller, { errorCode: error.code }));
-    socket.write(bytes, "latin1");
-    return caller;
-  };
-  return { proxy, options, clock, program, programPort, requests, forward, call };
-}
+import { HEALTH_PATH, startProxy } from "./proxy.ts";
 
 test("the path and the headers arrive as they were sent, without the hop-by-hop headers", async () => {
   const { call, requests } = await setUp();
@@ -261,16 +206,6 @@ test("closing serves the connections in the backlog, also those that send their 
   await Promise.all([closed, ...callers.map((caller) => caller.closed)]);
   for (const { text } of callers) expect(text).toMatch(/200 OK.*Connection: close.*body/s);
 });
-
-/** Adds a canary that gets all requests while it does not rest. */
-async function setUpCanary(handle: RequestListener) {
-  const parts = await setUp((_request, response) => response.end("from the old version"));
-  const canary = await setUp(handle);
-  const [oldPorts, newPorts] = [[parts.programPort], [canary.programPort]];
-  const trial = { id: "t", oldPorts, newPorts, share: 1, replyTimeoutMs: 1_000, failOn: [], hasPreview: true };
-  parts.proxy.route({ kind: "forward", ports: oldPorts, trial });
-  return { ...parts, canary };
-}
 
 test.each<[string, RequestListener]>([
   ["answers with 500", (_request, response) => response.writeHead(500).end("broken")],

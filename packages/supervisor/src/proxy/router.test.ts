@@ -102,3 +102,77 @@ test.each([
   await drained;
   expect(request.events).toEqual([1]);
 });
+
+test("a route's own time limit for held requests replaces the router's, also for later routes", () => {
+  const { clock, router, submit } = setUp();
+  router.route({ kind: "hold", limitMs: 2 * HOLD_MS });
+  router.route({ kind: "hold" });
+  const request = submit();
+  clock.advance(2 * HOLD_MS - 1);
+  expect(request.events).toEqual([]);
+  clock.advance(1);
+  expect(request.events).toEqual(["rejected"]);
+});
+
+test("a request that is always refused is rejected at its time limit, even within a pause", () => {
+  const { clock, router, forward, submit } = setUp();
+  const request = submit();
+  clock.advance(HOLD_MS - 1);
+  forward(1);
+  router.retry(request, "refused");
+  forward();
+  clock.advance(1);
+  expect(request.events).toEqual([1, "rejected"]);
+  forward(1);
+  router.retry(request, "refused");
+  expect([request.events.length, router.failed(request), router.answered(request)]).toEqual([2, false, true]);
+});
+
+test("a broken request prefers another process, however busy, and otherwise returns to its own", () => {
+  const { router, forward, submit } = setUp();
+  forward(2);
+  submit();
+  forward(1, 2);
+  const request = submit();
+  router.retry(request, "broken");
+  router.retry(request, "refused");
+  router.retry(request, "broken");
+  expect(request.events).toEqual([1, 2, 1, 1]);
+});
+
+test("a drain waits for all its requests, and cuts none that has ended or moved meanwhile", async () => {
+  const { clock, router, forward, submit } = setUp();
+  forward(1);
+  const requests = [submit(), submit(), submit(), submit()];
+  forward(2);
+  const drained = router.drain(1, 0);
+  clock.advance(0);
+  router.finish(requests[1]!);
+  router.retry(requests[2]!, "refused");
+  clock.advance(CUT_SPREAD_MS);
+  await drained;
+  expect(requests.map(({ events }) => events)).toEqual([[1, "cut"], [1], [1, 2], [1, "cut"]]);
+});
+
+test("a process that is back in use keeps its count of answers", async () => {
+  const { router, forward, submit } = setUp();
+  forward(1);
+  router.answered(submit());
+  forward(2);
+  const drained = router.drain(1, 1_000);
+  forward(1);
+  await drained;
+  expect(router.answerCount(1)).toBe(1);
+});
+
+test("a stop rejects held and later requests, and cuts the open ones of all processes", async () => {
+  const { clock, router, forward, submit } = setUp();
+  forward(1, 2);
+  const requests = [submit(), submit()];
+  router.route({ kind: "hold" });
+  requests.push(submit());
+  const stopped = router.stop();
+  clock.advance(0);
+  await stopped;
+  expect([...requests, submit()].map(({ events }) => events.at(-1))).toEqual(["cut", "cut", "rejected", "rejected"]);
+});

@@ -1,0 +1,145 @@
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import { NEVER, proposalOf, temporaryFolder } from "../../test/launching.ts";
+import type { Proposal } from "../core/program.ts";
+import { ReleaseFolder } from "./release-folder.ts";
+import { Releases } from "./releases.ts";
+
+function versionOf(fetch: string | undefined, fetchId = "first"): Proposal {
+  return { ...proposalOf({ releases: { fetch, fetchTimeoutMs: 0, keepCount: 1 } }), fetchId };
+}
+
+const [FETCHING, LATER, COPYING] = [versionOf("get"), versionOf("get", "second"), versionOf(undefined, "second")];
+
+/** Returns an instance beside releases that were fetched for `FETCHING`, and that no instance uses. */
+async function setUp(...names: string[]) {
+  const path = temporaryFolder();
+  const folder = (name: string) => new ReleaseFolder(path(name));
+  for (const name of names) {
+    mkdirSync(path(".dister"), { recursive: true });
+    await folder(name).create();
+    writeFileSync(path(".dister", `${name}.done`), "first");
+  }
+  const logged: string[] = [];
+  const releases = new Releases("shop/web", (line) => logged.push(line));
+  const usesPath = path(".dister", "shop%2Fweb.uses");
+  return {
+    path,
+    folder,
+    logged,
+    releases,
+    usesPath,
+    uses: () => JSON.parse(readFileSync(usesPath, "utf8")) as Record<string, string[]>,
+    left: () => readdirSync(path()).filter((name) => name !== ".dister"),
+    writeOther: (text: string) => writeFileSync(path(".dister", "other.uses"), text),
+    /** A fetch that gets as far as its command fails with the reason `get`. */
+    fetch: (name: string, version = FETCHING, signal = NEVER) =>
+      releases.fetch(folder(name), version, async (reason) => ({ reason, output: [] }), signal),
+  };
+}
+
+test("a complete release is ready at once only if this instance holds it, and then counts as wanted", async () => {
+  const { releases, folder, uses } = await setUp("v1", "v2");
+  expect([FETCHING, COPYING].map((version) => releases.takeIfReady(folder("v1"), version))).toEqual([false, false]);
+  await releases.pin(folder("v1"));
+  expect(releases.takeIfReady(folder("v1"), LATER)).toBe(false);
+  expect([FETCHING, COPYING].map((version) => releases.takeIfReady(folder("v1"), version))).toEqual([true, true]);
+  await releases.pin(folder("v2"));
+  expect(uses()).toEqual({ saved: [], wanted: ["v1"], pinned: ["v2"], running: [] });
+});
+
+test("without a fetch command, an unknown folder is ready, and nothing is recorded beside it", async () => {
+  const { releases, folder, path, logged } = await setUp();
+  expect([FETCHING, COPYING].map((version) => releases.takeIfReady(folder("v1"), version))).toEqual([false, true]);
+  await releases.keepSaved(folder("v1"), COPYING);
+  expect([readdirSync(path()), logged]).toEqual([[], []]);
+});
+
+test("only an instance with a fetch command removes old releases, and it logs that", async () => {
+  const { releases, folder, left, logged } = await setUp("v1", "v2");
+  await releases.keepSaved(folder("v2"), COPYING);
+  expect(left()).toEqual(["v1", "v2"]);
+  await releases.keepSaved(folder("v2"), FETCHING);
+  expect([left(), logged]).toEqual([["v2"], [expect.stringContaining(folder("v1").path)]]);
+});
+
+test("a release that somebody has locked is not removed", async () => {
+  const { releases, folder, left } = await setUp("v1", "v2", "v3");
+  using _lock = await folder("v1").tryLock();
+  await releases.keepSaved(folder("v3"), FETCHING);
+  expect(left()).toEqual(["v1", "v3"]);
+});
+
+test("nothing is removed while the record of another instance is unreadable, and fetches go on", async () => {
+  const { releases, folder, left, logged, writeOther, fetch } = await setUp("v1", "v2");
+  writeOther("{");
+  await releases.keepSaved(folder("v2"), FETCHING);
+  expect([left(), logged]).toEqual([["v1", "v2"], [expect.stringContaining("cannot record or remove")]]);
+  expect((await fetch("v3"))?.reason).toBe("get");
+});
+
+test("a release on disk can run although no record can be written, and records resume afterwards", async () => {
+  const { releases, folder, usesPath, uses, fetch } = await setUp("v1");
+  mkdirSync(`${usesPath}.tmp`);
+  expect(await fetch("v1")).toBeUndefined();
+  await expect(fetch("v2")).rejects.toThrow("EISDIR");
+  await expect(releases.keepSaved(folder("v1"), FETCHING)).rejects.toThrow("EISDIR");
+  await expect(releases.pin(folder("v1"))).rejects.toThrow("EISDIR");
+  rmdirSync(`${usesPath}.tmp`);
+  await releases.pin(folder("v1"));
+  expect(uses()["pinned"]).toEqual(["v1"]);
+});
+
+test("a release that is wanted twice takes only one of the two places", async () => {
+  const { uses, fetch } = await setUp("v1", "v2");
+  for (const name of ["v1", "v2", "v2"]) await fetch(name);
+  expect(uses()["wanted"]).toEqual(["v2", "v1"]);
+});
+
+test("a release counts as running until its last process has ended", async () => {
+  const { releases, folder, uses } = await setUp("v1");
+  const ends = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  for (const { promise } of ends) releases.keepUntil(folder("v1"), promise);
+  ends[0]!.resolve();
+  await releases.pin(folder("v1"));
+  expect(uses()["running"]).toEqual(["v1"]);
+  ends[1]!.resolve();
+  await expect.poll(() => uses()["running"]).toEqual([]);
+});
+
+test("a later deploy fetches a release again that others only want, pin, or have saved under another name", async () => {
+  const { writeOther, fetch } = await setUp("v1");
+  writeOther('{"wanted":["v1"],"pinned":["v1"],"saved":["v0"],"running":["v0"]}');
+  expect((await fetch("v1", LATER))?.reason).toBe("get");
+});
+
+test("one instance's record is enough to keep a release from being fetched again, even an incomplete record", async () => {
+  const { writeOther, fetch } = await setUp("v1");
+  writeOther('{"running":["v1"]}');
+  await expect(fetch("v1", LATER)).rejects.toThrow("still runs in");
+  writeOther('{"saved":["v1"]}');
+  expect(await fetch("v1", LATER)).toBeUndefined();
+});
+
+test("a partly fetched release needs a fetch command, and is not emptied before an orphaned fetch has ended", async () => {
+  const { folder, fetch, path, writeOther } = await setUp("v1");
+  await folder("v1").create();
+  writeFileSync(path("v1", "half"), "");
+  await expect(fetch("v1", COPYING)).rejects.toThrow("no fetch command");
+  await expect(fetch("v1", FETCHING, AbortSignal.abort())).rejects.toThrow("aborted");
+  expect(existsSync(path("v1", "half"))).toBe(true);
+  writeOther('{"running":["v2"]}');
+  expect((await fetch("v2"))?.reason).toBe("get");
+});
+
+test("an abort ends the wait for a lock, and the wait for the processes of an earlier deploy", async () => {
+  const { folder, fetch, writeOther } = await setUp("v1", "v2");
+  using _lock = await folder("v1").tryLock();
+  await expect(fetch("v1", FETCHING, AbortSignal.abort())).rejects.toThrow("aborted");
+  writeOther('{"running":["v2"]}');
+  const patient = {
+    ...proposalOf({ releases: { fetch: "get", fetchTimeoutMs: 600_000, keepCount: 1 } }),
+    fetchId: "b",
+  };
+  await expect(fetch("v2", patient, AbortSignal.abort())).rejects.toThrow("aborted");
+});

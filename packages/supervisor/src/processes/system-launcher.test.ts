@@ -1,0 +1,252 @@
+import { once } from "node:events";
+import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { createServer as createHttpServer } from "node:http";
+import { createServer } from "node:net";
+import type { Variables } from "@dister/model";
+import { Child, reservePort, until } from "@dister/testing/system";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { launcherOf, NEVER, proposalOf, temporaryFolder } from "../../test/launching.ts";
+import type { Program, Proposal } from "../core/program.ts";
+import type { LauncherOptions } from "./system-launcher.ts";
+
+const SEALED = "sealed:0123abcd:AAAA";
+const PATH = process.env["PATH"];
+const shell = (script: string, ...words: string[]) => ({ command: ["sh", "-c", script, ...words] });
+
+/** Returns a launcher whose base folder is new. */
+function setUp(options: Partial<LauncherOptions> = {}) {
+  const path = temporaryFolder();
+  const logged: string[] = [];
+  const launcher = launcherOf({ folder: path(), ...options }, logged);
+  const start = async (proposal: Proposal, folder = path()) => {
+    const running = await launcher.start({ number: 1, proposal, folder });
+    onTestFinished(() => running.stop());
+    return running;
+  };
+  const outputOf = async (proposal: Proposal, folder?: string) => {
+    const running = await start(proposal, folder);
+    await running.exited;
+    return running.lastLines!();
+  };
+  return { path, logged, launcher, start, outputOf };
+}
+
+function releaseOf(fetch: string | undefined, variables: Variables = {}, more: Partial<Program> = {}): Proposal {
+  const releases = { fetch, fetchTimeoutMs: 600_000, keepCount: 1 };
+  return proposalOf({ cwd: "$RELEASE", releases, ...more }, { RELEASE: "v1", ...variables });
+}
+
+describe("the environment of a process", () => {
+  test("is the launcher's, then the version's, then dister's own, and an ignored variable is logged once", async () => {
+    const { outputOf, logged } = setUp({ env: { PATH, A: "a", B: "a", DISTER_PROCESS: "9" } });
+    const script = shell("printenv A B DISTER_PROCESS PORT; printenv HOST");
+    const proposal = proposalOf(script, { B: "b", DISTER_PROCESS: "7", PORT: "80" });
+    await outputOf(proposal);
+    expect(await outputOf(proposal)).toEqual(["a", "b", "1", "80"]);
+    expect(logged).toEqual([expect.stringContaining("DISTER_PROCESS")]);
+  });
+
+  test("has a fixed port, further free ones, and the version's own HOST", async () => {
+    const { outputOf, logged } = setUp();
+    const { port, release } = await reservePort();
+    onTestFinished(release);
+    const script = shell('echo "$0 $1"; printenv ADMIN', `\${HOST}:\${PORT}`, "$constructor");
+    const variables = { HOST: "::1", ADMIN: "1", DISTER_PROCESS: "1" };
+    const lines = await outputOf(proposalOf({ ...script, port, extraPorts: ["ADMIN"] }, variables));
+    expect(lines).toEqual([`::1:${port} $constructor`, expect.stringMatching(/^2\d{4}$/)]);
+    expect(logged).toEqual([expect.stringContaining("ADMIN")]);
+  });
+
+  test("has its sealed values opened only once, and masked even in part", async () => {
+    const keys = [{ DB: "correct-horse-staple" }];
+    const { outputOf, launcher } = setUp({ open: async () => keys.pop()! });
+    const proposal = proposalOf(shell('echo "$DB" | cut -c 1-10'), { DB: SEALED });
+    expect(await launcher.fetch(proposal, NEVER)).toBeUndefined();
+    expect(await outputOf(proposal)).toEqual(["[DB]"]);
+  });
+});
+
+describe("the folder of a process", () => {
+  test("has the variables of the version or else of the launcher replaced, and its links resolved", () => {
+    const { path, launcher } = setUp({ env: { A: "no", B: "link" } });
+    mkdirSync(path("..a", "real"), { recursive: true });
+    symlinkSync("real", path("..a", "link"));
+    expect(launcher.resolveFolder(proposalOf({ cwd: `$A/\${B}` }, { A: "..a" }))).toBe(path("..a", "real"));
+    const confined = launcherOf({ folder: path(), isConfined: true });
+    expect(confined.resolveFolder(proposalOf({ cwd: "..a" }))).toBe(path("..a"));
+  });
+
+  test.for([
+    { variables: {}, message: "needs the variable A" },
+    { variables: { A: "" }, message: "needs the variable A" },
+    { variables: { A: SEALED }, message: "cannot use the sealed variable A" },
+    { variables: { A: "private-name" }, message: "/[A] does not exist" },
+    { variables: { A: "file" }, message: "/file does not exist" },
+  ])("cannot be found with $variables", ({ variables, message }) => {
+    const { launcher, path } = setUp();
+    writeFileSync(path("file"), "");
+    expect(() => launcher.resolveFolder(proposalOf({ cwd: "$A" }, variables as Variables))).toThrow(message);
+  });
+
+  test("is resolved again only if it is gone, and is also in PWD", async () => {
+    const { outputOf, path, logged } = setUp({ env: { PATH, PWD: "/" } });
+    for (const name of ["old", "new"]) mkdirSync(path(name));
+    chmodSync(path("old"), 0o775);
+    const proposal = proposalOf({ command: ["printenv", "PWD"], cwd: "new" });
+    expect([await outputOf(proposal, path("old")), logged]).toEqual([[path("old")], []]);
+    expect(await outputOf(proposal, path("gone"))).toEqual([path("new")]);
+    expect(logged).toEqual([expect.stringContaining("no longer exists")]);
+  });
+
+  test("causes a warning if every user can write to it", async () => {
+    const { outputOf, path, logged } = setUp();
+    chmodSync(path(), 0o777);
+    expect(await outputOf(proposalOf(shell("pwd -P")))).toEqual([path()]);
+    expect(logged).toEqual([expect.stringContaining("other users can replace the code")]);
+  });
+});
+
+describe("a fetch", () => {
+  test("gets the plain variables, but neither sealed values nor access to the cluster", async () => {
+    const env = { PATH, A: "a", B: "a", DISTER_TOKEN_FILE: "f", DISTER_RUN: "r" };
+    const { launcher } = setUp({ env, open: async (variables) => ({ ...variables, DB: "x" }) });
+    const command = "printenv A B DB DISTER_TOKEN DISTER_TOKEN_FILE DISTER_RUN";
+    const failure = await launcher.fetch(releaseOf(command, { B: "b", DB: SEALED, DISTER_TOKEN: "t" }), NEVER);
+    expect(failure?.output).toEqual(["a", "b"]);
+  });
+
+  test("masks its output, and leaves no process behind", async () => {
+    const { launcher, path } = setUp();
+    const command = 'sleep 600 & echo $! > ../pid; echo "$A"; exit 1';
+    expect((await launcher.fetch(releaseOf(command, { A: "private" }), NEVER))?.output).toEqual(["[A]"]);
+    expect(existsSync(`/proc/${readFileSync(path("pid"), "utf8").trim()}/cwd`)).toBe(false);
+  });
+
+  test("masks the values in an error about its folder", async () => {
+    const { launcher, path } = setUp();
+    mkdirSync(path("private", "v1"), { recursive: true });
+    const failure = await launcher.fetch(releaseOf("true", { A: "private" }, { cwd: "$A/$RELEASE" }), NEVER);
+    expect(failure?.reason).toContain("/[A]/v1 exists");
+  });
+
+  test("does not begin without a program, or after an abort while the values are opened", async () => {
+    const { launcher, path } = setUp({ open: async (variables) => variables });
+    expect(launcher.fetch(releaseOf("false", {}, { command: [] }), NEVER)).toBeUndefined();
+    expect(await launcher.fetch(releaseOf("false", { DB: SEALED }), AbortSignal.abort())).toBeUndefined();
+    expect(existsSync(path(".dister"))).toBe(false);
+  });
+
+  test("without a command fails until somebody has copied the release", async () => {
+    const { launcher, path } = setUp();
+    expect((await launcher.fetch(releaseOf(undefined), NEVER))?.reason).toContain("does not exist");
+    mkdirSync(path("v1"));
+    chmodSync(path(), 0o775);
+    expect(launcher.fetch(releaseOf(undefined), NEVER)).toBeUndefined();
+  });
+
+  test.for([".", ".dister"])("is refused if every user can write to %s, and nothing is kept there", async (name) => {
+    const { launcher, path } = setUp();
+    mkdirSync(path(name), { recursive: true });
+    chmodSync(path(name), 0o1777);
+    expect((await launcher.fetch(releaseOf("true"), NEVER))?.reason).toContain("cannot trust");
+    await launcher.keepRelease(releaseOf("true"));
+    await launcher.pinRelease(releaseOf("true"));
+    expect(existsSync(path(".dister", "web.uses"))).toBe(false);
+  });
+});
+
+describe("a check", () => {
+  const byCommand = (command: string) => ({ check: { type: "command", command } }) as const;
+
+  test("whose command takes too long is a timeout, even if the command ignores SIGTERM", async () => {
+    const program = { ...byCommand("trap '' TERM; sleep 600"), checkTimeoutMs: 50, stopTimeoutMs: 600_000 };
+    const running = await setUp().start(proposalOf(program));
+    expect([running.port, (await running.check(NEVER)).outcome]).toEqual([undefined, "timeout"]);
+  });
+
+  test("ends at once if it was aborted before", async () => {
+    const running = await setUp().start(proposalOf({ ...byCommand("sleep 600"), checkTimeoutMs: 600_000 }));
+    expect((await running.check(AbortSignal.abort())).outcome).toBe("timeout");
+  });
+
+  test("whose command cannot be run fails", async () => {
+    const running = await setUp().start(proposalOf(byCommand("\0")));
+    expect(await running.check(NEVER)).toEqual({ outcome: "failed", output: expect.stringContaining("cannot run") });
+  });
+
+  test("of a program without one waits only until it has passed once", async () => {
+    const running = await setUp().start(proposalOf({}));
+    const isImmediate = (check: Promise<unknown>) =>
+      Promise.race([check.then(() => true), new Promise((resolve) => setImmediate(resolve, false))]);
+    const abort = new AbortController();
+    const first = running.check(abort.signal);
+    expect(await isImmediate(first)).toBe(false);
+    abort.abort();
+    expect([await isImmediate(first), await isImmediate(running.check(NEVER))]).toEqual([true, true]);
+  });
+
+  test("with http sends each header, and accepts only 2xx", async () => {
+    const check = { type: "http", path: "/", headers: ["A: 1", "B: 2"] } as const;
+    const running = await setUp().start(proposalOf({ port: "free", check, checkTimeoutMs: 600_000 }));
+    expect(await running.check(NEVER)).toEqual({ outcome: "unreachable", output: expect.stringContaining("$PORT") });
+    const seen: unknown[] = [];
+    const server = createHttpServer(({ headers }, response) => {
+      seen.push(headers["a"], headers["b"]);
+      response.writeHead(304).end();
+    });
+    onTestFinished(() => void server.close());
+    await once(server.listen(running.port, "127.0.0.1"), "listening");
+    expect([(await running.check(NEVER)).outcome, seen]).toEqual(["failed", ["1", "2"]]);
+  });
+
+  test.runIf(process.platform === "linux").for([
+    { host: "127.0.0.1", warningCount: 0 },
+    { host: "0.0.0.0", warningCount: 1 },
+  ])("first passes only when the port is open, with $warningCount warnings for $host", async (row) => {
+    const { start, logged, path } = setUp();
+    const other = await reservePort();
+    const unrelated = createServer().listen(other.port, "127.0.0.1");
+    onTestFinished(() => void unrelated.close(other.release));
+    const running = await start(proposalOf({ port: "free", ...byCommand("test ! -e ill") }));
+    const outcomeIf = async (isIll: boolean) => {
+      if (isIll) writeFileSync(path("ill"), "");
+      else rmSync(path("ill"), { force: true });
+      return (await running.check(NEVER)).outcome;
+    };
+    expect([await outcomeIf(true), await outcomeIf(false)]).toEqual(["failed", "unreachable"]);
+    const server = createServer();
+    await once(server.listen(running.port, row.host), "listening");
+    const whileOpen = await outcomeIf(false);
+    server.close();
+    expect([whileOpen, await outcomeIf(true), await outcomeIf(false)]).toEqual(["passed", "failed", "passed"]);
+    expect(logged).toHaveLength(row.warningCount);
+  });
+
+  test.runIf(process.platform === "linux" && process.geteuid?.() === 0).for([
+    { user: 0, outcome: "unreachable" },
+    { user: 54_321, outcome: "passed" },
+  ])("is $outcome if the user 54321 listens at the port of a program of the user $user", async ({ user, outcome }) => {
+    const asUser = shell(`exec setpriv --reuid ${user} sh -c 'echo up; exec sleep 600'`);
+    const running = await setUp().start(proposalOf({ ...asUser, port: "free", check: { type: "tcp" } }), "/");
+    const script = `process.seteuid(54321);
+      require("node:net").createServer().listen(${running.port}, "127.0.0.1", () => console.log("up"))`;
+    const stranger = new Child([process.execPath, "-e", script]);
+    onTestFinished(() => void stranger.process.kill());
+    await until(() => stranger.output.includes("up") && running.lastLines!().includes("up"));
+    expect((await running.check(NEVER)).outcome).toBe(outcome);
+  });
+});
+
+test("a signal reaches each process, and only one that had to be killed is logged", async () => {
+  const { launcher, start, logged, path } = setUp();
+  symlinkSync("/bin/sh", path("program"));
+  const script = "trap '' TERM; trap 'echo reloaded' USR1; echo up; sleep 600 & while :; do wait; done";
+  const stubborn = await start(proposalOf({ command: ["./program", "-c", script], stopTimeoutMs: 20 }));
+  const polite = await start(proposalOf({ stopTimeoutMs: 600_000 }));
+  await until(() => stubborn.lastLines!().includes("up"));
+  launcher.signal("SIGUSR1");
+  await until(() => stubborn.lastLines!().includes("reloaded"));
+  expect(await polite.exited).toBe("was ended by SIGUSR1");
+  await Promise.all([polite.stop(), stubborn.stop()]);
+  expect(logged).toEqual([expect.stringContaining(`pid ${stubborn.pid} did not end`)]);
+});

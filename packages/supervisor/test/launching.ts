@@ -1,0 +1,28 @@
+// Builders for the tests of real processes and folders.
+
+import { mkdtempSync, realpathSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { onTestFinished } from "vitest";
+import { type LauncherOptions, type Program, type Proposal, SystemLauncher } from "../src/index.ts";
+import { PROGRAM } from "./stage.ts";
+
+export const NEVER = new AbortController().signal;
+
+export function launcherOf(options: Partial<LauncherOptions> = {}, logged: string[] = []): SystemLauncher {
+  const env = { PATH: process.env["PATH"], DISTER_TOKEN: "own-token" };
+  return new SystemLauncher({ env, folder: "/", owner: "web", ...options }, (line) => logged.push(line));
+}
+
+/** Returns a version whose program is by default a worker that sleeps. */
+export function proposalOf(program: Partial<Program>, variables: Proposal["variables"] = {}): Proposal {
+  const worker = { ...PROGRAM, command: ["sleep", "600"], cwd: "/", port: "none", check: { type: "none" } } as const;
+  return { id: "1", label: "#1", program: { ...worker, ...program }, variables };
+}
+
+/** Makes a folder that is removed after the test. Returns a function that gives the paths in it. */
+export function temporaryFolder(): (...names: string[]) => string {
+  const root = realpathSync(mkdtempSync(join(tmpdir(), "dister-supervisor-")));
+  onTestFinished(() => rmSync(root, { recursive: true, maxRetries: 5 }));
+  return (...names) => join(root, ...names);
+}

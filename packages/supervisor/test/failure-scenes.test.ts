@@ -201,3 +201,37 @@ test("each change of state is announced, and an exclusive program needs no turns
   await clock.pass(50, 50);
   expect(clock.pending).toBe(0);
 });
+
+test("requests wait for the restart of the only process, and are refused once the supervisor stops", async () => {
+  const { launcher, pass, served, supervisor } = await serving({ count: 1 });
+  launcher.running[0]!.become("exits");
+  await pass(0.05);
+  expect(served()).toBe("hold");
+  void supervisor.stop();
+  expect(served()).toBe("refuse");
+});
+
+test("a process that is stopped during its check does not come back into use", async () => {
+  const { launcher, pass, supervisor, logged } = await serving({ count: 1 });
+  launcher.running[0]!.become("hangs");
+  await pass(2);
+  await supervisor.stop();
+  expect(logged.join()).not.toContain("fails its check");
+});
+
+test("a process that answered with errors for its whole start time still gets its time to hang", async () => {
+  const { want, version, launcher, pass, pids } = stage({ count: 1, startTimeoutMs: 30_000 });
+  launcher.scripts["v1"] = { behavior: "fails" };
+  await want({ stored: version("v1") }, 30.5);
+  launcher.running[0]!.become("hangs");
+  await pass(10);
+  expect(pids()).toEqual([1]);
+});
+
+test("a process that stops beyond the count is reported without restarts", async () => {
+  const { want, version, launcher, supervisor } = stage({ count: 1 });
+  launcher.scripts["v1"] = { stopMs: 5_000 };
+  await want({ stored: version("v1") }, 2);
+  await want({ stored: version("v1"), count: 0 }, 0.1);
+  expect(supervisor.status.processes).toMatchObject([{ state: "stopping", restarts: 0 }]);
+});

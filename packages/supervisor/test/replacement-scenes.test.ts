@@ -44,6 +44,38 @@ describe("extra processes", () => {
 });
 
 describe("a replacement", () => {
+  test("follows 5 s after a process was told to stop, without waiting for a check", async () => {
+    const { want, version, launcher } = stage({ maxSurge: 1, checkIntervalMs: 100_000 });
+    launcher.scripts["v1"] = { stopMs: 60_000 };
+    await want({ stored: version("v1") }, 6);
+    await want({ stored: version("v2") }, 10.5);
+    expect(launcher.releases).toBe("v1 v1 v2 v2");
+  });
+
+  test("ends with its seat", async () => {
+    const { want, version, launcher } = await serving();
+    await want({ stored: version("v2") }, 0.2);
+    await want({ stored: version("v2"), count: 0 }, 0.2);
+    expect(launcher.releases).toBe("");
+  });
+
+  test("that has never worked looks for its folder again, although the old version runs", async () => {
+    const { want, version, launcher, pass } = await serving({ count: 1 });
+    launcher.scripts["v2"] = { behavior: "exits" };
+    await want({ stored: version("v2") }, 0.5);
+    launcher.folder = "/srv/mended";
+    await pass(16);
+    expect(launcher.started[2]!.launch.folder).toBe("/srv/mended");
+  });
+
+  test("that is starting is a change, and keeps the version before it from being proven", async () => {
+    const { want, version, launcher, proven, supervisor } = await serving({ count: 1 });
+    await want({ stored: version("v2") }, 55);
+    launcher.scripts["v3"] = { startMs: 30_000 };
+    await want({ stored: version("v3") }, 10);
+    expect([proven.length, supervisor.status]).toMatchObject([1, { isChanging: true, readyCount: 0 }]);
+  });
+
   test("that answers only with errors is stopped after its start time, and is no restart", async () => {
     const { want, version, launcher, pids, supervisor, logged } = await serving({ count: 1, startTimeoutMs: 3_000 });
     launcher.scripts["v2"] = { behavior: "fails" };
@@ -100,6 +132,14 @@ describe("a replacement", () => {
 });
 
 describe("a canary", () => {
+  test("that is withdrawn leaves the replacement in its seat alone", async () => {
+    const { want, version, launcher, pids, trial } = await withTrial({ count: 1, maxSurge: 2 });
+    launcher.scripts["v3"] = { startMs: 30_000 };
+    await want({ ...trial, stored: version("v3"), step: "start" }, 2);
+    await want({ stored: version("v3") }, 1);
+    expect(pids()).toEqual([1, 3]);
+  });
+
   test("starts only for a trial with rules, and only when its code is here", async () => {
     const { want, launcher, trial } = await withTrial();
     await want({ ...trial, canary: undefined, step: "start" }, 1);
@@ -172,6 +212,23 @@ describe("a canary", () => {
 });
 
 describe("a standby", () => {
+  test("takes the requests when another trial displaces the first", async () => {
+    const { want, version, served, trial, logged } = await withTrial({ count: 1 });
+    await want(trial, 2);
+    await want({ ...trial, trial: version("v3") }, 0.2);
+    expect([served(), logged]).toEqual(["v1", expect.arrayContaining([expect.stringMatching(/pid 1\) again/)])]);
+  });
+
+  test("that fails still takes the seat of a process that has exited", async () => {
+    const { want, launcher, pass, pids, trial } = await withTrial({ count: 1 });
+    await want(trial, 2);
+    launcher.running[0]!.become("fails");
+    await pass(3);
+    launcher.running[1]!.become("exits");
+    await pass(1);
+    expect(pids()).toEqual([1]);
+  });
+
   test("is the last old process, and serves the assets of the old version", async () => {
     const { want, route, pids, trial } = await withTrial({ maxSurge: 2 });
     await want(trial, 3);
@@ -223,6 +280,23 @@ describe("a standby", () => {
   });
 });
 
+test("during an ordinary change, old and new processes share the requests", async () => {
+  const { want, version, served } = await serving();
+  await want({ stored: version("v2") }, 1.5);
+  expect(served()).toBe("v2 v1");
+});
+
+test("after an undo, a process of the trial that fails gets no overflow, and a trial without a canary no route", async () => {
+  const { want, v1, launcher, pass, route, overflow, trial } = await withTrial({ count: 3 });
+  await want({ ...trial, canary: undefined }, 5);
+  expect(route()).toMatchObject({ trial: undefined });
+  launcher.scripts["v1"] = { startMs: 30_000 };
+  await want({ stored: v1 }, 0.1);
+  launcher.running.find(({ release }) => release === "v2")!.become("fails");
+  await pass(3);
+  expect(overflow()).toBe("v2");
+});
+
 describe("a trial has not switched", () => {
   test("while its first processes start", async () => {
     const { want, version, supervisor } = stage();
@@ -239,6 +313,15 @@ describe("a trial has not switched", () => {
 });
 
 describe("a fetch", () => {
+  test("that fails is tried again although no process runs, until a stop", async () => {
+    const { want, version, launcher, logged, supervisor, clock } = stage();
+    launcher.scripts["v1"] = { fetchFails: true };
+    await want({ stored: version("v1") }, 16);
+    expect(logged).toEqual(Array(2).fill(expect.stringContaining("giving up on v1 for now")));
+    await supervisor.stop();
+    expect(clock.pending).toBe(0);
+  });
+
   test.for([
     { saved: stage().version("v1"), requests: "hold" },
     { saved: undefined, requests: "refuse" },
@@ -273,6 +356,14 @@ describe("a fetch", () => {
 });
 
 describe("the turn of an exclusive program", () => {
+  test("is used as soon as it is granted", async () => {
+    const { want, version, turns, pass, served } = await serving({ isExclusive: true, checkIntervalMs: 20_000 });
+    await want({ stored: version("v2") }, 1);
+    turns[0]!.grant();
+    await pass(0.05);
+    expect(served()).toBe("hold");
+  });
+
   test("is given back when the replacement is no longer wanted", async () => {
     const { want, version, v1, turns, pids, supervisor } = await serving({ isExclusive: true });
     await want({ stored: version("v2") }, 1);

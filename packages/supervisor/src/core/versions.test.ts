@@ -64,7 +64,7 @@ describe("a stored version", () => {
   test("is not proven by arriving again", () => {
     const { versions, store, fallbackId } = setUp();
     versions.pass(store("v2"));
-    store("v2");
+    versions.pass(store("v2"));
     expect(fallbackId()).toBe("v1");
   });
 
@@ -217,4 +217,25 @@ test("each needed version is fetched once, and a failed fetch of the saved versi
     ["v3", "v2", "v1"],
   ]);
   expect([versions.target(0), versions.retryTimesMs]).toEqual([undefined, [0, 15_000]]);
+});
+
+test("a refused version runs while the saved one is not fetched", () => {
+  const versions = new Versions(version("v1"));
+  versions.update({ stored: version("v2") });
+  versions.stored!.isFetched = true;
+  versions.fail(versions.stored!, CRASH, 0);
+  expect(versions.target(0)).toBe(versions.stored);
+});
+
+test("a saved version without processes is the target while the stored one is not fetched", () => {
+  const { versions, targetId } = setUp(version("v1", { program: { ...PROGRAM, command: [] } }));
+  versions.update({ stored: version("v2") });
+  expect(targetId()).toBe("v1");
+});
+
+test("a saved version whose fetch has failed is fetched at once when it is stored again", () => {
+  const versions = new Versions(version("v1"));
+  versions.refuse(versions.fallback!, CRASH, 0);
+  versions.update({ stored: version("v1") });
+  expect(versions.unfetched(0)).toEqual([versions.stored]);
 });

@@ -447,3 +447,45 @@ test("an old request that has ended excuses no waiting request of the canary", (
   }
   expect(Array.from({ length: 9 }, () => draw().side).indexOf("old")).toBe(8);
 });
+
+test("a caller that leaves within 200 ms is not counted", () => {
+  const { split, draw } = warmSplit();
+  split.abandoned(draw(), 199);
+  expect(split.comparison(2_000)).toMatchObject({ canary: { requests: 0 }, overdue: 0 });
+});
+
+test("only a body that its caller has left stays unfinished", () => {
+  const { clock, router, submit, seen } = setUp();
+  for (const isComplete of [true, true, false]) {
+    const request = submit("single");
+    router.answered(request);
+    router.finish(request, isComplete);
+  }
+  clock.advance(4_000);
+  expect(seen().canary.unfinished).toBe(1);
+});
+
+test("a request that fails again at the old version counts once, and no longer holds up the canary's drain", async () => {
+  const { clock, router, submit, seen } = setUp();
+  const request = submit("repeatable");
+  const drained = router.drain(NEW, 60_000);
+  router.answered(request, 500);
+  await drained;
+  router.answered(request, 500);
+  expect([seen().canary.failures, clock.pending]).toEqual([1, 0]);
+});
+
+test("a missing asset that then fails at the other version is not counted", () => {
+  const { send, seen } = setUp();
+  send("asset", 404, 500);
+  expect(seen()).toMatchObject({ canary: { failures: 0 }, old: { failures: 0 } });
+});
+
+test("a request that is rejected after a broken connection does not stay overdue", () => {
+  const { clock, router, submit, seen } = setUp();
+  const request = submit("repeatable");
+  clock.advance(2_000);
+  router.route({ kind: "refuse" });
+  router.retry(request, "broken");
+  expect(seen().overdue).toBe(0);
+});

@@ -176,3 +176,36 @@ test("a stop rejects held and later requests, and cuts the open ones of all proc
   await stopped;
   expect([...requests, submit()].map(({ events }) => events.at(-1))).toEqual(["cut", "cut", "rejected", "rejected"]);
 });
+
+test("a request that has ended or was rejected is not retried or finished again", () => {
+  const { router, forward, submit } = setUp();
+  const held = submit();
+  router.retry(held, "refused");
+  router.route({ kind: "refuse" });
+  forward(1);
+  const ended = submit();
+  for (const request of [held, ended, ended]) {
+    router.finish(request);
+    router.retry(request, "broken");
+  }
+  expect([held.events, ended.events]).toEqual([["rejected"], [1]]);
+});
+
+test("a held request that has started is not started again by the next route", () => {
+  const { forward, submit } = setUp();
+  const request = submit();
+  forward(1);
+  forward(2);
+  expect(request.events).toEqual([1]);
+});
+
+test("after its pause, a refused request tries all processes again", () => {
+  const { clock, router, forward, submit } = setUp();
+  forward(1, 2);
+  const request = submit();
+  router.retry(request, "refused");
+  router.retry(request, "refused");
+  clock.advance(REFUSED_PAUSE_MS);
+  router.retry(request, "refused");
+  expect(request.events).toEqual([1, 2, 1, 2]);
+});

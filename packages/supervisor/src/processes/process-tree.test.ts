@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Child, eventually, until } from "@dister/testing/system";
@@ -69,21 +69,27 @@ test.for([
 describe.runIf(process.platform === "linux")("the signals of a tree", () => {
   /**
    * Starts a script, and waits for its jobs. The code in `$JOB` logs signals until SIGHUP, SIGTERM, or the end of the test.
-   * `./program` is a shell that does not count as a launcher.
+   * `./program` is a shell that does not count as a launcher, and the other files are shells that pose as launchers.
    */
   async function startScript(shell: string, script: string, jobs: readonly string[]) {
     const path = temporaryFolder();
-    for (const name of ["program", "pnpm-9.1.cjs"]) symlinkSync("/bin/sh", path(name));
+    for (const name of ["program", "pnpm-9.1.cjs", "node", "bun"]) symlinkSync("/bin/sh", path(name));
+    for (const name of ["npm-cli.js", "run"]) writeFileSync(path(name), 'eval "$2"');
     const JOB = `exec 2>/dev/null; trap 'echo "$0 USR1" >> log' USR1; trap 'echo "$0 TERM" >> log; exit' TERM
       trap 'sleep 0.1; echo "$0 HUP" >> log; exit' HUP; : > "$0.up"; while [ -e "$0.up" ]; do sleep 0.05; done`;
     const env = { ...process.env, JOB, DISTER_TREE: "/outer" };
-    const tree = await startTree([shell, "-c", script], { env, cwd: path(), stdin: "ignore", graceMs: 600_000 });
+    const tree = await startTree([...shell.split(" "), "-c", script], {
+      env,
+      cwd: path(),
+      stdin: "ignore",
+      graceMs: 600_000,
+    });
     await until(() => jobs.every((name) => existsSync(path(`${name}.up`))));
     return { tree, log: () => readFileSync(path("log"), "utf8").trim().split("\n") };
   }
   const PROGRAM = `./program -c './program -c "$JOB" worker & eval "$JOB"' main`;
 
-  test.for(["sh", "./pnpm-9.1.cjs"])(
+  test.for(["sh", "./pnpm-9.1.cjs", "./node npm-cli.js", "./bun run"])(
     "reach the program below %s first, and its worker after its end",
     async (shell) => {
       const { tree, log } = await startScript(shell, `${PROGRAM}; :`, ["main", "worker"]);

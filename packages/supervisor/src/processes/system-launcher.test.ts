@@ -1,15 +1,18 @@
+import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { createServer as createHttpServer } from "node:http";
 import { createServer } from "node:net";
 import type { Variables } from "@dister/model";
 import { Child, reservePort, until } from "@dister/testing/system";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { launcherOf, NEVER, proposalOf, temporaryFolder } from "../../test/launching.ts";
 import type { Program, Proposal } from "../core/program.ts";
 import type { LauncherOptions } from "./system-launcher.ts";
 
 const SEALED = "sealed:0123abcd:AAAA";
+/** A port of a process is claimed by a UDP socket at a port that is this much higher. */
+const CLAIM_OFFSET = 3_000;
 const PATH = process.env["PATH"];
 const shell = (script: string, ...words: string[]) => ({ command: ["sh", "-c", script, ...words] });
 
@@ -249,4 +252,21 @@ test("a signal reaches each process, and only one that had to be killed is logge
   expect(await polite.exited).toBe("was ended by SIGUSR1");
   await Promise.all([polite.stop(), stubborn.stop()]);
   expect(logged).toEqual([expect.stringContaining(`pid ${stubborn.pid} did not end`)]);
+});
+
+test("the port of a process stays claimed after its end, so that no late request reaches another program", async () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const running = await setUp().start(proposalOf({ port: "free" }));
+  await running.stop();
+  const isClaimed = async (): Promise<boolean> => {
+    const claim = createSocket("udp4").bind(running.port! + CLAIM_OFFSET, "127.0.0.1");
+    const isBound = await once(claim, "listening").catch(() => false);
+    claim.close();
+    return isBound === false;
+  };
+  vi.advanceTimersByTime(4_999);
+  expect(await isClaimed()).toBe(true);
+  vi.advanceTimersByTime(1);
+  await until(async () => !(await isClaimed()));
 });

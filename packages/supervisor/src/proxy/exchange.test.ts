@@ -53,6 +53,12 @@ test.for([
   expect([requests.length, logged]).toEqual([1, [expect.stringContaining(`port ${programPort}`)]]);
 });
 
+test("the log names the method and the cause of a request without a reply", async () => {
+  const { call, logged } = await setUp(rawReply("nonsense\r\n\r\n"));
+  await call(post()).gets("502");
+  expect(logged).toEqual([expect.stringMatching(/POST.*Parse Error/)]);
+});
+
 test("a reply with a malformed chunk never looks complete", async () => {
   const { call } = await setUp(rawReply("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nxyz\r\n"));
   const caller = call(get());

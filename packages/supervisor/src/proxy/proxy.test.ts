@@ -253,3 +253,10 @@ test("a reply counts as unfinished if its caller leaves, or while its body takes
   responses[0]!.end();
   await expect.poll(unfinished).toBe(1);
 });
+
+test("a proxy does not start with a trusted peer that is no address", async () => {
+  const { options } = await setUp();
+  await expect(startProxy({ ...options, trustedPeers: ["shop"] })).rejects.toMatchObject({
+    code: "ERR_INVALID_ADDRESS",
+  });
+});

@@ -7,7 +7,7 @@ import { onTestFinished } from "vitest";
 import { type LauncherOptions, type Program, type Proposal, SystemLauncher } from "../src/index.ts";
 import { PROGRAM } from "./stage.ts";
 
-export const NEVER = new AbortController().signal;
+export const NEVER: AbortSignal = new AbortController().signal;
 
 export function launcherOf(options: Partial<LauncherOptions> = {}, logged: string[] = []): SystemLauncher {
   const env = { PATH: process.env["PATH"], DISTER_TOKEN: "own-token" };

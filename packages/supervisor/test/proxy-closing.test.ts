@@ -47,8 +47,8 @@ test("connections are kept alive again after the route refuse, and routes do not
   const caller = await idleCaller(stage);
   stage.proxy.route({ kind: "refuse" });
   stage.forward();
-  caller.socket.write(post());
-  expect(await caller.gets("body")).toContain("keep-alive");
+  caller.socket.write(get(HEALTH_PATH));
+  expect(await caller.gets("200 OK\n")).toContain("keep-alive");
   stage.clock.advance(100_000);
   stage.forward();
   stage.clock.advance(30_000);

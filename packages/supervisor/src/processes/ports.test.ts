@@ -1,5 +1,6 @@
 import { once } from "node:events";
-import { type AddressInfo, createServer } from "node:net";
+import { createServer } from "node:net";
+import { reservePort } from "@dister/testing/system";
 import { expect, onTestFinished, test } from "vitest";
 import { claimPort, listenersAt } from "./ports.ts";
 
@@ -26,9 +27,11 @@ test.runIf(process.platform === "linux").for([
   { host: undefined, openToAll: [true] },
   { host: "127.0.0.2", openToAll: [] },
 ])("a listener at $host is found only if 127.0.0.1 reaches it", async ({ host, openToAll }) => {
-  const server = createServer().listen({ port: 0, host });
-  onTestFinished(() => void server.close());
+  const reserved = await reservePort();
+  const server = createServer().listen({ port: reserved.port, host });
+  onTestFinished(() => void server.close(() => reserved.release()));
   await once(server, "listening");
   const expected = openToAll.map((isOpenToAll) => ({ uid: process.geteuid!(), isOpenToAll }));
-  expect(await listenersAt((server.address() as AddressInfo).port)).toEqual(expected);
+  // The table in /proc is not read atomically, so it can miss a socket while others open and close.
+  await expect.poll(() => listenersAt(reserved.port)).toEqual(expected);
 });

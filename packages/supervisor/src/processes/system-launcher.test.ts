@@ -51,8 +51,9 @@ describe("the environment of a process", () => {
 
   test("has a fixed port, further free ones, and the version's own HOST", async () => {
     const { outputOf, logged } = setUp();
-    const { port, release } = await reservePort();
-    onTestFinished(release);
+    const reserved = await reservePort();
+    const { port } = reserved;
+    onTestFinished(() => reserved.release());
     const script = shell('echo "$0 $1"; printenv ADMIN', `\${HOST}:\${PORT}`, "$constructor");
     const variables = { HOST: "::1", ADMIN: "1", DISTER_PROCESS: "1" };
     const lines = await outputOf(proposalOf({ ...script, port, extraPorts: ["ADMIN"] }, variables));
@@ -209,7 +210,7 @@ describe("a check", () => {
     const { start, logged, path } = setUp();
     const other = await reservePort();
     const unrelated = createServer().listen(other.port, "127.0.0.1");
-    onTestFinished(() => void unrelated.close(other.release));
+    onTestFinished(() => void unrelated.close(() => other.release()));
     const running = await start(proposalOf({ port: "free", ...byCommand("test ! -e ill") }));
     const outcomeIf = async (isIll: boolean) => {
       if (isIll) writeFileSync(path("ill"), "");
@@ -219,9 +220,9 @@ describe("a check", () => {
     expect([await outcomeIf(true), await outcomeIf(false)]).toEqual(["failed", "unreachable"]);
     const server = createServer();
     await once(server.listen(running.port, row.host), "listening");
-    const whileOpen = await outcomeIf(false);
+    await expect.poll(() => outcomeIf(false)).toBe("passed");
     server.close();
-    expect([whileOpen, await outcomeIf(true), await outcomeIf(false)]).toEqual(["passed", "failed", "passed"]);
+    expect([await outcomeIf(true), await outcomeIf(false)]).toEqual(["failed", "passed"]);
     expect(logged).toHaveLength(row.warningCount);
   });
 
@@ -236,7 +237,7 @@ describe("a check", () => {
     const stranger = new Child([process.execPath, "-e", script]);
     onTestFinished(() => void stranger.process.kill());
     await until(() => stranger.output.includes("up") && running.lastLines!().includes("up"));
-    expect((await running.check(NEVER)).outcome).toBe(outcome);
+    await expect.poll(async () => (await running.check(NEVER)).outcome).toBe(outcome);
   });
 });
 

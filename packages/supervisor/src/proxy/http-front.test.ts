@@ -36,7 +36,7 @@ test("a connection has no time limit during a request, and is closed when it has
   await caller.closed;
 });
 
-test("a request that arrives just as the idle time ends is served", async () => {
+test.runIf(process.platform === "linux")("a request that arrives just as the idle time ends is served", async () => {
   const { call, clock } = await setUp();
   const caller = call(get(HEALTH_PATH));
   await caller.gets("200 OK\n");

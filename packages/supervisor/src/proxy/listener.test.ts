@@ -11,11 +11,12 @@ const [FIRST, SECOND] = ["127.0.0.1", "127.0.0.2"];
 const MISSING = "192.0.2.1";
 
 async function setUp(...hosts: string[]) {
-  const { port, release } = await reservePort();
+  const reserved = await reservePort();
+  const { port } = reserved;
   const clock = new ManualClock();
   const logged: string[] = [];
   const listener = new Listener(clock, { hosts, port, log: (line) => logged.push(line) }, (socket) => socket.destroy());
-  onTestFinished(() => listener.set("closed").then(release));
+  onTestFinished(() => listener.set("closed").then(() => reserved.release()));
   const occupy = async (host: string) => {
     const server = createServer().listen(port, host);
     onTestFinished(() => void server.close());

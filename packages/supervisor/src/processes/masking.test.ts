@@ -63,6 +63,7 @@ test.for([
   ["a value with a tab is masked", { A: "one\ttwo" }, "one\ttwo", "[A]"],
   ["a password without a user is masked", { A: "redis://:abc@host" }, "abc", "[A]"],
   ["a password with an at sign is masked as a whole", { A: "redis://u:abc@def@host" }, "abc@def", "[A]"],
+  ["a password from a URL is masked as it is written", { A: "redis://u:a%2fb@host" }, "a%2fb", "[A]"],
   ["a password of two characters stays", { A: "redis://u:ab@host" }, "ab", "ab"],
   [
     "all secrets of a query are masked",

@@ -117,7 +117,8 @@ export const ROWS: Readonly<Record<string, readonly (Row | string)[]>> = {
   "kv ls": ["dister kv ls $FLAG", "dister kv ls @deploy/ $FLAG"],
   "kv watch": [{ line: "exec dister kv watch $FLAG", until: /put shop\/env|"progress"/ }],
   watch: [
-    { line: "exec dister watch --key @deploy/cart/now/trial $FLAG", until: /put/ },
+    { line: "exec dister watch --key shop/env $FLAG", until: /put/ },
+    { line: "exec dister watch --key @deploy/cart/now/trial", until: /put/ },
     { line: "exec dister watch --service", until: /shop .*vm1|"progress"/ },
   ],
   "kv history": [

@@ -37,8 +37,11 @@ interface Site extends Unit {
 export class Deployments implements Workload {
   /** Long enough for several rollouts, and for a forced deploy to become the version to fall back on. */
   readonly faultsMs = 90_000;
-  /** A rollout may begin its stages again after an outage, and a version that has failed is tried again with a growing delay. */
-  readonly extraRecoveryMs = 120_000;
+  /**
+   * A rollout may begin its stages again after an outage, and one failed request can extend both of its comparisons by two minutes.
+   * A version that has failed is tried again with a growing delay.
+   */
+  readonly extraRecoveryMs = 240_000;
   /** Whether only good releases are deployed, one after the other, and nothing fails but the servers. */
   readonly #isProgress: boolean;
   readonly #ledger: Ledger;

@@ -167,13 +167,14 @@ test("one serving process makes a supervisor healthy, and a surplus one is not c
   expect(supervisor.status).toMatchObject({ isHealthy: true, readyCount: 0, detectionMs: 20_000 });
 });
 
-test("a version without processes is proven at once, and a new label is announced without a restart", async () => {
+test("a version without a command is proven at once, and a new label is announced without a restart", async () => {
   const { want, version, proven } = await serving();
-  await want({ stored: version("v2"), count: 0 }, 0.1);
-  await want({ stored: { ...version("v2"), label: "again" }, count: 0 }, 0.1);
-  await want({ stored: { ...version("v3"), label: "again" }, count: 0 }, 0.1);
-  await want({ stored: version("v3"), trial: version("v4"), count: 0 }, 0.1);
-  await want({ stored: version("v4"), count: 1 }, 0.1);
+  const idle = (release: string) => version(release, { command: [] });
+  await want({ stored: idle("v2") }, 0.1);
+  await want({ stored: { ...idle("v2"), label: "again" } }, 0.1);
+  await want({ stored: { ...idle("v3"), label: "again" } }, 0.1);
+  await want({ stored: idle("v3"), trial: idle("v4") }, 0.1);
+  await want({ stored: idle("v4") }, 0.1);
   expect(proven.map(({ id, label }) => `${id} ${label}`)).toEqual([
     "v1 v1",
     "v2 v2",
@@ -182,6 +183,13 @@ test("a version without processes is proven at once, and a new label is announce
     "v3 v3",
     "v4 v4",
   ]);
+});
+
+test("while the count is 0, only a rollback is proven", async () => {
+  const { want, version, proven } = await serving();
+  await want({ stored: version("v2"), count: 0 }, 90);
+  await want({ stored: { ...version("v0"), isRollback: true }, count: 0 }, 0.1);
+  expect(proven.map(({ id }) => id)).toEqual(["v1", "v0"]);
 });
 
 test("each change of state is announced, and an exclusive program needs no turns on a machine of its own", async () => {

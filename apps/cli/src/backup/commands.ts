@@ -16,8 +16,8 @@ const ABOVE = [
 
 /** A general warning for every restore. It cannot name the affected services, because no node runs that could be asked. */
 const RESTORE_WARNING =
-  "services that still run will take the variables and releases of the backup at once, without a rollout. " +
-  'Check "dister history SERVICE" afterward, and repeat newer changes with "dister deploy" or "dister rollout"';
+  "machines keep the versions that they run. If the backup has another version of a service, changes of that service are " +
+  'refused until you decide with "dister reconcile SERVICE"';
 
 interface RestoreFlags {
   readonly force?: boolean;

@@ -12,10 +12,19 @@ import { type Changes, changesBetween, isSameContent, NO_VERSION, type Version }
 import { RolloutDriver, type RolloutOptions, TRIAL_TTL_MS } from "../rollout/driver.ts";
 import { awaitFollowers, type Following, type FollowOptions } from "../rollout/followers.ts";
 import { Context, isOutage, type OperationOptions, refused } from "../rollout/operation.ts";
-import { activeInstances, previewStages, type RolloutRules, rulesFor, timeLimitsOf } from "../rollout/plan.ts";
+import {
+  activeInstances,
+  isCurrentRejected,
+  previewStages,
+  type RolloutRules,
+  rulesFor,
+  servingTypes,
+  timeLimitsOf,
+} from "../rollout/plan.ts";
 import { closeRollout, headWith, nextVersionNumber, type Stored, storeHead, unchanged } from "../rollout/writes.ts";
 import {
   pickSettings,
+  processSettings,
   type RolloutSettings,
   type Settings,
   settingsProblem,
@@ -201,7 +210,9 @@ async function planChange(
   const { variables, warnings } = await context.persist(() => editedVariables(context, [current, ...earlier], request));
   const { kind, release = current.release, settings = current.settings } = request;
   const runId = context.newId();
-  const fetchId = release === current.release ? current.fetchId : runId;
+  // A release that does not work may have been mended under the same name.
+  const isRetry = request.release !== undefined && isCurrentRejected(instances);
+  const fetchId = release === current.release && !isRetry ? current.fetchId : runId;
   const drafted: Version = {
     number: nextVersionNumber(stored),
     kind,
@@ -214,7 +225,7 @@ async function planChange(
   };
   if (JSON.stringify(drafted).length > VERSION_CHARS_MAX)
     throw refused(`the variables and settings of a version can have at most ${VERSION_CHARS_MAX} characters in all`);
-  const isUnchanged = kind !== "restart" && isSameContent(current, drafted);
+  const isUnchanged = kind !== "restart" && !isRetry && isSameContent(current, drafted);
   const version = isUnchanged ? current : drafted;
   const changes = changesBetween(current, version);
   const plan = {
@@ -227,20 +238,41 @@ async function planChange(
     warnings: [...warnings, ...planWarnings(stored, version, changes)],
   };
   if (isUnchanged || options.force || instances.length + others.length === 0) return { plan };
-  if (activeInstances(instances).length === 0) {
-    const states = [
-      ...instances.map(({ name, state }) => `${name} is ${state}`),
-      ...others.map((name) => `${name} is not under dister run`),
-    ];
-    const list = namesText(states.map((name) => ({ name })));
-    throw refused(`no instance of ${service} can try the change: ${list}. To store it untried, add --force`);
-  }
+  assertCanTry(stored, version);
   const given = { ...pickSettings(ROLLOUT_SETTINGS, options), hasVerification: options.verify !== undefined };
   const rules = rulesFor(version, given, instances);
   return { plan: { ...plan, stages: previewStages(rules, instances), soakMs: rules.soakMs }, rules };
 }
 
-function planWarnings({ instances, others }: Stored, { settings }: Version, changes: Changes): string[] {
+/** @throws DisterError `DISTER_ERR_INVALID` if a rollout would pass although it has not shown that the site still works. */
+function assertCanTry({ service, instances, others }: Stored, { settings }: Version): void {
+  const active = activeInstances(instances);
+  const untried = servingTypes(instances).find((type) => !active.some((instance) => instance.type === type));
+  if (active.length === 0 || untried !== undefined) {
+    const concerned = instances.filter(({ type }) => active.length === 0 || type === untried);
+    const states = [
+      ...concerned.map(({ name, state }) => `${name} is ${state}`),
+      ...others.map((name) => `${name} is not under dister run`),
+    ];
+    const subject = active.length === 0 ? service : `the process type ${untried}`;
+    const list = namesText(states.map((name) => ({ name })));
+    throw refused(`no instance of ${subject} can try the change: ${list}. To store it untried, add --force`);
+  }
+  const followers = active.filter(({ report }) => !report!.overrides.includes("command"));
+  const dropped = servingTypes(followers).find((type) => processSettings(settings, type) === undefined);
+  if (dropped !== undefined) {
+    const scale = `${commandLine("scale", service)} ${dropped}=0`;
+    throw refused(
+      `the new settings lack the process type ${dropped}, so its port would close. If you want that, first run "${scale}"`,
+    );
+  }
+}
+
+function planWarnings(
+  { instances, others, versions, counts }: Stored,
+  { settings, release }: Version,
+  changes: Changes,
+): string[] {
   const overriding = instances.filter(({ report }) => report?.overrides.length);
   const lists = new Set(overriding.map(({ report }) => report!.overrides.join(", ")));
   const warnings = [...lists].map((list) => {
@@ -250,6 +282,10 @@ function planWarnings({ instances, others }: Stored, { settings }: Version, chan
   const nowhere = Object.keys(settings.processes).filter((type) => !instances.some((one) => one.type === type));
   if (instances.length > 0 && nowhere.length > 0)
     warnings.push(`no machine runs the process type ${nowhere.join(", ")}`);
+  const idle = Object.keys(settings.processes).filter((type) => counts[type] === 0);
+  if (idle.length > 0) warnings.push(`no process tries the change for ${idle.join(", ")}, which is scaled to 0`);
+  if (changes.release !== undefined && settings.fetch !== undefined && versions.some((one) => one.release === release))
+    warnings.push(`${release} was deployed before, so a machine that still has its files does not fetch it again`);
   if (others.length > 0)
     warnings.push(
       `the change does not reach ${namesText(others.map((name) => ({ name })))}, which dister run has not registered`,

@@ -1,7 +1,7 @@
 // What all operations on an application share: their options, and calls that wait through an outage.
 
 import type { Client, Condition, Operation } from "@dister/client";
-import { backoffMs, sleep } from "@dister/model";
+import { backoffMs, commandLine, sleep } from "@dister/model";
 import {
   type Clock,
   checkFields,
@@ -105,7 +105,8 @@ export class Context {
         return await call({ signal: this.signal });
       } catch (error) {
         if (!isOutage(error) || this.clock.nowMs() > endMs) throw error;
-        if (failures === 0) this.onWait(`waiting for the cluster: ${(error as Error).message}`);
+        const wayBack = `To roll back without it, run "${commandLine("rollback --local", this.service)}" on each machine`;
+        if (failures === 0) this.onWait(`waiting for the cluster: ${(error as Error).message}. ${wayBack}`);
       }
       await this.pause(backoffMs(failures, this.#rng));
     }

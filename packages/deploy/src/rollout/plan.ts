@@ -19,6 +19,8 @@ export interface RolloutRules extends CanaryLimits, TimeLimits {
   readonly replyTimeoutMs: number;
   readonly failOn: readonly string[];
   readonly hasVerification: boolean;
+  /** The process types that serve requests. An instance of each must run the version before it is stored. */
+  readonly servingTypes: readonly string[];
 }
 
 /** How long the instances may go without progress, in milliseconds. */
@@ -88,6 +90,7 @@ export function rulesFor(
     minRequests,
     maxSlowdown,
     hasVerification: given.hasVerification,
+    servingTypes: servingTypes(instances),
   };
 }
 
@@ -103,12 +106,28 @@ export function previewStages(rules: RolloutRules, instances: readonly RunningIn
 
 /**
  * Returns the instances that can take part in a rollout. A broken instance can, so that a rollout can repair it. An outdated
- * instance takes part only if all are outdated, so that one machine's trouble blocks nobody.
+ * instance is left out, so that one machine's trouble blocks nobody. It takes part if all instances are outdated, or all of a
+ * type that serves requests.
  */
 export function activeInstances(instances: readonly RunningInstance[]): RunningInstance[] {
   const inUse = instances.filter(({ state, report }) => report && state !== "draining" && state !== "maintenance");
   const current = inUse.filter((instance) => !isOutdated(instance));
-  return current.length > 0 ? current : inUse;
+  const needed = servingTypes(inUse).filter((type) => !current.some((instance) => instance.type === type));
+  return current.length > 0 ? inUse.filter((one) => current.includes(one) || needed.includes(one.type)) : inUse;
+}
+
+/** Returns the process types whose instances have a port, unless they are known to run no process. */
+export function servingTypes(instances: readonly RunningInstance[]): string[] {
+  const serving = instances.filter(({ port, report }) => port !== undefined && report?.count !== 0);
+  return [...new Set(serving.map(({ type }) => type))];
+}
+
+/** Whether all reporting instances of a type that serves requests have failed to run the current version. */
+export function isCurrentRejected(instances: readonly RunningInstance[]): boolean {
+  const reporting = instances.filter(({ report }) => report !== undefined);
+  return servingTypes(reporting).some((type) =>
+    reporting.every((one) => one.type !== type || problemText(one.report, "outdated") !== undefined),
+  );
 }
 
 /** Whether an instance has failed to run the current version, or is still fetching it. */

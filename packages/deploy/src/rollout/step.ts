@@ -297,7 +297,10 @@ function nextStage(state: RolloutState, instances: readonly RunningInstance[]): 
     return advance(state, instances);
   }
   // Instances that have started during the last stage must run the version too, before it is stored.
-  if (!choose(state, instances)) state.outcome = { status: "passed", warnings: warningsOf(state, instances) };
+  if (choose(state, instances)) return;
+  const untried = state.rules.servingTypes.find((type) => !state.chosen.some((choice) => choice.type === type));
+  if (untried === undefined) state.outcome = { status: "passed", warnings: warningsOf(state, instances) };
+  else state.outcome = { status: "failed", failure: { reason: `no instance of ${untried} is left to try the change` } };
 }
 
 /** Adds the instances that the present stage still needs. Returns whether there were any. */

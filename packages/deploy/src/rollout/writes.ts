@@ -6,6 +6,7 @@ import type { Application } from "../records/application.ts";
 import { type Lists, listKey, makeRoom, nextNumber } from "../records/history.ts";
 import type { Rollout } from "../records/rollout.ts";
 import { type Head, isSameContent, type Position, SUPERSEDED_MAX, type Version } from "../records/version.ts";
+import { isCurrentRejected } from "./plan.ts";
 
 /** All that a change is decided on. */
 export type Stored = Application & Lists;
@@ -42,13 +43,22 @@ export function nextPosition(
   return { history: newId, revision, supersedes };
 }
 
-/** Returns the head after a new version. A version that changes nothing, such as a restart, is not what a rollback undoes. */
-export function headWith(stored: Pick<Stored, "head" | "isRestored">, version: Version, newId: string): Head {
+/**
+ * Returns the head after a new version. A version that changes nothing, such as a restart, is not what a rollback undoes. A version
+ * that the machines have rejected is not what a rollback restores.
+ */
+export function headWith(
+  stored: Pick<Stored, "head" | "isRestored"> & Partial<Pick<Stored, "instances">>,
+  version: Version,
+  newId: string,
+): Head {
   const { head } = stored;
   const next = { ...nextPosition(stored, newId), current: version, purgedBelow: head?.purgedBelow };
   if (version.kind === "rollback") return { ...next, isUndone: true };
-  if (head === undefined || !isSameContent(head.current, version)) return { ...next, previous: head?.current };
-  return { ...next, previous: head.previous, isUndone: head.isUndone };
+  if (head !== undefined && isSameContent(head.current, version))
+    return { ...next, previous: head.previous, isUndone: head.isUndone };
+  const beforeRejected = isCurrentRejected(stored.instances ?? []) ? head?.previous : undefined;
+  return { ...next, previous: beforeRejected ?? head?.current };
 }
 
 /** Returns the operations that store a head, and its current version if that is new. */

@@ -203,9 +203,12 @@ export class Supervisor {
     const last = this.#target;
     this.#target = target;
     if (target === undefined) return;
-    // A version without processes has nothing to prove.
-    if (this.#count === 0) this.#versions.pass(target);
-    if (this.#count === 0) this.#versions.prove(target);
+    // A version without a command has nothing to prove. One that is only scaled to 0 may be broken, but a rollback must hold.
+    const { program, isRollback } = target.proposal;
+    if (this.#count === 0 && (program.command.length === 0 || isRollback)) {
+      this.#versions.pass(target);
+      this.#versions.prove(target);
+    }
     if (last?.proposal.id === target.proposal.id) return;
     this.#successors = { failureCount: 0, notBeforeMs: 0 };
     for (const seat of this.#seats) Object.assign(seat, { failureCount: 0, notBeforeMs: 0 });

@@ -25,7 +25,8 @@ const leave = ({ dir }: TestMachine, ...flags: string[]) => site.dister(["leave"
 const listed = (pattern: RegExp) => expect.poll(async () => (await admin("node", "ls")).out).toMatch(pattern);
 
 async function joinAs(machine: TestMachine, ...invite: string[]): Promise<void> {
-  expect(await machine.setUp("join", await site.invite(one, ...invite))).toMatchObject({ code: 0 });
+  const { code, err } = await machine.setUp("join", await site.invite(one, ...invite));
+  expect(code, err).toBe(0);
 }
 
 async function restartWith(machine: TestMachine, settings: object): Promise<void> {

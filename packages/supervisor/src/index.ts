@@ -1,5 +1,5 @@
 /** Keeps the processes of a program alive behind one port. `dister run` is built on it. */
-export type { CheckResult, FetchFailure, Launch, Launcher, RunningProcess } from "./core/launcher.ts";
+export type { CheckResult, Exit, FetchFailure, Launch, Launcher, RunningProcess } from "./core/launcher.ts";
 export type { ProcessCheck, Program, Proposal, ReleaseRules, Timing } from "./core/program.ts";
 export type { SupervisorStatus, TrialStatus } from "./core/status.ts";
 export { Supervisor, type SupervisorComponents } from "./core/supervisor.ts";
@@ -9,5 +9,6 @@ export { CapturedOutput, type LineSink, lossySink } from "./processes/output.ts"
 export { claimPort, PROXY_PORTS } from "./processes/ports.ts";
 export { writeDurably } from "./processes/release-folder.ts";
 export { type LauncherOptions, SystemLauncher } from "./processes/system-launcher.ts";
+export type { CapacityLimits } from "./proxy/capacity.ts";
 export { HEALTH_PATH, type LocalProxy, type ProxyOptions, startProxy } from "./proxy/proxy.ts";
-export { type RoutedRequest, Router, type RouterOptions } from "./proxy/router.ts";
+export { type RetryCause, type RoutedRequest, Router, type RouterOptions } from "./proxy/router.ts";

@@ -2,14 +2,14 @@
 
 import { RELEASE_VARIABLE, sleep } from "@dister/model";
 import type { Clock } from "@dister/types";
-import type { CheckResult, FetchFailure, Launch, Launcher, RunningProcess } from "./core/launcher.ts";
+import type { CheckResult, Exit, FetchFailure, Launch, Launcher, RunningProcess } from "./core/launcher.ts";
 import type { Proposal } from "./core/program.ts";
 
 export { latencyBucket, sumsAfterFailure } from "./core/comparison.ts";
 export { CanarySplit, type Draw } from "./proxy/canary-split.ts";
 
-/** What a scripted process does: it passes its check, answers it with an error, answers nothing, or has ended. */
-export type Behavior = "works" | "fails" | "hangs" | "exits";
+/** What a scripted process does: it passes its check, answers it with an error, answers nothing, or has ended with code 1 or 0. */
+export type Behavior = "works" | "fails" | "hangs" | "exits" | "finishes";
 
 /** How the processes of one release behave. Times are in milliseconds. */
 export interface Script {
@@ -75,12 +75,12 @@ export class ScriptedProcess implements RunningProcess {
   /** The same number as the pid, unless the program has no port. */
   readonly port: number | undefined;
   readonly launch: Launch;
-  readonly exited: Promise<string>;
+  readonly exited: Promise<Exit>;
   isGone = false;
   readonly #clock: Clock;
   readonly #stopMs: number;
   #behavior: Behavior | "starts" = "starts";
-  #exit!: (reason: string) => void;
+  #exit!: (exit: Exit) => void;
 
   constructor(
     clock: Clock,
@@ -102,7 +102,8 @@ export class ScriptedProcess implements RunningProcess {
 
   become(behavior: Behavior): void {
     this.#behavior = behavior;
-    if (behavior === "exits") this.#exit("exited with code 1");
+    if (behavior === "exits") this.#exit({ code: 1, reason: "exited with code 1" });
+    if (behavior === "finishes") this.#exit({ code: 0, reason: "exited with code 0" });
   }
 
   async check(signal: AbortSignal): Promise<CheckResult> {

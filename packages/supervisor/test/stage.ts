@@ -46,6 +46,7 @@ export function stage(shared: Partial<Program> = {}, saved?: Proposal) {
       router.route(next);
     },
     drain: (port, limitMs) => router.drain(port, limitMs),
+    disconnect: (port) => router.disconnect(port),
     answerCount: (port) => router.answerCount(port),
     observed: (id) => router.observed(id),
   };

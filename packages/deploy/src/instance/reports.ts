@@ -47,10 +47,11 @@ export function outcomeOf(status: SupervisorStatus, situation: Situation): Outco
  * @param hasPort - false for a worker.
  */
 export function healthOf(
-  { isHealthy, isFetching, processes, refusal, target, count }: SupervisorStatus,
+  { isHealthy, isBusy, isFetching, processes, refusal, target, count }: SupervisorStatus,
   hasPort: boolean,
 ): { status: 0 | 1 | "warning"; output: string } {
   if (isHealthy && refusal !== undefined) return { status: "warning", output: "it serves an outdated version" };
+  if (isBusy) return { status: "warning", output: "all its processes are busy" };
   if (isHealthy) return { status: 1, output: "a process passes its check" };
   // Nothing is wrong with an idle instance, but callers must not be sent to its port.
   if (target !== undefined && count === 0 && !isFetching)

@@ -60,8 +60,8 @@ export interface InstanceOptions
 
 /** The time between two reports during a trial. A soak counts only time that a later report confirms. */
 const TRIAL_REPORT_MS = 1_000;
-/** The weight of an instance that serves an outdated version. Callers then choose it almost only if there is no other. */
-const OUTDATED_WEIGHT = 1;
+/** The weight of an instance that serves an outdated version, or is busy. Callers choose it almost only if there is no other. */
+const LAST_RESORT_WEIGHT = 1;
 /** How long a drain waits for callers, and how long for a cluster that does not answer. */
 const DRAIN = { waitMs: 15_000, timeoutMs: 3_000 };
 /**
@@ -241,9 +241,9 @@ export class SupervisedInstance {
   }
 
   get #weight(): number {
-    const { count, refusal } = this.supervisor.status;
+    const { count, refusal, isBusy } = this.supervisor.status;
     const { weight } = this.#options;
-    return refusal === undefined ? weight * Math.max(1, count) : Math.min(weight, OUTDATED_WEIGHT);
+    return refusal === undefined && !isBusy ? weight * Math.max(1, count) : Math.min(weight, LAST_RESORT_WEIGHT);
   }
 
   #report(): InstanceReport {

@@ -1,19 +1,11 @@
 import { durationText, sleep } from "@dister/model";
 import type { Clock } from "@dister/types";
+import { type Incident, isShortage } from "./blame.ts";
 import type { CheckResult, Launcher, RunningProcess } from "./launcher.ts";
 import type { ProcessState } from "./process-report.ts";
 import type { Timing } from "./program.ts";
 import type { Traffic } from "./traffic.ts";
 import type { Candidate } from "./versions.ts";
-
-/**
- * How a process has failed. After `exit` and `hang` the process is lost. After the other kinds it still runs, but answers with
- * errors.
- */
-export interface Failure {
-  readonly kind: "exit" | "hang" | "never-passed" | "check";
-  readonly reason: string;
-}
 
 export interface ChildParts {
   readonly clock: Clock;
@@ -21,14 +13,16 @@ export interface ChildParts {
   /** The proxy. Absent for workers, which get no requests. */
   readonly traffic?: Traffic | undefined;
   readonly log: (line: string) => void;
-  /** Called after each check and each change of the state; with a failure, if the process has just failed. */
-  readonly onEvent: (child: Child, failure?: Failure) => void;
+  /** Called after each check and each change of the state; with an incident, if there has just been one. */
+  readonly onEvent: (child: Child, incident?: Incident) => void;
 }
 
-/** Consecutive failed checks after which a process is taken out of use. A check that times out counts as all of them. */
+/** Consecutive failed checks after which a process is taken out of use. */
 export const FAILED_CHECKS_MAX = 2;
 /** A starting process is checked this many times more often, so that it gets requests soon after it is ready. */
 const START_CHECK_FACTOR = 20;
+/** A process that has answered no request must pass its checks for this long, so that its start counts as a success. */
+const STARTED_MS = 2_000;
 
 /**
  * One process, from its start until nothing is left of it.
@@ -38,15 +32,15 @@ const START_CHECK_FACTOR = 20;
  *    │            │            │        retire()
  *    └────────────┴────────────┴──▶ draining ──▶ stopping ──▶ hasEnded
  * ```
- * A process that still answers with errors at the end of its start time also becomes `failing`. The child only observes and
- * reports; the supervisor decides when to retire it.
+ * A process that still answers with errors at the end of its start time also becomes `failing`. A `serving` process can be *busy*.
+ * The child only observes and reports; the supervisor decides when to retire it.
  */
 export class Child {
   readonly number: number;
   readonly startedAtWallMs: number;
   /** The version that the process runs. The supervisor replaces this object if a later one has the same id. */
   version: Candidate;
-  state: ProcessState = "starting";
+  state: Exclude<ProcessState, "busy"> = "starting";
   /** The real process; undefined until the launcher has started it. */
   process: RunningProcess | undefined;
   /** The result of the last check. */
@@ -55,10 +49,14 @@ export class Child {
   servingSinceMs = Number.POSITIVE_INFINITY;
   /** When the process was taken out of use for good; infinite until then. */
   retiredAtMs = Number.POSITIVE_INFINITY;
+  /** It has passed before, but has answered neither its last check nor a request. That lasts until it answers or is stopped. */
+  isBusy = false;
   hasEnded = false;
   readonly #parts: ChildParts;
   readonly #retired = new AbortController();
-  #drainLimitMs: number;
+  #firstPassMs = Number.POSITIVE_INFINITY;
+  /** Why the process was reported as silent. Undefined unless it was. */
+  #silence: string | undefined;
   #failedCheckCount = 0;
   /** For how long the process has been starting, or has not answered. */
   #waitedMs = 0;
@@ -69,7 +67,6 @@ export class Child {
     this.number = number;
     this.version = version;
     this.startedAtWallMs = parts.clock.wallMs();
-    this.#drainLimitMs = this.#timing.drainTimeoutMs;
     // Start in a microtask, so that the caller has stored this child before it gets the first event.
     void Promise.resolve().then(() => this.#live());
   }
@@ -81,6 +78,12 @@ export class Child {
 
   get isRetired(): boolean {
     return this.#retired.signal.aborted;
+  }
+
+  /** Whether the start of the process has succeeded. If so, there is no reason to wait before the next start. */
+  get hasWorked(): boolean {
+    const servedMs = this.#parts.clock.nowMs() - this.#firstPassMs;
+    return servedMs >= STARTED_MS || (servedMs >= 0 && this.#currentAnswerCount > 0);
   }
 
   /**
@@ -98,21 +101,44 @@ export class Child {
     return this.version.proposal.program;
   }
 
+  get #currentAnswerCount(): number {
+    const port = this.process?.port;
+    return port === undefined ? 0 : (this.#parts.traffic?.answerCount(port) ?? 0);
+  }
+
   async #live(): Promise<void> {
     const { traffic, log, onEvent } = this.#parts;
     const process = await this.#start();
     if (process !== undefined) {
-      void process.exited.then((reason) => this.#fail({ kind: "exit", reason }));
+      void process.exited.then(({ code, reason }) => {
+        const isPlanned = code === 0 && Number.isFinite(this.#firstPassMs);
+        this.#report({ kind: isPlanned ? "plannedExit" : "crash", reason });
+      });
       onEvent(this);
       await this.#checkUntilRetired(process);
-      if (process.port !== undefined) await traffic?.drain(process.port, this.#drainLimitMs);
+      if (process.port !== undefined) await traffic?.drain(process.port, this.#timing.drainTimeoutMs);
+      const isFrozen = this.#silence !== undefined && !this.#hasAnsweredRequests();
       this.state = "stopping";
-      onEvent(this);
-      await process.stop();
+      this.isBusy = false;
+      onEvent(this, isFrozen ? { kind: "freeze", reason: this.#silence! } : undefined);
+      await this.#stop(process);
       log(`${this.name} has stopped`);
     }
     this.hasEnded = true;
     onEvent(this);
+  }
+
+  /**
+   * The program gets half of its time to end its long-lived connections. The proxy then closes them, because many programs wait
+   * for all their connections, and would be killed before they have cleaned up.
+   */
+  async #stop(process: RunningProcess): Promise<void> {
+    const { clock, traffic } = this.#parts;
+    const disconnect = (): void => void (process.port !== undefined && traffic?.disconnect(process.port));
+    const timer = clock.setTimer(this.#timing.stopTimeoutMs / 2, disconnect);
+    await process.stop();
+    timer.cancel();
+    disconnect();
   }
 
   async #start(): Promise<RunningProcess | undefined> {
@@ -125,7 +151,10 @@ export class Child {
       const { port } = this.process;
       log(`${this.name} starts with ${proposal.label}${port === undefined ? "" : ` at port ${port}`}`);
     } catch (error) {
-      this.#fail({ kind: "exit", reason: `could not start: ${(error as Error).message}` });
+      this.#report({
+        kind: isShortage(error) ? "shortage" : "crash",
+        reason: `could not start: ${(error as Error).message}`,
+      });
     }
     return this.process;
   }
@@ -141,25 +170,29 @@ export class Child {
       // A longer time between two results means that this machine was paused, which is no fault of the process.
       const elapsedMs = Math.min(clock.nowMs() - lastMs, timing.checkIntervalMs + timing.checkTimeoutMs);
       lastMs = clock.nowMs();
-      this.result = result;
-      const failure = this.#evaluate(result, elapsedMs);
-      this.#parts.onEvent(this, failure);
+      if (result.outcome !== "unknown") {
+        this.result = result;
+        this.#parts.onEvent(this, this.#evaluate(result, elapsedMs));
+      }
       const intervalMs = timing.checkIntervalMs / (this.state === "starting" ? START_CHECK_FACTOR : 1);
       await sleep(clock, Math.max(0, startMs + intervalMs - clock.nowMs()), signal);
     }
   }
 
   /**
-   * Applies a check result, which moves the state between `starting`, `serving`, and `failing`. Returns a failure if the process
-   * has just failed.
+   * Applies a check result, which moves the state between `starting`, `serving`, and `failing`. Returns an incident if there
+   * has just been one.
    */
-  #evaluate({ outcome, output }: CheckResult, elapsedMs: number): Failure | undefined {
+  #evaluate({ outcome, output }: CheckResult, elapsedMs: number): Incident | undefined {
     const { clock, log } = this.#parts;
     const timing = this.#timing;
+    const hasAnswered = this.#hasAnsweredRequests() || outcome === "passed" || outcome === "failed";
+    this.isBusy = this.state === "serving" && outcome === "timeout" && !hasAnswered;
     if (outcome === "passed") {
       if (this.state !== "serving") log(`${this.name} passes its check`);
       this.state = "serving";
       this.servingSinceMs = Math.min(this.servingSinceMs, clock.nowMs());
+      this.#firstPassMs = Math.min(this.#firstPassMs, clock.nowMs());
       this.#failedCheckCount = 0;
       this.#waitedMs = 0;
       return undefined;
@@ -170,32 +203,28 @@ export class Child {
       const reason = `did not pass its check within ${durationText(timing.startTimeoutMs)}: ${output}`;
       this.state = "failing";
       this.#waitedMs = 0;
-      return { kind: outcome === "failed" ? "never-passed" : "hang", reason };
+      return { kind: outcome === "failed" ? "neverPassed" : "neverAnswered", reason };
     }
-    if (this.#hasAnsweredRequests() || outcome === "failed") this.#waitedMs = 0;
+    if (hasAnswered) this.#waitedMs = 0;
     if (this.#waitedMs >= timing.hangTimeoutMs) {
-      this.#drainLimitMs = 0;
-      return { kind: "hang", reason: `did not answer for ${durationText(timing.hangTimeoutMs)}: ${output}` };
+      this.#silence = `did not answer for ${durationText(timing.hangTimeoutMs)}: ${output}`;
+      return { kind: "silence", reason: this.#silence };
     }
-    this.#failedCheckCount += outcome === "timeout" ? FAILED_CHECKS_MAX : 1;
+    if (outcome !== "timeout") this.#failedCheckCount++;
     if (this.state === "failing" || this.#failedCheckCount < FAILED_CHECKS_MAX) return undefined;
     this.state = "failing";
     this.servingSinceMs = Number.POSITIVE_INFINITY;
-    return { kind: "check", reason: `fails its check: ${output}` };
+    return { kind: "failedCheck", reason: `fails its check: ${output}` };
   }
 
-  /**
-   * Whether the process has answered a request since the last call. If so, it is overloaded and not hung, and killing it would
-   * make things worse.
-   */
+  /** Whether the process has answered a request, or sent more of a reply, since the last call. */
   #hasAnsweredRequests(): boolean {
     const before = this.#answerCount;
-    const port = this.process?.port;
-    this.#answerCount = port === undefined ? 0 : (this.#parts.traffic?.answerCount(port) ?? 0);
+    this.#answerCount = this.#currentAnswerCount;
     return this.#answerCount > before;
   }
 
-  #fail(failure: Failure): void {
-    if (!this.isRetired) this.#parts.onEvent(this, failure);
+  #report(incident: Incident): void {
+    if (!this.isRetired) this.#parts.onEvent(this, incident);
   }
 }

@@ -2,9 +2,20 @@ import type { Proposal } from "./program.ts";
 
 /** The result of one check. `output` says why it has not passed, such as `status 503`. */
 export interface CheckResult {
-  /** `failed`: the process has answered with an error. `unreachable`: it has refused or closed the connection. */
-  readonly outcome: "passed" | "failed" | "unreachable" | "timeout";
+  /**
+   * `failed`: the process has answered with an error. `unreachable`: it has refused or closed the connection. `unknown`: the check
+   * could not be carried out, for a reason that lies outside of the process.
+   */
+  readonly outcome: "passed" | "failed" | "unreachable" | "timeout" | "unknown";
   readonly output: string;
+}
+
+/** How a process has ended. */
+export interface Exit {
+  /** The exit code, or 128 plus the number of a signal. */
+  readonly code: number;
+  /** For people, such as `exited with code 1`. */
+  readonly reason: string;
 }
 
 /** A started program, with all processes that it has started in turn. */
@@ -12,8 +23,8 @@ export interface RunningProcess {
   readonly pid: number;
   /** The port at 127.0.0.1 on which the program must listen. Undefined for a background worker, which serves no requests. */
   readonly port: number | undefined;
-  /** Resolves when its main process has ended, with words such as `exited with code 1`. Never rejects. */
-  readonly exited: Promise<string>;
+  /** Resolves when its main process has ended. Never rejects. */
+  readonly exited: Promise<Exit>;
   /** Runs the program's check once, within a time limit. Resolves early if the signal aborts. Never rejects. */
   check(signal: AbortSignal): Promise<CheckResult>;
   /**
@@ -54,6 +65,6 @@ export interface Launcher {
    * @throws Error if there is no such folder.
    */
   resolveFolder(proposal: Proposal): string;
-  /** Rejects if the program cannot be run. */
+  /** Rejects if the program cannot be run. The error or its `cause` has the `code` of the system, if there is one. */
   start(launch: Launch): Promise<RunningProcess>;
 }

@@ -6,11 +6,12 @@ import { integer, list, object, oneOf, optional, text, time, when } from "@diste
  * The life of a process under `dister run`.
  * - `starting`: it runs, but has not passed its check yet.
  * - `serving`: it passes its check, and gets requests.
+ * - `busy`: it has passed its check, but answers nothing at present. It gets requests only while no other process passes.
  * - `failing`: its check fails. It gets requests only while no other process passes.
  * - `draining`: it gets no new requests, and finishes the open ones.
  * - `stopping`: it has received its stop signal.
  */
-export type ProcessState = "starting" | "serving" | "failing" | "draining" | "stopping";
+export type ProcessState = "starting" | "serving" | "busy" | "failing" | "draining" | "stopping";
 
 /** One process, or the slot of a process that has ended and will be started again. */
 export interface ProcessReport {
@@ -35,8 +36,8 @@ export interface ProcessReport {
   /** Why the check fails, for a `failing` process. */
   readonly output?: string | undefined;
   /**
-   * How often a process with this number has failed and was restarted since the supervisor started. Replacements by a new version
-   * do not count.
+   * How often a process with this number has failed and was restarted since the supervisor started. Replacements by a new version,
+   * and planned exits, do not count.
    */
   readonly restarts: number;
   /** The last failure of a process with this number. `reason` reads like `exited with code 1`; `at` is ISO 8601. */
@@ -57,7 +58,7 @@ const PROCESSES_MAX = 1_000;
 
 const PROCESS = object<ProcessReport>({
   number: integer(),
-  state: oneOf("starting", "serving", "failing", "draining", "stopping", "waiting"),
+  state: oneOf("starting", "serving", "busy", "failing", "draining", "stopping", "waiting"),
   role: optional(oneOf("canary", "standby")),
   pid: optional(integer()),
   version: optional(text),

@@ -19,11 +19,15 @@ export interface Seat extends Pick<ProcessReport, "number"> {
   canary?: Child | undefined;
   /**
    * During a rollout: the last old process that the new version has replaced. It keeps running without ordinary requests, and
-   * becomes `current` again if the rollout is undone.
+   * becomes `current` again if the rollout is undone. A worker keeps taking jobs.
    */
   standby?: Child | undefined;
-  /** The number of processes that have failed in a row in this seat. */
+  /** The number of processes that have crashed in a row in this seat, each before it had served for a while. */
   failureCount: number;
+  /** The number of processes in a row that have never worked. Only these delay the next start. */
+  failedStartCount: number;
+  /** Set after a planned exit, until a process fails or another version comes. The seat has served without a fault since then. */
+  renewal?: Pick<Child, "version" | "servingSinceMs"> | undefined;
   /** No process is started before this time. */
   notBeforeMs: number;
   restarts: number;
@@ -36,19 +40,30 @@ export const CRASH_LOOP_FAILURES = 3;
 const CANARY_SHARE = 0.25;
 
 export function newSeat(number: number): Seat {
-  return { number, failureCount: 0, notBeforeMs: 0, restarts: 0 };
+  return { number, failureCount: 0, failedStartCount: 0, notBeforeMs: 0, restarts: 0 };
 }
 
 export function isCrashLooping({ failureCount }: Seat): boolean {
   return failureCount >= CRASH_LOOP_FAILURES;
 }
 
+/** Whether a seat waits for a process that will probably work. */
+export function isExpecting({ current, failedStartCount }: Seat): boolean {
+  return (current?.state ?? "starting") === "starting" && failedStartCount < CRASH_LOOP_FAILURES;
+}
+
+/** Returns the version with which a seat serves. The pause after a planned exit counts as serving. */
+export function servedVersion({ current, renewal }: Seat): Candidate | undefined {
+  if (current?.state === "serving") return current.version;
+  return current?.state === "failing" ? undefined : renewal?.version;
+}
+
 /**
  * Returns where the proxy should send requests. It takes the first of these that exists:
- * 1. the processes that pass their check;
+ * 1. the processes that pass their check, and among them the busy ones only if there is no other;
  * 2. the processes that answer their check with an error;
  * 3. a process that is about to start, for which the requests are held;
- * 4. the processes that do not answer, which may only be busy.
+ * 4. the processes that have stopped answering their check.
  * @param target - the version that is started in empty seats.
  */
 export function routeOf(seats: readonly Seat[], target: Candidate | undefined, trial: RunningTrial | undefined): Route {
@@ -58,16 +73,17 @@ export function routeOf(seats: readonly Seat[], target: Candidate | undefined, t
   const forwardTo = (isChosen: (child: Child) => boolean): Route | undefined => {
     const wanted = portsOf(seated, (child) => isChosen(child) && !isUndone(child));
     const undone = portsOf(seated, (child) => isChosen(child) && isUndone(child));
-    const [ports, overflow] = wanted.length > 0 ? [wanted, undone] : [undone, []];
+    const group = wanted.length > 0 ? wanted : undone;
+    const free = portsOf(seated, ({ isBusy }) => !isBusy).filter((port) => group.includes(port));
+    const ports = free.length > 0 ? free : group;
     if (ports.length === 0) return undefined;
+    const overflow = group === wanted ? undone : [];
     return { kind: "forward", ports, overflow, trial: trial && trialRoute(seats, trial, ports.length) };
   };
-  const isExpected = (seat: Seat): boolean =>
-    (seat.current?.state ?? "starting") === "starting" && !isCrashLooping(seat);
   return (
     forwardTo(({ state }) => state === "serving") ??
     forwardTo(({ state, result }) => state === "failing" && result?.outcome === "failed") ??
-    (target !== undefined && seats.some(isExpected)
+    (target !== undefined && seats.some(isExpecting)
       ? { kind: "hold", limitMs: target.proposal.program.startTimeoutMs }
       : undefined) ??
     forwardTo(({ state }) => state === "failing") ?? { kind: "refuse" }
@@ -97,7 +113,7 @@ export function processReports(seats: readonly Seat[], children: readonly Child[
     const seat = seats.find((one) => one.number === number);
     return {
       number,
-      state,
+      state: state === "serving" && child.isBusy ? "busy" : state,
       role: (["canary", "standby"] as const).find((role) => seat?.[role] === child),
       pid: process?.pid,
       version: version.proposal.label,

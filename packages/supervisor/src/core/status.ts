@@ -8,9 +8,11 @@ export interface SupervisorStatus {
   readonly processes: readonly ProcessReport[];
   /**
    * True if a process passes its check. For a program that must not run twice, it also stays true during the gap in which a
-   * healthy process is replaced.
+   * healthy process is replaced. So it does while a process starts again after a planned exit.
    */
   readonly isHealthy: boolean;
+  /** Every process that has passed its check is busy, and answers nothing at present. */
+  readonly isBusy: boolean;
   /** A process keeps failing soon after each start. */
   readonly isCrashLooping: boolean;
   /** The version that all processes run, or are being replaced with. Undefined while there is nothing to run. */

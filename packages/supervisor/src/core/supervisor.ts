@@ -1,7 +1,17 @@
 import type { Timer } from "@dister/types";
-import { Child, type ChildParts, FAILED_CHECKS_MAX, type Failure } from "./child.ts";
+import { BLAME, type Incident } from "./blame.ts";
+import { Child, type ChildParts, FAILED_CHECKS_MAX } from "./child.ts";
 import { countOf, type Proposal } from "./program.ts";
-import { CRASH_LOOP_FAILURES, isCrashLooping, newSeat, processReports, routeOf, type Seat } from "./seats.ts";
+import {
+  CRASH_LOOP_FAILURES,
+  isCrashLooping,
+  isExpecting,
+  newSeat,
+  processReports,
+  routeOf,
+  type Seat,
+  servedVersion,
+} from "./seats.ts";
 import type { SupervisorStatus, TrialStatus } from "./status.ts";
 import { type Candidate, Versions, type Wanted } from "./versions.ts";
 
@@ -19,7 +29,7 @@ export interface SupervisorComponents extends Pick<ChildParts, "clock" | "launch
   readonly takeTurn?: (signal: AbortSignal) => Promise<void>;
 }
 
-/** The delay before a process is started again. It doubles with each failure in a row. */
+/** The delay before a process is started again. It doubles with each start in a row that has failed. */
 const RESTART = { firstMs: 100, maxMs: 15_000 };
 /** Milliseconds of serving after which earlier failures of a seat are forgotten. */
 const STEADY_MS = 30_000;
@@ -56,8 +66,8 @@ export class Supervisor {
   #target: Candidate | undefined;
   /** The last fallback that `onProven` has received. */
   #proven: Proposal | undefined;
-  /** How many replacements have failed in a row, and the time before which no further one starts. */
-  #successors = { failureCount: 0, notBeforeMs: 0 };
+  /** How many replacements or canaries have failed in a row, and the time before which no further one starts. */
+  #successors = { failedStartCount: 0, notBeforeMs: 0 };
   /**
    * Present while the serving process of a program that must not run twice is being replaced. Machines do this one at a time: the
    * state is `waiting` until it is this machine's turn, and `taken` once the old process may stop.
@@ -99,10 +109,11 @@ export class Supervisor {
 
   get status(): SupervisorStatus {
     const { checkIntervalMs = 0, checkTimeoutMs = 0 } = this.#target?.proposal.program ?? {};
-    const isServing = this.#seats.some(({ current }) => current?.state === "serving");
+    const serving = this.#seats.filter((seat) => servedVersion(seat) !== undefined);
     return {
       processes: processReports(this.#seats, [...this.#children]),
-      isHealthy: isServing || this.#turn?.state === "taken",
+      isHealthy: serving.length > 0 || this.#turn?.state === "taken",
+      isBusy: serving.length > 0 && serving.every(({ current }) => current?.isBusy),
       isCrashLooping: this.#seats.some(isCrashLooping),
       target: this.#target?.proposal,
       count: this.#count,
@@ -124,8 +135,7 @@ export class Supervisor {
   }
 
   get #readyCount(): number {
-    return this.#keptSeats.filter(({ current }) => current?.state === "serving" && current.version === this.#target)
-      .length;
+    return this.#keptSeats.filter((seat) => servedVersion(seat) === this.#target).length;
   }
 
   get #isChanging(): boolean {
@@ -143,10 +153,13 @@ export class Supervisor {
     const { failures = 0, clientErrors = 0, requests = 0 } = observed?.comparison?.canary ?? {};
     const isSuspect = failures > 0 || clientErrors > requests / 2;
     const hasSwitched = this.#target === trial.version && !this.#isChanging && this.#readyCount === this.#count;
+    // A busy process is not to blame, but it may also be frozen. So the trial stands still until the process answers.
+    const isInDoubt = [...this.#children].some(({ version, isBusy }) => version === trial.version && isBusy);
+    const isComplete = (hasSwitched || canary?.state === "serving") && !isInDoubt;
     return {
       ...observed,
       id: proposal.id,
-      step: hasSwitched || canary?.state === "serving" ? trial.step : isFetched ? "fetch" : undefined,
+      step: isComplete ? trial.step : isFetched ? "fetch" : undefined,
       refusal: refusal?.reason,
       output: refusal?.output ?? (isSuspect ? canary?.process?.lastLines?.() : undefined),
     };
@@ -210,8 +223,8 @@ export class Supervisor {
       this.#versions.prove(target);
     }
     if (last?.proposal.id === target.proposal.id) return;
-    this.#successors = { failureCount: 0, notBeforeMs: 0 };
-    for (const seat of this.#seats) Object.assign(seat, { failureCount: 0, notBeforeMs: 0 });
+    this.#successors = { failedStartCount: 0, notBeforeMs: 0 };
+    for (const seat of this.#seats) Object.assign(seat, { failureCount: 0, failedStartCount: 0, notBeforeMs: 0 });
   }
 
   /**
@@ -233,7 +246,7 @@ export class Supervisor {
       } else this.#retire(seat, canary);
     }
     const mayStart = wanted !== undefined && !this.#isBlocked(wanted) && this.#roomFor(wanted, nowMs) > 0;
-    if (mayStart) seat.canary ??= this.#start(seat, wanted);
+    if (mayStart && nowMs >= this.#successors.notBeforeMs) seat.canary ??= this.#start(seat, wanted);
   }
 
   /** Stops the standby when the trial is stored, and gives it requests again when the trial is undone. */
@@ -252,11 +265,11 @@ export class Supervisor {
 
   /**
    * Takes an old process out of use, because its replacement is ready. During a trial, the last such process keeps running as
-   * the standby. A worker is never kept, because it would keep taking jobs.
+   * the standby. So jobs keep being done while a new worker without a check is still booting.
    */
   #makeWay(seat: Seat, old: Child): void {
     const isLast = this.#keptSeats.every((other) => other === seat || !(this.#isOutdated(other) || other.standby));
-    const isWanted = this.#target!.isTrial && this.#components.traffic !== undefined && isLast;
+    const isWanted = this.#target!.isTrial && isLast;
     if (!isWanted || old.state !== "serving" || old.version.isTrial) return this.#retire(seat, old);
     seat.standby = old;
     seat.current = undefined;
@@ -267,6 +280,7 @@ export class Supervisor {
     for (const child of [seat.current, seat.successor]) {
       if (child !== undefined && child.version.proposal.id === target?.proposal.id) child.version = target;
     }
+    if (seat.renewal?.version !== target) seat.renewal = undefined;
     if (seat.standby !== undefined) this.#advanceStandby(seat, seat.standby);
     for (const child of [seat.current, seat.successor]) {
       if (child === undefined) continue;
@@ -283,7 +297,8 @@ export class Supervisor {
     const isDue = target !== undefined && seat.number <= this.#count && nowMs >= seat.notBeforeMs;
     if (seat.current === undefined && isDue && !this.#isBlocked(target)) seat.current = this.#start(seat, target);
     if (seat.current?.state !== "serving") return;
-    const { version, servingSinceMs } = seat.current;
+    const { version } = seat.current;
+    const servingSinceMs = seat.renewal?.servingSinceMs ?? seat.current.servingSinceMs;
     if (version === target) this.#versions.pass(version);
     if (nowMs - servingSinceMs >= STEADY_MS) seat.failureCount = 0;
     if (nowMs - servingSinceMs >= PROOF_MS && version === target) this.#versions.prove(version);
@@ -333,9 +348,7 @@ export class Supervisor {
       else this.#turn ??= this.#requestTurn();
       return;
     }
-    const isComing = (seat: Seat): boolean =>
-      (seat.current?.state ?? "starting") === "starting" && !isCrashLooping(seat);
-    if (this.#turn?.state === "taken" && this.#keptSeats.some(isComing)) return;
+    if (this.#turn?.state === "taken" && this.#keptSeats.some(isExpecting)) return;
     this.#turn?.end.abort();
     this.#turn = undefined;
   }
@@ -359,8 +372,8 @@ export class Supervisor {
   }
 
   #start(seat: Seat, version: Candidate): Child {
-    const onEvent = (child: Child, failure?: Failure): void => {
-      if (failure !== undefined) this.#handleFailure(seat, child, failure);
+    const onEvent = (child: Child, incident?: Incident): void => {
+      if (incident !== undefined) this.#handleIncident(seat, child, incident);
       if (child.hasEnded) this.#children.delete(child);
       this.#advance();
     };
@@ -376,30 +389,48 @@ export class Supervisor {
     }
   }
 
-  #handleFailure(seat: Seat, child: Child, { kind, reason }: Failure): void {
+  #handleIncident(seat: Seat, child: Child, incident: Incident): void {
     const { clock, log } = this.#components;
+    const { kind, reason } = incident;
+    const { isReplaced, blames } = BLAME[kind];
     const { version } = child;
     const nowMs = clock.nowMs();
-    log(`${child.name} ${reason}`);
-    // Do not blame a stored version for a check that passed and then begins to fail. The cause is usually a dependency, such as a
-    // database.
-    const isBlamed = kind !== "check" || version.isTrial;
-    const cause = { reason: `a process ${reason}`, output: child.process?.lastLines?.() };
-    if (isBlamed && this.#versions.fail(version, cause, nowMs) && this.#versions.target(nowMs) !== version) {
-      log(`giving up on ${version.proposal.label}${version.isTrial ? "" : " for now"}`);
+    if (!child.isRetired) log(`${child.name} ${reason}`);
+    if (blames === "any version" || (blames === "a trial" && version.isTrial)) {
+      const cause = { reason: `a process ${reason}`, output: child.process?.lastLines?.() };
+      if (this.#versions.fail(version, cause, nowMs) && this.#versions.target(nowMs) !== version)
+        log(`giving up on ${version.proposal.label}${version.isTrial ? "" : " for now"}`);
     }
-    const isSuccessor = child === seat.successor;
-    // A process that answers with errors keeps its seat, because a restart would not bring a failed database back.
-    if (!isSuccessor && (kind === "check" || kind === "never-passed")) return;
+    if (child === seat.current) {
+      const servingSinceMs = seat.renewal?.servingSinceMs ?? child.servingSinceMs;
+      const isRenewed = kind === "plannedExit" && child.state === "serving";
+      seat.renewal = isRenewed ? { version, servingSinceMs } : undefined;
+    }
+    // A replacement that fails its check does not keep its place, because the process that it was to replace still serves.
+    if (isReplaced || child === seat.successor) this.#replace(seat, child, incident);
+  }
 
-    seat.lastEnd = { reason, at: new Date(clock.wallMs()).toISOString() };
-    if (child === seat.canary || child === seat.standby) return this.#retire(seat, child);
-    const failures = isSuccessor ? this.#successors : seat;
+  /** Retires a process after an incident, and sets the time of the next start. */
+  #replace(seat: Seat, child: Child, { kind, reason }: Incident): void {
+    const { clock } = this.#components;
+    const { version } = child;
+    const isPlanned = kind === "plannedExit";
+    if (!isPlanned) seat.lastEnd = { reason, at: new Date(clock.wallMs()).toISOString() };
     // A process that hung for its whole start time counts as a crash loop at once, because its callers have already waited too
     // long.
-    failures.failureCount += kind === "hang" && !version.hasPassed ? CRASH_LOOP_FAILURES : 1;
-    failures.notBeforeMs = nowMs + Math.min(RESTART.firstMs * 2 ** (failures.failureCount - 1), RESTART.maxMs);
-    if (!isSuccessor) seat.restarts++;
+    const weight = kind === "neverAnswered" && !version.hasPassed ? CRASH_LOOP_FAILURES : 1;
+    if (child === seat.current && BLAME[kind].isCrash) {
+      seat.restarts++;
+      seat.failureCount += weight;
+    }
+    const starts = child === seat.current ? seat : this.#successors;
+    // No process follows a standby, and a trial that is given up must not delay the next one.
+    const isFollowed = child !== seat.standby && !(version.isTrial && version.refusal !== undefined);
+    if (isFollowed) {
+      starts.failedStartCount = isPlanned || child.hasWorked ? 0 : starts.failedStartCount + weight;
+      const delayMs = RESTART.firstMs * 2 ** Math.max(0, starts.failedStartCount - 1);
+      starts.notBeforeMs = clock.nowMs() + Math.min(delayMs, RESTART.maxMs);
+    }
     this.#retire(seat, child);
     // If the version has never worked, resolve its folder again at the next start, because someone may repair it by moving a
     // symbolic link.

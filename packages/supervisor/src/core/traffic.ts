@@ -71,7 +71,12 @@ export interface Traffic {
    * @param limitMs - the time that open requests get to finish. Then the proxy closes them one by one.
    */
   drain(port: number, limitMs: number): Promise<void>;
-  /** Returns how many requests the process at a port has answered. A process that still answers is busy, and does not hang. */
+  /**
+   * Closes the long-lived connections of a drained process one by one, and forgets the process. A drain leaves such connections,
+   * for example WebSockets, so that the program can say goodbye.
+   */
+  disconnect(port: number): void;
+  /** Returns how many replies, and later parts of replies, the process at a port has sent. While that grows, it is not frozen. */
   answerCount(port: number): number;
   /** Returns what the proxy has recorded for the trial with this {@link TrialRoute.id}. */
   observed(trialId: string): Observed;

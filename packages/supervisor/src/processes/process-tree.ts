@@ -63,12 +63,15 @@ export interface ProcessTree {
 export class StartError extends DisterError {
   /** As a shell reports it: 127 if the command does not exist, otherwise 126. */
   readonly exitCode: number;
+  override readonly cause: NodeJS.ErrnoException;
 
-  constructor(file: string, code: string | undefined) {
+  constructor(file: string, cause: NodeJS.ErrnoException) {
+    const { code } = cause;
     const reason = START_PROBLEMS[code ?? ""];
     const message = `cannot run ${JSON.stringify(file)}: ${reason === undefined ? code : `${reason} (${code})`}`;
     const hint = code === "ENOENT" && /[ =]/.test(file) ? ". To run a shell command line, put sh -c before it" : "";
     super("DISTER_ERR_INVALID", {}, { message: message + hint });
+    this.cause = cause;
     this.exitCode = code === "ENOENT" ? NOT_FOUND : NOT_EXECUTABLE;
   }
 }
@@ -132,7 +135,7 @@ export async function startTree(command: readonly string[], options: TreeOptions
   } catch (error) {
     guard.dismiss();
     for (const reader of readers ?? []) reader.destroy();
-    throw new StartError(file, (error as NodeJS.ErrnoException).code);
+    throw new StartError(file, error as Error);
   } finally {
     for (const descriptor of pipes?.flatMap(({ writer, spareReader }) => [writer, spareReader]) ?? [])
       closeSync(descriptor);

@@ -17,6 +17,7 @@ import {
 } from "@dister/model";
 import { writtenAddress } from "@dister/types";
 import { assertPrivatePath, pathProblem, systemClock } from "@dister/types/system";
+import { isShortage } from "../core/blame.ts";
 import type { CheckResult, FetchFailure, Launch, Launcher, RunningProcess } from "../core/launcher.ts";
 import type { Program, Proposal } from "../core/program.ts";
 import { maskedLines } from "./masking.ts";
@@ -270,7 +271,7 @@ export class SystemLauncher implements Launcher {
     return {
       pid: tree.pid,
       port,
-      exited: output.exited.then(endText),
+      exited: output.exited.then((code) => ({ code, reason: endText(code) })),
       lastLines: () => output.lastLines(),
       check: async (signal) => {
         let result = await checkOnce(program, { port, options, hasPassed }, signal);
@@ -366,7 +367,7 @@ async function runCheck(
   const tree = await startTree(shellCommand(command), { ...options, output: "ignore", graceMs: 0 }).catch(
     (error: Error) => error,
   );
-  if (tree instanceof Error) return { outcome: "failed", output: tree.message };
+  if (tree instanceof Error) return { outcome: isShortage(tree) ? "unknown" : "failed", output: tree.message };
   const code = await finish(tree, timeoutMs, signal);
   if (code === undefined)
     return { outcome: "timeout", output: `the check command took more than ${durationText(timeoutMs)}` };
@@ -389,6 +390,8 @@ function resultOf({ ok, failure, output }: ProbeResult): CheckResult {
   if (ok) return { outcome: "passed", output };
   if (failure === "rejected") return { outcome: "failed", output };
   if (failure === "timeout") return { outcome: "timeout", output };
+  // No network lies between this process and its program, so the trouble is that of this process.
+  if (failure === "unreachable") return { outcome: "unknown", output };
   return { outcome: "unreachable", output: failure === "refused" ? NOT_LISTENING : output };
 }
 

@@ -1,141 +1,105 @@
 /** One attempt to have one process answer an HTTP request. What follows from its outcome is decided in exchange.ts. */
-import {
-  type ClientRequest,
-  type IncomingMessage,
-  type InformationEvent,
-  type OutgoingMessage,
-  request,
-} from "node:http";
-import { Socket } from "node:net";
-import { HEADER_BYTES_MAX, hasBody, hasUnknownCoding, trailersOf } from "./headers.ts";
-import type { IdlePool } from "./idle-pool.ts";
-import { connectToProcess, UploadSocket } from "./sockets.ts";
+import { BadMessage, parseReply, type ReplyHead } from "./message-head.ts";
+import { MessageReader } from "./message-reader.ts";
+import type { RetryCause } from "./router.ts";
+import { ProgramSocket } from "./sockets.ts";
 
-export type Outcome =
-  /** The headers of the reply have arrived. Its body is still unread. */
-  | { readonly kind: "reply"; readonly reply: IncomingMessage }
-  /** The process has accepted an upgrade, and the socket now carries the other protocol. */
-  | { readonly kind: "upgraded"; readonly reply: IncomingMessage; readonly socket: Socket }
-  /** No connection could be opened. Nothing was sent, and the body of the request is still unread. */
-  | { readonly kind: "refused" }
-  /** The connection ended without a valid reply. The process may have acted on the request. */
-  | { readonly kind: "broken"; readonly isSilent: boolean; readonly reason: string };
-
-export interface AttemptOptions {
-  readonly port: number;
-  readonly request: IncomingMessage;
-  /** The headers for the process, without `Connection`. */
-  readonly headers: readonly string[];
-  /** `pooled` may use a kept-alive connection. `fresh` and `upgrade` open a connection that carries only this request. */
-  readonly connection: "pooled" | "fresh" | "upgrade";
-  readonly pool: IdlePool;
-  /** Gets each reply with a status below 200, except 101. */
-  readonly inform: (information: InformationEvent) => void;
-  /** Called once, and never before the constructor returns or after `cancel`. */
-  readonly settle: (outcome: Outcome) => void;
+/** What an attempt tells its owner. Nothing is called before the constructor returns, or after `cancel`, `detach`, or `onFailure`. */
+export interface AttemptListener {
+  /** The connection is open, or takes bytes again. */
+  onWritable(): void;
+  /** The head of a reply has arrived. A status below 200 is followed by another head. */
+  onHead(reply: ReplyHead): void;
+  /** Bytes have arrived. After the final head, the listener reads the body from {@link Attempt.reader}. */
+  onBytes(): void;
+  /** With `broken`, the process may have acted on the request. */
+  onFailure(cause: RetryCause | "broken", reason: string): void;
 }
 
-const CONNECTION_HEADER = { pooled: "keep-alive", fresh: "close", upgrade: "Upgrade" };
+/** The most replies with a status below 200 before the final reply. */
+const INTERIM_COUNT_MAX = 16;
 
-/** Sends one request to one process. It settles exactly once, unless it is canceled first. */
+/**
+ * Each attempt has a connection of its own, as with nginx by default. So no request can meet a connection that its program is just
+ * closing, no stray bytes can become another caller's reply, and no idle connection occupies a thread of the program.
+ */
 export class Attempt {
-  readonly #options: AttemptOptions;
-  /**
-   * The connection to the process. Undefined once it has been returned to the pool of idle connections, or handed over after an
-   * upgrade such as a WebSocket.
-   */
-  #socket: Socket | undefined;
-  #isSettled = false;
+  readonly port: number;
+  readonly socket: ProgramSocket;
+  readonly reader = new MessageReader();
+  readonly #method: string;
+  readonly #listener: AttemptListener;
+  #state: "connecting" | "awaiting-reply" | "reading-body" | "reading-until-close" | "over" = "connecting";
+  #interimCount = 0;
 
-  constructor(options: AttemptOptions) {
-    this.#options = options;
-    const { port, pool, connection } = options;
-    this.#socket = connection === "pooled" ? pool.take(port) : undefined;
-    if (this.#socket !== undefined) {
-      this.#send(this.#socket);
-      return;
-    }
-    const connected = (isOpen: boolean): void =>
-      isOpen ? this.#send(this.#socket!) : this.#settle({ kind: "refused" });
-    this.#socket = connectToProcess(port, connected, connection === "fresh" ? UploadSocket : Socket);
+  constructor(port: number, method: string, listener: AttemptListener) {
+    this.port = port;
+    this.#method = method;
+    this.#listener = listener;
+    this.socket = new ProgramSocket(port);
+    this.socket.on("connect", this.#onWritable).on("drain", this.#onWritable);
+    this.socket.on("data", this.#onData).on("end", this.#onEnd).on("close", this.#onEnd);
   }
 
-  /** Closes the connection if the attempt still uses it, so that the process sees that its caller has left. */
+  get isOpen(): boolean {
+    return this.#state !== "connecting" && this.#state !== "over";
+  }
+
+  /** Closes the connection, so that the process sees if its caller has left. */
   cancel(): void {
-    this.#isSettled = true;
-    this.#socket?.destroy();
+    this.#state = "over";
+    this.socket.destroy();
   }
 
-  #settle(outcome: Outcome): void {
-    if (this.#isSettled) return;
-    this.#isSettled = true;
-    this.#options.settle(outcome);
+  /** Hands the socket over after an upgrade, such as a WebSocket. */
+  detach(): void {
+    this.#state = "over";
+    this.socket.off("connect", this.#onWritable).off("drain", this.#onWritable);
+    this.socket.off("data", this.#onData).off("end", this.#onEnd).off("close", this.#onEnd);
   }
 
-  #send(socket: Socket): void {
-    const { request: incoming, connection } = this.#options;
-    const headers = [...this.#options.headers, "Connection", CONNECTION_HEADER[connection]];
-    if (connection === "upgrade") headers.push("Upgrade", incoming.headers.upgrade!);
-    const { method, url: path } = incoming;
-    try {
-      const outgoing = request({
-        method,
-        path,
-        headers,
-        maxHeaderSize: HEADER_BYTES_MAX,
-        createConnection: () => socket,
-      });
-      outgoing.maxHeadersCount = 0;
-      outgoing.shouldKeepAlive = connection === "pooled";
-      this.#awaitReply(outgoing, socket);
-      if (hasBody(incoming)) relayBody(incoming, outgoing);
-      else outgoing.end();
-    } catch (error) {
-      // Sending can throw, because Node.js validates what it sends more strictly than what it receives, above all under
-      // --insecure-http-parser.
-      process.nextTick(() => this.#settle({ kind: "broken", isSilent: false, reason: (error as Error).message }));
-    }
-  }
-
-  #awaitReply(outgoing: ClientRequest, socket: Socket): void {
-    const { port, pool, connection, inform } = this.#options;
-    const bytesBefore = socket.bytesRead;
-    let reason = "the reply is not valid";
-    outgoing.on("error", (error) => {
-      reason = error.message;
-    });
-    outgoing.on("information", inform);
-    outgoing.on("response", (reply) => {
-      if (reply.statusCode! < 200 || hasUnknownCoding(reply)) socket.destroy();
-      // After this tick the parser has read all that arrived with the headers, so a short reply can be passed on in one write.
-      else process.nextTick(() => this.#settle({ kind: "reply", reply }));
-    });
-    outgoing.on("close", () => {
-      this.#settle({ kind: "broken", isSilent: socket.bytesRead === bytesBefore, reason });
-      if (connection !== "pooled" || !socket.writable) return;
-      this.#socket = undefined;
-      pool.put(port, socket);
-    });
-    if (connection !== "upgrade") return;
-    outgoing.on("upgrade", (reply, _, head) => {
-      this.#socket = undefined;
-      socket.unshift(head);
-      this.#settle({ kind: "upgraded", reply, socket });
-    });
-  }
-}
-
-/** Passes on the body and the trailers of a request or a reply, with backpressure. The headers are sent at once. */
-export function relayBody(from: IncomingMessage, to: OutgoingMessage): void {
-  const end = (): void => {
-    if (from.rawTrailers.length > 0) to.addTrailers(trailersOf(from));
-    to.end();
+  readonly #onWritable = (): void => {
+    if (this.#state === "connecting") this.#state = "awaiting-reply";
+    if (this.isOpen) this.#listener.onWritable();
   };
-  if (from.complete) {
-    for (let chunk = from.read(); chunk !== null; chunk = from.read()) to.write(chunk);
-    return end();
+
+  readonly #onData = (bytes: Buffer): void => {
+    this.reader.push(bytes);
+    try {
+      while (this.#state === "awaiting-reply" && !this.reader.needsBytes) this.#readHead();
+      if (this.isOpen) this.#listener.onBytes();
+    } catch (error) {
+      if (!(error instanceof BadMessage)) throw error;
+      this.#fail("broken", error.message);
+    }
+  };
+
+  #readHead(): void {
+    const lines = this.reader.readLines();
+    if (lines === undefined) return;
+    const reply = parseReply(lines, this.#method);
+    if (reply.status >= 200) {
+      this.#state = reply.framing === "close" ? "reading-until-close" : "reading-body";
+      this.reader.startBody(reply.framing);
+    } else if (++this.#interimCount > INTERIM_COUNT_MAX) throw new BadMessage("there are too many interim replies");
+    this.#listener.onHead(reply);
   }
-  // Send the headers with an empty write. `flushHeaders` would change header bytes above 127.
-  to.write("", "latin1");
-  from.on("end", end).pipe(to, { end: false });
+
+  readonly #onEnd = (): void => {
+    const { error, errored, bytesRead, refusal } = this.socket;
+    const reason = error?.message ?? "the connection was closed before the reply was complete";
+    if (this.#state === "over") return;
+    if (this.#state === "connecting") return this.#fail(refusal, reason);
+    if (this.#state === "reading-until-close" && !errored) {
+      this.reader.startBody(0);
+      return this.#listener.onBytes();
+    }
+    // The system resets a connection that is closed with unread bytes. A process that has read the request leaves a plain end.
+    this.#fail(error !== undefined && bytesRead === 0 ? "unread" : "broken", reason);
+  };
+
+  #fail(cause: RetryCause | "broken", reason: string): void {
+    this.cancel();
+    this.#listener.onFailure(cause, reason);
+  }
 }

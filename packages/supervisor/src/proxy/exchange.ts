@@ -1,79 +1,99 @@
 /** Takes one HTTP request through the proxy: its attempts, and the reply that its caller gets. */
-import { type IncomingMessage, type InformationEvent, type ServerResponse, STATUS_CODES } from "node:http";
 import type { Socket } from "node:net";
-import { Attempt, type Outcome, relayBody } from "./attempt.ts";
-import { hasBody, interimReply, replyHeaders } from "./headers.ts";
-import type { IdlePool } from "./idle-pool.ts";
-import type { RoutedRequest, Router } from "./router.ts";
-import { breakOff, destroy, splice } from "./sockets.ts";
+import { Attempt, type AttemptListener } from "./attempt.ts";
+import { interimText, nextBytes, replyText } from "./headers.ts";
+import { BadMessage, type ReplyHead } from "./message-head.ts";
+import type { MessageReader } from "./message-reader.ts";
+import { isEventStream, type RequestTraits } from "./request-traits.ts";
+import type { RetryCause, RoutedRequest, Router } from "./router.ts";
+import { isBlocked, type ProgramSocket, setPaused } from "./sockets.ts";
 
 /** The objects that all HTTP requests in a proxy share. */
 export interface ExchangeContext {
   readonly router: Router;
-  readonly pool: IdlePool;
   readonly log: (line: string) => void;
-  /** True while the port is closed. Each reply then tells its caller to close the connection. */
-  readonly isClosing: () => boolean;
 }
 
-/** The path of a script, style, font, or image, whose name may contain a hash of its content or of its build. */
-const ASSET_PATH =
-  /^[^?]*\.(?:m?js|css|map|wasm|woff2?|[ot]tf|eot|svg|png|jpe?g|gif|webp|avif|ico|mp[34]|webm)(?:\?|$)/i;
-/**
- * The path of a JSON asset. JSON usually comes from an API, so it counts as an asset only in the folder of a framework, such as
- * `/_next/`.
- */
-const DATA_PATH = /^\/_\w+\/[^?]*\.json(?:\?|$)/;
-/** The requests of socket.io and Engine.IO. They stand in for a WebSocket, and only the process that knows their session can answer them. */
-const SOCKET_IO = /[?&]EIO=\d/;
+/** What an exchange needs of its caller's connection. Each of the last four methods ends the exchange. */
+export interface Caller {
+  readonly socket: Socket;
+  /** Contains the body of the request. */
+  readonly reader: MessageReader;
+  /** Whether a reply that begins now can leave the connection open. */
+  readonly canKeepAlive: boolean;
+  /** Tells the connection that bytes can move, or have moved. */
+  advance(): void;
+  /** Makes the connection long-lived. Returns false if the proxy has no room for that. */
+  prolong(): boolean;
+  /** The reply has been written. */
+  complete(keepsAlive: boolean): void;
+  /** Sends a reply of the proxy itself. */
+  answer(status: number): void;
+  /** Joins the connection to a process that has accepted an upgrade. The router keeps the request until the tunnel closes. */
+  tunnel(program: ProgramSocket): void;
+  breakOff(): void;
+}
 
-/**
- * One HTTP request in the proxy. It has at most one attempt at a time, and ends when its response closes.
- *
- * A program may close a kept-alive connection just as a request is sent on it, and nobody can tell whether it has acted on that
- * request. So only a request that can safely be repeated uses such a connection, and its one retry gets a fresh connection.
- */
-export class Exchange implements RoutedRequest {
+/** One HTTP request in the proxy. It has at most one attempt at a time. */
+export class Exchange implements RoutedRequest, AttemptListener {
   readonly kind: RoutedRequest["kind"];
+  readonly affinity: RoutedRequest["affinity"];
   readonly #context: ExchangeContext;
-  readonly #response: ServerResponse;
-  readonly #caller: Socket;
-  readonly #headers: readonly string[];
-  #connection: "pooled" | "fresh" | "upgrade";
+  readonly #caller: Caller;
+  readonly #request: RequestTraits;
+  /** The head of the request for the program. It is emptied when no further attempt can follow. */
+  #head: string;
   #attempt: Attempt | undefined;
+  /** How much of the request the present attempt has sent. */
+  #sent: "nothing" | "part" | "all" = "nothing";
+  /** Present once the caller's reply has been chosen. `head` is emptied when it is written. */
+  #reply: { head: string; readonly isChunked: boolean; readonly keepsAlive: boolean } | undefined;
+  #wasRepeated = false;
 
-  /** @param response - must already have its socket, which a pipelined request gets only after the reply before it. */
-  constructor(
-    context: ExchangeContext,
-    response: ServerResponse,
-    forwarded: { headers: string[]; isUpgrade: boolean },
-  ) {
-    const request = response.req;
+  constructor(context: ExchangeContext, caller: Caller, request: RequestTraits, head: string) {
     this.#context = context;
-    this.#response = response;
-    this.#caller = request.socket;
-    this.#headers = forwarded.headers;
-    const isRepeatable = (request.method === "GET" || request.method === "HEAD") && !hasBody(request);
-    this.#connection = forwarded.isUpgrade ? "upgrade" : isRepeatable ? "pooled" : "fresh";
-    const isAsset = ASSET_PATH.test(request.url!) || DATA_PATH.test(request.url!);
-    if (!forwarded.isUpgrade && !SOCKET_IO.test(request.url!))
-      this.kind = !isRepeatable ? "single" : isAsset ? "asset" : "repeatable";
-    response.on("close", () => {
-      context.router.finish(this, response.writableEnded);
-      this.cancel();
-    });
+    this.#caller = caller;
+    this.#request = request;
+    this.#head = head;
+    this.kind = request.kind;
+    this.affinity = request.affinity;
+  }
+
+  get hasReplyBegun(): boolean {
+    return this.#reply?.head === "";
+  }
+
+  /** Whether more of the request could be sent to a process now. */
+  get canSend(): boolean {
+    return this.#sent !== "all" && this.#attempt?.isOpen === true && !isBlocked(this.#attempt.socket);
+  }
+
+  /** The head of the request, and the bytes that wait on the side of the program. */
+  get heldBytes(): number {
+    const { reader, socket } = this.#attempt ?? {};
+    return this.#head.length + (reader?.heldBytes ?? 0) + (socket?.writableLength ?? 0);
+  }
+
+  /**
+   * Sends the next part of the request if the process takes it, and reads the reply only while the caller takes that.
+   * @throws BadMessage if the body of the request is not valid.
+   */
+  relay(): void {
+    const attempt = this.#attempt;
+    if (attempt?.isOpen !== true) return;
+    const { reader, socket } = this.#caller;
+    setPaused(attempt.socket, isBlocked(socket));
+    if (!this.canSend) return;
+    const bytes = nextBytes(this.#sent === "nothing" ? this.#head : "", reader, this.#request.isChunked);
+    this.#sent = reader.isBodyComplete ? "all" : "part";
+    if (bytes.length > 0) attempt.socket.write(bytes);
   }
 
   start(port: number): void {
-    this.#attempt = new Attempt({
-      port,
-      request: this.#response.req,
-      headers: this.#headers,
-      connection: this.#connection,
-      pool: this.#context.pool,
-      inform: (information) => this.#inform(information),
-      settle: (outcome) => this.#settle(port, outcome),
-    });
+    this.#sent = "nothing";
+    this.#reply = undefined;
+    this.#attempt = new Attempt(port, this.#request.method, this);
+    if (this.#request.isLongPoll) this.#prolong();
   }
 
   cancel(): void {
@@ -81,64 +101,81 @@ export class Exchange implements RoutedRequest {
   }
 
   reject(): void {
-    answer(this.#response, 503, this.#context.isClosing());
+    this.#caller.answer(503);
   }
 
   cut(): void {
-    breakOff(this.#caller);
+    this.#caller.breakOff();
   }
 
-  #inform(information: InformationEvent): void {
-    // The proxy has already answered "Expect: 100-continue", and HTTP/1.0 has no interim replies.
-    if (information.statusCode === 100 || this.#response.req.httpVersionMinor === 0) return;
-    this.#caller.write(interimReply(information));
+  onWritable(): void {
+    this.#caller.advance();
   }
 
-  #settle(port: number, outcome: Outcome): void {
-    const { router } = this.#context;
-    if (outcome.kind === "refused") return router.retry(this, "refused");
-    if (outcome.kind === "broken") {
-      if (this.#connection !== "pooled" || !outcome.isSilent) return this.#fail(port, outcome.reason);
-      this.#connection = "fresh";
-      return router.retry(this, "broken");
+  onHead(reply: ReplyHead): void {
+    const caller = this.#caller;
+    const { isHttp10 } = this.#request;
+    if (reply.status === 101) return this.#upgrade(reply);
+    if (reply.status < 200) {
+      // The proxy has already answered "Expect: 100-continue".
+      if (reply.status !== 100 && !isHttp10) caller.socket.write(interimText(reply), "latin1");
+      return;
     }
-    if (outcome.kind === "reply") return this.#deliver(port, outcome.reply);
-    router.answered(this);
-    this.#caller.write(interimReply(outcome.reply));
-    this.#caller.off("end", destroy);
-    splice(this.#caller, outcome.socket);
+    if (!this.#context.router.answered(this, reply.status)) return;
+    this.#head = "";
+    if (isEventStream(this.#request, reply) && !this.#prolong()) return;
+    const hasLength = typeof reply.framing === "number";
+    const isChunked = !hasLength && !isHttp10;
+    const keepsAlive = caller.canKeepAlive && (hasLength || isChunked);
+    this.#reply = { head: replyText(reply, { isChunked, keepsAlive }), isChunked, keepsAlive };
   }
 
-  #deliver(port: number, reply: IncomingMessage): void {
-    const response = this.#response;
-    if (reply.destroyed && !reply.complete) return this.#fail(port, "the reply is not complete");
-    if (!this.#context.router.answered(this, reply.statusCode)) return;
-    if (this.#context.isClosing()) response.shouldKeepAlive = false;
-    try {
-      response.writeHead(reply.statusCode!, reply.statusMessage, replyHeaders(reply, response.req));
-    } catch (error) {
-      return this.#fail(port, (error as Error).message);
+  onBytes(): void {
+    const reply = this.#reply;
+    if (reply === undefined) return this.#caller.advance();
+    const { reader } = this.#attempt!;
+    do {
+      const bytes = nextBytes(reply.head, reader, reply.isChunked);
+      reply.head = "";
+      if (bytes.length > 0) this.#caller.socket.write(bytes);
+    } while (!reader.isBodyComplete && !reader.needsBytes);
+    if (reader.isBodyComplete) return this.#caller.complete(reply.keepsAlive);
+    this.#context.router.progressed(this);
+    this.#caller.advance();
+  }
+
+  /**
+   * A request that was not sent goes to another process. A GET or HEAD does so once more if its process has not read it. A request
+   * that was read is not repeated, because it may be what has ended the process.
+   */
+  onFailure(cause: RetryCause | "broken", reason: string): void {
+    const { router, log } = this.#context;
+    if (cause === "refused" || cause === "shortage") return router.retry(this, cause);
+    if (cause === "unread" && !this.#wasRepeated && (this.kind === "repeatable" || this.kind === "asset")) {
+      this.#wasRepeated = true;
+      return router.retry(this, cause);
     }
-    if (!reply.complete) {
-      reply.on("close", () => {
-        if (reply.readableEnded) return;
-        this.#context.router.failed(this);
-        breakOff(this.#caller);
-      });
-    }
-    relayBody(reply, response);
+    if (!this.hasReplyBegun)
+      log(`The process at port ${this.#attempt!.port} did not answer a ${this.#request.method} request: ${reason}`);
+    if (!router.failed(this)) this.#caller.answer(502);
   }
 
-  #fail(port: number, reason: string): void {
-    this.#context.log(`The process at port ${port} did not answer a ${this.#response.req.method} request: ${reason}`);
-    if (!this.#context.router.failed(this)) answer(this.#response, 502, this.#context.isClosing());
+  #upgrade(reply: ReplyHead): void {
+    const attempt = this.#attempt!;
+    const { socket } = this.#caller;
+    if (!this.#request.isUpgrade) throw new BadMessage("the reply switches the protocol unasked");
+    this.#context.router.answered(this);
+    this.#head = "";
+    if (!this.#prolong()) return;
+    attempt.detach();
+    socket.write(Buffer.concat([Buffer.from(interimText(reply), "latin1"), attempt.reader.readRest()]));
+    this.#caller.tunnel(attempt.socket);
   }
-}
 
-/** Sends a reply of the proxy itself. */
-export function answer(response: ServerResponse, status: number, isLast: boolean): void {
-  const body = `${status} ${STATUS_CODES[status]}\n`;
-  if (isLast) response.shouldKeepAlive = false;
-  const headers = { "Content-Type": "text/plain", "Content-Length": body.length, "Cache-Control": "no-store" };
-  response.writeHead(status, STATUS_CODES[status], headers).end(body);
+  #prolong(): boolean {
+    const hasRoom = this.#caller.prolong();
+    if (hasRoom) this.#context.router.prolong(this);
+    else this.#caller.answer(503);
+    return hasRoom;
+  }
 }

@@ -1,12 +1,11 @@
 /**
- * Decides which headers pass the proxy. All lists have the form of `rawHeaders`, with names and values in turn, so that their
- * spelling, order, and repetitions stay as they were sent.
+ * Writes the messages that leave the proxy. Headers keep their spelling, order, and repetitions. The framing is always the proxy's
+ * own, so a program never sees the lengths and chunks that a visitor has written.
  */
-import type { IncomingMessage } from "node:http";
+import { STATUS_CODES } from "node:http";
 import { BlockList, isIPv6 } from "node:net";
-
-/** The limit for the headers of a request or a reply. nginx allows 32 kB by default, and adds some headers of its own. */
-export const HEADER_BYTES_MAX = 64 * 1_024;
+import { type Field, fieldValue, type ReplyHead, type RequestHead } from "./message-head.ts";
+import type { MessageReader } from "./message-reader.ts";
 
 /** Headers that describe one connection, or the framing of a message on it. The proxy writes its own. */
 const HOP_BY_HOP = new Set([
@@ -14,12 +13,11 @@ const HOP_BY_HOP = new Set([
   ...["content-length", "transfer-encoding", "trailer"],
 ]);
 /** Headers that say who the original caller is. CGI and WSGI read an underscore in a name as a hyphen. */
-const FORWARDING = /^(x[-_]forwarded[-_].*|x[-_]real[-_]ip|forwarded)$/;
-/**
- * The methods whose requests need no Content-Length. With any other method, Node.js would send a request without a length as
- * chunked, which some programs cannot read.
- */
+const FORWARDING = /^(?:x[-_]forwarded[-_]|x[-_]real[-_]ip$|forwarded$)/;
+/** The methods whose requests need no Content-Length. Some programs refuse any other method without one. */
 const USUALLY_WITHOUT_BODY = new Set(["GET", "HEAD", "DELETE", "OPTIONS", "TRACE"]);
+/** The most items of a `Connection` header that are read. */
+const OPTIONS_MAX = 16;
 
 /** Returns a function that says whether an address is on loopback, or among some addresses and CIDR ranges. Throws for an invalid one. */
 export function trustedAddresses(peers: readonly string[]): (address: string) => boolean {
@@ -34,88 +32,118 @@ export function trustedAddresses(peers: readonly string[]): (address: string) =>
   return (address) => address === "127.0.0.1" || list.check(address, familyOf(address));
 }
 
-/** Returns the status for a request that the parser has accepted but that a program could misread, or else undefined. */
-export function refusalOf(request: IncomingMessage): number | undefined {
-  if (request.method === "CONNECT") return 405;
-  if (request.httpVersionMajor !== 1) return 505;
-  const isHost = (text: string, index: number) => index % 2 === 0 && text.length === 4 && text.toLowerCase() === "host";
-  if (request.rawHeaders.filter(isHost).length > 1 || /[\s/\\]/.test(request.headers.host ?? "")) return 400;
-  if (request.headers["transfer-encoding"] !== undefined && request.httpVersionMinor === 0) return 400;
-  return hasUnknownCoding(request) ? 501 : undefined;
-}
-
-/** Says whether a message has a transfer coding other than `chunked`, which the proxy can neither decode nor pass on. */
-export function hasUnknownCoding(message: IncomingMessage): boolean {
-  return (message.headers["transfer-encoding"] ?? "chunked").toLowerCase() !== "chunked";
-}
-
-export function hasBody({ headers }: IncomingMessage): boolean {
-  return headers["transfer-encoding"] !== undefined || Number(headers["content-length"] ?? 0) > 0;
+/** Whether the caller of a request wants to send another one on the same connection. */
+export function wantsKeepAlive({ fields, isHttp10 }: RequestHead): boolean {
+  const options = connectionOptions(fields);
+  return !options.includes("close") && (!isHttp10 || options.includes("keep-alive"));
 }
 
 /**
- * Returns the headers of a request for the program, without `Connection`.
+ * Returns the protocol for which a request may get a tunnel. Other upgrades are forwarded as ordinary requests: a tunnel to HTTP/2
+ * (h2c) would carry requests whose headers the proxy never sees, and the body of an upgrade could hide a request.
+ */
+export function upgradeOf({ fields, isHttp10, framing }: RequestHead): string | undefined {
+  const protocol = fieldValue(fields, "upgrade");
+  if (protocol === undefined || isHttp10 || framing !== 0 || /h2/i.test(protocol)) return undefined;
+  return connectionOptions(fields).includes("upgrade") ? protocol : undefined;
+}
+
+/**
+ * Returns the head of a request for the program.
  * @param untrustedPeer - the address of the caller. Undefined if the caller is trusted, so that its own forwarding headers are
  * kept.
  */
-export function requestHeaders(request: IncomingMessage, untrustedPeer: string | undefined): string[] {
-  const { host, connection, "transfer-encoding": coding, "content-length": length } = request.headers;
-  const headers = endToEnd(request.rawHeaders, connection, untrustedPeer === undefined);
+export function requestText(request: RequestHead, untrustedPeer: string | undefined): string {
+  const { method, target, fields, framing } = request;
+  const host = fieldValue(fields, "host");
+  let text = `${method} ${target} HTTP/1.1\r\n${endToEnd(fields, untrustedPeer === undefined)}`;
   // HTTP/1.0 does not require a Host, but the program gets HTTP/1.1.
-  if (host === undefined) headers.push("Host", "localhost");
+  if (host === undefined) text += "Host: localhost\r\n";
   if (untrustedPeer !== undefined) {
     const node = isIPv6(untrustedPeer) ? `"[${untrustedPeer}]"` : untrustedPeer;
-    headers.push("X-Forwarded-For", untrustedPeer, "X-Real-IP", untrustedPeer, "X-Forwarded-Proto", "http");
-    headers.push("Forwarded", `for=${node};proto=http`);
-    if (host !== undefined) headers.push("X-Forwarded-Host", host);
+    text += `X-Forwarded-For: ${untrustedPeer}\r\nX-Real-IP: ${untrustedPeer}\r\nX-Forwarded-Proto: http\r\n`;
+    text += `Forwarded: for=${node};proto=http\r\n`;
+    if (host !== undefined) text += `X-Forwarded-Host: ${host}\r\n`;
   }
-  if (coding !== undefined) headers.push(...chunkedHeaders(request));
-  else if (length !== undefined || !USUALLY_WITHOUT_BODY.has(request.method!))
-    headers.push("Content-Length", length ?? "0");
-  return headers;
+  if (framing === "chunked") text += chunkedHeaders(fields);
+  else if (framing > 0 || !USUALLY_WITHOUT_BODY.has(method)) text += `Content-Length: ${framing}\r\n`;
+  const protocol = upgradeOf(request);
+  const end = protocol === undefined ? lastHeader(false) : `Connection: Upgrade\r\nUpgrade: ${protocol}\r\n\r\n`;
+  // Unlike `+`, `join` returns a plain string, which needs no more memory than its length.
+  return [text, end].join("");
 }
 
-/** Returns the headers of a program's reply for the caller of a request. */
-export function replyHeaders(reply: IncomingMessage, request: IncomingMessage): string[] {
-  const { connection, trailer, "content-length": length } = reply.headers;
-  const headers = endToEnd(reply.rawHeaders, connection, true);
-  const isEmpty = request.method === "HEAD" || reply.statusCode === 204 || reply.statusCode === 304;
-  // The length must come last, because Node.js changes the bytes of a Content-Disposition that follows it.
-  if (length !== undefined) headers.push("Content-Length", length);
-  else if (trailer !== undefined && !isEmpty && request.httpVersionMinor > 0) headers.push(...chunkedHeaders(reply));
-  return headers;
+/** Returns the head of a program's reply for its caller. */
+export function replyText(reply: ReplyHead, sending: { isChunked: boolean; keepsAlive: boolean }): string {
+  const { status, statusText, fields } = reply;
+  const length = fieldValue(fields, "content-length");
+  let text = `HTTP/1.1 ${status} ${statusText}\r\n${endToEnd(fields, true)}`;
+  if (length !== undefined) text += `Content-Length: ${length}\r\n`;
+  if (sending.isChunked) text += chunkedHeaders(fields);
+  return text + lastHeader(sending.keepsAlive);
 }
 
-/** Returns the trailers of a message as pairs, without those that a program could mistake for headers that the proxy has checked. */
-export function trailersOf(message: IncomingMessage): [string, string][] {
-  return pairsOf(endToEnd(message.rawTrailers, undefined, false)).filter(([name]) => name.toLowerCase() !== "host");
+/** Returns a reply with a status below 200, with all its headers. */
+export function interimText({ status, statusText, fields }: ReplyHead): string {
+  return `HTTP/1.1 ${status} ${statusText}\r\n${fields.map(({ line }) => `${line}\r\n`).join("")}\r\n`;
 }
 
-/** Serializes an informational (1xx) HTTP reply. Node.js has no method that sends such a reply with arbitrary headers. */
-export function interimReply(reply: Pick<IncomingMessage, "statusCode" | "statusMessage" | "rawHeaders">): Buffer {
-  const lines = pairsOf(reply.rawHeaders).map(([name, value]) => `${name}: ${value}\r\n`);
-  return Buffer.from(`HTTP/1.1 ${reply.statusCode} ${reply.statusMessage}\r\n${lines.join("")}\r\n`, "latin1");
+/** Returns a whole reply of the proxy itself. */
+export function ownReplyText(status: number, sending: { hasBody: boolean; keepsAlive: boolean }): string {
+  const body = `${status} ${STATUS_CODES[status]}\n`;
+  const headers = `Content-Type: text/plain\r\nContent-Length: ${body.length}\r\nCache-Control: no-store\r\n`;
+  const head = `HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\n${headers}${lastHeader(sending.keepsAlive)}`;
+  return sending.hasBody ? head + body : head;
 }
 
-/** Removes the hop-by-hop headers, including those that `Connection` names. */
-function endToEnd(raw: readonly string[], connection: string | undefined, keepsForwarding: boolean): string[] {
-  const named = connection?.toLowerCase().split(/\s*,\s*/) ?? [];
-  const kept: string[] = [];
-  for (let index = 0; index < raw.length; index += 2) {
-    const name = raw[index]!.toLowerCase();
+/**
+ * Reads the next part of a body, and returns it with its framing, so that it can be sent in one write.
+ * @param head - the head of the message if that was not sent yet, and otherwise an empty text.
+ * @throws BadMessage as {@link MessageReader.readBody}.
+ */
+export function nextBytes(head: string, reader: MessageReader, isChunked: boolean): Buffer {
+  const data = reader.readBody();
+  const isChunk = isChunked && data.length > 0;
+  const before = isChunk ? `${head}${data.length.toString(16)}\r\n` : head;
+  const after = (isChunk ? "\r\n" : "") + (isChunked && reader.isBodyComplete ? lastChunk(reader.takeTrailers()) : "");
+  if (before === "" && after === "") return data;
+  const bytes = Buffer.allocUnsafe(before.length + data.length + after.length);
+  bytes.write(before, "latin1");
+  bytes.set(data, before.length);
+  if (after !== "") bytes.write(after, before.length + data.length, "latin1");
+  return bytes;
+}
+
+/** Leaves out the trailers that a program could mistake for headers that the proxy has checked. */
+function lastChunk(trailers: readonly Field[]): string {
+  const harmless = trailers.filter(({ key }) => key !== "host");
+  return `0\r\n${endToEnd(harmless, false)}\r\n`;
+}
+
+/** Returns the lines of all headers but the hop-by-hop headers, which include those that `Connection` names. */
+function endToEnd(fields: readonly Field[], keepsForwarding: boolean): string {
+  const named = connectionOptions(fields);
+  let text = "";
+  for (const { key, line } of fields) {
     // `Connection` cannot remove Host or the forwarding headers of a balancer, even if it names them.
-    const isKept = FORWARDING.test(name)
+    const isKept = FORWARDING.test(key)
       ? keepsForwarding
-      : name === "host" || !(HOP_BY_HOP.has(name) || named.includes(name));
-    if (isKept) kept.push(raw[index]!, raw[index + 1]!);
+      : key === "host" || !(HOP_BY_HOP.has(key) || named.includes(key));
+    if (isKept) text += `${line}\r\n`;
   }
-  return kept;
+  return text;
 }
 
-function chunkedHeaders({ headers: { trailer } }: IncomingMessage): string[] {
-  return ["Transfer-Encoding", "chunked", ...(trailer === undefined ? [] : ["Trailer", trailer])];
+function connectionOptions(fields: readonly Field[]): string[] {
+  const items = fieldValue(fields, "connection")?.toLowerCase().split(",", OPTIONS_MAX) ?? [];
+  return items.map((item) => item.trim());
 }
 
-function pairsOf(raw: readonly string[]): [string, string][] {
-  return Array.from({ length: raw.length / 2 }, (_, index) => [raw[2 * index]!, raw[2 * index + 1]!]);
+function chunkedHeaders(fields: readonly Field[]): string {
+  const trailer = fieldValue(fields, "trailer");
+  return `Transfer-Encoding: chunked\r\n${trailer === undefined ? "" : `Trailer: ${trailer}\r\n`}`;
+}
+
+function lastHeader(keepsAlive: boolean): string {
+  return keepsAlive ? "Connection: keep-alive\r\n\r\n" : "Connection: close\r\n\r\n";
 }

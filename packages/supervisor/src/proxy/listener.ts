@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { setImmediate } from "node:timers/promises";
 import type { Clock, Timer } from "@dister/types";
+import { CALLER_SOCKETS } from "./sockets.ts";
 
 /** The pause before the next try to open the port again. */
 const REOPEN_PAUSE_MS = 1_000;
@@ -77,8 +78,7 @@ export class Listener {
 
   async #listenAt(host: string): Promise<Server> {
     const { hosts, port, log } = this.#options;
-    // Enable TCP keep-alive to detect a caller whose machine is gone, because requests have no time limit.
-    const server = createServer({ allowHalfOpen: true, noDelay: true, keepAlive: true, keepAliveInitialDelay: 60_000 });
+    const server = createServer(CALLER_SOCKETS);
     server.on("connection", (socket) => {
       this.#acceptCount++;
       this.#accept(socket);

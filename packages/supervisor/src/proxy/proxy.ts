@@ -3,18 +3,21 @@ import type { Socket } from "node:net";
 import type { Clock } from "@dister/types";
 import { systemClock, systemRng } from "@dister/types/system";
 import type { Route, Traffic, TrialRoute } from "../core/traffic.ts";
+import { CallerConnection, type ConnectionContext } from "./caller-connection.ts";
+import { Capacity, type CapacityLimits } from "./capacity.ts";
 import { trustedAddresses } from "./headers.ts";
-import { HttpFront } from "./http-front.ts";
-import { IdlePool } from "./idle-pool.ts";
 import { Listener } from "./listener.ts";
+import { systemLimits } from "./open-files.ts";
 import { Router } from "./router.ts";
 import { ignoreError } from "./sockets.ts";
 import { forwardConnection } from "./tcp-connection.ts";
 
-export { HEALTH_PATH } from "./http-front.ts";
+export { HEALTH_PATH } from "./caller-connection.ts";
 
 /** How long `close` keeps an idle connection open, because a balancer may be about to send a request on it. */
 const CLOSE_GRACE_MS = 2_000;
+/** The limits of the preview port, which only a verification calls. */
+const PREVIEW_LIMITS: CapacityLimits = { connectionCount: 256, heldBytes: 4 << 20 };
 
 export interface ProxyOptions {
   readonly protocol: "http" | "tcp";
@@ -33,6 +36,8 @@ export interface ProxyOptions {
   readonly holdMs: number;
   /** Decides whether `HEALTH_PATH` is answered with 200 or with 503. */
   readonly isHealthy: () => boolean;
+  /** Default: as much as the limit on open files allows, up to the limits in docs/internals/proxy.md. */
+  readonly limits?: CapacityLimits | undefined;
   readonly log: (line: string) => void;
 }
 
@@ -41,7 +46,7 @@ export interface LocalProxy extends Traffic {
   move(host: string): Promise<void>;
   /**
    * Closes the port for good, and resolves when the callers' connections have ended. Never rejects. Until then, requests are
-   * still forwarded to the processes, so stop the processes afterwards.
+   * still forwarded to the processes, so stop the processes afterwards. Long-lived connections stay until `disconnect`.
    * @param limitMs - the time that requests get to finish. Then the requests that still wait for a process are rejected, and the
    * requests in progress are closed as in `drain`.
    */
@@ -66,11 +71,13 @@ class ListeningProxy implements LocalProxy {
   readonly #clock: Clock;
   #options: ProxyOptions;
   readonly #router: Router;
-  readonly #pool: IdlePool;
+  readonly #context: ConnectionContext;
+  readonly #isTrusted: (address: string) => boolean;
   readonly #listener: Listener;
-  /** Undefined with the protocol tcp. */
-  readonly #http: HttpFront | undefined;
-  readonly #callers = new Set<Socket>();
+  /** Empty with the protocol tcp. */
+  readonly #callers = new Set<CallerConnection>();
+  /** Set while the port is closed: the milliseconds after which a connection without a request is closed too. */
+  #graceMs: number | undefined;
   /** For each waiting call of `close`, the function that ends its wait. */
   readonly #waitsForCallers: (() => void)[] = [];
   /**
@@ -83,13 +90,13 @@ class ListeningProxy implements LocalProxy {
   constructor(options: ProxyOptions, clock: Clock) {
     const { protocol, holdMs, isHealthy, log } = options;
     const router = new Router(clock, { holdMs, rng: systemRng, atDrainLimit: protocol === "http" ? "cut" : "leave" });
-    const pool = new IdlePool(clock);
-    const isTrusted = trustedAddresses(options.trustedPeers);
+    const limits = options.limits === undefined ? systemLimits(clock) : () => options.limits!;
+    const capacity = new Capacity(clock, { limits, log, onChange: () => this.#endWaitsIfIdle() });
     this.#clock = clock;
     this.#options = options;
     this.#router = router;
-    this.#pool = pool;
-    this.#http = protocol === "http" ? new HttpFront({ clock, router, pool, isHealthy, isTrusted, log }) : undefined;
+    this.#context = { clock, router, capacity, isHealthy, log };
+    this.#isTrusted = trustedAddresses(options.trustedPeers);
     this.#listener = new Listener(clock, options, (socket) => this.#accept(socket));
   }
 
@@ -107,16 +114,19 @@ class ListeningProxy implements LocalProxy {
       const isRefusing = route.kind === "refuse";
       void this.#listener.set(isRefusing ? "closed" : "open");
       // An idle connection gets no grace here, because a request on it could only get 503.
-      this.#http?.setClosing(isRefusing ? 0 : undefined);
+      this.#setClosing(isRefusing ? 0 : undefined);
       // The preview keeps its port while requests are held, because an old process that restarts is no fault of the trial.
       if (route.kind !== "hold") this.#routePreview(isRefusing ? undefined : route.trial);
     }
     if (this.#state !== "closed") this.#router.route(route);
   }
 
-  async drain(port: number, limitMs: number): Promise<void> {
-    await this.#router.drain(port, limitMs);
-    this.#pool.close(port);
+  drain(port: number, limitMs: number): Promise<void> {
+    return this.#router.drain(port, limitMs);
+  }
+
+  disconnect(port: number): void {
+    this.#router.disconnect(port);
   }
 
   answerCount(port: number): number {
@@ -133,12 +143,11 @@ class ListeningProxy implements LocalProxy {
     if (this.#state === "running") this.#state = "closing";
     // The port closes first. Otherwise callers that are told to close their connections would open new ones at the worst moment.
     await this.#listener.set("closed");
-    this.#http?.setClosing(CLOSE_GRACE_MS);
+    this.#setClosing(CLOSE_GRACE_MS);
     await this.#waitForCallers(limitMs);
     this.#state = "closed";
     await this.#router.stop();
-    this.#pool.close();
-    if (this.#http !== undefined) for (const socket of this.#callers) socket.destroy();
+    for (const caller of this.#callers) caller.closeUnlessLasting();
   }
 
   /**
@@ -147,7 +156,7 @@ class ListeningProxy implements LocalProxy {
    */
   #routePreview(trial: TrialRoute | undefined): void {
     if (trial?.hasPreview && trial.newPorts.length > 0) {
-      const options = { ...this.#options, hosts: this.#options.hosts.slice(0, 1), port: 0 };
+      const options = { ...this.#options, hosts: this.#options.hosts.slice(0, 1), port: 0, limits: PREVIEW_LIMITS };
       this.#preview ??= new ListeningProxy(options, this.#clock);
       this.#preview.route({ kind: "forward", ports: trial.newPorts });
     } else {
@@ -157,17 +166,35 @@ class ListeningProxy implements LocalProxy {
   }
 
   #accept(socket: Socket): void {
-    this.#callers.add(socket);
-    socket.on("error", ignoreError).on("close", () => {
-      this.#callers.delete(socket);
-      if (this.#callers.size === 0) for (const end of this.#waitsForCallers.splice(0)) end();
-    });
-    if (this.#http === undefined) forwardConnection(socket, this.#router);
-    else this.#http.accept(socket);
+    socket.on("error", ignoreError);
+    if (this.#options.protocol === "tcp") return forwardConnection(socket, this.#router, this.#context.capacity);
+    // A socket has no address if its caller has already reset it.
+    const address = socket.remoteAddress?.replace(/^::ffff:(?=\d+\.)/, "");
+    if (address === undefined) return void socket.destroy();
+    const caller = new CallerConnection(this.#context, socket, this.#isTrusted(address) ? undefined : address);
+    this.#callers.add(caller);
+    socket.on("close", () => this.#callers.delete(caller));
+    if (this.#graceMs !== undefined) caller.setClosing(this.#graceMs);
+  }
+
+  #setClosing(graceMs: number | undefined): void {
+    if (graceMs === this.#graceMs) return;
+    this.#graceMs = graceMs;
+    for (const caller of this.#callers) caller.setClosing(graceMs);
+  }
+
+  /** Whether no connection is left that `close` waits for. With tcp, it cannot tell a long-lived connection from a request. */
+  get #isIdle(): boolean {
+    const { count, lastingCount } = this.#context.capacity;
+    return count === (this.#options.protocol === "tcp" ? 0 : lastingCount);
+  }
+
+  #endWaitsIfIdle(): void {
+    if (this.#waitsForCallers.length > 0 && this.#isIdle) for (const end of this.#waitsForCallers.splice(0)) end();
   }
 
   async #waitForCallers(limitMs: number): Promise<void> {
-    if (this.#callers.size === 0) return;
+    if (this.#isIdle) return;
     await new Promise<void>((resolve) => {
       const timer = this.#clock.setTimer(limitMs, resolve);
       this.#waitsForCallers.push(() => {

@@ -20,6 +20,14 @@ export const OVERLOAD_COUNT = 16;
  */
 const SLOW_REPLY = { factor: 1.5, maxMs: 90_000, periodMs: 300_000 };
 
+/**
+ * Why an attempt can be followed by another.
+ * - `refused`: the process has refused the connection.
+ * - `unread`: the process has closed the connection without reading the request.
+ * - `shortage`: the proxy could not open a connection, which is no fault of the process.
+ */
+export type RetryCause = "refused" | "unread" | "shortage";
+
 /** A request, or with tcp a connection. The router may call these methods before `submit`, `retry`, or `route` returns. */
 export interface RoutedRequest {
   /**
@@ -31,6 +39,8 @@ export interface RoutedRequest {
    * Upgrades, polls of socket.io, and TCP connections have no kind, and never go to a canary.
    */
   readonly kind?: "asset" | "repeatable" | "single" | undefined;
+  /** Requests with the same number go to the same process, as long as that process is in use. */
+  readonly affinity?: number | undefined;
   /** Starts one attempt at the process with this port. */
   start(port: number): void;
   /** Ends the present attempt, because the request is repeated at another process. */
@@ -54,6 +64,8 @@ export interface RouterOptions {
 interface Backend {
   readonly port: number;
   readonly open: Set<RoutedRequest>;
+  /** The long-lived connections. They are not in `open`, so they neither count as load nor hold up a drain. */
+  readonly lasting: Set<RoutedRequest>;
   /** One function for each call of `drain` that waits for this process's open requests. The function ends that wait. */
   readonly drains: Set<() => void>;
   answerCount: number;
@@ -87,7 +99,8 @@ interface Progress {
   hasCrossed?: boolean;
   /** Set while the outcome of this request counts in the comparison of a canary with the old version. */
   sample?: { readonly split: CanarySplit; readonly draw: Draw } | undefined;
-  hangTimer?: Timer | undefined;
+  /** Fires when the request counts as hanging, or when its long-lived connection is closed. */
+  timer?: Timer | undefined;
 }
 
 /**
@@ -155,7 +168,6 @@ export class Router implements Traffic {
       const end = (): void => {
         for (const timer of timers) timer.cancel();
         backend.drains.delete(end);
-        if (!this.#listed.includes(backend)) this.#backends.delete(port);
         resolve();
       };
       if (backend.open.size === 0) return end();
@@ -164,11 +176,22 @@ export class Router implements Traffic {
         if (this.#options.atDrainLimit === "leave") return endDrains(backend);
         const gapMs = CUT_SPREAD_MS / backend.open.size;
         for (const [index, request] of [...backend.open].entries()) {
-          timers.push(this.#clock.setTimer(index * gapMs, () => this.#cut(backend, request)));
+          timers.push(this.#clock.setTimer(index * gapMs, () => backend.open.has(request) && this.#cut(request)));
         }
       };
       timers.push(this.#clock.setTimer(limitMs, atLimit));
     });
+  }
+
+  disconnect(port: number): void {
+    const backend = this.#backends.get(port);
+    if (backend === undefined || this.#listed.includes(backend)) return;
+    this.#backends.delete(port);
+    const gapMs = CUT_SPREAD_MS / backend.lasting.size;
+    for (const [index, request] of [...backend.lasting].entries()) {
+      // The first connection waits too, so that the last bytes of a process that has just ended can leave.
+      this.#requests.get(request)!.timer = this.#clock.setTimer((index + 1) * gapMs, () => this.#cut(request));
+    }
   }
 
   /** Rejects the held requests and all later ones, and drains every process with a time limit of zero. */
@@ -197,7 +220,7 @@ export class Router implements Traffic {
       const { split } = this.#compared!;
       progress.sample = { split, draw: split.draw(trial.share, this.#clock.nowMs()) };
     }
-    const ordinary = this.#choose([]);
+    const ordinary = this.#chooseFor(request);
     const detour = progress.sample?.draw.side === "canary" ? this.#chooseAt(trial!.newPorts) : this.#relief(ordinary);
     this.#place(request, progress, detour ?? ordinary);
   }
@@ -227,6 +250,20 @@ export class Router implements Traffic {
     return true;
   }
 
+  /** Records that more of a reply has arrived, which shows that its process is alive. */
+  progressed(request: RoutedRequest): void {
+    const backend = this.#requests.get(request)?.backend;
+    if (backend !== undefined) backend.answerCount++;
+  }
+
+  /** Turns an open request into a long-lived connection, such as a WebSocket. */
+  prolong(request: RoutedRequest): void {
+    const backend = this.#requests.get(request)?.backend;
+    if (!backend?.open.delete(request)) return;
+    backend.lasting.add(request);
+    if (backend.open.size === 0) endDrains(backend);
+  }
+
   /** Records that an open request has failed at its process. Returns true if it is repeated at another process. */
   failed(request: RoutedRequest, kind: "error" | "hang" = "error"): boolean {
     const progress = this.#requests.get(request);
@@ -239,19 +276,17 @@ export class Router implements Traffic {
   }
 
   /**
-   * Retries a request in progress at another process. If there is no other process, the cause decides: after a `refused`
-   * connection the request waits for a process, and after a `broken` connection it goes to the same process again.
+   * Retries a request in progress at another process. If there is no other process, an `unread` request goes to the same process
+   * again, and any other request waits.
    */
-  retry(request: RoutedRequest, cause: "refused" | "broken"): void {
+  retry(request: RoutedRequest, cause: RetryCause): void {
     const progress = this.#requests.get(request);
     const failed = progress?.backend;
     if (progress === undefined || failed === undefined) return;
-    // A kept-alive connection can break without any fault, so the process of a detour gets its second attempt too.
-    const isOnTrial = [this.#trial?.newPorts, this.#trial?.oldPorts].some((ports) => ports?.includes(failed.port));
-    if (cause === "broken" && progress.isDetour && isOnTrial) return this.#move(request, progress, failed);
-    if (cause === "refused" || progress.isDetour) this.#countFailure(progress, "error", progress.isDetour === true);
+    if (cause === "shortage") discardSample(progress);
+    else this.#countFailure(progress, "error", progress.isDetour === true);
     this.#release(request, progress);
-    if (cause === "refused") progress.refusedBy.push(failed);
+    if (cause !== "unread") progress.refusedBy.push(failed);
     this.#place(request, progress, this.#choose([...progress.refusedBy, failed]) ?? this.#choose(progress.refusedBy));
   }
 
@@ -300,8 +335,7 @@ export class Router implements Traffic {
     // The process may have been replaced since the request began, and is then in neither list.
     const ports = newPorts.includes(progress.backend!.port) ? oldPorts : newPorts;
     const other = this.#chooseAt(ports) ?? (progress.isDetour ? this.#choose([]) : undefined);
-    progress.sample?.split.discard(progress.sample.draw);
-    progress.sample = undefined;
+    discardSample(progress);
     if (other === undefined || progress.hasCrossed) return false;
     progress.hasCrossed = true;
     this.#move(request, progress, other);
@@ -332,6 +366,7 @@ export class Router implements Traffic {
     const backend = this.#backends.get(port) ?? {
       port,
       open: new Set(),
+      lasting: new Set(),
       drains: new Set(),
       answerCount: 0,
       sentCount: 0,
@@ -340,6 +375,12 @@ export class Router implements Traffic {
     };
     this.#backends.set(port, backend);
     return backend;
+  }
+
+  /** With an affinity, this is rendezvous hashing: a process that comes or goes moves only its own share of the clients. */
+  #chooseFor({ affinity }: RoutedRequest): Backend | undefined {
+    if (affinity === undefined) return this.#choose([]);
+    return this.#listed.toSorted((a, b) => rankOf(affinity, a.port) - rankOf(affinity, b.port))[0];
   }
 
   #chooseAt(ports: readonly number[]): Backend | undefined {
@@ -366,7 +407,7 @@ export class Router implements Traffic {
     progress.waitingSinceMs = this.#clock.nowMs();
     progress.isDetour = !this.#listed.includes(backend);
     if (this.#trial !== undefined && (progress.sample !== undefined || progress.isDetour)) {
-      progress.hangTimer = this.#clock.setTimer(this.#hangLimitMs(this.#trial), () => this.failed(request, "hang"));
+      progress.timer = this.#clock.setTimer(this.#hangLimitMs(this.#trial), () => this.failed(request, "hang"));
     }
     request.start(backend.port);
   }
@@ -395,7 +436,7 @@ export class Router implements Traffic {
     if (progress === undefined) return;
     this.#release(request, progress);
     progress.refusedBy = [];
-    this.#place(request, progress, this.#choose([]));
+    this.#place(request, progress, this.#chooseFor(request));
   }
 
   /** Takes a request out of its present state, open or held. */
@@ -405,11 +446,12 @@ export class Router implements Traffic {
     endWait(progress);
     const { backend } = progress;
     progress.backend = undefined;
+    backend?.lasting.delete(request);
     if (backend?.open.delete(request) && backend.open.size === 0) endDrains(backend);
   }
 
-  #cut(backend: Backend, request: RoutedRequest): void {
-    if (!backend.open.has(request) || this.failed(request)) return;
+  #cut(request: RoutedRequest): void {
+    if (this.failed(request)) return;
     this.finish(request);
     request.cut();
   }
@@ -417,7 +459,19 @@ export class Router implements Traffic {
 
 function endWait(progress: Progress): void {
   progress.waitingSinceMs = undefined;
-  progress.hangTimer?.cancel();
+  progress.timer?.cancel();
+}
+
+/** Leaves a request out of the comparison of the versions. */
+function discardSample(progress: Progress): void {
+  progress.sample?.split.discard(progress.sample.draw);
+  progress.sample = undefined;
+}
+
+/** Mixes two integers, with the multipliers of MurmurHash3. */
+function rankOf(affinity: number, port: number): number {
+  const mixed = Math.imul(affinity ^ port, 0x85ebca6b);
+  return Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35);
 }
 
 /** @param pattern - such as `429` or `4xx`. */

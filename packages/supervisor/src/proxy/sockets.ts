@@ -1,41 +1,104 @@
 /** What both protocols do with sockets: connect to a process, join two sockets, and break a connection off. */
-import { Socket } from "node:net";
+import { type ServerOpts, Socket, type SocketConstructorOpts } from "node:net";
+import { isShortage } from "../core/blame.ts";
+import type { Capacity, Slot } from "./capacity.ts";
 
 type Written = (error?: Error | null) => void;
 
 /**
- * A socket that keeps reading after a write has failed. A program may answer an upload early, for example with 413, and close
- * its connection. An ordinary socket would destroy itself at the next write, with that reply still unread.
+ * The options of a server for callers. TCP keep-alive detects a caller whose machine is gone, because a long-lived connection has
+ * no time limit. The high-water mark keeps Node.js from buffering bytes that the proxy does not count.
  */
-export class UploadSocket extends Socket {
+export const CALLER_SOCKETS: ServerOpts = {
+  allowHalfOpen: true,
+  noDelay: true,
+  keepAlive: true,
+  keepAliveInitialDelay: 60_000,
+  highWaterMark: 1,
+};
+/** Node.js reads once more from a paused socket of a caller, up to this many bytes. */
+const READ_AHEAD_BYTES = 64 * 1_024;
+/** Each read from a process lands here, and is copied at once. Such a socket reads nothing ahead while it is paused. */
+const SHARED_READ_BUFFER = Buffer.allocUnsafeSlow(32 * 1_024);
+
+/**
+ * A connection to a process. It keeps reading after a write has failed: a program may answer an upload early, for example with
+ * 413, and close its connection. An ordinary socket would destroy itself at the next write, with that reply still unread.
+ */
+export class ProgramSocket extends Socket {
+  /** The first error of the system on this connection. */
+  error: NodeJS.ErrnoException | undefined;
+
+  constructor(port: number) {
+    const onread = { buffer: SHARED_READ_BUFFER, callback: receive };
+    super({ allowHalfOpen: true, noDelay: true, highWaterMark: 1, onread } as SocketConstructorOpts);
+    this.on("error", noteError).connect(port, "127.0.0.1");
+  }
+
+  /** Why the connection could not be opened: for lack of something in `dister run` or its machine, or because of the process. */
+  get refusal(): "shortage" | "refused" {
+    return isShortage(this.error) ? "shortage" : "refused";
+  }
+
   override _write(chunk: Buffer, encoding: BufferEncoding, written: Written): void {
-    super._write(chunk, encoding, () => written());
+    super._write(chunk, encoding, this.#forgiving(written));
   }
 
   override _writev(chunks: { chunk: Buffer; encoding: BufferEncoding }[], written: Written): void {
-    super._writev!(chunks, () => written());
+    super._writev!(chunks, this.#forgiving(written));
+  }
+
+  #forgiving(written: Written): Written {
+    return (error) => {
+      this.error ??= error ?? undefined;
+      written();
+    };
   }
 }
 
-/**
- * Opens a connection to a process. Calls `settle` once: with true when the connection is open, or with false when it has failed
- * or the socket was destroyed before.
- */
-export function connectToProcess(port: number, settle: (isOpen: boolean) => void, Kind = Socket): Socket {
-  const socket = new Kind({ allowHalfOpen: true });
-  const fail = (): void => settle(false);
-  socket.on("error", ignoreError).on("close", fail);
-  return socket.connect(port, "127.0.0.1", () => {
-    socket.off("close", fail).setNoDelay(true);
-    settle(true);
-  });
+function receive(this: Socket, count: number): boolean {
+  this.emit("data", Buffer.from(SHARED_READ_BUFFER.subarray(0, count)));
+  return true;
+}
+
+function noteError(this: ProgramSocket, error: Error): void {
+  this.error ??= error;
+}
+
+/** Whether the system takes no more bytes for a socket at present. The event `drain` follows when it does again. */
+export function isBlocked(socket: Socket): boolean {
+  return socket.writableLength > 0 && socket.writableNeedDrain;
+}
+
+/** Pauses or resumes the reading from a socket. */
+export function setPaused(socket: Socket, isPaused: boolean): void {
+  if (isPaused === socket.isPaused()) return;
+  if (isPaused) socket.pause();
+  else socket.resume();
+}
+
+/** Returns the most bytes that wait in the socket of a caller, in both directions. */
+export function heldBytesOf(caller: Socket): number {
+  return caller.writableLength + (caller.isPaused() ? READ_AHEAD_BYTES : 0);
 }
 
 /** Passes bytes in both directions, with backpressure. A half-close is passed on as a half-close, and a failure as a reset. */
-export function splice(caller: Socket, program: Socket): void {
+export function splice(caller: Socket, program: ProgramSocket, capacity: Capacity, slot: Slot): void {
   const pass = (from: Socket, to: Socket): void => {
-    from.pipe(to);
+    const update = (): void => {
+      setPaused(from, isBlocked(to));
+      capacity.hold(slot, heldBytesOf(caller) + program.writableLength);
+    };
+    from.on("data", (bytes) => {
+      to.write(bytes);
+      // A failed write does not close the program's socket, and no read would do so after its end.
+      if (program.error !== undefined && program.readableEnded) breakOff(caller);
+      update();
+    });
+    to.on("drain", update);
+    from.on("end", () => to.end());
     from.on("close", () => (from.readableEnded ? to.destroySoon() : breakOff(to)));
+    update();
   };
   pass(caller, program);
   pass(program, caller);
@@ -50,8 +113,3 @@ export function breakOff(socket: Socket): void {
 
 /** A listener for errors that are handled at the `close` event, which follows each of them. */
 export function ignoreError(): void {}
-
-/** A listener that destroys its socket. */
-export function destroy(this: Socket): void {
-  this.destroy();
-}

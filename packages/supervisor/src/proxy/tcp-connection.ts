@@ -1,27 +1,34 @@
 import type { Socket } from "node:net";
+import type { Capacity } from "./capacity.ts";
 import type { RoutedRequest, Router } from "./router.ts";
-import { breakOff, connectToProcess, splice } from "./sockets.ts";
+import { breakOff, heldBytesOf, ProgramSocket, splice } from "./sockets.ts";
 
 /** Joins a caller's connection to a process. The first bytes from the process count as its answer. */
-export function forwardConnection(caller: Socket, router: Router): void {
+export function forwardConnection(caller: Socket, router: Router, capacity: Capacity): void {
   let connecting: Socket | undefined;
+  const slot = capacity.admit(() => breakOff(caller));
   const request: RoutedRequest = {
     start(port) {
-      const program = connectToProcess(port, (isOpen) => {
+      const program = new ProgramSocket(port);
+      const retry = (): void => router.retry(request, program.refusal);
+      connecting = program;
+      program.on("close", retry).on("connect", () => {
         connecting = undefined;
-        if (!isOpen) return router.retry(request, "refused");
+        program.off("close", retry);
         if (caller.destroyed) return breakOff(program);
-        splice(caller, program);
+        splice(caller, program, capacity, slot);
         program.once("data", () => router.answered(request));
       });
-      connecting = program;
     },
     reject: () => caller.destroy(),
     cut: () => breakOff(caller),
   };
   caller.on("close", () => {
+    capacity.release(slot);
     router.finish(request);
     connecting?.destroy();
   });
+  if (!capacity.prolong(slot)) return breakOff(caller);
+  capacity.hold(slot, heldBytesOf(caller.pause()));
   router.submit(request);
 }

@@ -1,7 +1,7 @@
 // The program that `dister run` supervises. What a process does follows from its command and the seed.
 
 import { sleep } from "@dister/model";
-import type { CheckResult, Launch, RunningProcess } from "@dister/supervisor";
+import type { CheckResult, Exit, Launch, RunningProcess } from "@dister/supervisor";
 import type { Application } from "../applications/application.ts";
 import type { World } from "../applications/world.ts";
 
@@ -64,7 +64,7 @@ export class SimulatedProcess implements RunningProcess {
   readonly launch: Launch;
   readonly behavior: Partial<Behavior>;
   readonly startedMs: number;
-  readonly exited: Promise<string>;
+  readonly exited: Promise<Exit>;
   state: "starting" | "working" | Defect = "starting";
   /** Whether the last result that the supervisor has got is `passed`, and whether any result was. */
   isPassing = false;
@@ -84,7 +84,7 @@ export class SimulatedProcess implements RunningProcess {
   /** The end of its last defect, which is infinite while that lasts. */
   defectEndMs = 0;
   readonly #parts: ProcessParts;
-  readonly #exit = Promise.withResolvers<string>();
+  readonly #exit = Promise.withResolvers<Exit>();
 
   constructor(parts: ProcessParts, launch: Launch, { pid, hasPort }: { pid: number; hasPort: boolean }) {
     const { world, parent } = parts;
@@ -126,7 +126,8 @@ export class SimulatedProcess implements RunningProcess {
     this.state = defect;
     this.defectEndMs = world.nowMs + (durationMs ?? Number.POSITIVE_INFINITY);
     this.isAtFault ||= defect !== "failing";
-    if (defect === "exited") return parent.host.defer(() => this.#exit.resolve("exited with code 1"));
+    if (defect === "exited")
+      return parent.host.defer(() => this.#exit.resolve({ code: 1, reason: "exited with code 1" }));
     if (durationMs === undefined) return;
     world.simulation.after(durationMs, `${this.name} recovers`, () => {
       if (this.state === defect) this.state = "working";
@@ -152,6 +153,6 @@ export class SimulatedProcess implements RunningProcess {
     this.state = "exited";
     this.isGone = true;
     this.defectEndMs = Math.min(this.defectEndMs, world.nowMs);
-    this.#exit.resolve("was ended by SIGTERM");
+    this.#exit.resolve({ code: 143, reason: "was ended by SIGTERM" });
   }
 }

@@ -317,6 +317,7 @@ export class Run {
         return router.drain(port, limitMs);
       },
       observed: (id) => ({ ...router.observed(id), previewPort: 3_001 }),
+      disconnect: (port) => router.disconnect(port),
       answerCount: (port) => router.answerCount(port),
     };
   }

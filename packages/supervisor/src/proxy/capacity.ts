@@ -1,0 +1,180 @@
+/** Bounds the connections of a proxy, their memory, and their idle time. It knows no socket. See docs/internals/proxy.md. */
+import type { Clock, Timer } from "@dister/types";
+
+export interface CapacityOptions {
+  /** Returns the present limits. It is called for each new connection. */
+  readonly limits: () => CapacityLimits;
+  readonly log: (line: string) => void;
+  /** Called when a connection has closed or has become long-lived. */
+  readonly onChange?: () => void;
+}
+
+export interface CapacityLimits {
+  /** The most connections of callers. Each of them can need a second descriptor, for its connection to a process. */
+  readonly connectionCount: number;
+  /** The most bytes that wait in the proxy, for all connections together. */
+  readonly heldBytes: number;
+}
+
+/**
+ * What a connection is doing.
+ * - `waiting`: it waits for its caller to send or to read.
+ * - `working`: it waits for the program.
+ * - `lasting`: it is a tunnel or a stream of events, which may be silent for any time.
+ */
+export type Activity = "waiting" | "working" | "lasting";
+
+/** The record of one connection. Only {@link Capacity} changes it. */
+export interface Slot {
+  activity: Activity;
+  /** When the connection last made progress. */
+  sinceMs: number;
+  heldBytes: number;
+  /** Must close the connection and free its memory at once. The slot has already been given up. */
+  readonly evict: (cause: "timeout" | "crowded") => void;
+}
+
+export const CAPACITY: CapacityLimits = { connectionCount: 8_192, heldBytes: 24 << 20 };
+/**
+ * How long a connection may wait for its caller. Balancers give up an idle connection sooner (nginx after 60 s, Caddy after
+ * 120 s), so they never send a request just as the proxy closes it.
+ */
+export const CALLER_IDLE_MS = 130_000;
+/** The share of the connections that may be long-lived. The rest stays free for requests. */
+const LASTING_SHARE = 7 / 8;
+/** The descriptors that the proxy leaves to checks, to the pipes of processes, to files, and to the cluster. */
+const RESERVED_FILES = { share: 0.5, countMax: 2_048 };
+/** A connection that holds more than this is among the first to go when the buffers are full. */
+const HOARD_BYTES = 16 * 1_024;
+const LOG_PAUSE_MS = 60_000;
+
+/** Returns the limits for a process that can have this many open files. */
+export function capacityFor(openFilesMax: number): CapacityLimits {
+  const usable = openFilesMax - Math.min(openFilesMax * RESERVED_FILES.share, RESERVED_FILES.countMax);
+  return { ...CAPACITY, connectionCount: Math.min(CAPACITY.connectionCount, Math.ceil(usable / 2)) };
+}
+
+/**
+ * At a limit, the connection that has been stuck for the longest time makes way. An ordinary caller keeps making progress, so a
+ * flood displaces its own connections.
+ *
+ * Invariant: each slot is in the set of its activity, and each set is ordered by `sinceMs`.
+ */
+export class Capacity {
+  readonly #clock: Clock;
+  readonly #options: CapacityOptions;
+  #limits: CapacityLimits;
+  readonly #slots = { waiting: new Set<Slot>(), working: new Set<Slot>(), lasting: new Set<Slot>() };
+  /** The slots that hold more than `HOARD_BYTES`, in the order in which they began to. */
+  readonly #hoarding = new Set<Slot>();
+  #heldBytes = 0;
+  /** Set while there are connections. It fires no later than the time limit of the oldest waiting one. */
+  #timer: Timer | undefined;
+  #quietUntilMs = 0;
+
+  constructor(clock: Clock, options: CapacityOptions) {
+    this.#clock = clock;
+    this.#options = options;
+    this.#limits = options.limits();
+  }
+
+  /** The number of open connections. */
+  get count(): number {
+    const { waiting, working, lasting } = this.#slots;
+    return waiting.size + working.size + lasting.size;
+  }
+
+  get lastingCount(): number {
+    return this.#slots.lasting.size;
+  }
+
+  /** Returns the slot of a new connection, which is `waiting`. If the proxy is full, another connection is evicted first. */
+  admit(evict: Slot["evict"]): Slot {
+    this.#limits = this.#options.limits();
+    while (this.count >= this.#limits.connectionCount) {
+      this.#note(`${this.count} connections are open, which is the limit. The longest stuck ones are closed`);
+      this.#evict(this.#longestStuck, "crowded");
+    }
+    const slot: Slot = { activity: "waiting", sinceMs: this.#clock.nowMs(), heldBytes: 0, evict };
+    this.#slots.waiting.add(slot);
+    this.#timer ??= this.#clock.setTimer(CALLER_IDLE_MS, () => this.#expire());
+    return slot;
+  }
+
+  /** Makes a connection long-lived for the rest of its exchange. Returns false if there are too many such connections. */
+  prolong(slot: Slot): boolean {
+    if (slot.activity === "lasting") return true;
+    if (this.lastingCount + 1 > this.#limits.connectionCount * LASTING_SHARE) {
+      this.#note(`${this.lastingCount} long-lived connections are open, which is the limit. Further ones are refused`);
+      return false;
+    }
+    this.progress(slot, "lasting");
+    this.#options.onChange?.();
+    return true;
+  }
+
+  /** Records that a connection has made progress, or has changed its activity. */
+  progress(slot: Slot, activity: Activity): void {
+    if (!this.#slots[slot.activity].delete(slot)) return;
+    slot.activity = activity;
+    slot.sinceMs = this.#clock.nowMs();
+    this.#slots[activity].add(slot);
+  }
+
+  /** Records how many bytes wait in the proxy for a connection. That can evict any connection, including this one. */
+  hold(slot: Slot, heldBytes: number): void {
+    if (heldBytes === slot.heldBytes || !this.#slots[slot.activity].has(slot)) return;
+    this.#heldBytes += heldBytes - slot.heldBytes;
+    slot.heldBytes = heldBytes;
+    if (heldBytes > HOARD_BYTES) this.#hoarding.add(slot);
+    else this.#hoarding.delete(slot);
+    while (this.#heldBytes > this.#limits.heldBytes) {
+      this.#note("the buffers of the proxy are full. The longest stuck connections are closed");
+      this.#evict(first(this.#hoarding) ?? this.#longestStuck, "crowded");
+    }
+  }
+
+  /** Gives up the slot of a closed connection. Does nothing if the slot was given up before. */
+  release(slot: Slot): void {
+    if (!this.#slots[slot.activity].delete(slot)) return;
+    this.#hoarding.delete(slot);
+    this.#heldBytes -= slot.heldBytes;
+    this.#options.onChange?.();
+    if (this.count > 0) return;
+    this.#timer?.cancel();
+    this.#timer = undefined;
+  }
+
+  /** The oldest slot of the more crowded activity, so that a flood of one kind spares the other. Long-lived connections go last. */
+  get #longestStuck(): Slot {
+    const { waiting, working, lasting } = this.#slots;
+    return first(waiting.size >= working.size ? waiting : working) ?? first(lasting)!;
+  }
+
+  #expire(): void {
+    const { waiting } = this.#slots;
+    const nowMs = this.#clock.nowMs();
+    const overdue = [...waiting].filter(({ sinceMs }) => nowMs - sinceMs >= CALLER_IDLE_MS);
+    for (const slot of overdue) this.#evict(slot, "timeout");
+    if (this.count === 0) return;
+    // Look at most once a second, because each look visits all waiting connections.
+    const dueMs = (first(waiting)?.sinceMs ?? nowMs) + CALLER_IDLE_MS;
+    this.#timer = this.#clock.setTimer(Math.max(1_000, dueMs - nowMs), () => this.#expire());
+  }
+
+  #evict(slot: Slot, cause: Parameters<Slot["evict"]>[0]): void {
+    this.release(slot);
+    slot.evict(cause);
+  }
+
+  #note(line: string): void {
+    const nowMs = this.#clock.nowMs();
+    if (nowMs < this.#quietUntilMs) return;
+    this.#quietUntilMs = nowMs + LOG_PAUSE_MS;
+    this.#options.log(line);
+  }
+}
+
+function first(slots: ReadonlySet<Slot>): Slot | undefined {
+  return slots.values().next().value;
+}

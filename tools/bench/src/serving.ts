@@ -1,0 +1,121 @@
+// What a request costs a team that keeps nginx: the same Express program with two processes, under PM2's cluster mode and under
+// `dister run`. It needs nginx and wrk on the PATH, and installs PM2 and Express into a temporary folder.
+
+import { execFile } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { parseArgs, promisify } from "node:util";
+import { Child, reservePorts, until } from "@dister/testing/system";
+import { alternate, median, tableRow } from "./load.ts";
+import { memoryMibOf, System } from "./systems.ts";
+
+const { values } = parseArgs({
+  options: {
+    rounds: { type: "string", default: "3" },
+    seconds: { type: "string", default: "3" },
+    // The CPU time that the program spends on a request, in milliseconds.
+    work: { type: "string", default: "0,2" },
+    // The script of another installation, such as that of an earlier release.
+    dister: { type: "string", default: join(import.meta.dirname, "../../../apps/cli/bin/dister.js") },
+  },
+});
+const PACKAGES = ["pm2@7.0.4", "express@5.3.0"];
+const PROGRAM = `const express = require("express");
+const items = Array.from({ length: 20 }, (_, id) => ({ id, name: "item " + id, price: id * 3 }));
+const cpuMs = () => { const { user, system } = process.cpuUsage(); return (user + system) / 1000; };
+express().use(express.json()).all("/:ms", ({ params }, reply) => {
+  if (params.ms > 0) for (const endMs = cpuMs() + Number(params.ms); cpuMs() < endMs; );
+  reply.json(items);
+}).listen(process.env.PORT, "127.0.0.1");`;
+const POST_SCRIPT = `wrk.method = "POST"; wrk.body = '{"a":1}'; wrk.headers["content-type"] = "application/json"`;
+/** The unit of the CPU times in /proc. */
+const TICK_US = 10_000;
+
+/** The port of a process manager, and the ports at which nginx passes requests to it. */
+type Ports = Record<"own" | "default" | "keepalive", number>;
+
+const run = promisify(execFile);
+const folder = mkdtempSync(join(tmpdir(), "dister-bench-"));
+const env = { PATH: process.env["PATH"]!, HOME: folder, NODE_ENV: "production" };
+const children: Child[] = [];
+
+function start(command: readonly string[], variables: Record<string, string> = {}): Child {
+  children.push(new Child(command, { cwd: folder, env: { ...env, ...variables } }));
+  return children.at(-1)!;
+}
+
+async function threePorts(): Promise<Ports> {
+  const ports = await reservePorts(3);
+  return { own: ports[0]!, default: ports[1]!, keepalive: ports[2]! };
+}
+
+function nginxConfig(all: readonly Ports[]): string {
+  const servers = all.map(
+    (ports) => `upstream kept${ports.own} { server 127.0.0.1:${ports.own}; keepalive 32; }
+      server { listen 127.0.0.1:${ports.default}; location / { proxy_pass http://127.0.0.1:${ports.own}; } }
+      server { listen 127.0.0.1:${ports.keepalive};
+        location / { proxy_pass http://kept${ports.own}; proxy_http_version 1.1; proxy_set_header Connection ""; } }`,
+  );
+  const paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((kind) => `${kind}_temp_path ${kind};`);
+  return `daemon off; pid nginx.pid; error_log stderr; events {} http { access_log off; ${[...paths, ...servers].join("\n")} }`;
+}
+
+function cpuUsOf(pid: number): number {
+  const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ")[1]!.split(" ");
+  return (Number(fields[11]) + Number(fields[12])) * TICK_US;
+}
+
+/** Returns the requests a second, and the CPU time of `dister run` for each. */
+async function measure(url: string, method: string, proxyPid: number) {
+  const script = method === "POST" ? ["--script", join(folder, "post.lua")] : [];
+  const beforeUs = cpuUsOf(proxyPid);
+  const { stdout } = await run("wrk", ["--threads=1", "--connections=16", `--duration=${values.seconds}s`, ...script, url]);
+  if (/Non-2xx|Socket errors/.test(stdout)) throw new Error(`Requests to ${url} have failed:\n${stdout}`);
+  const count = Number(/(\d+) requests in/.exec(stdout)![1]);
+  return { perSecond: Number(/Requests\/sec: +([\d.]+)/.exec(stdout)![1]), proxyUs: (cpuUsOf(proxyPid) - beforeUs) / count };
+}
+
+async function compare(name: string, urls: readonly string[], method: string, proxyPid: number): Promise<void> {
+  const all = await alternate(urls, Number(values.rounds) + 1, (url) => measure(url, method, proxyPid));
+  // The first round only warms the compilers up.
+  const [theirs = [], ours = []] = all.map((rounds) => rounds.slice(1));
+  const rates = [theirs, ours].map((rounds) => median(rounds.map(({ perSecond }) => perSecond)).toFixed(0));
+  const ratio = median(ours.map(({ perSecond }, round) => perSecond / theirs[round]!.perSecond));
+  console.log(tableRow(name, [...rates, ratio.toFixed(2), median(ours.map(({ proxyUs }) => proxyUs)).toFixed(0)]));
+}
+
+const node = await System.dister("dister", { nodes: 1 });
+try {
+  await run("npm", ["install", "--no-audit", "--no-fund", "--prefer-offline", "--prefix", folder, ...PACKAGES]);
+  const pm2 = await threePorts();
+  const dister = await threePorts();
+  writeFileSync(join(folder, "app.cjs"), PROGRAM);
+  writeFileSync(join(folder, "post.lua"), POST_SCRIPT);
+  writeFileSync(join(folder, "nginx.conf"), nginxConfig([pm2, dister]));
+  const options = [`--listen=${dister.own}`, "--check=/0", "--count=2", "--", process.execPath, "app.cjs"];
+  const { pid } = start([process.execPath, values.dister, "run", "shop", ...options], {
+    DISTER_URL: `http://127.0.0.1:${node.ports[0]}`,
+  });
+  start([process.execPath, "node_modules/pm2/bin/pm2-runtime", "start", "app.cjs", "--instances", "2"], {
+    PORT: String(pm2.own),
+    PM2_DISABLE_VERSION_CHECK: "true",
+    PM2_DISCRETE_MODE: "true",
+  });
+  start(["nginx", "-p", folder, "-c", "nginx.conf"]);
+  for (const ports of [pm2, dister])
+    await until(async () => (await fetch(`http://127.0.0.1:${ports.default}/0`).catch(() => undefined))?.ok);
+
+  console.log(tableRow("work, nginx, request", ["PM2/s", "dister/s", "ratio", "proxy µs"]));
+  for (const workMs of values.work.split(",")) {
+    for (const mode of ["default", "keepalive"] as const) {
+      const urls = [pm2, dister].map((ports) => `http://127.0.0.1:${ports[mode]}/${workMs}`);
+      for (const method of ["GET", "POST"]) await compare(`${workMs} ms, ${mode}, ${method}`, urls, method, pid);
+    }
+  }
+  console.log(`dister run has needed at most ${memoryMibOf(pid, "VmHWM").toFixed(0)} MiB`);
+} finally {
+  for (const child of children.reverse()) await child.signal("SIGTERM");
+  await node.stop();
+  rmSync(folder, { recursive: true });
+}

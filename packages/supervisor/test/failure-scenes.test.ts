@@ -64,32 +64,23 @@ test("checks that fail now and then never give up a stored version, but restart 
   expect(proven).toHaveLength(2);
 });
 
-test("requests prefer a process with errors to a starting one, and that to a silent one", async () => {
+test("requests prefer a busy process to one with errors, and that to a starting one", async () => {
   const { launcher, pass, route } = await serving({ count: 3 });
-  const [erring, silent, exiting] = launcher.running;
+  const [erring, busy, exiting] = launcher.running;
   erring!.become("fails");
-  silent!.become("hangs");
+  busy!.become("hangs");
   await pass(7);
+  expect(route()).toMatchObject({ ports: [3] });
   launcher.scripts["v1"] = { startMs: 30_000 };
   exiting!.become("exits");
+  await pass(1);
+  expect(route()).toMatchObject({ ports: [2] });
+  busy!.become("exits");
   await pass(1);
   expect(route()).toMatchObject({ ports: [1] });
   erring!.become("exits");
   await pass(1);
   expect(route().kind).toBe("hold");
-});
-
-test("a process that hangs is stopped without a drain, and is one failure of a version that has worked", async () => {
-  const { launcher, pass, pids, router, supervisor } = await serving({ count: 1, hangTimeoutMs: 10_000 });
-  const submit = () => {
-    const request = { start() {}, reject() {}, cut() {} };
-    router.submit(request);
-    return request;
-  };
-  router.answered(submit());
-  launcher.running[0]!.become("hangs");
-  await pass(18);
-  expect([pids(), supervisor.status.isCrashLooping]).toEqual([[2], false]);
 });
 
 test("the time without an answer starts again when a check passes", async () => {

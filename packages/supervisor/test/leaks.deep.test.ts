@@ -50,7 +50,7 @@ test("sockets and memory are back where they were after 100,000 requests whose c
       while (next < count) await call(next++);
     };
     await Promise.all(Array.from({ length: 32 }, callInTurn));
-    // A drain waits for every open request, and then closes the kept-alive connections.
+    // A drain waits for every open request.
     proxy.route({ kind: "hold" });
     await proxy.drain(programPort, 1_000);
     await expect.poll(() => [socketCount(), clock.pending]).toEqual([socketsBefore, 0]);

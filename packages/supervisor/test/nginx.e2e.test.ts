@@ -27,7 +27,7 @@ const CASES: readonly (readonly [name: string, bytes: string, difference?: reado
   ["an absolute URL", raw("GET http://shop/a HTTP/1.1"), [200, 200, "nginx reduces it to its path."]],
   ["OPTIONS *", raw("OPTIONS * HTTP/1.1"), [400, 200, "The request is valid, so the program decides."]],
   ["TRACE", raw("TRACE / HTTP/1.1"), [405, 200, "The request is valid, so the program decides."]],
-  // nginx passes this request on, but the program of this test has the same fixed list of methods as the proxy.
+  // Both pass this request on, and the program of this test refuses it.
   ["an unknown method", raw("BREW / HTTP/1.1")],
   ["CONNECT", raw("CONNECT shop:443 HTTP/1.1"), [400, 405, "Both refuse it."]],
   ["HTTP/1.0", raw("GET / HTTP/1.0")],
@@ -42,7 +42,7 @@ const CASES: readonly (readonly [name: string, bytes: string, difference?: reado
   ["a space before a colon", get("X-A : 1\r\n")],
   ["a folded header", get("X-A: 1\r\n 2\r\n")],
   ["a zero byte in a header", get("X-A: 1\x002\r\n")],
-  ["lines that end without CR", "GET / HTTP/1.1\nHost: shop\n\n", [200, 400, "The parser of Node.js is stricter."]],
+  ["lines that end without CR", "GET / HTTP/1.1\nHost: shop\n\n", [200, 400, "The proxy is stricter."]],
   ["an underscore in a name", get("X_A: 1\r\n"), [200, 200, "nginx drops the header."]],
   ["a header named in Connection", get("Connection: X-A\r\nX-A: 1\r\n"), [200, 200, "nginx passes the header on."]],
   ["a length named in Connection", post("Connection: Content-Length\r\nContent-Length: 2\r\n", "ab")],

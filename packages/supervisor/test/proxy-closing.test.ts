@@ -122,7 +122,7 @@ describe("with tcp", () => {
     const { call, proxy, clock, options } = await setUp(echo, "tcp");
     proxy.route({ kind: "hold" });
     const caller = call("");
-    await until(() => clock.pending > 0);
+    await until(() => clock.pending > 1);
     clock.advance(options.holdMs);
     await caller.closed;
     expect(caller.text).toBe("");

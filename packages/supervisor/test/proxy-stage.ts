@@ -14,7 +14,11 @@ export const post = (headers = "Content-Length: 4\r\n", body = "body") =>
 export const echo: RequestListener = (request, response) => void request.pipe(response);
 
 /** Starts a program, and a proxy that forwards to it. */
-export async function setUp(handle: RequestListener = echo, protocol: ProxyOptions["protocol"] = "http") {
+export async function setUp(
+  handle: RequestListener = echo,
+  protocol: ProxyOptions["protocol"] = "http",
+  limits?: ProxyOptions["limits"],
+) {
   const requests: IncomingMessage[] = [];
   const program = createServer({ keepAliveTimeout: 0, maxHeaderSize: 100_000 }, handle).on("request", (request) =>
     requests.push(request),
@@ -33,6 +37,7 @@ export async function setUp(handle: RequestListener = echo, protocol: ProxyOptio
     port,
     trustedPeers: [],
     holdMs: 500,
+    limits,
     isHealthy: () => health.isHealthy,
     log: (line: string) => void logged.push(line),
   };

@@ -47,7 +47,7 @@ describe("a process", () => {
     const running = await start({ command: [process.execPath, "-e", script], stopSignal: "SIGINT", stopTimeoutMs });
     await until(() => running.lastLines!().length > 0);
     await running.stop();
-    expect(await running.exited).toBe(end);
+    expect((await running.exited).reason).toBe(end);
   });
 
   test("does not start at a fixed port on which another program listens", async () => {
@@ -62,7 +62,7 @@ describe("a process", () => {
     const launcher = launcherOf({ open: async () => ({ DB: "opened" }) });
     const running = await launcher.start({ number: 1, proposal, folder: "/" });
     onTestFinished(() => running.stop());
-    expect(await running.exited).toBe("exited with code 0");
+    expect(await running.exited).toEqual({ code: 0, reason: "exited with code 0" });
   });
 
   test.for(["..", "/etc", "/usr-other", "bin/../../etc", "$UP"])(

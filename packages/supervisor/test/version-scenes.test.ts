@@ -217,9 +217,11 @@ describe("a trial", () => {
     expect(launcher.releases).toBe("v1 v1 v1");
   });
 
-  test("of a worker keeps no standby, which would go on taking jobs", async () => {
+  test("of a worker keeps an old worker until it is stored, because a new one may still be booting", async () => {
     const { want, version, v1, launcher } = await serving({ port: "none" });
-    await want({ stored: v1, trial: version("v2") });
+    await want({ stored: v1, trial: version("v2") }, 120);
+    expect(launcher.releases).toBe("v1 v2 v2");
+    await want({ stored: version("v2") });
     expect(launcher.releases).toBe("v2 v2");
   });
 

@@ -21,7 +21,11 @@ const BENCHMARKS = [
   { name: "test-node", file: "apps/daemon/bench/test-node.ts", measures: "the start of nodes for tests" },
   { name: "balance", file: "packages/balance/bench/pick.ts", measures: "a pick with each balancing policy" },
   { name: "health", file: "packages/health/bench/scale.ts", measures: "10,000 health checks in one process" },
-  { name: "serving", file: "tools/bench/src/serving.ts", measures: "requests through nginx and dister run, beside PM2" },
+  {
+    name: "serving",
+    file: "tools/bench/src/serving.ts",
+    measures: "requests through nginx and dister run, beside PM2",
+  },
 ];
 
 const [wanted, ...options] = process.argv.slice(2);

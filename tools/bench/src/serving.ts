@@ -70,10 +70,19 @@ function cpuUsOf(pid: number): number {
 async function measure(url: string, method: string, proxyPid: number) {
   const script = method === "POST" ? ["--script", join(folder, "post.lua")] : [];
   const beforeUs = cpuUsOf(proxyPid);
-  const { stdout } = await run("wrk", ["--threads=1", "--connections=16", `--duration=${values.seconds}s`, ...script, url]);
+  const { stdout } = await run("wrk", [
+    "--threads=1",
+    "--connections=16",
+    `--duration=${values.seconds}s`,
+    ...script,
+    url,
+  ]);
   if (/Non-2xx|Socket errors/.test(stdout)) throw new Error(`Requests to ${url} have failed:\n${stdout}`);
   const count = Number(/(\d+) requests in/.exec(stdout)![1]);
-  return { perSecond: Number(/Requests\/sec: +([\d.]+)/.exec(stdout)![1]), proxyUs: (cpuUsOf(proxyPid) - beforeUs) / count };
+  return {
+    perSecond: Number(/Requests\/sec: +([\d.]+)/.exec(stdout)![1]),
+    proxyUs: (cpuUsOf(proxyPid) - beforeUs) / count,
+  };
 }
 
 async function compare(name: string, urls: readonly string[], method: string, proxyPid: number): Promise<void> {

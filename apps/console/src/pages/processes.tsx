@@ -13,6 +13,7 @@ const NOTICES_MAX = 3;
 const TONES: Readonly<Record<ProcessReport["state"], string>> = {
   starting: "unknown",
   serving: "passing",
+  busy: "warning",
   failing: "critical",
   draining: "draining",
   stopping: "draining",

@@ -250,7 +250,7 @@ test("a signal reaches each process, and only one that had to be killed is logge
   await until(() => stubborn.lastLines!().includes("up"));
   launcher.signal("SIGUSR1");
   await until(() => stubborn.lastLines!().includes("reloaded"));
-  expect(await polite.exited).toBe("was ended by SIGUSR1");
+  expect((await polite.exited).reason).toBe("was ended by SIGUSR1");
   await Promise.all([polite.stop(), stubborn.stop()]);
   expect(logged).toEqual([expect.stringContaining(`pid ${stubborn.pid} did not end`)]);
 });

@@ -1,13 +1,12 @@
-import { once } from "node:events";
-import { type AddressInfo, connect, createServer } from "node:net";
-import { setImmediate as nextTurn } from "node:timers/promises";
-import { ManualClock } from "@dister/testing";
+import { text } from "node:stream/consumers";
 import { until } from "@dister/testing/system";
-import { expect, onTestFinished, test } from "vitest";
-import { get, post, setUp } from "../../test/proxy-stage.ts";
-import { CALLER_IDLE_MS, HEALTH_PATH, HttpFront } from "./http-front.ts";
-import { IdlePool } from "./idle-pool.ts";
-import { Router } from "./router.ts";
+import { expect, test } from "vitest";
+import { echo, get, post, setUp } from "../../test/proxy-stage.ts";
+import { HEALTH_PATH } from "./caller-connection.ts";
+import { CALLER_IDLE_MS } from "./capacity.ts";
+
+const UPGRADE = "Connection: Upgrade\r\nUpgrade: websocket\r\n";
+const CHUNKED = "Transfer-Encoding: chunked\r\n";
 
 test("the health path follows the health of the instance, also with a query, and longer paths are forwarded", async () => {
   const { call, health, requests } = await setUp();
@@ -27,25 +26,27 @@ test("a connection has no time limit during a request, and is closed when it has
   const { call, clock } = await setUp((_request, response) => void finishes.push(() => response.end("done")));
   const caller = call(post());
   await until(() => finishes.length > 0);
-  expect(clock.pending).toBe(0);
+  clock.advance(10 * CALLER_IDLE_MS);
   finishes[0]!();
   await caller.gets("done");
   clock.advance(CALLER_IDLE_MS - 1);
-  expect(clock.pending).toBe(1);
-  clock.advance(1);
+  caller.socket.write(get(HEALTH_PATH));
+  await caller.gets("200 OK\n");
+  clock.advance(CALLER_IDLE_MS + 1_000);
   await caller.closed;
 });
 
-test.runIf(process.platform === "linux")("a request that arrives just as the idle time ends is served", async () => {
-  const { call, clock } = await setUp();
-  const caller = call(get(HEALTH_PATH));
+test.for([
+  ["head", "GET / HTTP/1.1\r\n"],
+  ["body", post("Content-Length: 9\r\n")],
+])("a request whose %s never ends gets 408", async ([, bytes]) => {
+  const { call, clock } = await setUp(() => {});
+  const caller = call(get(HEALTH_PATH) + bytes);
   await caller.gets("200 OK\n");
-  // From here, the sockets are read once before the next immediate runs.
-  await nextTurn();
-  caller.socket.write(post());
+  await call(get(HEALTH_PATH)).gets("200 OK\n");
+  await call(get(HEALTH_PATH)).gets("200 OK\n");
   clock.advance(CALLER_IDLE_MS);
-  await Promise.race([caller.gets("body"), caller.closed]);
-  expect(caller.text).toContain("body");
+  await Promise.all([caller.gets("408 Request Timeout"), caller.closed]);
 });
 
 test("a caller that leaves takes its timer with it", async () => {
@@ -56,20 +57,31 @@ test("a caller that leaves takes its timer with it", async () => {
   await expect.poll(() => clock.pending).toBe(0);
 });
 
-test("a connection can have 100 pipelined requests, and is closed for more", async () => {
-  const { call } = await setUp();
-  const most = call(get(HEALTH_PATH).repeat(99) + post());
-  await Promise.race([most.gets("body"), most.closed]);
-  const tooMany = call(post() + get(HEALTH_PATH).repeat(100));
-  await Promise.race([once(tooMany.socket, "data").catch(() => {}), tooMany.closed]);
-  expect([most.text.includes("body"), tooMany.text]).toEqual([true, ""]);
+test("pipelined requests are served in their order, and the proxy reads no further ahead than it must", async () => {
+  const finishes: (() => void)[] = [];
+  const { call } = await setUp(
+    ({ url }, response) => void (url === "/slow" ? finishes.push(() => response.end()) : response.end(url)),
+  );
+  const paths = Array.from({ length: 200 }, (_, at) => `/${at};`);
+  const caller = call(get("/slow") + paths.map((path) => get(path, `A: ${"a".repeat(60_000)}\r\n`)).join(""));
+  for (let count = 0; count < 50; count++) await call(get("/other")).gets("/other");
+  expect(caller.socket.writableLength).toBeGreaterThan(0);
+  finishes[0]!();
+  expect((await caller.gets(paths.at(-1)!)).match(/\/\d+;/g)).toEqual(paths);
 });
 
-test("an upgrade that is pipelined behind an open request closes the connection", async () => {
-  const { call } = await setUp(() => {});
-  const caller = call(get() + get("/", "Connection: Upgrade\r\nUpgrade: websocket\r\n"));
+test("a body of many tiny chunks arrives whole, and an invalid chunk ends the request with 400", async () => {
+  const { call } = await setUp(
+    (request, response) =>
+      void text(request).then(
+        (body) => response.end(`${body.length} bytes`),
+        () => {},
+      ),
+  );
+  await call(post(CHUNKED, `${"1\r\na\r\n".repeat(20_000)}0\r\n\r\n`)).gets("20000 bytes");
+  const caller = call(post(CHUNKED, `1\r\nab\r\n0\r\n\r\n${get()}`));
   await caller.closed;
-  expect(caller.text).toBe("");
+  expect(caller.text.match(/HTTP\/1.1 \d+/g)).toEqual(["HTTP/1.1 400"]);
 });
 
 test("the rest of an upload is dropped after an early reply, so that its connection carries the next request", async () => {
@@ -80,20 +92,34 @@ test("the rest of an upload is dropped after an early reply, so that its connect
   expect(await caller.gets("200 OK")).toContain("413");
 });
 
-test("an untrusted caller is named to the program by its IPv4 address, also on a socket of IPv6", async () => {
-  const { programPort, requests } = await setUp();
-  const clock = new ManualClock();
-  const router = new Router(clock, { holdMs: 0, atDrainLimit: "cut", rng: { next: () => 0 } });
-  router.route({ kind: "forward", ports: [programPort] });
-  const parts = { clock, router, pool: new IdlePool(clock), log() {} };
-  const front = new HttpFront({ ...parts, isHealthy: () => true, isTrusted: () => false });
-  const server = createServer((socket) => {
-    front.accept(Object.defineProperty(socket, "remoteAddress", { value: "::ffff:192.0.2.1" }));
+test("a flood of idle connections displaces only itself", async () => {
+  const finishes: (() => void)[] = [];
+  const limits = { connectionCount: 8, heldBytes: 1_000_000 };
+  const { call, logged } = await setUp((_, response) => void finishes.push(() => response.end("done")), "http", limits);
+  const slow = call(get());
+  await until(() => finishes.length > 0);
+  const idle = Array.from({ length: 30 }, () => call(""));
+  await Promise.all(idle.slice(0, 23).map(({ closed }) => closed));
+  await call(get(HEALTH_PATH)).gets("200 OK");
+  finishes[0]!();
+  await slow.gets("done");
+  expect(logged).toEqual([expect.stringContaining("8 connections are open")]);
+});
+
+test("when the buffers are full, the oldest unfinished head gets 503", async () => {
+  const { call } = await setUp(echo, "http", { connectionCount: 100, heldBytes: 100_000 });
+  const heads = Array.from({ length: 3 }, () => call(`GET / HTTP/1.1\r\nA: ${"a".repeat(40_000)}`));
+  await heads[0]!.gets("503 Service Unavailable");
+  await call(post()).gets("body");
+});
+
+test("long-lived connections leave room for requests, and further ones get 503", async () => {
+  const { call, program } = await setUp(echo, "http", { connectionCount: 8, heldBytes: 1_000_000 });
+  program.on("upgrade", (_, socket) => {
+    socket.on("error", () => {}).write(`HTTP/1.1 101 Switching\r\n${UPGRADE}\r\n`);
+    socket.resume().on("end", () => socket.end());
   });
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  onTestFinished(() => void server.close());
-  const caller = connect((server.address() as AddressInfo).port, "127.0.0.1");
-  caller.write(post("X-Forwarded-For: lie\r\nConnection: close\r\n", ""));
-  await once(caller.resume(), "close");
-  expect(requests[0]!.headers["x-forwarded-for"]).toBe("192.0.2.1");
+  for (let count = 0; count < 7; count++) await call(get("/", UPGRADE)).gets("101 Switching");
+  await call(get("/", UPGRADE)).gets("503 Service Unavailable");
+  await call(post()).gets("body");
 });

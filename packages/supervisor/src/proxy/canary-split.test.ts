@@ -72,13 +72,20 @@ test.each<[string, Failing]>([
   }
 });
 
-test("a kept-alive connection that breaks is no failure, and a refused POST goes to an old process", () => {
+test("a GET that the canary has not read, and a POST that it has refused, go to an old process", () => {
   const { router, submit, seen } = setUp();
   const [get, post] = [submit("repeatable"), submit("single")];
-  router.retry(get, "broken");
-  router.answered(get, 200);
+  router.retry(get, "unread");
   router.retry(post, "refused");
-  expect([get.ports, post.ports, seen().canary]).toMatchObject([[NEW, NEW], [NEW, OLD], { requests: 2, failures: 1 }]);
+  expect([get.ports, post.ports, seen().canary]).toMatchObject([[NEW, OLD], [NEW, OLD], { requests: 2, failures: 2 }]);
+});
+
+test("a connection that the proxy cannot open does not count against the canary", () => {
+  const { router, submit, seen } = setUp();
+  const post = submit("single");
+  router.retry(post, "shortage");
+  router.answered(post);
+  expect([post.ports, seen().canary]).toMatchObject([[NEW, OLD], { requests: 0, failures: 0 }]);
 });
 
 test("a body that breaks off is a failure, and is not repeated", () => {
@@ -207,34 +214,24 @@ test.for([
   expect(seen().canary).toMatchObject({ requests: 1, ...counts });
 });
 
-test("at the old version, an error, a hang, and a refusal count, and a broken connection does not", () => {
+test("at the old version, an error, a hang, a refusal, and an unread request count", () => {
   const { clock, router, submit, send, seen } = setUp({ share: 0.01 });
   expect(send("repeatable", 500)).toEqual([OLD]);
   const broken = submit("repeatable");
-  router.retry(broken, "broken");
+  router.retry(broken, "unread");
   router.answered(broken);
   router.retry(submit("single"), "refused");
   const hanging = submit("repeatable");
   clock.advance(10_000);
-  expect([hanging.ports, seen()]).toMatchObject([[OLD], { old: { requests: 4, failures: 3 }, repeated: 0 }]);
+  expect([hanging.ports, seen()]).toMatchObject([[OLD], { old: { requests: 4, failures: 4 }, repeated: 0 }]);
 });
 
 test("a connection that breaks at a canary that is gone is a failure, and is repeated at an old process", () => {
   const { router, route, submit, seen } = setUp();
   const request = submit("repeatable");
   route({ newPorts: [], share: 0 });
-  router.retry(request, "broken");
+  router.retry(request, "unread");
   expect([request.ports, seen()]).toMatchObject([[NEW, OLD], { canary: { failures: 1 }, repeated: 1 }]);
-});
-
-test("a connection that breaks stays at a standby, but leaves an ordinary process for another", () => {
-  const { router, route, submit } = setUp();
-  route({ share: 0, newPorts: [NEW, 3] }, [NEW, 3]);
-  const request = submit("asset");
-  router.retry(request, "broken");
-  router.answered(request, 404);
-  router.retry(request, "broken");
-  expect(request.ports).toEqual([NEW, 3, OLD, OLD]);
 });
 
 test("the drain of a canary repeats its GET instead of cutting it", () => {
@@ -328,7 +325,7 @@ test("a caller that gives up while its request is held is a failure", () => {
   const { clock, router, submit, seen } = setUp({ share: 0.01 });
   const request = submit("repeatable");
   router.route({ kind: "hold" });
-  router.retry(request, "broken");
+  router.retry(request, "unread");
   clock.advance(200);
   router.finish(request);
   expect(seen().old.failures).toBe(1);
@@ -486,6 +483,6 @@ test("a request that is rejected after a broken connection does not stay overdue
   const request = submit("repeatable");
   clock.advance(2_000);
   router.route({ kind: "refuse" });
-  router.retry(request, "broken");
+  router.retry(request, "unread");
   expect(seen().overdue).toBe(0);
 });

@@ -1,50 +1,23 @@
-import type { RequestListener, ServerResponse } from "node:http";
+import type { RequestListener } from "node:http";
 import { until } from "@dister/testing/system";
 import { expect, test } from "vitest";
 import { echo, get, post, setUp, setUpCanary } from "../../test/proxy-stage.ts";
-import { Exchange, type ExchangeContext } from "./exchange.ts";
 
-const ASSET_TYPES = "js mjs css map wasm woff woff2 otf ttf eot svg png jpg jpeg gif webp avif ico mp3 mp4 webm";
 const UPGRADE = "Connection: Upgrade\r\nUpgrade: websocket\r\n";
-
-function kindOf(url: string, { method = "GET", headers = {}, isUpgrade = false } = {}) {
-  const response = { req: { url, method, headers }, on() {} } as unknown as ServerResponse;
-  return new Exchange({} as ExchangeContext, response, { headers: [], isUpgrade }).kind;
-}
 
 /** A program that writes these bytes, and closes its connection. */
 function rawReply(bytes: string): RequestListener {
   return ({ socket }) => void socket.end(bytes, "latin1");
 }
 
-test("scripts, styles, fonts, images, and media are assets", () => {
-  expect(ASSET_TYPES.split(" ").filter((type) => kindOf(`/a.${type}`) !== "asset")).toEqual([]);
-});
-
-test.for<[string, Parameters<typeof kindOf>[1], string | undefined]>([
-  ["/A.PNG?v=1", {}, "asset"],
-  ["/a.js", { method: "HEAD" }, "asset"],
-  ["/_next/data/a.json?b", {}, "asset"],
-  ["/api/a.json", {}, "repeatable"],
-  ["/api/_next/a.json", {}, "repeatable"],
-  ["/_next/a?b.json", {}, "repeatable"],
-  ["/_next/a.jsonl", {}, "repeatable"],
-  ["/search?q=a.js", {}, "repeatable"],
-  ["/a.js/edit", {}, "repeatable"],
-  ["/a.js", { method: "DELETE" }, "single"],
-  ["/a.js", { headers: { "content-length": "1" } }, "single"],
-  ["/", { isUpgrade: true }, undefined],
-  ["/io?a=1&EIO=4", { method: "POST" }, undefined],
-  ["/io?VIDEIO=4", {}, "repeatable"],
-])("the kind of a request for %s with %j is %s", ([url, request, kind]) => {
-  expect(kindOf(url, request)).toBe(kind);
-});
-
 test.for([
   ["breaks off in its headers", "HTTP/1.1 200 OK\r\nA"],
   ["has an unknown coding", "HTTP/1.1 200 OK\r\nTransfer-Encoding: gzip\r\n\r\nabc"],
   ["switches the protocol unasked", "HTTP/1.1 101 Switching\r\n\r\n"],
   ["switches to a WebSocket unasked", `HTTP/1.1 101 Switching\r\n${UPGRADE}\r\n`],
+  ["has two lengths", "HTTP/1.1 200 OK\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\nab"],
+  ["has endless headers", `HTTP/1.1 200 OK\r\nA: ${"a".repeat(70_000)}`],
+  ["has endless interim replies", "HTTP/1.1 100 Continue\r\n\r\n".repeat(100)],
   ["has a status text that cannot be passed on", "HTTP/1.1 200 O\x01K\r\nContent-Length: 0\r\n\r\n"],
 ] as const)("a reply that %s is logged and gives 502, and its GET is not repeated", async ([, bytes]) => {
   const { call, requests, logged, programPort } = await setUp(rawReply(bytes));
@@ -56,28 +29,45 @@ test.for([
 test("the log names the method and the cause of a request without a reply", async () => {
   const { call, logged } = await setUp(rawReply("nonsense\r\n\r\n"));
   await call(post()).gets("502");
-  expect(logged).toEqual([expect.stringMatching(/POST.*Parse Error/)]);
+  expect(logged).toEqual([expect.stringMatching(/POST.*status line/)]);
 });
 
-test("a reply with a malformed chunk never looks complete", async () => {
-  const { call } = await setUp(rawReply("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nxyz\r\n"));
+test.for([
+  ["has a malformed chunk", "xyz\r\n"],
+  ["ends before its last chunk", "1\r\nb\r\n"],
+])("a reply that %s never looks complete", async ([, rest]) => {
+  const head = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n1\r\n@\r\n";
+  const { call, requests } = await setUp(({ socket }) => void socket.write(head));
   const caller = call(get());
+  await caller.gets("@");
+  requests[0]!.socket.end(rest!);
   await caller.closed;
   expect(caller.text).not.toContain("\r\n0\r\n");
 });
 
-test("a GET whose kept-alive connection closes is repeated on a fresh one", async () => {
-  const { call, requests } = await setUp((request, response) => {
-    if (requests.length === 1) request.socket.destroy();
-    else response.end("done");
-  });
-  await call(get()).gets("done");
-  expect(await call(get()).gets("\r\n")).toContain("200 OK");
-  expect(requests.map(({ headers }) => headers.connection)).toEqual(["keep-alive", "keep-alive", "close"]);
+test.for([
+  { version: "1.1", end: "keep-alive\r\n\r\n3\r\nall\r\n0\r\n\r\n" },
+  { version: "1.0", end: "close\r\n\r\nall" },
+])("a reply that ends with its connection reaches a caller with HTTP/$version", async ({ version, end }) => {
+  const { call } = await setUp(rawReply("HTTP/1.0 200 OK\r\n\r\nall"));
+  await call(`GET / HTTP/${version}\r\nHost: shop\r\nConnection: keep-alive\r\n\r\n`).gets(end);
+});
+
+test("a stream of events holds up no drain, and each of its parts shows that the process is alive", async () => {
+  const head = "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\n\r\n";
+  const { call, requests, proxy, programPort } = await setUp(({ socket }) => void socket.write(head));
+  const caller = call(get());
+  await caller.gets("200 OK");
+  proxy.route({ kind: "hold" });
+  await proxy.drain(programPort, 1_000);
+  const answerCount = proxy.answerCount(programPort);
+  requests[0]!.socket.write("data: goodbye");
+  await caller.gets("goodbye");
+  expect(proxy.answerCount(programPort)).toBeGreaterThan(answerCount);
 });
 
 test("a reply keeps its status text, and many large headers pass in both directions", async () => {
-  const headers = `${"A: 1\r\n".repeat(2_500)}B: ${"x".repeat(40_000)}\r\n`;
+  const headers = `${"A: 1\r\n".repeat(1_000)}B: ${"x".repeat(40_000)}\r\n`;
   const { call, requests } = await setUp(rawReply(`HTTP/1.1 201 Made\r\n${headers}Content-Length: 4\r\n\r\ndone`));
   const text = await call(get("/", headers)).gets("\r\n\r\n");
   expect(text.startsWith(`HTTP/1.1 201 Made\r\n${headers}`)).toBe(true);

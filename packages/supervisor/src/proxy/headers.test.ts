@@ -1,26 +1,18 @@
-import type { IncomingMessage } from "node:http";
 import { expect, test } from "vitest";
-import {
-  hasBody,
-  interimReply,
-  refusalOf,
-  replyHeaders,
-  requestHeaders,
-  trailersOf,
-  trustedAddresses,
-} from "./headers.ts";
+import { interimText, nextBytes, replyText, requestText, trustedAddresses, wantsKeepAlive } from "./headers.ts";
+import { parseReply, parseRequest } from "./message-head.ts";
+import { MessageReader } from "./message-reader.ts";
 
-/** Returns a message of HTTP/1.1, by default a GET, with headers of the form `Name: value`. */
-function message(lines: readonly string[], more: Partial<IncomingMessage> = {}): IncomingMessage {
-  const pairs = lines.map((line) => line.split(": "));
-  const headers = Object.fromEntries(pairs.map(([name, value]) => [name!.toLowerCase(), value]));
-  const version = { httpVersionMajor: 1, httpVersionMinor: 1 };
-  return { method: "GET", ...version, headers, rawHeaders: pairs.flat(), ...more } as IncomingMessage;
-}
-
-const raw = (lines: readonly string[]): string[] => message(lines).rawHeaders;
 const HOST = "Host: shop";
 const CHUNKED = "Transfer-Encoding: chunked";
+
+/** Returns the headers that a program gets, without the last one, which is `Connection`. */
+function forwarded(headers: readonly string[], method = "GET", peer?: string): string[] {
+  const version = headers.includes(HOST) ? "1.1" : "1.0";
+  return requestText(parseRequest([`${method} / HTTP/${version}`, ...headers]), peer)
+    .split("\r\n")
+    .slice(1, -3);
+}
 
 test.for([
   ["127.0.0.1", true],
@@ -35,47 +27,26 @@ test.for([
   expect(trustedAddresses(["192.0.2.1", "2001:db8::/32", "fd00::1"])(address)).toBe(isTrusted);
 });
 
-test.for<[string[], Partial<IncomingMessage>, number | undefined]>([
-  [[HOST, "X-Role: host", "Date: now"], {}, undefined],
-  [[], { httpVersionMinor: 0 }, undefined],
-  [[HOST, "Transfer-Encoding: Chunked"], {}, undefined],
-  [[HOST], { httpVersionMajor: 2 }, 505],
-  [[HOST], { httpVersionMajor: 0 }, 505],
-  [[HOST, "hOST: other"], {}, 400],
-  [["Host: a b"], {}, 400],
-  [["Host: a/b"], {}, 400],
-  [["Host: a\\b"], {}, 400],
-  [[HOST, CHUNKED], { httpVersionMinor: 0 }, 400],
-])("the refusal of a request with %j and %j is %s", ([lines, more, status]) => {
-  expect(refusalOf(message(lines, more))).toBe(status);
-});
-
-test("a request has a body if it is chunked or its length is above 0", () => {
-  const headers = [HOST, "Content-Length: 0", "Content-Length: 1", CHUNKED];
-  expect(headers.map((line) => hasBody(message([line])))).toEqual([false, false, true, true]);
-});
-
 test.for(["Connection", "Keep-Alive", "Proxy-Connection", "TE", "Upgrade", "HTTP2-Settings", "Expect", "Trailer"])(
   "the header %s does not reach the program",
   (name) => {
-    expect(requestHeaders(message([HOST, `${name}: x`]), undefined)).toEqual(raw([HOST]));
+    expect(forwarded([HOST, `${name}: x`])).toEqual([HOST]);
   },
 );
 
 test("Connection removes the headers that it names, except Host and those of a trusted balancer", () => {
   const kept = [HOST, "X-Forwarded-For: a"];
-  const lines = [...kept, "A: 1", "b: 2", "Connection: a , B,Host, X-Forwarded-For"];
-  expect(requestHeaders(message(lines), undefined)).toEqual(raw(kept));
+  expect(forwarded([...kept, "A: 1", "b: 2", "Connection: a , B,Host, X-Forwarded-For"])).toEqual(kept);
 });
 
 test.for<[string, string[], string[]]>([
   ...["GET", "HEAD", "DELETE", "OPTIONS", "TRACE"].map((method): [string, [], []] => [method, [], []]),
   ["POST", [], ["Content-Length: 0"]],
-  ["GET", ["content-length: 4"], ["Content-Length: 4"]],
+  ["GET", ["content-length: 004"], ["Content-Length: 4"]],
   ["POST", ["transfer-encoding: CHUNKED"], [CHUNKED]],
   ["POST", ["trailer: X-Sum", CHUNKED], [CHUNKED, "Trailer: X-Sum"]],
 ])("a %s with %j reaches the program with the framing %j", ([method, sent, received]) => {
-  expect(requestHeaders(message([HOST, ...sent], { method }), undefined)).toEqual(raw([HOST, ...received]));
+  expect(forwarded([HOST, ...sent], method)).toEqual([HOST, ...received]);
 });
 
 test.for([
@@ -85,37 +56,39 @@ test.for([
   const lies = ["X_Forwarded_Host: lie", "X-Real-IP: lie", "x_real_ip: lie", "Forwarded: lie"];
   const harmless = ["Not-Forwarded: 1", "Forwarded-By: 1"];
   const own = [`X-Forwarded-For: ${peer}`, `X-Real-IP: ${peer}`, "X-Forwarded-Proto: http"];
-  expect(requestHeaders(message([...lies, ...harmless, ...sent]), peer)).toEqual(
-    raw([...harmless, host, ...own, `Forwarded: for=${node};proto=http`, ...last]),
+  const expected = [...harmless, host, ...own, `Forwarded: for=${node};proto=http`, ...last];
+  expect(forwarded([...lies, ...harmless, ...sent], "GET", peer)).toEqual(expected);
+});
+
+test.for([
+  ["1.1", "A: 1", true],
+  ["1.1", "Connection: a, Close", false],
+  ["1.0", "A: 1", false],
+  ["1.0", "Connection: Keep-Alive", true],
+] as const)("HTTP/%s with %s keeps its connection: %s", ([version, header, expected]) => {
+  expect(wantsKeepAlive(parseRequest([`GET / HTTP/${version}`, HOST, header]))).toBe(expected);
+});
+
+test("a reply loses its hop-by-hop headers, and gets the framing of the proxy", () => {
+  const text = (headers: string[], isChunked: boolean) =>
+    replyText(parseReply(["HTTP/1.0 200 Fine", ...headers], "GET"), { isChunked, keepsAlive: isChunked });
+  expect(text(["Content-Length: 4", "Connection: X-Hop", "X-Hop: 1", "Forwarded: a", "Trailer: X-Sum"], false)).toBe(
+    "HTTP/1.1 200 Fine\r\nForwarded: a\r\nContent-Length: 4\r\nConnection: close\r\n\r\n",
+  );
+  expect(text([CHUNKED, "Trailer: X-Sum"], true)).toBe(
+    `HTTP/1.1 200 Fine\r\n${CHUNKED}\r\nTrailer: X-Sum\r\nConnection: keep-alive\r\n\r\n`,
   );
 });
 
-test("a reply loses its hop-by-hop headers, and has its length last", () => {
-  const reply = message(["Content-Length: 4", "Connection: X-Hop", "X-Hop: 1", "Forwarded: a", "Trailer: X-Sum"]);
-  expect(replyHeaders(reply, message([]))).toEqual(raw(["Forwarded: a", "Content-Length: 4"]));
-});
-
-test.for<[number, Partial<IncomingMessage>, string[]]>([
-  [200, {}, [CHUNKED, "Trailer: X-Sum"]],
-  [204, {}, []],
-  [304, {}, []],
-  [200, { method: "HEAD" }, []],
-  [200, { httpVersionMinor: 0 }, []],
-])("a reply with trailers and the status %s to a request with %j gets %j", ([statusCode, request, expected]) => {
-  const reply = message([CHUNKED, "Trailer: X-Sum"], { statusCode });
-  expect(replyHeaders(reply, message([], request))).toEqual(raw(expected));
-});
-
-test("the framing of a reply without a length and without trailers is left to the server", () => {
-  expect(replyHeaders(message([CHUNKED], { statusCode: 200 }), message([]))).toEqual([]);
-});
-
-test("trailers cannot smuggle a host, a caller, or a length", () => {
-  const rawTrailers = raw(["HOST: other", "X-Forwarded-For: lie", "Content-Length: 1", "X-Sum: 7"]);
-  expect(trailersOf(message([], { rawTrailers }))).toEqual([["X-Sum", "7"]]);
+test("chunks lose their extensions, and trailers cannot smuggle a host, a caller, or a length", () => {
+  const reader = new MessageReader();
+  reader.startBody("chunked");
+  const trailers = "HOST: other\r\nX-Forwarded-For: lie\r\nContent-Length: 1\r\nX-Sum: 7\r\n";
+  reader.push(Buffer.from(`01;a=b\r\nx\r\n9\r\n123456789\r\n0\r\n${trailers}\r\n`));
+  expect(String(nextBytes("head ", reader, true))).toBe("head a\r\nx123456789\r\n0\r\nX-Sum: 7\r\n\r\n");
 });
 
 test("an interim reply keeps the bytes of its headers", () => {
-  const bytes = interimReply({ statusCode: 103, statusMessage: "Hints", rawHeaders: raw(["A: \xe9", "B: 2"]) });
-  expect(bytes.toString("latin1")).toBe("HTTP/1.1 103 Hints\r\nA: \xe9\r\nB: 2\r\n\r\n");
+  const lines = ["HTTP/1.1 103 Hints", "A: \xe9", "B: 2"];
+  expect(interimText(parseReply(lines, "GET"))).toBe(`${lines.join("\r\n")}\r\n\r\n`);
 });

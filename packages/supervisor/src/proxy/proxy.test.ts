@@ -4,9 +4,8 @@ import { type AddressInfo, createServer as createTcpServer } from "node:net";
 import { reservePort, until } from "@dister/testing/system";
 import { expect, onTestFinished, test } from "vitest";
 import { echo, get, post, setUp, setUpCanary } from "../../test/proxy-stage.ts";
-import { requestHeaders, trustedAddresses } from "./headers.ts";
-import { CALLER_IDLE_MS } from "./http-front.ts";
 import { HEALTH_PATH, startProxy } from "./proxy.ts";
+import { CUT_SPREAD_MS } from "./router.ts";
 
 test("the path and the headers arrive as they were sent, without the hop-by-hop headers", async () => {
   const { call, requests } = await setUp();
@@ -14,18 +13,7 @@ test("the path and the headers arrive as they were sent, without the hop-by-hop 
     "x-A: 1\r\nX-a: \xe9\r\nConnection: X-Hop, Host\r\nX-Hop: 1\r\nTE: trailers\r\nX-Forwarded-For: a\r\n";
   await call(get("//a/../%2f?b", headers)).gets("200 OK");
   expect(requests[0]!.url).toBe("//a/../%2f?b");
-  expect(requests[0]!.rawHeaders.join(" ")).toBe("Host shop x-A 1 X-a \xe9 X-Forwarded-For a Connection keep-alive");
-});
-
-test("the forwarding headers of a caller that is not trusted are replaced", async () => {
-  expect(["::1", "10.1.2.3", "11.0.0.1"].map(trustedAddresses(["10.0.0.0/8"]))).toEqual([true, true, false]);
-  const { call, requests } = await setUp();
-  await call(get("/", "X-Forwarded-For: lie\r\nX_Real_IP: lie\r\nForwarded: lie\r\nX-Forwarded-Ssl: lie\r\n")).gets(
-    "200",
-  );
-  const headers = requestHeaders(requests[0]!, "192.0.2.1").join(" ");
-  expect(headers).toContain("X-Forwarded-For 192.0.2.1");
-  expect(headers).not.toContain("lie");
+  expect(requests[0]!.rawHeaders.join(" ")).toBe("Host shop x-A 1 X-a \xe9 X-Forwarded-For a Connection close");
 });
 
 test.each([
@@ -40,18 +28,26 @@ test.each([
   expect(requests).toEqual([]);
 });
 
-test("only a GET uses a kept-alive connection, and a drain closes that connection", async () => {
-  const { call, requests, proxy, programPort } = await setUp();
-  for (const bytes of [get(), post(), get()]) await call(bytes).gets("200 OK");
-  const [first, second, third] = requests.map(({ socket }) => socket);
-  expect([second === first, third === first, proxy.answerCount(programPort)]).toEqual([false, true, 3]);
-  proxy.route({ kind: "hold" });
-  await proxy.drain(programPort, 1_000);
-  await until(() => first!.destroyed);
+test("each request has a connection of its own, so that stray bytes of a program reach no other caller", async () => {
+  const stray = "HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nstray";
+  const { call, requests } = await setUp(({ socket, method }) => {
+    const head = "HTTP/1.1 200 OK\r\nConnection: keep-alive\r\nContent-Length: 3\r\n\r\n";
+    socket.write(head + (method === "HEAD" ? stray : `own${stray}`));
+  });
+  const caller = call(get().replace("GET", "HEAD") + get() + get("/", "Connection: close\r\n"));
+  await caller.closed;
+  expect(caller.text.replaceAll(/HTTP.*?\r\n\r\n/gs, "|")).toBe("||own|own");
+  expect(new Set(requests.map(({ socket }) => socket)).size).toBe(3);
 });
 
-test("a GET without a reply is repeated once, and a POST never", async () => {
+test("a request that a process has read is never repeated, because it may be what has ended the process", async () => {
   const { call, requests } = await setUp((request) => request.socket.destroy());
+  for (const bytes of [get(), post()]) await call(bytes).gets("502");
+  expect(requests.map(({ method }) => method)).toEqual(["GET", "POST"]);
+});
+
+test("a GET whose connection is reset is repeated once, and a POST never", async () => {
+  const { call, requests } = await setUp((request) => request.socket.resetAndDestroy());
   for (const bytes of [get(), post()]) await call(bytes).gets("502");
   expect(requests.map(({ method }) => method)).toEqual(["GET", "GET", "POST"]);
 });
@@ -154,28 +150,24 @@ test("a held POST reaches the next process with its body, or gets 503 at the tim
   await late.gets("503 Service Unavailable");
 });
 
-test("a WebSocket gets a tunnel until a drain cuts it, but h2c and an upgrade with a body are ordinary requests", async () => {
+test("a WebSocket gets a tunnel that outlasts a drain and the closing of the proxy, but h2c and an upgrade with a body are ordinary requests", async () => {
   const { call, program, proxy, programPort, clock } = await setUp();
   program.on("upgrade", (_, socket) => {
     socket.write("HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\nhello ");
     socket.on("error", () => {}).pipe(socket);
   });
   const upgrade = (protocol: string) => `Connection: Upgrade\r\nUpgrade: ${protocol}\r\n`;
-  await call(get("/", upgrade("h2c"))).gets("200 OK");
-  await call(post(`${upgrade("websocket")}Content-Length: 4\r\n`)).gets("body");
+  const last = "Connection: close\r\n";
+  await call(get("/", last + upgrade("h2c"))).gets("200 OK");
+  await call(post(`${last}${upgrade("websocket")}Content-Length: 4\r\n`)).gets("body");
   const caller = call(`${get("/", upgrade("websocket"))}early`);
   await caller.gets("hello early");
   proxy.route({ kind: "hold" });
-  const drained = proxy.drain(programPort, 1_000);
-  clock.advance(1_000);
-  await Promise.all([drained, caller.closed]);
-});
-
-test("a connection whose headers never end is closed", async () => {
-  const { call, clock } = await setUp();
-  const caller = call("GET / HTTP/1.1\r\n");
-  await until(() => clock.pending > 0);
-  clock.advance(CALLER_IDLE_MS);
+  await Promise.all([proxy.drain(programPort, 1_000), proxy.close(1_000)]);
+  caller.socket.write("goodbye");
+  await caller.gets("goodbye");
+  proxy.disconnect(programPort);
+  clock.advance(CUT_SPREAD_MS);
   await caller.closed;
 });
 

@@ -8,10 +8,10 @@ function setUp(atDrainLimit: RouterOptions["atDrainLimit"] = "cut") {
   const clock = new ManualClock();
   const router = new Router(clock, { holdMs: HOLD_MS, atDrainLimit, rng: new SeededRng(1) });
   const forward = (...ports: number[]) => router.route({ kind: "forward", ports });
-  const submit = () => {
+  const submit = (affinity?: number) => {
     const events: (number | string)[] = [];
     const record = (event: number | string) => void events.push(event);
-    const request = { events, start: record, reject: () => record("rejected"), cut: () => record("cut") };
+    const request = { events, affinity, start: record, reject: () => record("rejected"), cut: () => record("cut") };
     router.submit(request);
     return request;
   };
@@ -61,16 +61,17 @@ test("a refused request tries each process, and tries again after a pause", () =
   expect(request.events).toEqual([1, 2, 1]);
 });
 
-test("a drain ends with the last open request, and forgets the answers of its port", async () => {
+test("a drain ends with the last open request, and the answers of its port are forgotten afterwards", async () => {
   const { clock, router, forward, submit } = setUp();
   forward(1);
   const request = submit();
   router.answered(request);
   forward(2);
   const drained = router.drain(1, 1_000);
-  expect(router.answerCount(1)).toBe(1);
   router.finish(request);
   await drained;
+  expect(router.answerCount(1)).toBe(1);
+  router.disconnect(1);
   expect([router.answerCount(1), clock.pending]).toEqual([0, 0]);
 });
 
@@ -128,15 +129,15 @@ test("a request that is always refused is rejected at its time limit, even withi
   expect([request.events.length, router.failed(request), router.answered(request)]).toEqual([2, false, true]);
 });
 
-test("a broken request prefers another process, however busy, and otherwise returns to its own", () => {
+test("an unread request prefers another process, however busy, and otherwise returns to its own", () => {
   const { router, forward, submit } = setUp();
   forward(2);
   submit();
   forward(1, 2);
   const request = submit();
-  router.retry(request, "broken");
+  router.retry(request, "unread");
   router.retry(request, "refused");
-  router.retry(request, "broken");
+  router.retry(request, "unread");
   expect(request.events).toEqual([1, 2, 1, 1]);
 });
 
@@ -152,6 +153,39 @@ test("a drain waits for all its requests, and cuts none that has ended or moved 
   clock.advance(CUT_SPREAD_MS);
   await drained;
   expect(requests.map(({ events }) => events)).toEqual([[1, "cut"], [1], [1, 2], [1, "cut"]]);
+});
+
+test("long-lived connections are no load, hold up no drain, and are closed one by one afterwards", async () => {
+  const { clock, router, forward, submit } = setUp();
+  forward(1);
+  const sockets = [submit(), submit(), submit()];
+  for (const socket of sockets.slice(1)) router.prolong(socket);
+  forward(2);
+  submit();
+  const drained = router.drain(1, 1_000);
+  router.prolong(sockets[0]!);
+  await drained;
+  forward(1, 2);
+  expect(submit().events).toEqual([1]);
+  forward(2);
+  router.disconnect(1);
+  const cutCounts = [0, CUT_SPREAD_MS / 3, CUT_SPREAD_MS / 3].map((stepMs) => {
+    clock.advance(stepMs);
+    return sockets.filter(({ events }) => events.includes("cut")).length;
+  });
+  router.finish(sockets[0]!);
+  expect([cutCounts, clock.pending]).toEqual([[0, 1, 2], 0]);
+});
+
+test("clients with an affinity spread over the processes, and move only when their own process goes", () => {
+  const { forward, submit } = setUp();
+  const portsOfClients = () => Array.from({ length: 300 }, (_, client) => submit(client * 7_919).events[0]);
+  forward(21_001, 21_002, 21_003);
+  const before = portsOfClients();
+  expect(portsOfClients()).toEqual(before);
+  for (const port of new Set(before)) expect(before.filter((one) => one === port).length / 100).toBeCloseTo(1, 0);
+  forward(21_003, 21_001);
+  expect(portsOfClients().filter((port, at) => port !== before[at] && before[at] !== 21_002)).toEqual([]);
 });
 
 test("a process that is back in use keeps its count of answers", async () => {
@@ -186,7 +220,7 @@ test("a request that has ended or was rejected is not retried or finished again"
   const ended = submit();
   for (const request of [held, ended, ended]) {
     router.finish(request);
-    router.retry(request, "broken");
+    router.retry(request, "unread");
   }
   expect([held.events, ended.events]).toEqual([["rejected"], [1]]);
 });

@@ -58,6 +58,11 @@ export class Site {
     return this.#run!.output;
   }
 
+  /** The process id of `dister run`. */
+  get pid(): number {
+    return this.#run!.pid;
+  }
+
   /** Copies a file of apps/ into the folder. */
   copy(file: string, to = file): void {
     cpSync(join(import.meta.dirname, "apps", file), join(this.folder, to));

@@ -1,0 +1,97 @@
+// Everything that a visitor can send has a bound: while each attack runs against a real `dister run`, ordinary callers lose no
+// request, and the memory stays low.
+
+import { readFileSync } from "node:fs";
+import { request } from "node:http";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
+import { startTestCluster, type TestCluster } from "@dister/daemon/testing";
+import { Child, reservePort } from "@dister/testing/system";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { ATTACKS } from "./attacker.ts";
+import { Site } from "./site.ts";
+
+const MEMORY_MIB_MAX = 200;
+
+let cluster: TestCluster;
+let siteCount = 0;
+beforeAll(async () => {
+  cluster = await startTestCluster(1);
+});
+afterAll(() => cluster.stop());
+
+async function startShop() {
+  const site = new Site(cluster, `attacked-${++siteCount}`);
+  const { port } = await reservePort();
+  site.copy("patient-shop.cjs");
+  await site.run(["--listen", String(port), "--check", "/", "--count", "2", "--", "node", "patient-shop.cjs"]);
+  return { site, port };
+}
+
+/** Sends one request on a new connection, as nginx does. Returns what went wrong, if anything did. */
+function call(port: number, body: string, path = "/"): Promise<string | undefined> {
+  return new Promise<string | undefined>((resolve, reject) => {
+    const options = { host: "127.0.0.1", port, path, method: body === "" ? "GET" : "POST", agent: false };
+    const outgoing = request(options, (reply) => {
+      const judge = (echo: string) => (reply.statusCode === 200 && echo === body ? undefined : echo);
+      text(reply).then(judge).then(resolve, reject);
+    });
+    outgoing.on("error", reject).end(body);
+  }).catch(String);
+}
+
+/** Sends ordinary GETs and POSTs until a promise settles. */
+async function callUntil(port: number, end: Promise<unknown>) {
+  const seen = { count: 0, failures: [] as string[], slowestMs: 0 };
+  let isOver = false;
+  const loops = ["", "order", "x".repeat(200_000)].map(async (body) => {
+    for (; !isOver; await sleep(20)) {
+      const startMs = performance.now();
+      const failure = await call(port, body);
+      if (failure !== undefined) seen.failures.push(failure);
+      seen.count++;
+      seen.slowestMs = Math.max(seen.slowestMs, Math.round(performance.now() - startMs));
+    }
+  });
+  await end.finally(() => (isOver = true));
+  await Promise.all(loops);
+  return seen;
+}
+
+async function expectUnharmed({ site, port }: Awaited<ReturnType<typeof startShop>>, name: string): Promise<void> {
+  const attacker = new Child([process.execPath, join(import.meta.dirname, "attacker.ts"), String(port), name]);
+  onTestFinished(() => void attacker.process.kill("SIGKILL"));
+  const { count, failures, slowestMs } = await callUntil(port, attacker.prints(/full strength/));
+  const peakMib = Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${site.pid}/status`, "utf8"))![1]) / 1_024;
+  console.info(`${name}: ${peakMib.toFixed(0)} MiB; ${count} requests, the slowest in ${slowestMs} ms`);
+  await attacker.signal("SIGKILL");
+  expect(failures).toEqual([]);
+  expect(peakMib).toBeLessThan(MEMORY_MIB_MAX);
+  expect((await site.settled()).flatMap(({ lastEnd }) => lastEnd ?? [])).toEqual([]);
+}
+
+describe.runIf(process.platform === "linux")("ordinary callers lose no request", () => {
+  test.for(Object.keys(ATTACKS))("during an attack with %s", async (name) => {
+    await expectUnharmed(await startShop(), name);
+  });
+
+  test.for(["idle connections", "bodies that trickle in"])("with only 256 open files, and %s", async (name) => {
+    const shop = await startShop();
+    await shop.site.execute(["prlimit", "--nofile=256", `--pid=${shop.site.pid}`]);
+    await expectUnharmed(shop, name);
+  });
+});
+
+test("a GET that crashes its process ends only that process, and the other callers stay served", async () => {
+  const { site, port } = await startShop();
+  const crashCount = 8;
+  const crash = async (): Promise<void> => {
+    for (let count = 0; count < crashCount; count++) await Promise.all([call(port, "", "/crash"), sleep(5_000)]);
+  };
+  const { count, failures } = await callUntil(port, crash());
+  console.info(`${failures.length} of ${count} requests have failed in ${crashCount} crashes`);
+  expect((await site.settled()).reduce((sum, { restarts }) => sum + restarts, 0)).toBe(crashCount);
+  // Each of the three callers can have one request at a process when it crashes.
+  expect(failures.length).toBeLessThanOrEqual(3 * crashCount);
+});

@@ -20,7 +20,7 @@ import { keyFolders, openVariables } from "@dister/secrets";
 import { type Launcher, type LauncherOptions, lossySink, SystemLauncher } from "@dister/supervisor";
 import { codeOfSignal, StartError } from "@dister/supervisor/processes";
 import { DisterError } from "@dister/types";
-import { shrinkHeap, systemClock, systemRng } from "@dister/types/system";
+import { keepHeapSmall, shrinkHeap, systemClock, systemRng } from "@dister/types/system";
 import { stateFolder } from "../files/state-folder.ts";
 import { DAY_MS } from "../session/arguments.ts";
 import { type Connection, inheritedVariables } from "../session/connection.ts";
@@ -66,6 +66,7 @@ export async function supervise(given: RunRequest, { client, urls }: Connection,
   const ending = new AbortController();
   // This timer keeps Node.js running while there is no process and no port. Neither the client nor a signal handler would.
   using _alive = setInterval(() => {}, DAY_MS);
+  keepHeapSmall();
   using _shrinking = setTimeout(shrinkHeap, SHRINK_AFTER_MS);
   using _signals = handleSignals(io, ending, launcher);
   using _claim = await claimInstance(request, urls);

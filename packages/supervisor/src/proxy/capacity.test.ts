@@ -65,6 +65,13 @@ test("many small buffers are bounded too, and an evicted connection holds nothin
   expect([evicted, capacity.count]).toEqual([["a"], 2]);
 });
 
+test("an upload is spared if small buffers fill most of the room", () => {
+  const { open, evicted } = setUp(100);
+  for (const name of "abcdefgh") open(name, "working", 10_000);
+  open("upload", "waiting", 40_000);
+  expect(evicted).toEqual(["a", "b"]);
+});
+
 test("only a connection that waits for its caller has a time limit", () => {
   const { open, evicted, clock, capacity } = setUp(10);
   open("early");

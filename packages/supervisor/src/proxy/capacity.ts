@@ -67,6 +67,7 @@ export class Capacity {
   readonly #slots = { waiting: new Set<Slot>(), working: new Set<Slot>(), lasting: new Set<Slot>() };
   /** The slots that hold more than `HOARD_BYTES`, in the order in which they began to. */
   readonly #hoarding = new Set<Slot>();
+  #hoardedBytes = 0;
   #heldBytes = 0;
   /** Set while there are connections. It fires no later than the time limit of the oldest waiting one. */
   #timer: Timer | undefined;
@@ -124,21 +125,18 @@ export class Capacity {
   /** Records how many bytes wait in the proxy for a connection. That can evict any connection, including this one. */
   hold(slot: Slot, heldBytes: number): void {
     if (heldBytes === slot.heldBytes || !this.#slots[slot.activity].has(slot)) return;
-    this.#heldBytes += heldBytes - slot.heldBytes;
-    slot.heldBytes = heldBytes;
-    if (heldBytes > HOARD_BYTES) this.#hoarding.add(slot);
-    else this.#hoarding.delete(slot);
+    this.#setHeld(slot, heldBytes);
     while (this.#heldBytes > this.#limits.heldBytes) {
       this.#note("the buffers of the proxy are full. The longest stuck connections are closed");
-      this.#evict(first(this.#hoarding) ?? this.#longestStuck, "crowded");
+      // If many small buffers fill the room, the few large ones belong to ordinary uploads and downloads.
+      this.#evict(this.#hoardedBytes > this.#heldBytes / 2 ? first(this.#hoarding)! : this.#longestStuck, "crowded");
     }
   }
 
   /** Gives up the slot of a closed connection. Does nothing if the slot was given up before. */
   release(slot: Slot): void {
     if (!this.#slots[slot.activity].delete(slot)) return;
-    this.#hoarding.delete(slot);
-    this.#heldBytes -= slot.heldBytes;
+    this.#setHeld(slot, 0);
     this.#options.onChange?.();
     if (this.count > 0) return;
     this.#timer?.cancel();
@@ -149,6 +147,15 @@ export class Capacity {
   get #longestStuck(): Slot {
     const { waiting, working, lasting } = this.#slots;
     return first(waiting.size >= working.size ? waiting : working) ?? first(lasting)!;
+  }
+
+  #setHeld(slot: Slot, heldBytes: number): void {
+    const hoarded = (bytes: number): number => (bytes > HOARD_BYTES ? bytes : 0);
+    this.#heldBytes += heldBytes - slot.heldBytes;
+    this.#hoardedBytes += hoarded(heldBytes) - hoarded(slot.heldBytes);
+    slot.heldBytes = heldBytes;
+    if (heldBytes > HOARD_BYTES) this.#hoarding.add(slot);
+    else this.#hoarding.delete(slot);
   }
 
   #expire(): void {

@@ -5,6 +5,6 @@ export { lightFetch } from "./light-fetch.ts";
 export { assertNodeVersion } from "./node-version.ts";
 export { onDisk } from "./on-disk.ts";
 export { assertPrivatePath, type PathTrust, pathProblem, readPrivateFile } from "./private-path.ts";
-export { shrinkHeap } from "./shrink-heap.ts";
+export { keepHeapSmall, shrinkHeap } from "./shrink-heap.ts";
 export { systemClock } from "./system-clock.ts";
 export { systemRng } from "./system-rng.ts";

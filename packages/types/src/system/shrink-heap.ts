@@ -9,3 +9,12 @@ export function shrinkHeap(): void {
   setFlagsFromString("--expose-gc");
   (runInNewContext("gc") as NodeJS.GCFunction)({ type: "major", execution: "sync", flavor: "last-resort" });
 }
+
+/**
+ * Makes V8 collect garbage sooner, from now on. Under load it would otherwise let the heap grow to several times the data in use.
+ * Unlike a limit on the heap, this can never end the process.
+ */
+export function keepHeapSmall(): void {
+  setFlagsFromString("--semi-space-growth-factor=1");
+  setFlagsFromString("--heap-growing-percent=25");
+}

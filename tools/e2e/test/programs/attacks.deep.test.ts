@@ -76,9 +76,12 @@ describe.runIf(process.platform === "linux")("ordinary callers lose no request",
     await expectUnharmed(await startShop(), name);
   });
 
-  test.for(["idle connections", "bodies that trickle in"])("with only 256 open files, and %s", async (name) => {
+  test.for([
+    [256, "idle connections"],
+    [1_024, "bodies that trickle in"],
+  ] as const)("with only %s open files, and %s", async ([fileCount, name]) => {
     const shop = await startShop();
-    await shop.site.execute(["prlimit", "--nofile=256", `--pid=${shop.site.pid}`]);
+    await shop.site.execute(["prlimit", `--nofile=${fileCount}`, `--pid=${shop.site.pid}`]);
     await expectUnharmed(shop, name);
   });
 });

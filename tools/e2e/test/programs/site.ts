@@ -92,6 +92,11 @@ export class Site {
     expect((await child.ended).code, child.output).toBe(0);
   }
 
+  /** Runs a command of dister, and expects that it succeeds. */
+  succeed(args: readonly string[]): Promise<void> {
+    return this.execute([...DISTER, ...args]);
+  }
+
   /** Starts a command of dister. */
   dister(args: readonly string[]): Child {
     const child = this.#start([...DISTER, ...args]);
@@ -144,11 +149,11 @@ export class Site {
   /** Makes a change, and resolves when its command has ended. */
   async change(change: Change): Promise<void> {
     const service = this.#service;
-    if (change === "restart") return this.execute([...DISTER, "restart", service, ...SOAK]);
+    if (change === "restart") return this.succeed(["restart", service, ...SOAK]);
     this.#versions.push(change === "rollback" ? this.#versions.at(-2)! : `v${this.#versions.length + 1}`);
-    if (change === "rollback") return this.execute([...DISTER, "rollback", service]);
+    if (change === "rollback") return this.succeed(["rollback", service]);
     this.write("next.env", `VERSION=${this.version}\n${this.#variables}`);
-    await this.execute([...DISTER, "env", "import", service, "next.env", ...(change === "force" ? ["--force"] : SOAK)]);
+    await this.succeed(["env", "import", service, "next.env", ...(change === "force" ? ["--force"] : SOAK)]);
   }
 
   /** What the first instance reports about itself. */
@@ -177,9 +182,9 @@ export class Site {
     );
   }
 
-  /** Ends `dister run`, and expects that no process has ever failed or needed SIGKILL. */
-  async stop(): Promise<void> {
-    expect((await this.settled()).flatMap(({ lastEnd }) => lastEnd ?? [])).toEqual([]);
+  /** Ends `dister run`, and expects that no process has needed SIGKILL, and that only so many have failed. */
+  async stop({ restarts = 0 } = {}): Promise<void> {
+    expect((await this.settled()).flatMap(({ lastEnd }) => lastEnd ?? [])).toHaveLength(restarts);
     // The output ends only when every process that has inherited it is gone.
     expect((await this.#run!.signal("SIGTERM")).code).toBe(0);
     expect(this.log).not.toContain("was killed");

@@ -41,6 +41,7 @@ export const DEPLOYMENT_RULES = [
   "stored-version",
   "broken-rollouts",
   "good-rollouts",
+  "fair-blame",
   "undone-trials",
   "fetched-code",
   "extra-processes",

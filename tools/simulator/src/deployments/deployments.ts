@@ -11,13 +11,15 @@ import type { Random } from "../simulation/random.ts";
 import { Disk } from "./disk.ts";
 import { isSound, Ledger, SERVICE } from "./ledger.ts";
 import { Operator } from "./operator.ts";
-import { DEFECTS } from "./process.ts";
+import { BUSY_MS, DEFECTS } from "./process.ts";
 import { Run, type RunParts, type Unit } from "./run.ts";
 import { VersionRules } from "./version-rules.ts";
 
 /** An instance can use the cluster when that has been reachable for this long. */
 const REACHABLE_MS = 10_000;
 const CUT_MS = 35_000;
+/** The share of the actions during a rollout that make a process busy, or let it exit as planned. */
+const HARMLESS_SHARE = 0.15;
 /** The pause between two attempts to repair the application after the faults. */
 const REPAIR_MS = 2_000;
 
@@ -87,6 +89,7 @@ export class Deployments implements Workload {
     if (this.#isProgress)
       return commands.length > 0 ? undefined : application.spawn(() => operator.deployGood(application));
     if (roller !== undefined && random.chance(this.#meddlingShare / 2)) return this.#cutOff(random.pick(this.#sites));
+    if (roller !== undefined && random.chance(HARMLESS_SHARE)) return this.#disturbHarmlessly();
     if (roller !== undefined && random.chance(this.#patience)) return;
     if (random.chance(this.#faultShare)) this.#causeFault();
     else if (random.chance(roller ? 4 * this.#meddlingShare : 0.5)) this.#decide(application);
@@ -261,6 +264,17 @@ export class Deployments implements Workload {
       victim?.suffer(fault, durationMs);
     }
     world.count(`${fault} under dister run`);
+  }
+
+  /** Lets a process of a trial be busy, or exit as planned. Neither may count against the trial. */
+  #disturbHarmlessly(): void {
+    const random = this.#random;
+    const { run } = random.pick(this.#sites);
+    const process = random.pick(run!.onTrial.filter((one) => one.isPassing && one.state === "working"));
+    if (run!.state !== "running" || process === undefined || process.isRetired || process.behavior.defect) return;
+    if (random.chance(0.5)) process.finish();
+    else process.suffer("hanging", BUSY_MS);
+    this.#world.count("harmless disturbances");
   }
 
   /** Cuts a machine off from the cluster for several leases, which is longer than the other faults last. */

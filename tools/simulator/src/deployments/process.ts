@@ -14,6 +14,9 @@ export const TIMING = {
   drainTimeoutMs: 2_000,
 };
 
+/** The longest silence that cannot reach the hang timeout, however the checks fall. */
+export const BUSY_MS = TIMING.checkTimeoutMs;
+
 /** `failing`: it answers its check with an error. `exited`: its main process has ended, but may have left others behind. */
 export const DEFECTS = ["exited", "hanging", "failing"] as const;
 export type Defect = (typeof DEFECTS)[number];
@@ -71,6 +74,8 @@ export class SimulatedProcess implements RunningProcess {
   hasPassed = false;
   /** Whether it has exited or hung by itself, which allows the supervisor to stop it. */
   isAtFault = false;
+  /** Whether it has had a defect that may count against its version. A planned exit and a short silence do not. */
+  isBlamable = false;
   /** Whether the supervisor has taken it out of use for good. */
   isRetired = false;
   retiredMs = Number.POSITIVE_INFINITY;
@@ -123,6 +128,8 @@ export class SimulatedProcess implements RunningProcess {
     const { world, parent } = this.#parts;
     if (this.state === "exited" || this.isToldToStop) return;
     world.log(`${this.name} is ${defect}`);
+    const isBusy = defect === "hanging" && this.isPassing && durationMs !== undefined && durationMs <= BUSY_MS;
+    this.isBlamable ||= !isBusy;
     this.state = defect;
     this.defectEndMs = world.nowMs + (durationMs ?? Number.POSITIVE_INFINITY);
     this.isAtFault ||= defect !== "failing";
@@ -132,6 +139,16 @@ export class SimulatedProcess implements RunningProcess {
     world.simulation.after(durationMs, `${this.name} recovers`, () => {
       if (this.state === defect) this.state = "working";
     });
+  }
+
+  /** Exits with code 0, as a worker does that limits its time. */
+  finish(): void {
+    const { world, parent } = this.#parts;
+    world.log(`${this.name} exits as planned`);
+    this.state = "exited";
+    this.isAtFault = true;
+    this.defectEndMs = Number.POSITIVE_INFINITY;
+    parent.host.defer(() => this.#exit.resolve({ code: 0, reason: "exited with code 0" }));
   }
 
   async check(signal: AbortSignal): Promise<CheckResult> {

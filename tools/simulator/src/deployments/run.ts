@@ -301,11 +301,24 @@ export class Run {
     }
   }
 
+  /** The processes that have run the present trial. */
+  get onTrial(): SimulatedProcess[] {
+    return this.processes.filter(({ runId }) => runId === this.#instance.supervisor.status.trial?.id);
+  }
+
+  #checkBlame(): void {
+    const refusal = this.#instance.supervisor.status.trial?.refusal;
+    const processes = refusal === undefined ? [] : this.onTrial;
+    if (processes.length > 0 && processes.every(({ hasPassed, isBlamable }) => hasPassed && !isBlamable))
+      this.#parts.world.fail("fair-blame", `${this.application.name} gives up a trial, because ${refusal}`);
+  }
+
   #observed(router: Traffic): Traffic {
     return {
       route: (route) => {
         const ports = route.kind === "forward" ? [...route.ports, ...(route.overflow ?? [])] : [];
         if (route.kind === "forward") this.#checkRoute(route.ports);
+        this.#checkBlame();
         this.#markSurplus();
         for (const process of this.remaining) process.isInUse ||= ports.includes(process.port!);
         for (const process of this.remaining)

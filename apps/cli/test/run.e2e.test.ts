@@ -276,7 +276,7 @@ test("the log says so when the cluster cannot reach the proxy, although the proc
   const started = {
     pid: 1,
     port: 1,
-    exited: new Promise<string>(() => {}),
+    exited: new Promise<never>(() => {}),
     check: () => check.promise,
     async stop() {},
   };

@@ -308,7 +308,7 @@ export class Run {
 
   #checkBlame(): void {
     const refusal = this.#instance.supervisor.status.trial?.refusal;
-    const processes = refusal === undefined ? [] : this.onTrial;
+    const processes = refusal?.startsWith("a process") ? this.onTrial : [];
     if (processes.length > 0 && processes.every(({ hasPassed, isBlamable }) => hasPassed && !isBlamable))
       this.#parts.world.fail("fair-blame", `${this.application.name} gives up a trial, because ${refusal}`);
   }

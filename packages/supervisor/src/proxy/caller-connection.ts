@@ -40,7 +40,7 @@ export class CallerConnection implements Caller {
   /** The request that is being served. */
   #request: RequestTraits | undefined;
   #exchange: Exchange | undefined;
-  #nextStep: NodeJS.Immediate | undefined;
+  #isStepPlanned = false;
   /** Set while the proxy's port is closed: the milliseconds after which a connection without a request is closed too. */
   #graceMs: number | undefined;
   #graceTimer: Timer | undefined;
@@ -169,9 +169,10 @@ export class CallerConnection implements Caller {
     if (this.#state === "ended") reader.readRest();
     const hasBacklog = reader.unreadBytes > 0 && !reader.needsBytes;
     setPaused(socket, hasBacklog && reader.unreadBytes >= PAUSE_BYTES);
-    if (hasBacklog && this.#canTakeBytes) {
-      this.#nextStep ??= setImmediate(() => {
-        this.#nextStep = undefined;
+    if (hasBacklog && this.#canTakeBytes && !this.#isStepPlanned) {
+      this.#isStepPlanned = true;
+      setImmediate(() => {
+        this.#isStepPlanned = false;
         this.advance();
       });
     }

@@ -59,7 +59,7 @@ test("when the buffers are full, the connection that has held much for the longe
 
 test("many small buffers are bounded too, and an evicted connection holds nothing any more", () => {
   const { open, evicted, capacity } = setUp(100, 25_000);
-  const [first] = [..."abc"].map((name) => open(name, "waiting", 10_000));
+  const [first] = ["a", "b", "c"].map((name) => open(name, "waiting", 10_000));
   capacity.hold(first!, 1_000_000);
   capacity.progress(first!, "working");
   expect([evicted, capacity.count]).toEqual([["a"], 2]);

@@ -275,12 +275,12 @@ export class Run {
     return process;
   }
 
-  /** Called when a process starts. It is an extra one if a process with its number is in use. */
+  /** Called when a process starts. It is an extra one if a process with its number has passed and is in use. */
   #checkSurge(started: SimulatedProcess): void {
     const { world } = this.#parts;
     const { number, proposal } = started.launch;
     const counted = this.remaining.filter((one) => !one.isAtFault && world.nowMs < one.retiredMs + LEAVING_MS);
-    if (!counted.some((one) => one !== started && one.launch.number === number && one.isInUse)) return;
+    if (!counted.some((one) => one !== started && one.launch.number === number && one.isInUse && one.hasPassed)) return;
     const count = Math.max(this.#count, ...counted.map(({ launch }) => launch.number));
     const maxSurge = proposal.program.maxSurge ?? Math.ceil(count / 2);
     if (counted.length > count + maxSurge)

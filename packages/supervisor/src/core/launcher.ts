@@ -1,10 +1,13 @@
+import type { StartHint } from "./process-report.ts";
 import type { Proposal } from "./program.ts";
 
 /** The result of one check. `output` says why it has not passed, such as `status 503`. */
 export interface CheckResult {
   /** `failed`: the process has answered with an error. `unreachable`: it has refused or closed the connection. */
-  readonly outcome: "passed" | "failed" | "unreachable" | "timeout";
+  readonly outcome: "passed" | "failed" | "unreachable" | "timeout" | "unknown";
   readonly output: string;
+  /** Present if a process that has never passed listens at another address. */
+  readonly hint?: StartHint;
 }
 
 /** A started program, with all processes that it has started in turn. */

@@ -52,6 +52,15 @@ export const OUTPUT = list(
   OUTPUT_LIMITS.lineCount,
 );
 
+/** Why the processes of a version do not start, as far as the supervisor can tell. */
+export interface StartHint {
+  readonly text: string;
+  /** The last lines of the process, with the values of its variables masked. */
+  readonly output: readonly string[];
+}
+
+export const START_HINT = object<StartHint>({ text, output: OUTPUT });
+
 /** The most processes that are read from a report. It exceeds the old and new processes together at the highest count. */
 const PROCESSES_MAX = 1_000;
 

@@ -1,4 +1,4 @@
-import type { ProcessReport } from "./process-report.ts";
+import type { ProcessReport, StartHint } from "./process-report.ts";
 import type { Proposal } from "./program.ts";
 import type { Observed } from "./traffic.ts";
 import type { Refusal, TrialStep } from "./versions.ts";
@@ -26,6 +26,8 @@ export interface SupervisorStatus {
   /** Why the stored version was given up for now. It stays during a further attempt, until a process passes. */
   readonly refusal: Refusal | undefined;
   readonly trial: TrialStatus | undefined;
+  /** Present while a process that has never passed listens at another address than its own. */
+  readonly hint?: StartHint | undefined;
   /** The longest time in milliseconds between a failure of a check and its effect on this status. */
   readonly detectionMs: number;
 }

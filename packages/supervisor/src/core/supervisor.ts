@@ -111,6 +111,7 @@ export class Supervisor {
       isFetching: this.#fetches.size > 0,
       refusal: this.#versions.stored?.refusal,
       trial: this.#trialStatus(),
+      hint: [...this.#children].find(({ isRetired, result }) => !isRetired && result?.hint)?.result?.hint,
       detectionMs: Math.max(FAILED_CHECKS_MAX * checkIntervalMs, checkIntervalMs + checkTimeoutMs),
     };
   }

@@ -1,6 +1,6 @@
 import { inspect } from "node:util";
 import { expect, test } from "vitest";
-import { maskedLines } from "./masking.ts";
+import { maskedLines, SEARCHED_CHARS_MAX } from "./masking.ts";
 
 const VARIABLES = {
   RELEASE: "v18.0.1",
@@ -89,4 +89,22 @@ test.for([
   ],
 ] as const)("%s", ([, line, expected]) => {
   expect(maskedLines([line], SEALED, ["LOGIN"])).toEqual([expected]);
+});
+
+test("a line of unfinished terminal escapes is masked in linear time", () => {
+  const lines = Array.from({ length: 20 }, () => `europe ${"\x1b]".repeat(500_000)}`);
+  expect(new Set(maskedLines(lines, VARIABLES))).toEqual(new Set(["[REGION]"]));
+});
+
+test("values that overlap are masked together", () => {
+  expect(maskedLines(["abcdefghij"], { A: "abcdef", B: "efghij" })).toEqual(["[A]"]);
+});
+
+test("no part of a value stays visible, wherever a long line is cut", () => {
+  const variables = { LOGIN: "top🔑secret-abc-value", DB_PASS: "abc" };
+  const colored = "top🔑sec\x1b[31mret-\x1b(Babc\x1b]0;title\x1b\\-value";
+  for (let kept = 0; kept <= colored.length; kept++) {
+    const invisible = "\x1b[m".padStart(SEARCHED_CHARS_MAX - kept, "\x9b");
+    expect(maskedLines([`${invisible}${colored} and more`], variables)[0]).toMatch(/^(?:\[LOGIN\])?$/);
+  }
 });

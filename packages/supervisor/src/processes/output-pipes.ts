@@ -2,10 +2,11 @@
 
 import { execFile } from "node:child_process";
 import { closeSync, constants, openSync } from "node:fs";
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp, rmdir, unlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { isShortage } from "./shortage.ts";
 
 /** The three file descriptors of a pipe that carries a child process's output. The caller must close all three. */
 export interface OutputPipe {
@@ -16,7 +17,10 @@ export interface OutputPipe {
   readonly spareReader: number;
 }
 
-/** Returns pipes for standard output and standard error, or undefined without `mkfifo` or a writable temporary folder. */
+/**
+ * Returns pipes for standard output and standard error, or undefined without `mkfifo` or a writable temporary folder. Rejects in a
+ * shortage.
+ */
 export async function openOutputPipes(): Promise<OutputPipe[] | undefined> {
   const folder = await mkdtemp(join(tmpdir(), "dister-output-")).catch(() => undefined);
   if (folder === undefined) return undefined;
@@ -25,8 +29,8 @@ export async function openOutputPipes(): Promise<OutputPipe[] | undefined> {
     opened.push(openSync(path, flags));
     return opened.at(-1)!;
   };
+  const paths = ["stdout", "stderr"].map((name) => join(folder, name));
   try {
-    const paths = ["stdout", "stderr"].map((name) => join(folder, name));
     await promisify(execFile)("mkfifo", paths);
     // Open the ends in this order, so that no `open` blocks while it waits for the other end.
     return paths.map((path) => ({
@@ -34,10 +38,13 @@ export async function openOutputPipes(): Promise<OutputPipe[] | undefined> {
       writer: open(path, constants.O_WRONLY),
       spareReader: open(path, constants.O_RDONLY),
     }));
-  } catch {
+  } catch (error) {
     for (const descriptor of opened) closeSync(descriptor);
+    if (isShortage(error)) throw error;
     return undefined;
   } finally {
-    await rm(folder, { recursive: true, force: true });
+    // These calls need no descriptor, unlike a recursive removal.
+    await Promise.allSettled(paths.map((path) => unlink(path)));
+    await rmdir(folder).catch(() => {});
   }
 }

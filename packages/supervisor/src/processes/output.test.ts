@@ -63,3 +63,26 @@ test("a loss is reported once, before the next line", () => {
   for (const line of ["a", "b"]) sink(Buffer.from(line));
   expect(written).toEqual([expect.stringContaining("dropped 4 bytes"), "a", "b"]);
 });
+
+test("short lines are dropped long before their bytes fill the backlog", () => {
+  const stream = { writableLength: 0, write: (bytes: Uint8Array) => (stream.writableLength += bytes.length) };
+  const sink = lossySink(stream);
+  for (let count = 0; count < 40_000; count++) sink(Buffer.from("\n"));
+  expect(stream.writableLength).toBe(32_768);
+  stream.writableLength = 0;
+  sink(Buffer.from("\n"));
+  expect(stream.writableLength).toBeGreaterThan(1);
+});
+
+test("a flood pauses its stream, and loses no line", async () => {
+  const { stream, passed, output } = capture();
+  let count = 0;
+  stream.on("pause", () => stream.push("last\n"));
+  while (!stream.isPaused() && count < 1_000) {
+    stream.emit("data", Buffer.alloc(1 << 16, "\n"));
+    count++;
+  }
+  expect(stream.isPaused()).toBe(true);
+  await expect.poll(() => output.lastLines()).toContain("last");
+  expect(passed.join("").indexOf("[m] last")).toBe(count * ("[m] \n".length << 16));
+});

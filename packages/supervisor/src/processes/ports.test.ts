@@ -1,8 +1,7 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
-import { reservePort } from "@dister/testing/system";
 import { expect, onTestFinished, test } from "vitest";
-import { claimPort, listenersAt } from "./ports.ts";
+import { claimPort } from "./ports.ts";
 
 /** Beside those of the programs that other tests start. */
 const PORTS = { first: 28_100, count: 3 };
@@ -19,19 +18,4 @@ test("a port is chosen once while its program starts, and not while another prog
   const again = await claimPort(PORTS);
   expect(again.port).toBe(one.port);
   for (const claimed of [again, other]) claimed.release();
-});
-
-test.runIf(process.platform === "linux").for([
-  { host: "127.0.0.1", openToAll: [false] },
-  { host: "0.0.0.0", openToAll: [true] },
-  { host: undefined, openToAll: [true] },
-  { host: "127.0.0.2", openToAll: [] },
-])("a listener at $host is found only if 127.0.0.1 reaches it", async ({ host, openToAll }) => {
-  const reserved = await reservePort();
-  const server = createServer().listen({ port: reserved.port, host });
-  onTestFinished(() => void server.close(() => reserved.release()));
-  await once(server, "listening");
-  const expected = openToAll.map((isOpenToAll) => ({ uid: process.geteuid!(), isOpenToAll }));
-  // The table in /proc is not read atomically, so it can miss a socket while others open and close.
-  await expect.poll(() => listenersAt(reserved.port)).toEqual(expected);
 });

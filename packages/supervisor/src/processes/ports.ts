@@ -1,7 +1,6 @@
 import { randomInt } from "node:crypto";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
-import { readFile } from "node:fs/promises";
 import { createServer } from "node:net";
 import { DisterError } from "@dister/types";
 
@@ -15,14 +14,6 @@ const PROCESS_PORTS = { first: 21_000, count: 3_000 };
  * `dister run` restarts.
  */
 export const PROXY_PORTS = { first: 27_000, count: 1_000 };
-
-/** A line of `/proc/net/tcp` in the state 0A, which is LISTEN: its local address and port in hexadecimal, and its user. */
-const LISTENER = /: (\w+):(\w+) \S+ 0A \S+ \S+ \S+ +(\d+) /g;
-/**
- * Matches the addresses in `/proc/net/tcp` that accept connections to 127.0.0.1: the wildcard, and 127.0.0.1 in either byte
- * order, also mapped to IPv6.
- */
-const REACHES_LOOPBACK = /^0*(?:FFFF0*)?(?:0100007F|7F000001)?$/;
 
 export interface ClaimedPort {
   readonly port: number;
@@ -53,16 +44,4 @@ export async function claimPort({ first, count } = PROCESS_PORTS): Promise<Claim
     }
   }
   throw new DisterError("DISTER_ERR_INVALID", {}, { message: `no port from ${first} to ${first + count - 1} is free` });
-}
-
-/** Returns the sockets that can accept a connection to this port at 127.0.0.1, or undefined if `/proc` lists no listeners at all. */
-export async function listenersAt(port: number): Promise<{ uid: number; isOpenToAll: boolean }[] | undefined> {
-  const tables = await Promise.all(
-    ["tcp", "tcp6"].map((name) => readFile(`/proc/net/${name}`, "utf8").catch(() => "")),
-  );
-  const all = [...tables.join("").matchAll(LISTENER)];
-  if (all.length === 0) return undefined;
-  return all
-    .filter(([, address, at]) => Number.parseInt(at!, 16) === port && REACHES_LOOPBACK.test(address!))
-    .map(([, address, , uid]) => ({ uid: Number(uid), isOpenToAll: /^0+$/.test(address!) }));
 }

@@ -118,7 +118,7 @@ describe.runIf(process.platform === "linux")("the signals of a tree", () => {
 
   test("reach a process outside of the group also if they could come from a keyboard", async () => {
     const { tree } = await startScript("sh", `setsid sh -c ': > job.up; exec sleep 600'; :`, ["job"]);
-    expect([tree.hasUser(process.geteuid!()), tree.hasUser(54_321)]).toEqual([true, false]);
+    expect([...(await tree.members.users())]).toEqual([process.geteuid!()]);
     tree.signal("SIGINT");
     expect(await tree.ended).toBe(128 + 2);
   });

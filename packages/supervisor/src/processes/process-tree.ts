@@ -1,16 +1,16 @@
 import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
-import { closeSync } from "node:fs";
+import { closeSync, openSync } from "node:fs";
 import { Socket } from "node:net";
-import { constants } from "node:os";
+import { constants, devNull } from "node:os";
 import type { Readable } from "node:stream";
-import { setTimeout as delay } from "node:timers/promises";
 import { isatty } from "node:tty";
 import { DisterError } from "@dister/types";
-import { openOutputPipes } from "./output-pipes.ts";
-import { startGuard } from "./tree-guard.ts";
+import { type OutputPipe, openOutputPipes } from "./output-pipes.ts";
+import { type Guard, startGuard } from "./tree-guard.ts";
 import { TREE_VARIABLE, TreeMembers } from "./tree-members.ts";
+import { TreeStopper } from "./tree-stop.ts";
 
 /** Options of {@link startTree}. */
 export interface TreeOptions {
@@ -29,6 +29,8 @@ export interface TreeOptions {
   readonly output?: "ignore" | "capture";
   /** Milliseconds between the first signal of `stop` and SIGKILL. */
   readonly graceMs: number;
+  /** The start of the tree's id, by which a later process can find the tree if this process is killed. */
+  readonly family?: string | undefined;
 }
 
 /** A command and all processes that it has started. It ends even if this process is killed. */
@@ -46,17 +48,14 @@ export interface ProcessTree {
   signalProgram(signal: NodeJS.Signals): void;
   /**
    * Sends SIGTERM to all processes, and SIGKILL after `graceMs`. Resolves as `ended`; a second call sends nothing.
-   * @param programSignal - is first sent to the program alone, so that it can stop its workers in its own way. SIGTERM follows
-   *   when the program has ended.
+   * @param programSignal - is first sent to the program alone, so that it can stop its workers in its own way. The rest of a
+   *   shell command then gets a few seconds to finish, before it gets the signal too. SIGTERM follows for what is left.
    */
   stop(programSignal?: NodeJS.Signals): Promise<number>;
   /** Kills all processes after this time, even if this process is paused. Replaces the time of an earlier call. */
   killAfter(ms: number): void;
-  /**
-   * Whether the command or one of its descendants runs as this user, for example after `runuser`. False on systems without
-   * `/proc`.
-   */
-  hasUser(uid: number): boolean;
+  /** Tells what the processes are and have, on systems with `/proc`. */
+  readonly members: Pick<TreeMembers, "anyAlive" | "users" | "sockets">;
 }
 
 /** A command that cannot be run. */
@@ -64,11 +63,12 @@ export class StartError extends DisterError {
   /** As a shell reports it: 127 if the command does not exist, otherwise 126. */
   readonly exitCode: number;
 
-  constructor(file: string, code: string | undefined) {
+  constructor(file: string, cause: NodeJS.ErrnoException) {
+    const { code } = cause;
     const reason = START_PROBLEMS[code ?? ""];
     const message = `cannot run ${JSON.stringify(file)}: ${reason === undefined ? code : `${reason} (${code})`}`;
     const hint = code === "ENOENT" && /[ =]/.test(file) ? ". To run a shell command line, put sh -c before it" : "";
-    super("DISTER_ERR_INVALID", {}, { message: message + hint });
+    super("DISTER_ERR_INVALID", {}, { message: message + hint, cause });
     this.exitCode = code === "ENOENT" ? NOT_FOUND : NOT_EXECUTABLE;
   }
 }
@@ -85,10 +85,6 @@ const OUTPUT_TARGETS = {
   ignore: ["ignore", "ignore"],
   capture: ["pipe", "pipe"],
 } as const;
-/**
- * The interval for checking whether the other processes of a tree have ended. Only a parent is notified, so they must be polled.
- */
-const POLL_MS = 25;
 
 /**
  * Starts a command.
@@ -96,44 +92,53 @@ const POLL_MS = 25;
  */
 export async function startTree(command: readonly string[], options: TreeOptions): Promise<ProcessTree> {
   const [file = "", ...args] = command;
-  const { cwd, stdin, output, graceMs } = options;
+  const { cwd, stdin, output, graceMs, family = "" } = options;
   // Only processes in the foreground group of a terminal can read from it.
   const onTerminal = stdin === "inherit" && [0, 1, 2].some((descriptor) => isatty(descriptor));
   const ownsGroup = !onTerminal && process.platform !== "win32";
-  const id = randomUUID();
+  const id = family + randomUUID();
   const env = { ...options.env, [TREE_VARIABLE]: `${options.env[TREE_VARIABLE] ?? ""}/${id}` };
-  const pipes = output === "capture" ? await openOutputPipes() : undefined;
-  const readers = pipes?.map(({ reader }) => new Socket({ fd: reader, writable: false }));
-  const guard = startGuard(
-    id,
-    graceMs,
-    pipes?.map(({ spareReader }) => spareReader),
-  );
+  let pipes: OutputPipe[] | undefined;
+  let guard: Guard | undefined;
+  let emptyInput: number | undefined;
   try {
+    if (output === "capture") pipes = await openOutputPipes();
+    const spareReaders = pipes?.map(({ spareReader }) => spareReader);
+    guard = await startGuard(id, graceMs, spareReaders);
+    // A shell gives its background jobs a read-only `/dev/null`. This one is writable, so that `planSignal` can recognize them.
+    if (stdin === "ignore") emptyInput = openSync(devNull, "r+");
     const targets = pipes?.map(({ writer }) => writer) ?? OUTPUT_TARGETS[output ?? "inherit"];
-    const child = spawn(file, args, { env, cwd, stdio: [stdin, ...targets], detached: ownsGroup });
-    if (child.pid === undefined) throw (await once(child, "error"))[0];
-    const members = new TreeMembers(id, child.pid, ownsGroup);
-    guard.watch(members.target);
+    const child = spawn(file, args, { env, cwd, stdio: [emptyInput ?? stdin, ...targets], detached: ownsGroup });
+    const { pid } = child;
+    if (pid === undefined) throw (await once(child, "error"))[0];
+    const target = ownsGroup ? -pid : pid;
+    guard.watch(target);
+    const members = new TreeMembers(id, target);
     const exited = once(child, "exit").then(([code, signal]) => (code as number | null) ?? codeOfSignal(signal));
-    const tree = superviseTree(members, exited, graceMs);
-    void tree.ended.then(() => guard.dismiss());
-    const outputs = readers ?? [child.stdout, child.stderr].filter((stream) => stream instanceof Socket);
+    const stopper = new TreeStopper(members, { pid, exited }, graceMs);
+    void stopper.ended.then(guard.dismiss);
+    const outputs =
+      pipes?.map(({ reader }) => new Socket({ fd: reader, writable: false })) ??
+      [child.stdout, child.stderr].filter((stream) => stream instanceof Socket);
     // A process that has escaped from the tree may hold a pipe open, and must not keep this process alive.
     for (const stream of outputs) stream.unref();
     return {
-      pid: child.pid,
+      pid,
       outputs,
       exited,
-      ...tree,
+      ended: stopper.ended,
+      signal: (signal) => void stopper.signal(signal),
+      signalProgram: (signal) => stopper.signalProgram(signal),
+      stop: (signal) => stopper.stop(signal),
       killAfter: guard.killAfter,
-      hasUser: (uid) => members.hasUser(uid),
+      members,
     };
   } catch (error) {
-    guard.dismiss();
-    for (const reader of readers ?? []) reader.destroy();
-    throw new StartError(file, (error as NodeJS.ErrnoException).code);
+    guard?.dismiss();
+    for (const { reader } of pipes ?? []) closeSync(reader);
+    throw new StartError(file, error as NodeJS.ErrnoException);
   } finally {
+    if (emptyInput !== undefined) closeSync(emptyInput);
     for (const descriptor of pipes?.flatMap(({ writer, spareReader }) => [writer, spareReader]) ?? [])
       closeSync(descriptor);
   }
@@ -147,48 +152,4 @@ export function codeOfSignal(signal: NodeJS.Signals): number {
 /** Returns the command that runs a line in the shell of this platform. */
 export function shellCommand(line: string): string[] {
   return process.platform === "win32" ? ["cmd.exe", "/d", "/c", line] : ["/bin/sh", "-c", line];
-}
-
-function superviseTree(
-  members: TreeMembers,
-  exited: Promise<number>,
-  graceMs: number,
-): Pick<ProcessTree, "ended" | "signal" | "signalProgram" | "stop"> {
-  let hasExited = false;
-  let hasEnded = false;
-  let killTimer: NodeJS.Timeout | undefined;
-  const ended = exited.then(async (code) => {
-    hasExited = true;
-    while (members.anyAlive()) await delay(POLL_MS);
-    hasEnded = true;
-    clearTimeout(killTimer);
-    return code;
-  });
-  // Send nothing after the tree has ended, because its process ids may have been reused.
-  const signal = (name: NodeJS.Signals): void => {
-    if (!hasEnded) members.signal(name);
-  };
-  // Send SIGKILL repeatedly, because a process can start another one just before it is killed.
-  const kill = (): void => {
-    signal("SIGKILL");
-    killTimer = setTimeout(kill, POLL_MS);
-  };
-  const signalProgram = (name: NodeJS.Signals): void => {
-    if (!hasExited) members.signalProgram(name);
-  };
-  const stopInOrder = async (programSignal: NodeJS.Signals | undefined): Promise<void> => {
-    if (programSignal !== undefined && !hasExited) {
-      const isRunning = members.signalProgram(programSignal);
-      while (isRunning()) await delay(POLL_MS);
-    }
-    signal("SIGTERM");
-  };
-  const stop = (programSignal?: NodeJS.Signals): Promise<number> => {
-    if (!hasEnded && killTimer === undefined) {
-      killTimer = setTimeout(kill, graceMs);
-      void stopInOrder(programSignal);
-    }
-    return ended;
-  };
-  return { ended, signal, signalProgram, stop };
 }

@@ -8,6 +8,7 @@ import { lstat, mkdir, open, readFile, realpath, rename, rm, writeFile } from "n
 import { createServer } from "node:net";
 import { basename, dirname, join } from "node:path";
 import { promisify } from "node:util";
+import { removeFolder } from "./folder-removal.ts";
 
 const run = promisify(execFile);
 /** Outside of Linux, a lock is one of these ports on loopback. */
@@ -97,9 +98,9 @@ export class ReleaseFolder {
   async remove(): Promise<boolean> {
     await rm(this.#done, { force: true });
     await syncFolder(this.records);
-    const isOwn = (await readFile(this.#made, "utf8").catch(() => "")) === (await identityOf(this.path));
-    // Another process does the work, because removing many thousand files here would delay the proxy.
-    if (isOwn) await run("rm", ["-rf", this.path]);
+    const made = await readFile(this.#made, "utf8").catch(ignoreMissing);
+    const isOwn = made !== undefined && made === (await identityOf(this.path));
+    if (isOwn) await removeFolder(this.path);
     await rm(this.#made, { force: true });
     return isOwn;
   }
@@ -119,6 +120,10 @@ async function syncFolder(path: string): Promise<void> {
 
 /** Returns an id that distinguishes a folder from a later folder with the same name. Undefined if nothing exists at the path. */
 async function identityOf(path: string): Promise<string | undefined> {
-  const stats = await lstat(path, { bigint: true }).catch(() => undefined);
+  const stats = await lstat(path, { bigint: true }).catch(ignoreMissing);
   return stats && `${stats.ino} ${stats.birthtimeNs}`;
+}
+
+function ignoreMissing(error: NodeJS.ErrnoException): undefined {
+  if (error.code !== "ENOENT") throw error;
 }

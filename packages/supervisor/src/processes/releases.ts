@@ -7,6 +7,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { FetchFailure } from "../core/launcher.ts";
 import type { Proposal } from "../core/program.ts";
 import { ReleaseFolder, writeDurably } from "./release-folder.ts";
+import { isShortage } from "./shortage.ts";
 
 /** The names of the folders that one instance needs, the newest first. They are stored in `.dister/OWNER.uses`. */
 type Uses = Readonly<Record<"saved" | "wanted" | "pinned" | "running", readonly string[]>>;
@@ -144,7 +145,9 @@ export class Releases {
   #ownUses(folder: ReleaseFolder): Uses {
     try {
       return readUses(this.#usesPath(folder));
-    } catch {
+    } catch (error) {
+      // An empty list would be written back, and the saved releases would then be removed.
+      if (isShortage(error)) throw error;
       return NO_USES;
     }
   }

@@ -18,13 +18,17 @@ import {
 import { writtenAddress } from "@dister/types";
 import { assertPrivatePath, pathProblem, systemClock } from "@dister/types/system";
 import type { CheckResult, FetchFailure, Launch, Launcher, RunningProcess } from "../core/launcher.ts";
+import type { StartHint } from "../core/process-report.ts";
 import type { Program, Proposal } from "../core/program.ts";
+import { accepts, HOST, isOpenToAll, misplacedText, readListeners } from "./listeners.ts";
 import { maskedLines } from "./masking.ts";
-import { CapturedOutput, type CaptureOptions } from "./output.ts";
-import { type ClaimedPort, claimPort, listenersAt } from "./ports.ts";
+import { CapturedOutput, type CaptureOptions, OutputBudget } from "./output.ts";
+import { type ClaimedPort, claimPort } from "./ports.ts";
 import { codeOfSignal, type ProcessTree, shellCommand, startTree, type TreeOptions } from "./process-tree.ts";
 import { ReleaseFolder } from "./release-folder.ts";
 import { Releases } from "./releases.ts";
+import { isShortage } from "./shortage.ts";
+import { waitForOrphans } from "./tree-stop.ts";
 
 /** What all processes of one launcher share, whatever their version. */
 export interface LauncherOptions {
@@ -36,6 +40,11 @@ export interface LauncherOptions {
   readonly isConfined?: boolean | undefined;
   /** Distinguishes this launcher from others that share its releases. It must stay the same across restarts. */
   readonly owner: string;
+  /**
+   * A word that only this instance has on its machine, also across restarts. With it, an exclusive program waits for the processes
+   * that a killed launcher has left behind.
+   */
+  readonly family?: string;
   /** Receive the lines of standard output and standard error, marked with `[NUMBER:PID]` or `[fetch RELEASE]`. */
   readonly sinks?: CaptureOptions["sinks"];
   /**
@@ -45,11 +54,16 @@ export interface LauncherOptions {
   readonly open?: (variables: Variables) => Promise<Variables>;
 }
 
-const HOST = "127.0.0.1";
 const NOT_LISTENING = `the program does not listen on ${HOST} at the port in $PORT`;
+const IN_BACKGROUND =
+  " before it passed its check. If the program puts itself in the background, turn that off: leave out & and options such as --daemon";
+const NO_HANDLER =
+  "a worker was ended by SIGTERM, and may have lost a job. If it stops gracefully on another signal, as programs from PM2 do on SIGINT, set stop-signal";
 const VARIABLE = /\$(?:\{(\w+)\}|(\w+))/g;
 /** Milliseconds for which a program without a check must run. */
 const UNCHECKED_MS = 1_000;
+/** Milliseconds between two looks at where a program listens that does not answer yet. The first look waits as long. */
+const LOOK_MS = 3_000;
 /** Milliseconds for which a port stays claimed after its process has ended, so that no late request reaches another program. */
 const PORT_REST_MS = 5_000;
 /** Names of variables whose values only this launcher can choose. */
@@ -71,6 +85,9 @@ export class SystemLauncher implements Launcher {
   readonly #trees = new Set<ProcessTree>();
   readonly #noted = new Set<string>();
   readonly #releases: Releases;
+  readonly #budget = new OutputBudget();
+  /** Resolves when the processes of an earlier launcher have ended. Undefined until an exclusive program starts. */
+  #orphansEnded: Promise<void> | undefined;
   /**
    * The decrypted variables of each version. They are kept so that a crashed process can restart even if the private key has been
    * removed since.
@@ -157,6 +174,7 @@ export class SystemLauncher implements Launcher {
     const problem = pathProblem(cwd, { isShared: true });
     if (problem !== undefined) this.#note(`warning: other users can replace the code of the program: ${problem}`);
     const opened = await this.#open(variables);
+    if (program.isExclusive) await this.#waitForOrphans(graceMs);
     const { ports, release } = await claimPorts(program);
     const address: Variables = ports["PORT"] === undefined ? ports : { ...ports, HOST: opened["HOST"] ?? HOST };
     const own: Variables = { ...address, DISTER_PROCESS: String(number) };
@@ -170,10 +188,13 @@ export class SystemLauncher implements Launcher {
       word.replace(VARIABLE, (all, braced, plain) =>
         Object.hasOwn(address, braced ?? plain) ? address[braced ?? plain]! : all,
       );
-    const tree = await startTree(command.map(expand), { ...options, output: "capture" }).catch((error: unknown) => {
-      release();
-      throw error;
-    });
+    const { family } = this.#options;
+    const tree = await startTree(command.map(expand), { ...options, family, output: "capture" }).catch(
+      (error: unknown) => {
+        release();
+        throw error;
+      },
+    );
     const output = this.#capture(tree, `${number}:${tree.pid}`, variables);
     if (releaseFolder !== undefined) this.#releases.keepUntil(releaseFolder, tree.ended);
     this.#trees.add(tree);
@@ -194,6 +215,15 @@ export class SystemLauncher implements Launcher {
    */
   signal(signal: NodeJS.Signals): void {
     for (const tree of this.#trees) tree.signalProgram(signal);
+  }
+
+  async #waitForOrphans(graceMs: number): Promise<void> {
+    const { family } = this.#options;
+    if (family === undefined) return;
+    this.#orphansEnded ??= waitForOrphans(family, graceMs, () =>
+      this.#log("waiting for the processes of an earlier dister run to end, because the program must not run twice"),
+    );
+    await this.#orphansEnded;
   }
 
   /** Returns a part of a version's `cwd` as an absolute path, with its variables replaced. */
@@ -255,6 +285,7 @@ export class SystemLauncher implements Launcher {
     return new CapturedOutput(tree, {
       mark,
       sinks,
+      budget: this.#budget,
       variables: { DISTER_TOKEN: env["DISTER_TOKEN"] ?? "", ...(this.#opened.get(variables) ?? variables) },
       sealed: sealedNames(variables),
     });
@@ -267,21 +298,26 @@ export class SystemLauncher implements Launcher {
   ): RunningProcess {
     const { stopSignal, stopTimeoutMs } = program;
     let hasPassed = false;
+    const findHint = this.#hintFinder(tree, output);
     return {
       pid: tree.pid,
       port,
-      exited: output.exited.then(endText),
+      exited: output.exited.then(async (code) => {
+        const isSuspect = code === 0 && !hasPassed && (port !== undefined || (await tree.members.anyAlive()));
+        return endText(code) + (isSuspect ? IN_BACKGROUND : "");
+      }),
       lastLines: () => output.lastLines(),
       check: async (signal) => {
         let result = await checkOnce(program, { port, options, hasPassed }, signal);
         if (!hasPassed && result.outcome === "passed" && port !== undefined)
-          result = (await this.#checkListener(port, tree)) ?? result;
+          result = (await this.#checkListener(port, tree).catch(unknownResult)) ?? result;
         hasPassed ||= result.outcome === "passed";
-        return result;
+        return hasPassed || port === undefined ? result : await findHint(port, result);
       },
       stop: async () => {
         const startMs = systemClock.nowMs();
-        await tree.stop(stopSignal);
+        const code = await tree.stop(stopSignal);
+        if (port === undefined && stopSignal === "SIGTERM" && code === codeOfSignal(stopSignal)) this.#note(NO_HANDLER);
         if (systemClock.nowMs() - startMs < stopTimeoutMs) return;
         this.#log(
           `pid ${tree.pid} did not end within ${durationText(stopTimeoutMs)} after ${stopSignal}, and was killed`,
@@ -291,18 +327,44 @@ export class SystemLauncher implements Launcher {
   }
 
   /**
+   * Returns a function that adds to the failed check of a starting process where the process listens instead. That is only a
+   * hint, because a slow program may open a port for metrics first.
+   */
+  #hintFinder(tree: ProcessTree, output: CapturedOutput): (port: number, result: CheckResult) => Promise<CheckResult> {
+    let nextLookMs = systemClock.nowMs() + LOOK_MS;
+    let hint: StartHint | undefined;
+    const look = async (port: number): Promise<void> => {
+      nextLookMs = systemClock.nowMs() + LOOK_MS;
+      const sockets = await tree.members.sockets();
+      const own = (await readListeners()).filter(({ inode }) => sockets.has(inode));
+      const text = misplacedText(own, port);
+      if (text === hint?.text) return;
+      hint = text === undefined ? undefined : { text, output: output.lastLines() };
+      if (text !== undefined) this.#log(`pid ${tree.pid} does not pass its check: ${text}`);
+    };
+    return async (port, result) => {
+      // After a shortage, the next look tries again.
+      if (systemClock.nowMs() >= nextLookMs) await look(port).catch(() => {});
+      return hint === undefined ? result : { ...result, output: hint.text, hint };
+    };
+  }
+
+  /**
    * Verifies that no other user is listening on the port of a process, before the process first counts as healthy. Otherwise any
    * user could bind the port while the program starts, answer its check, and receive its requests. Returns a failed check result,
    * or undefined if the port is fine or the system does not reveal its listeners.
    */
   async #checkListener(port: number, tree: ProcessTree): Promise<CheckResult | undefined> {
-    const listeners = await listenersAt(port);
-    if (listeners === undefined) return undefined;
+    const all = await readListeners();
+    if (all.length === 0) return undefined;
+    const listeners = all.filter((listener) => accepts(listener, port));
     if (listeners.length === 0) return { outcome: "unreachable", output: NOT_LISTENING };
-    const stranger = listeners.find(({ uid }) => uid !== 0 && uid !== process.geteuid?.() && !tree.hasUser(uid));
+    const others = listeners.filter(({ uid }) => uid !== 0 && uid !== process.geteuid?.());
+    const users = others.length === 0 ? undefined : await tree.members.users();
+    const stranger = others.find(({ uid }) => !users?.has(uid));
     if (stranger)
       return { outcome: "unreachable", output: `another user (uid ${stranger.uid}) listens at port ${port}` };
-    if (listeners.some(({ isOpenToAll }) => isOpenToAll)) {
+    if (listeners.some(isOpenToAll)) {
       this.#note(
         `the program listens on all addresses, so other machines can bypass the proxy. Make it listen on $HOST, which is ${HOST}`,
       );
@@ -366,7 +428,7 @@ async function runCheck(
   const tree = await startTree(shellCommand(command), { ...options, output: "ignore", graceMs: 0 }).catch(
     (error: Error) => error,
   );
-  if (tree instanceof Error) return { outcome: "failed", output: tree.message };
+  if (tree instanceof Error) return { outcome: isShortage(tree) ? "unknown" : "failed", output: tree.message };
   const code = await finish(tree, timeoutMs, signal);
   if (code === undefined)
     return { outcome: "timeout", output: `the check command took more than ${durationText(timeoutMs)}` };
@@ -390,6 +452,10 @@ function resultOf({ ok, failure, output }: ProbeResult): CheckResult {
   if (failure === "rejected") return { outcome: "failed", output };
   if (failure === "timeout") return { outcome: "timeout", output };
   return { outcome: "unreachable", output: failure === "refused" ? NOT_LISTENING : output };
+}
+
+function unknownResult({ message }: Error): CheckResult {
+  return { outcome: "unknown", output: message };
 }
 
 function sealedNames(variables: Variables): string[] {

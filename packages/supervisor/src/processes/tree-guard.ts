@@ -1,11 +1,14 @@
 import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { effectiveUser, readProcessFile } from "./process-table.ts";
+import { isShortage } from "./shortage.ts";
 
 /** A shell that ends a tree of processes when this process cannot, because it is killed or paused. */
 export interface Guard {
   /** Tells the guard which tree to end: the pid of the first process, or its process group as a negative id. */
   watch(target: number): void;
   killAfter(this: void, ms: number): void;
-  dismiss(): void;
+  dismiss(this: void): void;
 }
 
 /**
@@ -15,11 +18,12 @@ export interface Guard {
  * next command.
  *
  * Descriptors 3 and 4 are the pipes of a captured output. The guard copies them to 5 and 6 after this process has ended, so that
- * a program that logs while it stops does not die of SIGPIPE. If that copy fails or falls behind, the rest is discarded.
+ * a program that logs while it stops does not die of SIGPIPE. If that copy fails or falls behind, the rest is discarded. The guard
+ * ends soon after the tree, which tells the next `dister run` that an exclusive program can start.
  */
 const SCRIPT = `# guard of dister
 trap '' HUP INT QUIT TERM USR1 USR2
-id=$1 grace=$2 captured=$3 timer=
+id=$1 grace=$2 captured=$3 timer= copies=
 send() {
   signal=$1 found=false files=$(grep -ls "$id" /proc/[0-9]*/environ)
   kill -s "$signal" -- "$target" && found=true
@@ -31,6 +35,7 @@ send() {
   $found
 }
 read -r target
+[ "$target" ] || exit
 while read -r seconds; do
   [ "$seconds" ] || kill -s KILL 0
   [ "$timer" ] && kill -s ALRM "$timer" && wait "$timer"
@@ -38,27 +43,44 @@ while read -r seconds; do
   timer=$!
 done
 if $captured; then
-  { cat >&5; cat; } <&3 &
-  { cat >&6; cat; } <&4 &
+  { cat >&5; cat; } <&3 & copies=$!
+  { cat >&6; cat; } <&4 & copies="$copies $!"
   exec 5>&- 6>&-
 fi
-send TERM && sleep "$grace" && send KILL && send KILL
+send TERM
+{ sleep "$grace"; send KILL && send KILL; kill -s KILL 0; } &
+while kill -s 0 -- "$target" || send 0; do sleep 0.1; done
+[ "$copies" ] && wait $copies
 kill -s KILL 0`;
+const NAME = "dister-guard";
+const NO_GUARD: Guard = { watch() {}, killAfter() {}, dismiss() {} };
+
+/** Returns the id of the tree that a process guards. Undefined if it is no guard of this user. */
+export function guardedTree(pid: number): string | undefined {
+  const [, , , name, id] = readProcessFile(pid, "cmdline").split("\0", 5);
+  return name === NAME && effectiveUser(pid) === process.geteuid?.() ? id : undefined;
+}
 
 /**
  * Starts a shell that ends a command and its child processes if this process is killed.
  * @param id - the value in the variable `DISTER_TREE` by which the shell recognizes those processes.
  * @param readers - the descriptors from which their standard output and standard error can be read, if those are captured.
+ * @throws in a shortage.
  */
-export function startGuard(id: string, graceMs: number, readers?: readonly number[]): Guard {
-  if (process.platform === "win32") return { watch() {}, killAfter() {}, dismiss() {} };
-  const args = ["-c", SCRIPT, "dister-guard", id, String(graceMs / 1_000), String(readers !== undefined)];
+export async function startGuard(id: string, graceMs: number, readers?: readonly number[]): Promise<Guard> {
+  if (process.platform === "win32") return NO_GUARD;
+  const args = ["-c", SCRIPT, NAME, id, String(graceMs / 1_000), String(readers !== undefined)];
   const outputs = readers === undefined ? [] : [...readers, 1, 2];
   // The guard gets its own process group: signals to this process's group must not end it, and its `kill 0` must reach only its
   // own timers.
   const guard = spawn("/bin/sh", args, { detached: true, stdio: ["pipe", "ignore", "ignore", ...outputs] });
+  if (guard.pid === undefined) {
+    const [error] = await once(guard, "error");
+    if (isShortage(error)) throw error;
+    // An image without a shell can still run a program.
+    return NO_GUARD;
+  }
   const input = guard.stdin!;
-  guard.on("error", () => {});
   input.on("error", () => {});
   guard.unref();
   return {

@@ -1,5 +1,17 @@
-import { readdirSync, readFileSync } from "node:fs";
-import { basename } from "node:path";
+import { groupsOf } from "./groups.ts";
+import {
+  descriptorsOf,
+  effectiveUser,
+  hasProcessTable,
+  isAlive,
+  mapInTurns,
+  type ProcessStat,
+  readProcessFile,
+  readStat,
+  runningProcesses,
+  targetOf,
+} from "./process-table.ts";
+import { describeMember, type Member } from "./signal-plan.ts";
 
 /**
  * The environment variable that marks a command and all its descendants as one process tree. Its value is `/ID`, or
@@ -7,137 +19,114 @@ import { basename } from "node:path";
  */
 export const TREE_VARIABLE = "DISTER_TREE";
 
-/** Programs that start the real program and wait for it. Many do not pass signals on, or end without waiting after a signal. */
-const LAUNCHER =
-  /^(?:(?:ba|da|a|z|k)?sh|npm|npx|pnpm|yarn|corepack|cross-env|dotenv|uv|time)(?:-cli|-[\d.]+)?(?:\.[cm]?js)?$/;
-
-/** Fields of `/proc/PID/stat`. */
-interface ProcessStat {
-  readonly pid: number;
-  readonly parent: number;
-  readonly group: number;
-  /** In the foreground group of its terminal. */
-  readonly isForeground: boolean;
-  readonly isZombie: boolean;
-  /** When the process started, in clock ticks. It distinguishes processes that had the same pid. */
-  readonly startTicks: number;
-}
-
 /**
  * Finds and signals the processes of a tree, which is a command and its descendants. On Linux, it finds the members of the
  * command's process group, the processes with the tree's id in {@link TREE_VARIABLE}, and the descendants of both. On other
- * systems, it finds only {@link TreeMembers.target}.
+ * systems, it finds only its target. While this process cannot read `/proc`, the tree counts as alive.
  */
 export class TreeMembers {
-  /**
-   * The pid of the command's first process. It is negated if the command has its own process group, so that a signal reaches the
-   * whole group.
-   */
-  readonly target: number;
+  /** False on systems without `/proc`. */
+  readonly isVisible: boolean = hasProcessTable();
   readonly #id: string;
-  /** The first process of the tree; undefined without `/proc`. */
-  readonly #first: ProcessStat | undefined;
+  readonly #target: number | undefined;
+  /** No member has started before this time. */
+  readonly #startTicks: number;
   /** The result of the last scan. A process remains a member when its parent ends. */
-  #known: readonly ProcessStat[];
+  #known: ProcessStat[] = [];
 
-  constructor(id: string, pid: number, ownsGroup: boolean) {
-    this.target = ownsGroup ? -pid : pid;
+  /**
+   * @param target - the pid of the command's first process. It is negated if the command has its own process group, so that a
+   *   signal reaches the whole group. Without it, only the id identifies the tree.
+   */
+  constructor(id: string, target?: number) {
     this.#id = id;
-    this.#first = readStat(pid);
-    this.#known = this.#first === undefined ? [] : [this.#first];
+    this.#target = target;
+    try {
+      const first = target === undefined ? undefined : readStat(Math.abs(target));
+      if (first !== undefined) this.#known.push(first);
+    } catch {
+      // A scan finds the first process later, by its group or by the id.
+    }
+    this.#startTicks = this.#known[0]?.startTicks ?? 0;
   }
 
-  anyAlive(): boolean {
-    if (this.#first === undefined) return send(this.target, 0);
-    // Scan twice, because a single scan can miss the child of a process that forks and ends during the scan.
-    return this.#known.some(isAlive) || this.#scan().length > 0 || this.#scan().length > 0;
+  async anyAlive(): Promise<boolean> {
+    if (!this.isVisible) return this.#signalTarget(0);
+    try {
+      const [first] = this.#known;
+      if (first !== undefined && isAlive(first)) return true;
+      // Scan twice, because a single scan can miss the child of a process that forks and ends during the scan.
+      return (await this.#scan()).length > 0 || (await this.#scan()).length > 0;
+    } catch {
+      return true;
+    }
   }
 
-  hasUser(uid: number): boolean {
-    const effectiveUser = new RegExp(`^Uid:\\t\\d+\\t${uid}\\t`, "m");
-    return (
-      this.#first !== undefined && this.#scan().some(({ pid }) => effectiveUser.test(readProcessFile(pid, "status")))
-    );
+  /** Returns the effective users of the processes. Rejects in a shortage. */
+  async users(): Promise<Set<number>> {
+    return new Set(await mapInTurns(await this.#scan(), ({ pid }) => effectiveUser(pid) ?? []));
   }
 
-  /** Sends a signal to the command and all its descendants, so that no process gets it twice. */
-  signal(signal: NodeJS.Signals): void {
+  /** Returns the inodes of the sockets that the processes have open. Rejects in a shortage. */
+  async sockets(): Promise<Set<string>> {
+    const inodes = new Set<string>();
+    for (const { pid } of await this.#scan()) {
+      const inodeOf = (descriptor: number) => /^socket:\[(\d+)\]$/.exec(targetOf(pid, descriptor) ?? "")?.[1] ?? [];
+      for (const inode of await mapInTurns(descriptorsOf(pid), inodeOf)) inodes.add(inode);
+    }
+    return inodes;
+  }
+
+  /** Returns the processes, with all that decides whether they get a signal. Rejects in a shortage. */
+  async describe(signal: NodeJS.Signals): Promise<Member[]> {
+    return await mapInTurns(await this.#scan(), (stat) => describeMember(stat, signal));
+  }
+
+  /**
+   * Sends a signal to the command and all its descendants, so that no process gets it twice. If this process cannot read `/proc`,
+   * only the target gets the signal.
+   */
+  async signal(signal: NodeJS.Signals): Promise<void> {
     // The terminal has already sent these signals to its foreground group, and many programs skip their cleanup if they get a
     // second one.
     const isFromKeyboard = signal === "SIGINT" || signal === "SIGQUIT";
-    if (this.#first === undefined) {
-      if (this.target < 0 || !isFromKeyboard) send(this.target, signal);
-      return;
-    }
-    const others = this.#scan().filter(({ group }) => -group !== this.target);
-    if (this.target < 0) send(this.target, signal);
-    for (const { pid, isForeground } of others) {
-      if (isFromKeyboard && isForeground) continue;
+    const receives = ({ pid, group, isForeground }: ProcessStat): boolean => {
+      if (-group === this.#target || (isFromKeyboard && isForeground)) return false;
       // Skip the processes of a nested tree, except for SIGKILL. Their own `dister` passes signals on, for example after it has
       // drained its instance.
-      if (signal === "SIGKILL" || !readMark(pid).includes(`${this.#id}/`)) send(pid, signal);
-    }
-  }
-
-  /**
-   * Sends a signal to the actual program: the topmost processes of the tree that are not wrappers such as `npm` or `sh`. On
-   * systems without `/proc`, all processes get it.
-   * @returns a function that tells whether one of the receivers is still running.
-   */
-  signalProgram(signal: NodeJS.Signals): () => boolean {
-    if (this.#first === undefined) {
-      send(this.target, signal);
-      return () => send(this.target, 0);
-    }
-    const members = this.#scan();
-    const programsAt = (member: ProcessStat): ProcessStat[] => {
-      const children = isLauncher(member.pid) ? members.filter(({ parent }) => parent === member.pid) : [];
-      return children.length === 0 ? [member] : children.flatMap(programsAt);
+      return signal === "SIGKILL" || !readMark(pid).includes(`${this.#id}/`);
     };
-    const programs = programsAt(this.#first).filter(isAlive);
-    for (const { pid } of programs) send(pid, signal);
-    return () => programs.some(isAlive);
+    const others = await this.#scan()
+      .then((members) => mapInTurns(members, (member) => (receives(member) ? member : [])))
+      .catch(() => undefined);
+    const isBlind = others === undefined || !this.isVisible;
+    if ((this.#target ?? 0) < 0 || (isBlind && !isFromKeyboard)) this.#signalTarget(signal);
+    for (const { pid } of others ?? []) send(pid, signal);
   }
 
-  #scan(): readonly ProcessStat[] {
-    const candidates = readdirSync("/proc")
-      .filter((name) => /^\d+$/.test(name))
-      .flatMap((name) => readStat(Number(name)) ?? [])
-      .filter(({ startTicks, isZombie }) => startTicks >= this.#first!.startTicks && !isZombie);
+  #signalTarget(signal: NodeJS.Signals | 0): boolean {
+    return this.#target !== undefined && send(this.#target, signal);
+  }
+
+  async #scan(): Promise<readonly ProcessStat[]> {
+    if (!this.isVisible) return [];
+    const candidates = await runningProcesses(this.#startTicks);
     const known = new Map(this.#known.map(({ pid, startTicks }) => [pid, startTicks]));
-    const members = new Set(
-      candidates.filter(
-        ({ pid, group, startTicks }) =>
-          known.get(pid) === startTicks || -group === this.target || readMark(pid).includes(this.#id),
-      ),
-    );
+    const isMember = ({ pid, group, startTicks }: ProcessStat): boolean =>
+      known.get(pid) === startTicks || -group === this.#target || readMark(pid).includes(this.#id);
+    const members = new Set(await mapInTurns(candidates, (candidate) => (isMember(candidate) ? candidate : [])));
+    const children = groupsOf(candidates, ({ parent }) => [parent]);
     // The loop also visits the members that it adds.
     for (const { pid } of members) {
-      for (const candidate of candidates) if (candidate.parent === pid) members.add(candidate);
+      for (const child of children.get(pid) ?? []) members.add(child);
     }
     this.#known = [...members];
     return this.#known;
   }
 }
 
-function isAlive({ pid, startTicks }: ProcessStat): boolean {
-  const stat = readStat(pid);
-  return stat?.startTicks === startTicks && !stat.isZombie;
-}
-
-/**
- * Whether a process only launches the real program. npm replaces its command line with a title such as `npm start`; the other
- * launchers written for Node.js appear as its script.
- */
-function isLauncher(pid: number): boolean {
-  const [first = "", second = ""] = readProcessFile(pid, "cmdline")
-    .split(/[\0 ]/)
-    .map((word) => basename(word));
-  return LAUNCHER.test(first === "node" ? second : first) || (first === "bun" && second === "run");
-}
-
 /** Sends a signal. Returns false if the target does not exist. */
-function send(target: number, signal: NodeJS.Signals | 0): boolean {
+export function send(target: number, signal: NodeJS.Signals | 0): boolean {
   try {
     return process.kill(target, signal);
   } catch {
@@ -145,35 +134,8 @@ function send(target: number, signal: NodeJS.Signals | 0): boolean {
   }
 }
 
-/** @see proc_pid_stat(5) */
-function readStat(pid: number): ProcessStat | undefined {
-  const text = readProcessFile(pid, "stat");
-  if (text === "") return undefined;
-  // The name of the program, in parentheses, can contain any character.
-  const fields = text.slice(text.lastIndexOf(")") + 2).split(" ");
-  const [state, parent, group, , , foregroundGroup] = fields;
-  const [threads, , startTicks] = fields.slice(17);
-  return {
-    pid,
-    parent: Number(parent),
-    group: Number(group),
-    isForeground: group === foregroundGroup,
-    // The state describes only the main thread, which can end before the other threads.
-    isZombie: state === "Z" && Number(threads) <= 1,
-    startTicks: Number(startTicks),
-  };
-}
-
 function readMark(pid: number): string {
-  const variables = readProcessFile(pid, "environ").split("\0");
-  return variables.find((variable) => variable.startsWith(`${TREE_VARIABLE}=`)) ?? "";
-}
-
-/** Empty if the process has ended or the file is not readable. */
-function readProcessFile(pid: number, name: string): string {
-  try {
-    return readFileSync(`/proc/${pid}/${name}`, "utf8");
-  } catch {
-    return "";
-  }
+  const variables = `\0${readProcessFile(pid, "environ")}\0`;
+  const start = variables.indexOf(`\0${TREE_VARIABLE}=`);
+  return start < 0 ? "" : variables.slice(start + 1, variables.indexOf("\0", start + 1));
 }

@@ -2,7 +2,7 @@ import type { Following, RolloutProgress } from "@dister/deploy";
 import { colored } from "../terminal/colors.ts";
 import type { Io, TextOutput } from "../terminal/io.ts";
 import { printable } from "../terminal/table.ts";
-import { comparisonTable, countsText, type StageRow, stageRows } from "./rollout-text.ts";
+import { comparisonTable, countsText, hintLines, type StageRow, stageRows } from "./rollout-text.ts";
 
 /** The escape sequence that erases the terminal from the cursor to the end of the screen. */
 const TO_SCREEN_END = "\u001b[J";
@@ -33,6 +33,8 @@ export class RolloutDisplay {
   }
 
   show(progress: RolloutProgress): void {
+    for (const { name, report } of progress.instances)
+      if (report?.trial && report.hint) this.note(hintLines(name, report.hint));
     const rows = stageRows(progress);
     this.#stageLines = blockOf(rows, progress);
     if (this.#canDraw) this.#draw(this.#stageLines);
@@ -41,6 +43,7 @@ export class RolloutDisplay {
 
   /** Shows the instances that are still on their way to a stored version, below the stages of any rollout. */
   showFollowing({ waiting }: Following): void {
+    for (const { name, hint } of waiting) if (hint !== undefined) this.note(hintLines(name, hint));
     const lines = waiting
       .slice(0, WAITING_SHOWN)
       .map(({ name, readyCount, count }) =>

@@ -56,6 +56,9 @@ export async function openAddress(request: AddressRequest, parts: AddressParts):
   const { client, keeper, signal, log } = parts;
   let machine = request.host ?? (await machineAddress(request, parts));
   const { proxy, port } = await openProxy(request, boundHost(request, machine), parts);
+  if (proxy !== undefined && request.listen === undefined && boundHost(request, machine) !== machine) {
+    log(`only this machine can reach the port. To let other machines call the service, add --listen ${OWN_ADDRESS}`);
+  }
   const current = (): InstanceAddress => instanceAddress(request, machine, port);
   const follow = async (): Promise<InstanceAddress> => {
     const found = await client.ownAddress({ signal });
@@ -69,8 +72,10 @@ export async function openAddress(request: AddressRequest, parts: AddressParts):
   return { proxy, current, follow, hasAddress, hasMoved: () => request.host === undefined && !hasAddress(machine) };
 }
 
-function boundHost({ listen }: AddressRequest, machine: string): string {
-  return listen === undefined || listen.host === OWN_ADDRESS ? machine : (listen.host ?? LOOPBACK);
+/** Returns the address on which the proxy listens. Other machines can reach it only if `--listen` or `--host` asks for that. */
+export function boundHost({ listen, host }: Pick<RunRequest, "listen" | "host">, machine: string): string {
+  if (listen === undefined) return host !== undefined || isLoopback(machine) ? machine : LOOPBACK;
+  return listen.host === OWN_ADDRESS ? machine : (listen.host ?? LOOPBACK);
 }
 
 async function openProxy(request: AddressRequest, bound: string, parts: AddressParts) {
@@ -86,9 +91,8 @@ async function openProxy(request: AddressRequest, bound: string, parts: AddressP
         throw new DisterError("DISTER_ERR_INVALID", { problem }, { message: [problem, ...advice].join(". ") });
       },
     );
-  const { proxy, port } = listen
-    ? { proxy: await open(listen.port), port: listen.port }
-    : await openAnyPort(open, parts);
+  const { proxy, port } =
+    listen?.port !== undefined ? { proxy: await open(listen.port), port: listen.port } : await openAnyPort(open, parts);
   parts.log(`listening on ${writtenAddress(bound, port)}`);
   return { proxy, port };
 }

@@ -59,7 +59,7 @@ export function addRun(program: Command, session: Session): void {
 }
 
 function addMachineOptions(run: Command): void {
-  const listen = `PORT on loopback, HOST:PORT, or ${OWN_ADDRESS}:PORT (default: a free port at this machine's address)`;
+  const listen = `PORT on loopback, HOST:PORT, or ${OWN_ADDRESS}[:PORT] for other machines (default: a free port on loopback)`;
   run
     .option(
       "--process <types>",
@@ -121,6 +121,7 @@ function readName(text: string): string {
 }
 
 function readListen(text: string): Listen {
+  if (text === OWN_ADDRESS) return { host: text, port: undefined };
   const [, ipv6, host = ipv6, port] = /^(?:(?:\[([^\]]+)\]|([\w.-]+)):)?(\d+)$/.exec(text) ?? [];
   if (port !== undefined) return { host: host === "localhost" ? undefined : host, port: readPort(port) };
   throw new InvalidArgumentError(`Expected an address such as 3000, 0.0.0.0:3000, [::1]:3000, or ${OWN_ADDRESS}:3000.`);

@@ -40,6 +40,8 @@ const FLUSH_MS = 5_000;
 const SHRINK_AFTER_MS = 5_000;
 /** Variables that systemd sets, and that the program does not inherit, because they point to the files of `dister run` itself. */
 const UNIT_VARIABLES = ["STATE_DIRECTORY", "CREDENTIALS_DIRECTORY"];
+const FIRST_PROCESS =
+  "warning: dister run is process 1, and cannot collect the orphans of the program, which pile up as zombies. Start the container with --init, or put tini before dister";
 
 /** What lasts as long as `dister run`, even if its instance is opened again with another protocol. */
 interface Lasting {
@@ -62,13 +64,15 @@ export async function supervise(given: RunRequest, { client, urls }: Connection,
   const sinks = [lossySink(io.stdout), lossySink(io.stderr)] as const;
   const log = (line: string): void => sinks[1](Buffer.from(`dister: ${printable(line)}\n`));
   const options = launcherOptions(request, io);
-  const launcher = new SystemLauncher({ ...options, sinks }, log);
+  const key = instanceKey(request, urls);
+  const launcher = new SystemLauncher({ ...options, sinks, family: key }, log);
+  if (process.pid === 1) log(FIRST_PROCESS);
   const ending = new AbortController();
   // This timer keeps Node.js running while there is no process and no port. Neither the client nor a signal handler would.
   using _alive = setInterval(() => {}, DAY_MS);
   using _shrinking = setTimeout(shrinkHeap, SHRINK_AFTER_MS);
   using _signals = handleSignals(io, ending, launcher);
-  using _claim = await claimInstance(request, urls);
+  using _claim = await claimInstance(request, key);
 
   const keeper = openState(statePath(request.stateDir ?? stateFolder(io.env), request), log);
   const lasting = { client, keeper, launcher, env: options.env, startId: randomUUID(), signal: ending.signal, log };
@@ -191,17 +195,22 @@ function handleSignals(io: Io, ending: AbortController, launcher: SystemLauncher
   return { [Symbol.dispose]: io.onSignal(onSignal, ["SIGTERM", "SIGINT", ...PASSED_SIGNALS]) };
 }
 
+/** Returns a word that identifies an instance on its machine. */
+function instanceKey({ service, type, instance }: RunRequest, urls: readonly string[]): string {
+  const identity = [urls.toSorted(), serviceOfProcess(service, type), instance];
+  return createHash("sha256").update(JSON.stringify(identity)).digest("hex");
+}
+
 /**
  * Keeps a second `dister run` on this machine from using the same instance id, by listening on an abstract socket. Linux frees
  * the socket when the process ends.
  */
-async function claimInstance(request: RunRequest, urls: readonly string[]): Promise<Disposable | null> {
+async function claimInstance(request: RunRequest, key: string): Promise<Disposable | null> {
   const { instance } = request;
   const service = serviceOfProcess(request.service, request.type);
   if (process.platform !== "linux") return null;
-  const hash = createHash("sha256").update(JSON.stringify([urls.toSorted(), service, instance]));
   const server = createServer((socket) => socket.destroy()).unref();
-  await once(server.listen(`\0dister-run-${hash.digest("hex")}`), "listening").catch(() => {
+  await once(server.listen(`\0dister-run-${key}`), "listening").catch(() => {
     const message = `${service} already runs on this machine as ${instance}. For a second instance, use --name; for more processes, dister scale`;
     throw new DisterError("DISTER_ERR_CONFLICT", {}, { message });
   });

@@ -4,6 +4,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@dister/client";
 import { readApplication } from "@dister/deploy/browser";
 import { serviceOfProcess, WEB } from "@dister/model";
+import type { StartHint } from "@dister/supervisor/reports";
+import { hintLines, outputLines } from "../deploy/rollout-text.ts";
 import { printable } from "../terminal/table.ts";
 import { isInUnit } from "./linux-process.ts";
 import { setupError } from "./machine.ts";
@@ -19,6 +21,15 @@ interface Observation {
   readonly problem?: string;
   /** True if waiting will not solve the problem. */
   readonly isFinal?: boolean;
+  readonly hint?: StartHint | undefined;
+}
+
+interface WaitParts {
+  readonly client: Client;
+  readonly system: Pick<System, "unitProperty">;
+  readonly limitMs: number;
+  /** Shows a line while the wait goes on. */
+  readonly report: (line: string) => void;
 }
 
 /**
@@ -33,7 +44,7 @@ const POLL_MS = 250;
 /** @throws DisterError `DISTER_ERR_CONFIG` with the reason why the instance is not healthy. */
 export async function waitForUnit(
   installation: Installation,
-  { client, system, limitMs }: { readonly client: Client; readonly system: System; readonly limitMs: number },
+  { client, system, limitMs, report }: WaitParts,
 ): Promise<UnitState> {
   const { service, process = WEB, instance } = installation;
   const unit = unitName(installation);
@@ -41,18 +52,24 @@ export async function waitForUnit(
   const restarts = async (): Promise<number> => Number(await system.unitProperty(unit, "NRestarts"));
   const restartsBefore = await restarts();
   let steady: { pids?: string | undefined; sinceMs: number } = { sinceMs: 0 };
+  const name = serviceOfProcess(service, process);
+  let shownHint: string | undefined;
   for (;;) {
     let seen = await observe(client, installation).catch((error: Error): Observation => ({ problem: error.message }));
     if ((await restarts()) - restartsBefore >= RESTARTS_MAX)
       seen = { problem: "dister run keeps ending", isFinal: true };
     const nowMs = performance.now();
-    const { pids, problem = "its processes keep changing" } = seen;
+    const { pids, hint, problem = "its processes keep changing" } = seen;
     if (pids !== steady.pids) steady = { pids, sinceMs: nowMs };
     if (pids !== undefined && nowMs - steady.sinceMs >= STEADY_MS) return pids === "" ? "idle" : "passing";
     if (seen.isFinal || nowMs > endMs + STEADY_MS) {
       const help = `The unit stays installed, and keeps trying. See its log: journalctl -u ${unit} -n 50`;
-      const name = serviceOfProcess(service, process);
-      throw setupError(`${name} is not healthy on ${instance}: ${printable(problem)}\n${help}`);
+      const lines = [`${name} is not healthy on ${instance}: ${problem}`, ...outputLines(hint?.output ?? []), help];
+      throw setupError(lines.map((line) => printable(line)).join("\n"));
+    }
+    if (hint !== undefined && hint.text !== shownHint) {
+      shownHint = hint.text;
+      for (const line of hintLines(name, hint)) report(printable(line));
     }
     await sleep(POLL_MS);
   }
@@ -64,16 +81,16 @@ async function observe(client: Client, installation: Installation): Promise<Obse
   const report = instances.find(({ id, type }) => id === instance && type === process)?.report;
   const silent = { problem: "the unit has not reported its processes to the cluster" };
   if (report?.headIndex !== headIndex) return silent;
-  const { processes, problems, count } = report;
+  const { processes, problems, count, hint } = report;
   // A machine that disagrees with the cluster is fine as long as it runs something.
   const lasting = problems.find(({ type }) => type === "outdated" || (type === "disagreement" && count === 0));
-  if (lasting !== undefined) return { problem: `it ${lasting.text}`, isFinal: true };
+  if (lasting !== undefined) return { problem: `it ${lasting.text}`, isFinal: true, hint };
   if (report.isFetching) return { problem: "it is still fetching the release" };
   const unready = processes.find(({ state }) => state !== "serving");
   if (unready !== undefined) {
     const { number, state, output, lastEnd, restarts } = unready;
     const problem = `process ${number}: ${output ?? lastEnd?.reason ?? `still ${state}`}`;
-    return { problem, isFinal: state === "waiting" && restarts >= RESTARTS_MAX };
+    return { problem, hint, isFinal: state === "waiting" && restarts >= RESTARTS_MAX };
   }
   if (report.running !== report.wanted || report.readyCount !== count) return silent;
   if (count === 0) return { pids: "" };

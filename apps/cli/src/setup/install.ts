@@ -249,7 +249,8 @@ async function awaitUnits(
   const limitMs = REGISTER_MS + stageTimeoutMs + (settings.fetch === undefined ? 0 : fetchTimeoutMs);
   machine.report(`waiting up to ${durationText(limitMs)} for ${instance} to pass its checks`);
   await using client = tokens.connect(secret);
-  const results = await Promise.allSettled(units.map((unit) => waitForUnit(unit, { client, system, limitMs })));
+  const parts = { client, system, limitMs, report: (line: string) => machine.report(line) };
+  const results = await Promise.allSettled(units.map((unit) => waitForUnit(unit, parts)));
   const failures = results.flatMap((result) => (result.status === "rejected" ? (result.reason as Error).message : []));
   if (failures.length > 0) throw setupError(failures.join("\n"));
 

@@ -19,7 +19,8 @@ export const LOOPBACK = "127.0.0.1";
 export interface Listen {
   /** The host to listen on; undefined for loopback. */
   readonly host: string | undefined;
-  readonly port: number;
+  /** Undefined for a free port, which is remembered. */
+  readonly port: number | undefined;
 }
 
 /** The options that belong to the machine, and that no deploy can change. Times are in milliseconds. */
@@ -74,10 +75,8 @@ export function instanceId(name: string | undefined): string {
  * `0.0.0.0` takes its place.
  */
 export function fixedAddresses({ listen, overrides: { port } }: RunRequest): { host: string; port: number }[] {
-  const proxy = listen && {
-    host: listen.host === OWN_ADDRESS ? "0.0.0.0" : (listen.host ?? LOOPBACK),
-    port: listen.port,
-  };
+  const host = listen?.host === OWN_ADDRESS ? "0.0.0.0" : (listen?.host ?? LOOPBACK);
+  const proxy = listen?.port === undefined ? undefined : { host, port: listen.port };
   return [...(proxy ? [proxy] : []), ...(port === undefined ? [] : [{ host: LOOPBACK, port }])];
 }
 

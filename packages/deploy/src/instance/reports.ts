@@ -32,6 +32,11 @@ export function problemsOf(
   return Object.entries(texts).flatMap(([type, text]) => (text ? { type: type as keyof typeof texts, text } : []));
 }
 
+export function hintOf({ hint, refusal, isHealthy }: SupervisorStatus): InstanceReport["hint"] {
+  if (hint !== undefined || refusal === undefined || isHealthy) return hint;
+  return { text: refusal.reason, output: refusal.output ?? [] };
+}
+
 /** Returns how the processes are doing with the current version. */
 export function outcomeOf(status: SupervisorStatus, situation: Situation): Outcome {
   const { runId } = situation.current;

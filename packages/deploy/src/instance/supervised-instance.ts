@@ -9,7 +9,7 @@ import { writtenName } from "../settings/table.ts";
 import { holdTurn } from "./exclusive-turn.ts";
 import { type ClusterParts, Follower, type FollowerOptions } from "./follower.ts";
 import { lacksRelease, type Protocol, proposalOf, protocolOf } from "./proposals.ts";
-import { healthOf, outcomeOf, problemsOf, type Situation } from "./reports.ts";
+import { healthOf, hintOf, outcomeOf, problemsOf, type Situation } from "./reports.ts";
 import type { RunState, StateKeeper } from "./state-keeper.ts";
 import { watchVerdict } from "./verdict.ts";
 
@@ -269,6 +269,7 @@ export class SupervisedInstance {
       detectionMs,
       overrides: Object.keys(overrides).map(writtenName),
       problems: problemsOf(status, situation),
+      hint: hintOf(status),
       trial: trial && { ...trial, beat: Math.floor(clock.nowMs() / TRIAL_REPORT_MS) },
       kept: situation.disagreement !== undefined && head !== undefined ? { head, counts } : undefined,
     };

@@ -8,6 +8,8 @@ import {
   OUTPUT,
   PROCESSES,
   type ProcessReport,
+  START_HINT,
+  type StartHint,
   type TrialStep,
 } from "@dister/supervisor/reports";
 import { STEP } from "./rollout.ts";
@@ -42,6 +44,8 @@ export interface InstanceReport {
   readonly overrides: readonly string[];
   /** At most one of each type. Each text completes a sentence that starts with the instance, such as "keeps crashing". */
   readonly problems: readonly { readonly type: ReportedProblem; readonly text: string }[];
+  /** Present while a starting process listens at the wrong address, or while the stored version is refused and nothing serves. */
+  readonly hint?: StartHint | undefined;
   /** Present while a rollout has chosen this instance. */
   readonly trial?: TrialReport | undefined;
   /** Present while the machine disagrees with the cluster: what it keeps instead, so that a person can choose that. */
@@ -97,6 +101,7 @@ const REPORT = object<InstanceReport>({
   detectionMs: integer(),
   overrides: list(text, OVERRIDES_MAX),
   problems: list(object({ type: oneOf(...REPORTED_PROBLEMS), text }), REPORTED_PROBLEMS.length),
+  hint: orNothing(START_HINT),
   trial: orNothing(TRIAL),
   kept: orNothing(object({ head: HEAD, counts: COUNTS })),
 });

@@ -12,7 +12,12 @@ import { STEP_MS_MAX } from "./step.ts";
 export interface Following {
   readonly followed: readonly string[];
   /** The instances that are still on their way, with how many of their processes are ready. Empty at the end. */
-  readonly waiting: readonly { readonly name: string; readonly readyCount: number; readonly count: number }[];
+  readonly waiting: readonly {
+    readonly name: string;
+    readonly readyCount: number;
+    readonly count: number;
+    readonly hint?: InstanceReport["hint"];
+  }[];
   /** The instances that have not followed. Each reason completes a sentence that starts with the name. */
   readonly behind: readonly { readonly name: string; readonly reason: string }[];
 }
@@ -57,6 +62,7 @@ export function followingOf(application: Application, goal: Goal): Following {
         name,
         readyCount: report && isAtGoal(report, goal) ? report.readyCount : 0,
         count: report?.count ?? 0,
+        ...(report?.hint && { hint: report.hint }),
       })),
     behind: [
       ...standings.flatMap(({ name, standing }) => (typeof standing === "object" ? { name, ...standing } : [])),

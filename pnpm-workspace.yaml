@@ -27,5 +27,7 @@ allowBuilds:
   protobufjs: false # its script only warns of versions
   better-sqlite3: false # version 13 ships its binaries in the package
 verifyDepsBeforeRun: install # a script in a fresh clone installs first
+ignoredOptionalDependencies:
+  - recheck-jar # needs Java; recheck has a native program, and falls back on JavaScript
 updateNotifier: false
 preferSymlinkedExecutables: true

@@ -130,7 +130,7 @@ function asUsageError(error: unknown): unknown {
   const saying = (message: string) => new CommanderError(EXIT.usage, error.code, message);
   if (error.code === "commander.help") return saying("missing command");
   if (error.code === "commander.excessArguments") return saying(error.message.replace(/(got \d+):.*/s, "$1."));
-  if (error.code === "commander.unknownOption" && !/^[^']*'(--[a-z-]+|-\w)'$/m.test(error.message)) {
+  if (error.code === "commander.unknownOption" && !/^[^']*'(--[a-z-]+|-\w)'(?:\n|$)/.test(error.message)) {
     const option = /^[^']*'(--[a-z-]+)=/.exec(error.message)?.[1];
     return saying(
       option ? `unknown option '${option}'` : "unknown option. Put -- before a value that starts with a dash",

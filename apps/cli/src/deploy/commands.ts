@@ -165,7 +165,7 @@ export function editsOf<Value>(list: readonly (readonly [string, Value])[]): Rec
 
 /** Parses `NAME=VALUE`. The error does not quote the word, because it may be a part of a password. */
 export function readAssignment(word: string, at: number): Edit {
-  const [, name, value] = /^(.*?)=(.*)$/s.exec(word) ?? [];
+  const [, name, value] = /^([^=]*)=(.*)$/s.exec(word) ?? [];
   if (name === undefined) throw new InvalidArgumentError(`variable ${at + 1} does not have the form NAME=VALUE`);
   const problem = variableProblem(name, value);
   if (problem !== undefined) throw new InvalidArgumentError(problem);
@@ -173,7 +173,7 @@ export function readAssignment(word: string, at: number): Edit {
 }
 
 function readCount(word: string): readonly [type: string, count: number | undefined] {
-  const [, type = "", text = ""] = /^(.*?)=(.*)$/s.exec(word) ?? [];
+  const [, type = "", text = ""] = /^([^=]*)=(.*)$/s.exec(word) ?? [];
   const count = readSetting(PROCESS_SETTINGS.count, text) as number | undefined;
   if (PROCESS_TYPE.test(type) && (count !== undefined || text === "default")) return [type, count];
   throw new InvalidArgumentError(

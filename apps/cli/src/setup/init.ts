@@ -84,7 +84,7 @@ export async function init(options: InitOptions, io: Io, script: string): Promis
 async function writeSecrets(machine: Machine, group: string): Promise<void> {
   const { paths } = machine;
   const randomSecret = (): string => randomBytes(32).toString("base64url");
-  const secrets = (await machine.ensure(paths.secret, randomSecret)).split(/\s*\n\s*/);
+  const secrets = (await machine.ensure(paths.secret, randomSecret)).split("\n").flatMap((line) => line.trim() || []);
   await machine.ensure(paths.clientSecret, randomSecret);
   await machine.ensure(paths.nodeToken, () => newTokenSecret(systemRng));
   const root = await machine.ensure(paths.rootToken, () => newTokenSecret(systemRng));

@@ -80,7 +80,9 @@ export function planInstall(typed: Typed, { here, stored, earlierBase }: Surroun
 
 /** Returns the folder above the first variable of a `cwd`. Undefined if it starts with a variable, which can be any path. */
 export function fixedPart(cwd: string, from: string): string | undefined {
-  return cwd.startsWith("$") ? undefined : resolve(from, cwd.replace(/[^/]*\$.*/s, ""));
+  const variableAt = cwd.indexOf("$");
+  if (variableAt === 0) return undefined;
+  return resolve(from, variableAt < 0 ? cwd : cwd.slice(0, cwd.lastIndexOf("/", variableAt) + 1));
 }
 
 /** Returns the settings on the command line, or undefined if it has no command. */

@@ -73,7 +73,7 @@ export function unitPaths(name: UnitName) {
  * Reads what `--install` has recorded in the text of a systemd unit. Returns undefined for a unit that `--install` did not write.
  */
 export function readInstallation(unit: string): Installation | undefined {
-  const json = /^X-Dister=(\{[^\n]*\})$/m.exec(unit)?.[1];
+  const json = /^X-Dister=(\{.*\})$/m.exec(unit)?.[1];
   return json === undefined ? undefined : (JSON.parse(json) as Installation);
 }
 

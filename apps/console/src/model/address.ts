@@ -9,7 +9,7 @@ export interface Address {
 }
 
 export function parseAddress(hash: string): Address {
-  const [, page = "", name = "", search] = /^#\/([^/?]*)\/?([^?]*)(.*)$/.exec(hash) ?? [];
+  const [, page = "", name = "", search] = /^#\/([^/?]*)\/?([^?]*)(.*)/s.exec(hash) ?? [];
   return {
     page,
     name: new URLSearchParams(`name=${name}`).get("name")!,

@@ -48,7 +48,7 @@ const DEPTH_MAX = 20;
 function indented(json: string): string {
   let depth = 0;
   const newline = (): string => `\n${"  ".repeat(Math.min(depth, DEPTH_MAX))}`;
-  return json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|\{\}|\[\]|[{}[\],:]|\s+/g, (token) => {
+  return json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"?|\{\}|\[\]|[{}[\],:]|\s+/g, (token) => {
     const step = Number(token === "{" || token === "[") - Number(token === "}" || token === "]");
     depth += step;
     if (step > 0 || token === ",") return token + newline();

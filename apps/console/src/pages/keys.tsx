@@ -80,7 +80,7 @@ function Folder(place: Place) {
   const { prefix, after, search } = place;
   const roots = prefixes("kv:read").filter((one) => one.startsWith(prefix));
   const page = usePage(place, roots);
-  const path = prefix.match(/[^/]*\//g) ?? [];
+  const path = prefix.match(/[^/]*\//gy) ?? [];
   const short = (name: string) => visible(name.slice(path.join("").length) || name);
   const linkTo = (row: string | KvRecord) =>
     typeof row === "string" ? (

@@ -217,7 +217,7 @@ function baseUrl(address: string, field: string): string {
     url.hash === "";
   // Do not repeat the value, because it can contain a password.
   if (!usable) throw invalid(field, "[redacted]", "an http or https URL without user, query, and fragment");
-  return url.origin + url.pathname.replace(/\/+$/, "");
+  return url.origin + url.pathname.replace(/(?<!\/)\/+$/, "");
 }
 
 function unknownOption(name: string, names: readonly string[]): DisterError {

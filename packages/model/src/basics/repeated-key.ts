@@ -8,7 +8,7 @@ export interface RepeatedKey {
 }
 
 /** Matches a string, a comment, a bracket, or a colon. */
-const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|\/\/[^\n]*|\/\*[\s\S]*?\*\/|[{}[\]:]/g;
+const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"?|\/\/[^\n]*|\/\*[\s\S]*?(?:\*\/|$)|[{}[\]:]/g;
 /** Matches the names of the objects whose keys the user chooses. Their spelling always matters. */
 const USERS_MAP = /^(?:meta|nodemeta|headers?|taggedaddresses)$/;
 

@@ -32,7 +32,7 @@ const ASSIGNMENT = /[ \t]*(?:export[ \t]+)?([A-Za-z_][\w.-]*)[ \t]*=([^\n]*)/y;
 const QUOTED = /[ \t]*(?:"((?:[^"\\]|\\[\s\S])*)"|'([^']*)'|`([^`]*)`)/y;
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", '"': '"', "\\": "\\" };
 /** Matches a JSON string or a JSON number. */
-const JSON_TOKEN = /"(?:[^"\\]|\\.)*"|(-?\d[\d.eE+-]*)/g;
+const JSON_TOKEN = /"(?:[^"\\]|\\.)*"?|(-?\d[\d.eE+-]*)/g;
 
 /**
  * Reads dotenv text, or a JSON object of strings, numbers, and booleans.

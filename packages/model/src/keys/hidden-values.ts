@@ -6,8 +6,8 @@ import { isSealed, unsealedNames } from "./sealed-value.ts";
 
 type Value = string | Uint8Array;
 
-/** Matches `shop/env`, `shop/.env`, `shop/prod.env`, and `shop/.env.local`. */
-const KEY_NAME = /(?:^|[/.])env(?:\.[^/]*)?$/i;
+/** Matches `shop/env`, `shop/.env`, `shop/prod.env`, and `shop/.env.local` by the part after the last slash. */
+const KEY_NAME = /(?:^|\.)env(?:\.|$)/i;
 /** A line that sets a name in upper case. The padding at the end of base64 text does not match. */
 const ASSIGNMENT = /^[ \t\uFEFF#]*(?:export[ \t]+)?[A-Z_][A-Z\d_]*[ \t]*=(?!=?$)/m;
 const JSON_MEMBER = /[{,]\s*"[A-Z_][A-Z\d_]*"\s*:/;
@@ -17,7 +17,7 @@ const JSON_MEMBER = /[{,]\s*"[A-Z_][A-Z\d_]*"\s*:/;
  * environment contains passwords too.
  */
 export function isEnvironment(key: string, ...values: readonly (Value | undefined)[]): boolean {
-  if (KEY_NAME.test(key) || isDeployKey(key)) return true;
+  if (KEY_NAME.test(key.slice(key.lastIndexOf("/") + 1)) || isDeployKey(key)) return true;
   return values.some((value = "") => {
     const text = textOf(value);
     return ASSIGNMENT.test(text) || hasJsonVariable(text);

@@ -52,8 +52,10 @@ function lockedBy(path: string, pid: number): DisterError {
 function holderOf(path: string): number {
   try {
     const inode = statSync(path).ino;
-    const lock = new RegExp(`^\\d+: POSIX +ADVISORY +WRITE (\\d+) [0-9a-f]+:[0-9a-f]+:${inode} ${PENDING_BYTE} `, "m");
-    return Number(lock.exec(readFileSync("/proc/locks", "utf8"))?.[1] ?? 0);
+    const locks = readFileSync("/proc/locks", "utf8").matchAll(
+      /^\d+: POSIX +ADVISORY +WRITE (\d+) \w+:\w+:(\d+ \d+) /gm,
+    );
+    return Number([...locks].find(([, , place]) => place === `${inode} ${PENDING_BYTE}`)?.[1] ?? 0);
   } catch {
     return 0;
   }

@@ -99,7 +99,11 @@ export function interimReply(reply: Pick<IncomingMessage, "statusCode" | "status
 
 /** Removes the hop-by-hop headers, including those that `Connection` names. */
 function endToEnd(raw: readonly string[], connection: string | undefined, keepsForwarding: boolean): string[] {
-  const named = connection?.toLowerCase().split(/\s*,\s*/) ?? [];
+  const named =
+    connection
+      ?.toLowerCase()
+      .split(",")
+      .map((name) => name.trim()) ?? [];
   const kept: string[] = [];
   for (let index = 0; index < raw.length; index += 2) {
     const name = raw[index]!.toLowerCase();

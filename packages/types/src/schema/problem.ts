@@ -67,7 +67,7 @@ function allowedBy(issue: z.core.$ZodIssue): string {
   const message = issue.code === "invalid_key" ? issue.issues[0]?.message : undefined;
   return (message ?? issue.message)
     .replace(/^(?:Invalid|Too)[a-z ]*: expected /, "")
-    .replace(/, received .*$/, "")
+    .replace(/, received .*/, "")
     .replace(/^record$/, "object");
 }
 

@@ -99,7 +99,7 @@ function oldest<T>(source: Source<T>): T | undefined {
 
 /** Returns the key under which an address is counted: the whole IPv4 address, or the first 64 bits of an IPv6 address. */
 export function sourceOf(address: string): string {
-  const plain = address.replace(/^::ffff:(?=\d+\.)/, "").replace(/%.*$/, "");
+  const plain = address.replace(/^::ffff:(?=\d+\.)/, "").replace(/%.*/s, "");
   if (!isIPv6(plain)) return plain;
   const [head = "", tail] = plain.split("::");
   const groups = head === "" ? [] : head.split(":");

@@ -73,7 +73,10 @@ export function unitPaths(name: UnitName) {
  * Reads what `--install` has recorded in the text of a systemd unit. Returns undefined for a unit that `--install` did not write.
  */
 export function readInstallation(unit: string): Installation | undefined {
-  const json = /^X-Dister=(\{[^\n]*\})$/m.exec(unit)?.[1];
+  const json = unit
+    .split("\n")
+    .find((line) => line.startsWith("X-Dister={"))
+    ?.slice("X-Dister=".length);
   return json === undefined ? undefined : (JSON.parse(json) as Installation);
 }
 

@@ -1,3 +1,4 @@
+import type { StartHint } from "./process-report.ts";
 import type { Proposal } from "./program.ts";
 
 /** The result of one check. `output` says why it has not passed, such as `status 503`. */
@@ -8,6 +9,8 @@ export interface CheckResult {
    */
   readonly outcome: "passed" | "failed" | "unreachable" | "timeout" | "unknown";
   readonly output: string;
+  /** Present if a process that has never passed listens at another address. */
+  readonly hint?: StartHint;
 }
 
 /** How a process has ended. */

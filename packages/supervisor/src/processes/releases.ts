@@ -4,6 +4,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { isShortage } from "../core/blame.ts";
 import type { FetchFailure } from "../core/launcher.ts";
 import type { Proposal } from "../core/program.ts";
 import { ReleaseFolder, writeDurably } from "./release-folder.ts";
@@ -144,7 +145,9 @@ export class Releases {
   #ownUses(folder: ReleaseFolder): Uses {
     try {
       return readUses(this.#usesPath(folder));
-    } catch {
+    } catch (error) {
+      // An empty list would be written back, and the saved releases would then be removed.
+      if (isShortage(error)) throw error;
       return NO_USES;
     }
   }

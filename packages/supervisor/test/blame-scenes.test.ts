@@ -65,13 +65,14 @@ test.for([
 });
 
 describe("a planned exit", () => {
-  test("every 20 s neither ends nor holds up a trial, and is no restart", async () => {
+  test("every 20 s does not end a trial, holds it up only during a failed check, and is no restart", async () => {
     const { process, pass, trial, supervisor } = await onTrial({ port: "none" });
     for (let round = 0; round < 5; round++) {
       process().become("finishes");
       await pass(0.5);
-      expect([trial().step, supervisor.status.isHealthy]).toEqual(["switch", true]);
+      expect([trial().step, supervisor.status.isHealthy]).toEqual(["fetch", true]);
       await pass(20);
+      expect(trial().step).toBe("switch");
     }
     expect(supervisor.status).toMatchObject({ isCrashLooping: false, processes: [{ pid: 7, restarts: 0 }] });
   });
@@ -162,6 +163,27 @@ test.for([
     expect(served()).toBe(route);
   },
 );
+
+test("a process that has closed its port is replaced, although a stream of it goes on", async () => {
+  const { launcher, pass, router } = await serving({ count: 1 });
+  const stream = request();
+  router.submit(stream);
+  launcher.running[0]!.check = async () => ({ outcome: "unreachable", output: "nothing listens" });
+  for (let second = 0; second < 33; second++) {
+    router.progressed(stream);
+    await pass(1);
+  }
+  expect(launcher.started).toHaveLength(2);
+});
+
+test("processes that keep crashing right after they pass are started again within a second", async () => {
+  const { launcher, pass, served } = await serving({ count: 1 });
+  for (let round = 0; round < 10; round++) {
+    launcher.running[0]!.become("exits");
+    await pass(2.1);
+    expect(served()).toBe("v1");
+  }
+});
 
 test("the long-lived connections of an old process are closed when half of its time to stop has passed", async () => {
   const { want, version, launcher, router, pass, supervisor } = await serving({ count: 1 });

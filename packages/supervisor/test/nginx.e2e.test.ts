@@ -57,7 +57,7 @@ const CASES: readonly (readonly [name: string, bytes: string, difference?: reado
   ["a length and chunks", post(`Content-Length: 3\r\n${CHUNKED}`, CHUNKS)],
   ["two lengths", post("Content-Length: 2\r\nContent-Length: 1\r\n", "ab")],
   ["a length with a sign", post("Content-Length: +2\r\n", "ab")],
-  ["chunked twice", post(CHUNKED + CHUNKED, CHUNKS)],
+  ["chunked twice", post(CHUNKED + CHUNKED, CHUNKS), [400, 501, "Both refuse it."]],
   ["an unknown coding", post("Transfer-Encoding: gzip, chunked\r\n", CHUNKS)],
 ];
 

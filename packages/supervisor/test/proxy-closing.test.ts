@@ -118,6 +118,15 @@ describe("with tcp", () => {
     expect(staying.errorCode).toBe("ECONNRESET");
   });
 
+  test("held connections take only the room of their bytes", async () => {
+    const { call, proxy, forward, clock } = await setUp(echo, "tcp", { connectionCount: 100, heldBytes: 100_000 });
+    proxy.route({ kind: "hold" });
+    const callers = Array.from({ length: 20 }, () => call(post()));
+    await until(() => clock.pending > callers.length);
+    forward();
+    for (const caller of callers) await caller.gets("body");
+  });
+
   test("a connection that finds no process in time is closed", async () => {
     const { call, proxy, clock, options } = await setUp(echo, "tcp");
     proxy.route({ kind: "hold" });

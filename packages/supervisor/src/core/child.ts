@@ -80,6 +80,10 @@ export class Child {
     return this.#retired.signal.aborted;
   }
 
+  get hasPassed(): boolean {
+    return Number.isFinite(this.#firstPassMs);
+  }
+
   /** Whether the start of the process has succeeded. If so, there is no reason to wait before the next start. */
   get hasWorked(): boolean {
     const servedMs = this.#parts.clock.nowMs() - this.#firstPassMs;
@@ -111,13 +115,13 @@ export class Child {
     const process = await this.#start();
     if (process !== undefined) {
       void process.exited.then(({ code, reason }) => {
-        const isPlanned = code === 0 && Number.isFinite(this.#firstPassMs);
+        const isPlanned = code === 0 && this.hasPassed;
         this.#report({ kind: isPlanned ? "plannedExit" : "crash", reason });
       });
       onEvent(this);
       await this.#checkUntilRetired(process);
       if (process.port !== undefined) await traffic?.drain(process.port, this.#timing.drainTimeoutMs);
-      const isFrozen = this.#silence !== undefined && !this.#hasAnsweredRequests();
+      const isFrozen = this.#silence !== undefined && !(this.isBusy && this.#hasAnsweredRequests());
       this.state = "stopping";
       this.isBusy = false;
       onEvent(this, isFrozen ? { kind: "freeze", reason: this.#silence! } : undefined);
@@ -186,7 +190,9 @@ export class Child {
   #evaluate({ outcome, output }: CheckResult, elapsedMs: number): Incident | undefined {
     const { clock, log } = this.#parts;
     const timing = this.#timing;
-    const hasAnswered = this.#hasAnsweredRequests() || outcome === "passed" || outcome === "failed";
+    // Replies excuse a check that has timed out, but not a closed port, behind which a stream can go on for ever.
+    const hasReplied = this.#hasAnsweredRequests();
+    const hasAnswered = outcome === "timeout" ? hasReplied : outcome !== "unreachable";
     this.isBusy = this.state === "serving" && outcome === "timeout" && !hasAnswered;
     if (outcome === "passed") {
       if (this.state !== "serving") log(`${this.name} passes its check`);

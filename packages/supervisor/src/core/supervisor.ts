@@ -29,8 +29,11 @@ export interface SupervisorComponents extends Pick<ChildParts, "clock" | "launch
   readonly takeTurn?: (signal: AbortSignal) => Promise<void>;
 }
 
-/** The delay before a process is started again. It doubles with each start in a row that has failed. */
-const RESTART = { firstMs: 100, maxMs: 15_000 };
+/**
+ * The delay before a process is started again. It doubles with each start in a row that has failed. It stays short after a
+ * process that has passed its check, because a visitor may have crashed that process.
+ */
+const RESTART = { firstMs: 100, maxMs: 15_000, passedMaxMs: 1_000 };
 /** Milliseconds of serving after which earlier failures of a seat are forgotten. */
 const STEADY_MS = 30_000;
 /** Milliseconds of serving after which a stored version becomes the one to fall back on. */
@@ -154,8 +157,11 @@ export class Supervisor {
     const { failures = 0, clientErrors = 0, requests = 0 } = observed?.comparison?.canary ?? {};
     const isSuspect = failures > 0 || clientErrors > requests / 2;
     const hasSwitched = this.#target === trial.version && !this.#isChanging && this.#readyCount === this.#count;
-    // A busy process is not to blame, but it may also be frozen. So the trial stands still until the process answers.
-    const isInDoubt = [...this.#children].some(({ version, isBusy }) => version === trial.version && isBusy);
+    // A process that is busy, or starts again after a planned exit, is not to blame. But it may also be frozen, so the trial stands
+    // still until the process answers.
+    const isSilent = ({ isBusy, state, result }: Child): boolean =>
+      isBusy || (state === "starting" && result !== undefined);
+    const isInDoubt = [...this.#children].some((child) => child.version === trial.version && isSilent(child));
     const isComplete = (hasSwitched || canary?.state === "serving") && !isInDoubt;
     return {
       ...observed,
@@ -430,7 +436,7 @@ export class Supervisor {
     if (isFollowed) {
       starts.failedStartCount = isPlanned || child.hasWorked ? 0 : starts.failedStartCount + weight;
       const delayMs = RESTART.firstMs * 2 ** Math.max(0, starts.failedStartCount - 1);
-      starts.notBeforeMs = clock.nowMs() + Math.min(delayMs, RESTART.maxMs);
+      starts.notBeforeMs = clock.nowMs() + Math.min(delayMs, child.hasPassed ? RESTART.passedMaxMs : RESTART.maxMs);
     }
     this.#retire(seat, child);
     // If the version has never worked, resolve its folder again at the next start, because someone may repair it by moving a

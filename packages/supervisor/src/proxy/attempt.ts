@@ -1,4 +1,5 @@
 /** One attempt to have one process answer an HTTP request. What follows from its outcome is decided in exchange.ts. */
+import type { Capacity } from "./capacity.ts";
 import { BadMessage, parseReply, type ReplyHead } from "./message-head.ts";
 import { MessageReader } from "./message-reader.ts";
 import type { RetryCause } from "./router.ts";
@@ -26,17 +27,17 @@ const INTERIM_COUNT_MAX = 16;
 export class Attempt {
   readonly port: number;
   readonly socket: ProgramSocket;
-  readonly reader = new MessageReader();
+  readonly reader = new MessageReader("lenient");
   readonly #method: string;
   readonly #listener: AttemptListener;
   #state: "connecting" | "awaiting-reply" | "reading-body" | "reading-until-close" | "over" = "connecting";
   #interimCount = 0;
 
-  constructor(port: number, method: string, listener: AttemptListener) {
+  constructor(port: number, capacity: Capacity, method: string, listener: AttemptListener) {
     this.port = port;
     this.#method = method;
     this.#listener = listener;
-    this.socket = new ProgramSocket(port);
+    this.socket = new ProgramSocket(port, capacity);
     this.socket.on("connect", this.#onWritable).on("drain", this.#onWritable);
     this.socket.on("data", this.#onData).on("end", this.#onEnd).on("close", this.#onEnd);
   }

@@ -1,13 +1,14 @@
 /** The side of the HTTP proxy that faces a caller: it reads the requests of one connection, and serves them one after another. */
 import type { Socket } from "node:net";
 import type { Clock, Timer } from "@dister/types";
-import type { Activity, Capacity, Slot } from "./capacity.ts";
+import type { Activity, Slot } from "./capacity.ts";
 import { type Caller, Exchange, type ExchangeContext } from "./exchange.ts";
 import { ownReplyText, requestText } from "./headers.ts";
 import { BadMessage, fieldValue, parseRequest } from "./message-head.ts";
 import { MessageReader } from "./message-reader.ts";
 import { type RequestTraits, traitsOf } from "./request-traits.ts";
 import { breakOff, heldBytesOf, isBlocked, type ProgramSocket, setPaused, splice } from "./sockets.ts";
+import type { Turns } from "./turns.ts";
 
 export const HEALTH_PATH = "/.dister/health";
 /** Reading pauses while this many bytes wait to be passed on. Below that it goes on, so that the proxy sees if the caller leaves. */
@@ -15,7 +16,7 @@ const PAUSE_BYTES = 16 * 1_024;
 
 export interface ConnectionContext extends ExchangeContext {
   readonly clock: Clock;
-  readonly capacity: Capacity;
+  readonly turns: Turns;
   readonly isHealthy: () => boolean;
 }
 
@@ -31,7 +32,7 @@ export interface ConnectionContext extends ExchangeContext {
  */
 export class CallerConnection implements Caller {
   readonly socket: Socket;
-  readonly reader = new MessageReader();
+  readonly reader = new MessageReader("strict");
   /** The address that the proxy puts into the forwarding headers. Undefined for a trusted caller, whose own headers are kept. */
   readonly #untrustedPeer: string | undefined;
   readonly #context: ConnectionContext;
@@ -40,7 +41,6 @@ export class CallerConnection implements Caller {
   /** The request that is being served. */
   #request: RequestTraits | undefined;
   #exchange: Exchange | undefined;
-  #isStepPlanned = false;
   /** Set while the proxy's port is closed: the milliseconds after which a connection without a request is closed too. */
   #graceMs: number | undefined;
   #graceTimer: Timer | undefined;
@@ -169,13 +169,7 @@ export class CallerConnection implements Caller {
     if (this.#state === "ended") reader.readRest();
     const hasBacklog = reader.unreadBytes > 0 && !reader.needsBytes;
     setPaused(socket, hasBacklog && reader.unreadBytes >= PAUSE_BYTES);
-    if (hasBacklog && this.#canTakeBytes && !this.#isStepPlanned) {
-      this.#isStepPlanned = true;
-      setImmediate(() => {
-        this.#isStepPlanned = false;
-        this.advance();
-      });
-    }
+    if (hasBacklog && this.#canTakeBytes) this.#context.turns.add(this);
     // The bytes of a head are no progress, so a head that trickles in has the same time limit as silence.
     const isMoving = this.#state === "exchanging" || (this.#state === "idle" && !reader.isBodyComplete);
     if (isMoving) capacity.progress(this.#slot, this.#activity);

@@ -72,6 +72,14 @@ test("an upload is spared if small buffers fill most of the room", () => {
   expect(evicted).toEqual(["a", "b"]);
 });
 
+test("long-lived connections that fill the buffers make way for a request", () => {
+  const { open, evicted, capacity } = setUp(100);
+  expect(capacity.isTight).toBe(false);
+  for (const name of "abcde") open(name, "lasting", 20_000);
+  open("request", "working", 500);
+  expect([evicted, capacity.isTight]).toEqual([["a"], true]);
+});
+
 test("only a connection that waits for its caller has a time limit", () => {
   const { open, evicted, clock, capacity } = setUp(10);
   open("early");

@@ -34,7 +34,7 @@ export interface Slot {
   readonly evict: (cause: "timeout" | "crowded") => void;
 }
 
-export const CAPACITY: CapacityLimits = { connectionCount: 8_192, heldBytes: 24 << 20 };
+export const CAPACITY: CapacityLimits = { connectionCount: 8_192, heldBytes: 32 << 20 };
 /**
  * How long a connection may wait for its caller. Balancers give up an idle connection sooner (nginx after 60 s, Caddy after
  * 120 s), so they never send a request just as the proxy closes it.
@@ -44,8 +44,10 @@ export const CALLER_IDLE_MS = 130_000;
 const LASTING_SHARE = 7 / 8;
 /** The descriptors that the proxy leaves to checks, to the pipes of processes, to files, and to the cluster. */
 const RESERVED_FILES = { share: 0.5, countMax: 2_048 };
-/** A connection that holds more than this is among the first to go when the buffers are full. */
-const HOARD_BYTES = 16 * 1_024;
+/** The most bytes that a connection of each size class holds. */
+const SIZE_CLASSES = [0, 2 << 10, 8 << 10, 24 << 10, Number.POSITIVE_INFINITY];
+/** The share of the bytes from which the buffers count as tight. */
+const TIGHT_SHARE = 1 / 8;
 const LOG_PAUSE_MS = 60_000;
 
 /** Returns the limits for a process that can have this many open files. */
@@ -65,9 +67,8 @@ export class Capacity {
   readonly #options: CapacityOptions;
   #limits: CapacityLimits;
   readonly #slots = { waiting: new Set<Slot>(), working: new Set<Slot>(), lasting: new Set<Slot>() };
-  /** The slots that hold more than `HOARD_BYTES`, in the order in which they began to. */
-  readonly #hoarding = new Set<Slot>();
-  #hoardedBytes = 0;
+  /** For each size class: its slots in the order in which they have entered it, and the sum of their bytes. */
+  readonly #classes = SIZE_CLASSES.map((bytesMax) => ({ bytesMax, slots: new Set<Slot>(), heldBytes: 0 }));
   #heldBytes = 0;
   /** Set while there are connections. It fires no later than the time limit of the oldest waiting one. */
   #timer: Timer | undefined;
@@ -87,6 +88,11 @@ export class Capacity {
 
   get lastingCount(): number {
     return this.#slots.lasting.size;
+  }
+
+  /** Whether connections should read in small pieces, so that many slow callers fit into the buffers. */
+  get isTight(): boolean {
+    return this.#heldBytes > this.#limits.heldBytes * TIGHT_SHARE;
   }
 
   /** Returns the slot of a new connection, which is `waiting`. If the proxy is full, another connection is evicted first. */
@@ -128,8 +134,9 @@ export class Capacity {
     this.#setHeld(slot, heldBytes);
     while (this.#heldBytes > this.#limits.heldBytes) {
       this.#note("the buffers of the proxy are full. The longest stuck connections are closed");
-      // If many small buffers fill the room, the few large ones belong to ordinary uploads and downloads.
-      this.#evict(this.#hoardedBytes > this.#heldBytes / 2 ? first(this.#hoarding)! : this.#longestStuck, "crowded");
+      // Take the size class that fills most of the room, so that a flood of small buffers spares an upload, and the other way round.
+      const fullest = this.#classes.reduce((most, one) => (one.heldBytes > most.heldBytes ? one : most));
+      this.#evict(first(fullest.slots)!, "crowded");
     }
   }
 
@@ -150,12 +157,14 @@ export class Capacity {
   }
 
   #setHeld(slot: Slot, heldBytes: number): void {
-    const hoarded = (bytes: number): number => (bytes > HOARD_BYTES ? bytes : 0);
+    const before = this.#classes.find(({ bytesMax }) => slot.heldBytes <= bytesMax)!;
+    const after = this.#classes.find(({ bytesMax }) => heldBytes <= bytesMax)!;
+    if (after !== before) before.slots.delete(slot);
+    if (heldBytes > 0) after.slots.add(slot);
+    before.heldBytes -= slot.heldBytes;
+    after.heldBytes += heldBytes;
     this.#heldBytes += heldBytes - slot.heldBytes;
-    this.#hoardedBytes += hoarded(heldBytes) - hoarded(slot.heldBytes);
     slot.heldBytes = heldBytes;
-    if (heldBytes > HOARD_BYTES) this.#hoarding.add(slot);
-    else this.#hoarding.delete(slot);
   }
 
   #expire(): void {

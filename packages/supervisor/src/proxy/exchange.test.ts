@@ -1,7 +1,10 @@
+import { once } from "node:events";
 import type { RequestListener } from "node:http";
+import { connect } from "node:net";
 import { until } from "@dister/testing/system";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { echo, get, post, setUp, setUpCanary } from "../../test/proxy-stage.ts";
+import { CALLER_IDLE_MS } from "./capacity.ts";
 
 const UPGRADE = "Connection: Upgrade\r\nUpgrade: websocket\r\n";
 
@@ -15,15 +18,52 @@ test.for([
   ["has an unknown coding", "HTTP/1.1 200 OK\r\nTransfer-Encoding: gzip\r\n\r\nabc"],
   ["switches the protocol unasked", "HTTP/1.1 101 Switching\r\n\r\n"],
   ["switches to a WebSocket unasked", `HTTP/1.1 101 Switching\r\n${UPGRADE}\r\n`],
-  ["has two lengths", "HTTP/1.1 200 OK\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\nab"],
   ["has endless headers", `HTTP/1.1 200 OK\r\nA: ${"a".repeat(70_000)}`],
   ["has endless interim replies", "HTTP/1.1 100 Continue\r\n\r\n".repeat(100)],
-  ["has a status text that cannot be passed on", "HTTP/1.1 200 O\x01K\r\nContent-Length: 0\r\n\r\n"],
+  ["has a status text that cannot be passed on", "HTTP/1.1 200 O\rK\r\nContent-Length: 0\r\n\r\n"],
 ] as const)("a reply that %s is logged and gives 502, and its GET is not repeated", async ([, bytes]) => {
   const { call, requests, logged, programPort } = await setUp(rawReply(bytes));
   const text = await call(get()).gets("502 Bad Gateway\n");
   expect(text).toMatch(/Content-Type: text\/plain.*Content-Length: 16.*Cache-Control: no-store.*keep-alive/s);
   expect([requests.length, logged]).toEqual([1, [expect.stringContaining(`port ${programPort}`)]]);
+});
+
+test.for([
+  ["the same length twice", "HTTP/1.1 200 OK\r\nContent-Length: 3\r\nContent-Length: 3\r\n\r\nall"],
+  ["two lengths", "HTTP/1.1 200 OK\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\nall"],
+  ["an empty length", "HTTP/1.1 200 OK\r\nContent-Length:\r\n\r\nall"],
+  [
+    "a length and chunks",
+    "HTTP/1.1 200 OK\r\nContent-Length: 1\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nall\r\n0\r\n\r\n",
+  ],
+  ["the coding identity", "HTTP/1.1 200 OK\r\nTransfer-Encoding: identity\r\n\r\nall"],
+  ["the version 2.0", "HTTP/2.0 200 OK\r\n\r\nall"],
+  ["odd headers", "HTTP/1.1 200 OK\r\nX-A/\xf6: \x01\r\n\r\nall"],
+  ["lines that end without CR", "HTTP/1.0 200 OK\nA: 1\n\nall"],
+] as const)("a sloppy reply with %s is delivered with a clean framing", async ([, bytes]) => {
+  const { call } = await setUp(rawReply(bytes));
+  const caller = call("GET / HTTP/1.0\r\n\r\n");
+  await caller.closed;
+  expect(caller.text).toMatch(/^HTTP\/1.1 200 OK\r\n.*Connection: close\r\n\r\nall$/s);
+  expect(caller.text).not.toMatch(/Content-Length: [^3]|Transfer-Encoding|[^\r]\n/);
+});
+
+test("an upgrade of HTTP/1.0 gets a tunnel, which has a time limit once the program has closed it", async () => {
+  const { program, options, clock } = await setUp();
+  program.on("upgrade", (_, socket) =>
+    socket
+      .on("error", () => {})
+      .resume()
+      .end(`HTTP/1.1 101 Switching\r\n${UPGRADE}\r\n`),
+  );
+  const socket = connect({ port: options.port, host: "127.0.0.1", allowHalfOpen: true }).on("error", () => {});
+  onTestFinished(() => void socket.destroy());
+  socket.write(`GET / HTTP/1.0\r\n${UPGRADE}\r\n`);
+  expect(String((await once(socket, "data"))[0])).toContain("101 Switching");
+  await until(() => socket.resume().readableEnded);
+  clock.advance(CALLER_IDLE_MS);
+  // The timer ends with the last connection.
+  expect(clock.pending).toBe(0);
 });
 
 test("the log names the method and the cause of a request without a reply", async () => {
@@ -142,7 +182,6 @@ test("a caller that half-closes before its tunnel is open counts as gone", async
 });
 
 test.for([
-  ["an upgrade of HTTP/1.0", `GET / HTTP/1.0\r\n${UPGRADE}\r\n`],
   ["an upgrade to H2C", get("/", "Connection: Upgrade\r\nUpgrade: H2C\r\n")],
   ["an Upgrade header that Connection does not name", get("/", "Upgrade: websocket\r\n")],
   ["an unknown expectation", get("/", "Expect: more\r\n")],

@@ -1,6 +1,7 @@
 /** Takes one HTTP request through the proxy: its attempts, and the reply that its caller gets. */
 import type { Socket } from "node:net";
 import { Attempt, type AttemptListener } from "./attempt.ts";
+import type { Capacity } from "./capacity.ts";
 import { interimText, nextBytes, replyText } from "./headers.ts";
 import { BadMessage, type ReplyHead } from "./message-head.ts";
 import type { MessageReader } from "./message-reader.ts";
@@ -11,6 +12,7 @@ import { isBlocked, type ProgramSocket, setPaused } from "./sockets.ts";
 /** The objects that all HTTP requests in a proxy share. */
 export interface ExchangeContext {
   readonly router: Router;
+  readonly capacity: Capacity;
   readonly log: (line: string) => void;
 }
 
@@ -49,6 +51,8 @@ export class Exchange implements RoutedRequest, AttemptListener {
   /** Present once the caller's reply has been chosen. `head` is emptied when it is written. */
   #reply: { head: string; readonly isChunked: boolean; readonly keepsAlive: boolean } | undefined;
   #wasRepeated = false;
+  /** Once the caller has held the reply up, further bytes may be old ones from the buffers of the system. */
+  #wasHeldUp = false;
 
   constructor(context: ExchangeContext, caller: Caller, request: RequestTraits, head: string) {
     this.#context = context;
@@ -82,6 +86,7 @@ export class Exchange implements RoutedRequest, AttemptListener {
     const attempt = this.#attempt;
     if (attempt?.isOpen !== true) return;
     const { reader, socket } = this.#caller;
+    this.#wasHeldUp ||= isBlocked(socket);
     setPaused(attempt.socket, isBlocked(socket));
     if (!this.canSend) return;
     const bytes = nextBytes(this.#sent === "nothing" ? this.#head : "", reader, this.#request.isChunked);
@@ -92,7 +97,7 @@ export class Exchange implements RoutedRequest, AttemptListener {
   start(port: number): void {
     this.#sent = "nothing";
     this.#reply = undefined;
-    this.#attempt = new Attempt(port, this.#request.method, this);
+    this.#attempt = new Attempt(port, this.#context.capacity, this.#request.method, this);
     if (this.#request.isLongPoll) this.#prolong();
   }
 
@@ -140,7 +145,7 @@ export class Exchange implements RoutedRequest, AttemptListener {
       if (bytes.length > 0) this.#caller.socket.write(bytes);
     } while (!reader.isBodyComplete && !reader.needsBytes);
     if (reader.isBodyComplete) return this.#caller.complete(reply.keepsAlive);
-    this.#context.router.progressed(this);
+    if (!this.#wasHeldUp) this.#context.router.progressed(this);
     this.#caller.advance();
   }
 

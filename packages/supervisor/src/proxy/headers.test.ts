@@ -81,7 +81,7 @@ test("a reply loses its hop-by-hop headers, and gets the framing of the proxy", 
 });
 
 test("chunks lose their extensions, and trailers cannot smuggle a host, a caller, or a length", () => {
-  const reader = new MessageReader();
+  const reader = new MessageReader("strict");
   reader.startBody("chunked");
   const trailers = "HOST: other\r\nX-Forwarded-For: lie\r\nContent-Length: 1\r\nX-Sum: 7\r\n";
   reader.push(Buffer.from(`01;a=b\r\nx\r\n9\r\n123456789\r\n0\r\n${trailers}\r\n`));

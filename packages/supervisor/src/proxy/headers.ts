@@ -40,11 +40,12 @@ export function wantsKeepAlive({ fields, isHttp10 }: RequestHead): boolean {
 
 /**
  * Returns the protocol for which a request may get a tunnel. Other upgrades are forwarded as ordinary requests: a tunnel to HTTP/2
- * (h2c) would carry requests whose headers the proxy never sees, and the body of an upgrade could hide a request.
+ * (h2c) would carry requests whose headers the proxy never sees, and the body of an upgrade could hide a request. HTTP/1.0 may
+ * upgrade, because nginx sends that version by default.
  */
-export function upgradeOf({ fields, isHttp10, framing }: RequestHead): string | undefined {
+export function upgradeOf({ fields, framing }: RequestHead): string | undefined {
   const protocol = fieldValue(fields, "upgrade");
-  if (protocol === undefined || isHttp10 || framing !== 0 || /h2/i.test(protocol)) return undefined;
+  if (protocol === undefined || framing !== 0 || /h2/i.test(protocol)) return undefined;
   return connectionOptions(fields).includes("upgrade") ? protocol : undefined;
 }
 
@@ -75,8 +76,7 @@ export function requestText(request: RequestHead, untrustedPeer: string | undefi
 
 /** Returns the head of a program's reply for its caller. */
 export function replyText(reply: ReplyHead, sending: { isChunked: boolean; keepsAlive: boolean }): string {
-  const { status, statusText, fields } = reply;
-  const length = fieldValue(fields, "content-length");
+  const { status, statusText, fields, length } = reply;
   let text = `HTTP/1.1 ${status} ${statusText}\r\n${endToEnd(fields, true)}`;
   if (length !== undefined) text += `Content-Length: ${length}\r\n`;
   if (sending.isChunked) text += chunkedHeaders(fields);

@@ -14,7 +14,7 @@ function refusalOf(lines: readonly string[]): number | undefined {
 }
 
 test.for<[string[], number | undefined]>([
-  [[GET, HOST, "X-Role: host", "Empty:"], undefined],
+  [[GET, HOST, "X-Role: host", "Empty:", "Cookie: \x01"], undefined],
   [["GET / HTTP/1.0"], undefined],
   [["M-SEARCH * HTTP/1.1", HOST], undefined],
   [["GET http://shop/\xe9 HTTP/1.1", HOST], undefined],

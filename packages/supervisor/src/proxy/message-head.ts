@@ -1,8 +1,13 @@
 /**
- * Parses the head of an HTTP/1 message. Text is Latin-1, which preserves all bytes. The grammar is strict: whatever two programs
- * could read differently is refused.
+ * Parses the head of an HTTP/1 message. Text is Latin-1, which preserves all bytes.
  * @see RFC 9112 §2 to §6
  */
+
+/**
+ * Requests are `strict`: whatever two programs could read differently is refused. Replies are `lenient`, as they are with nginx. That
+ * is safe, because each reply has a connection of its own, and gets the framing of the proxy.
+ */
+export type Grammar = "strict" | "lenient";
 
 /** One line of the headers or trailers. */
 export interface Field {
@@ -32,6 +37,8 @@ export interface ReplyHead {
   readonly statusText: string;
   readonly fields: readonly Field[];
   readonly framing: Framing;
+  /** The Content-Length, if it is valid and applies. The reply to a HEAD has one without a body. */
+  readonly length: number | undefined;
 }
 
 /** A message that the proxy does not pass on. */
@@ -46,8 +53,11 @@ export class BadMessage extends Error {
 }
 
 const REQUEST_LINE = /^([A-Z_-]+) (\*|(?:\/|https?:\/\/)[!-~\x80-\xff]*) HTTP\/(\d)\.(\d)$/;
-const STATUS_LINE = /^HTTP\/1\.[01] ([1-9]\d\d)(?: ([\t -~\x80-\xff]*))?$/;
-const FIELD_LINE = /^[\w!#$%&'*+.^`|~-]+:[\t -~\x80-\xff]*$/;
+const STATUS_LINE = /^HTTP\/\d(?:\.\d)? +([1-9]\d\d)(?: ([^\0\r\n]*))?$/;
+const FIELD_LINE: Readonly<Record<Grammar, RegExp>> = {
+  strict: /^[\w!#$%&'*+.^`|~-]+:[^\0\r\n]*$/,
+  lenient: /^[!-9;-~\x80-\xff]+:[^\0\r\n]*$/,
+};
 /** Fifteen digits always fit into a safe integer. */
 const LENGTH = /^\d{1,15}$/;
 
@@ -61,11 +71,12 @@ export function parseRequest(lines: readonly string[]): RequestHead {
   if (method === undefined || target === undefined) throw new BadMessage("the request line is not valid");
   if (major !== "1") throw new BadMessage("the request is not HTTP/1", 505);
   const isHttp10 = minor === "0";
-  const fields = parseFields(lines.slice(1));
+  const fields = parseFields(lines.slice(1), "strict");
   const host = fieldValue(fields, "host");
   // Two hosts are joined with a space, so this refuses them too.
-  if (host === undefined ? !isHttp10 : /[\t /\\]/.test(host)) throw new BadMessage("the request has no valid Host");
-  const framing = declaredFraming(fields) ?? 0;
+  if (host === undefined ? !isHttp10 : /[^!-~\x80-\xff]|[/\\]/.test(host))
+    throw new BadMessage("the request has no valid Host");
+  const framing = requestFraming(fields);
   if (framing === "chunked" && isHttp10) throw new BadMessage("HTTP/1.0 has no chunks");
   return { method, target, isHttp10, fields, framing };
 }
@@ -78,16 +89,19 @@ export function parseReply(lines: readonly string[], method: string): ReplyHead 
   const [, digits, statusText = ""] = STATUS_LINE.exec(lines[0] ?? "") ?? [];
   if (digits === undefined) throw new BadMessage("the reply does not start with a valid status line");
   const status = Number(digits);
-  const fields = parseFields(lines.slice(1));
-  const declared = declaredFraming(fields);
+  const fields = parseFields(lines.slice(1), "lenient");
+  const coding = fieldValue(fields, "transfer-encoding")?.toLowerCase() ?? "identity";
+  if (coding !== "chunked" && coding !== "identity") throw new BadMessage("the Transfer-Encoding is not chunked");
+  const length = coding === "chunked" ? undefined : replyLength(fields);
   const isEmpty = method === "HEAD" || status < 200 || status === 204 || status === 304;
-  return { status, statusText, fields, framing: isEmpty ? 0 : (declared ?? "close") };
+  const framing = isEmpty ? 0 : coding === "chunked" ? coding : (length ?? "close");
+  return { status, statusText, fields, framing, length };
 }
 
 /** @throws BadMessage */
-export function parseFields(lines: readonly string[]): Field[] {
+export function parseFields(lines: readonly string[], grammar: Grammar): Field[] {
   return lines.map((line) => {
-    if (!FIELD_LINE.test(line)) throw new BadMessage("a header is not valid");
+    if (!FIELD_LINE[grammar].test(line)) throw new BadMessage("a header is not valid");
     const colon = line.indexOf(":");
     return { key: line.slice(0, colon).toLowerCase(), value: withoutSpaces(line, colon + 1), line };
   });
@@ -102,7 +116,13 @@ export function fieldValue(fields: readonly Field[], key: string): string | unde
   return joined;
 }
 
-function declaredFraming(fields: readonly Field[]): number | "chunked" | undefined {
+/** Returns undefined unless all lengths are the same number. The body then ends with its connection. */
+function replyLength(fields: readonly Field[]): number | undefined {
+  const [length = "", ...others] = fieldValue(fields, "content-length")?.split(", ") ?? [];
+  return LENGTH.test(length) && others.every((other) => other === length) ? Number(length) : undefined;
+}
+
+function requestFraming(fields: readonly Field[]): RequestHead["framing"] {
   const coding = fieldValue(fields, "transfer-encoding");
   const length = fieldValue(fields, "content-length");
   if (coding !== undefined) {
@@ -111,7 +131,7 @@ function declaredFraming(fields: readonly Field[]): number | "chunked" | undefin
     return "chunked";
   }
   if (length !== undefined && !LENGTH.test(length)) throw new BadMessage("the Content-Length is not one number");
-  return length === undefined ? undefined : Number(length);
+  return Number(length ?? 0);
 }
 
 /** Returns the rest of a line without spaces and tabs around it. `trim` would also remove the byte A0. */

@@ -17,7 +17,7 @@ const HOSTILE_LINES = ["\r\nContent-Length: 3", "\r\nTransfer-Encoding: chunked"
 
 /** Reads a stream in pieces. Returns its complete requests, what a program would get of them, and the status of a refusal. */
 function read(text: string, pieceBytes = text.length) {
-  const reader = new MessageReader();
+  const reader = new MessageReader("strict");
   const requests: { seen: string; forwarded: string }[] = [];
   let open: { name: string; head: string; isChunked: boolean; parts: Buffer[] } | undefined;
   const step = (): void => {
@@ -31,7 +31,7 @@ function read(text: string, pieceBytes = text.length) {
     open?.parts.push(reader.readBody());
     if (open === undefined || !reader.isBodyComplete) return;
     const body = Buffer.concat(open.parts);
-    const whole = Object.assign(new MessageReader(), {
+    const whole = Object.assign(new MessageReader("strict"), {
       readBody: () => body,
       takeTrailers: () => reader.takeTrailers(),
     });
@@ -90,7 +90,7 @@ test.for([
 });
 
 test("a flood of tiny chunks is decoded a part at a time", () => {
-  const reader = new MessageReader();
+  const reader = new MessageReader("strict");
   reader.startBody("chunked");
   reader.push(Buffer.from("1\r\na\r\n".repeat(10_000)));
   expect([reader.readBody().length, reader.needsBytes]).toEqual([128, false]);

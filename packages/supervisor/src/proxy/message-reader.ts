@@ -1,5 +1,5 @@
 /** Cuts the bytes of a connection into heads and bodies. It knows no socket, and its work is in proportion to its input. */
-import { BadMessage, type Field, type Framing, parseFields } from "./message-head.ts";
+import { BadMessage, type Field, type Framing, type Grammar, parseFields } from "./message-head.ts";
 
 /**
  * The most bytes and lines of a head, and of the trailers. nginx allows 32 kB and 1,000 headers by default, and adds some headers
@@ -12,6 +12,7 @@ const CHUNK_LINE_BYTES_MAX = 4_096;
 const CHUNKS_PER_READ = 128;
 /** Twelve digits always fit into a safe integer. Extensions are dropped. */
 const CHUNK_LINE = /^([\da-f]{1,12})(?:[\t ]*;[\t -~\x80-\xff]*)?$/i;
+const LINE_END = /\r?\n/;
 const CR = 13;
 const LF = 10;
 
@@ -27,6 +28,7 @@ type BodyPart = "data" | "chunk-line" | "chunk-end" | "trailers" | "nothing";
 export class MessageReader {
   /** True if the last read has stopped for lack of bytes, and none have arrived since. */
   needsBytes = true;
+  readonly #grammar: Grammar;
   /** The unread bytes lie from `#start` to `#end`. */
   #buffer = NO_BYTES;
   #start = 0;
@@ -39,6 +41,10 @@ export class MessageReader {
   #trailers: readonly Field[] = [];
   /** The bytes that are still to come of the body, or of its present chunk. */
   #dataBytes = 0;
+
+  constructor(grammar: Grammar) {
+    this.#grammar = grammar;
+  }
 
   get unreadBytes(): number {
     return this.#end - this.#start;
@@ -67,14 +73,15 @@ export class MessageReader {
 
   /**
    * Returns the lines before the next empty line, or undefined if that has not arrived yet.
-   * @throws BadMessage if a line ends without CR, or the lines exceed {@link HEAD_LIMITS}.
+   * @throws BadMessage if a strict line ends without CR, or the lines exceed {@link HEAD_LIMITS}.
    */
   readLines(): string[] | undefined {
     for (;;) {
       const bytes = this.#scanLine(HEAD_LIMITS.bytes, 431);
       if (bytes === undefined) return undefined;
-      const isEmpty = bytes === 2 || this.#buffer[this.#start + bytes - 3] === LF;
-      if (isEmpty) return this.#takeText(bytes).split("\r\n").slice(0, -2);
+      const endBytes = bytes > 1 && this.#buffer[this.#start + bytes - 2] === CR ? 2 : 1;
+      const isEmpty = bytes === endBytes || this.#buffer[this.#start + bytes - endBytes - 1] === LF;
+      if (isEmpty) return this.#takeText(bytes).split(LINE_END).slice(0, -2);
       if (++this.#lineCount > HEAD_LIMITS.lineCount) throw new BadMessage("there are too many headers", 431);
     }
   }
@@ -122,13 +129,13 @@ export class MessageReader {
     if (this.#expected === "trailers") {
       const lines = this.readLines();
       if (lines === undefined) return;
-      this.#trailers = parseFields(lines);
+      this.#trailers = parseFields(lines, this.#grammar);
       this.#expected = "nothing";
       return;
     }
     const bytes = this.#scanLine(CHUNK_LINE_BYTES_MAX, 400);
     if (bytes === undefined) return;
-    const line = this.#takeText(bytes).slice(0, -2);
+    const line = this.#takeText(bytes).replace(LINE_END, "");
     if (this.#expected === "chunk-end") {
       if (line !== "") throw new BadMessage("a chunk is longer than its size");
       this.#expected = "chunk-line";
@@ -152,7 +159,8 @@ export class MessageReader {
       this.needsBytes = true;
       return undefined;
     }
-    if (at === this.#start || buffer[at - 1] !== CR) throw new BadMessage("a line ends without CR");
+    const isBare = at === this.#start || buffer[at - 1] !== CR;
+    if (isBare && this.#grammar === "strict") throw new BadMessage("a line ends without CR");
     this.#scanned = at + 1 - this.#start;
     return this.#scanned;
   }

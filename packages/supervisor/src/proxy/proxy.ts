@@ -11,6 +11,7 @@ import { systemLimits } from "./open-files.ts";
 import { Router } from "./router.ts";
 import { ignoreError } from "./sockets.ts";
 import { forwardConnection } from "./tcp-connection.ts";
+import { Turns } from "./turns.ts";
 
 export { HEALTH_PATH } from "./caller-connection.ts";
 
@@ -95,7 +96,7 @@ class ListeningProxy implements LocalProxy {
     this.#clock = clock;
     this.#options = options;
     this.#router = router;
-    this.#context = { clock, router, capacity, isHealthy, log };
+    this.#context = { clock, router, capacity, turns: new Turns(), isHealthy, log };
     this.#isTrusted = trustedAddresses(options.trustedPeers);
     this.#listener = new Listener(clock, options, (socket) => this.#accept(socket));
   }

@@ -20,6 +20,7 @@ export const CALLER_SOCKETS: ServerOpts = {
 const READ_AHEAD_BYTES = 64 * 1_024;
 /** Each read from a process lands here, and is copied at once. Such a socket reads nothing ahead while it is paused. */
 const SHARED_READ_BUFFER = Buffer.allocUnsafeSlow(32 * 1_024);
+const SMALL_READ_BUFFER = SHARED_READ_BUFFER.subarray(0, 3 * 1_024);
 
 /**
  * A connection to a process. It keeps reading after a write has failed: a program may answer an upload early, for example with
@@ -29,8 +30,8 @@ export class ProgramSocket extends Socket {
   /** The first error of the system on this connection. */
   error: NodeJS.ErrnoException | undefined;
 
-  constructor(port: number) {
-    const onread = { buffer: SHARED_READ_BUFFER, callback: receive };
+  constructor(port: number, capacity: Capacity) {
+    const onread = { buffer: () => (capacity.isTight ? SMALL_READ_BUFFER : SHARED_READ_BUFFER), callback: receive };
     super({ allowHalfOpen: true, noDelay: true, highWaterMark: 1, onread } as SocketConstructorOpts);
     this.on("error", noteError).connect(port, "127.0.0.1");
   }
@@ -87,6 +88,8 @@ export function splice(caller: Socket, program: ProgramSocket, capacity: Capacit
   const pass = (from: Socket, to: Socket): void => {
     const update = (): void => {
       setPaused(from, isBlocked(to));
+      // After the program has ended its side, the caller gets only the time of any idle connection.
+      if (program.readableEnded) capacity.progress(slot, "waiting");
       capacity.hold(slot, heldBytesOf(caller) + program.writableLength);
     };
     from.on("data", (bytes) => {
@@ -96,7 +99,12 @@ export function splice(caller: Socket, program: ProgramSocket, capacity: Capacit
       update();
     });
     to.on("drain", update);
-    from.on("end", () => to.end());
+    const end = (): void => {
+      to.end();
+      update();
+    };
+    if (from.readableEnded) end();
+    from.on("end", end);
     from.on("close", () => (from.readableEnded ? to.destroySoon() : breakOff(to)));
     update();
   };

@@ -1,21 +1,27 @@
 import type { Socket } from "node:net";
 import type { Capacity } from "./capacity.ts";
 import type { RoutedRequest, Router } from "./router.ts";
-import { breakOff, heldBytesOf, ProgramSocket, splice } from "./sockets.ts";
+import { breakOff, ProgramSocket, splice } from "./sockets.ts";
 
 /** Joins a caller's connection to a process. The first bytes from the process count as its answer. */
 export function forwardConnection(caller: Socket, router: Router, capacity: Capacity): void {
   let connecting: Socket | undefined;
   const slot = capacity.admit(() => breakOff(caller));
+  // Putting the first bytes back stops the reading until the process is there.
+  const keep = (bytes: Buffer): void => {
+    caller.pause().unshift(bytes);
+    capacity.hold(slot, bytes.length);
+  };
   const request: RoutedRequest = {
     start(port) {
-      const program = new ProgramSocket(port);
+      const program = new ProgramSocket(port, capacity);
       const retry = (): void => router.retry(request, program.refusal);
       connecting = program;
       program.on("close", retry).on("connect", () => {
         connecting = undefined;
         program.off("close", retry);
         if (caller.destroyed) return breakOff(program);
+        caller.off("data", keep);
         splice(caller, program, capacity, slot);
         program.once("data", () => router.answered(request));
       });
@@ -29,6 +35,6 @@ export function forwardConnection(caller: Socket, router: Router, capacity: Capa
     connecting?.destroy();
   });
   if (!capacity.prolong(slot)) return breakOff(caller);
-  capacity.hold(slot, heldBytesOf(caller.pause()));
+  caller.once("data", keep);
   router.submit(request);
 }

@@ -48,6 +48,18 @@ export const ATTACKS: Readonly<Record<string, Attack>> = {
     first: "",
     repeated: head("GET /.dister/health").repeat(1_000),
   },
+  "a few pipelined requests on each of many connections": {
+    connectionCount: 7_000,
+    first: "",
+    repeated: head("GET /.dister/health").repeat(75),
+    pauseMs: 5_000,
+    reads: true,
+  },
+  "streams of events with stray bytes": {
+    connectionCount: 4_000,
+    first: head("GET /events") + "x".repeat(16_000),
+    reads: true,
+  },
   "idle connections": { connectionCount: FLOOD, first: "" },
   "heads that trickle in": { connectionCount: FLOOD, first: "GET / HTTP/1.1\r\nA: ", repeated: "a", pauseMs: 1_000 },
   "large heads without an end": { connectionCount: FLOOD, first: `GET / HTTP/1.1\r\n${padding(60_000)}` },

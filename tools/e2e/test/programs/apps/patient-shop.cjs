@@ -13,6 +13,7 @@ const ROUTES = {
   "/sink": (request, response) => request.resume().on("end", () => response.end()),
   "/never": () => {},
   "/download": (_request, response) => sendForever(response),
+  "/events": (_request, response) => response.writeHead(200, { "Content-Type": "text/event-stream" }).flushHeaders(),
   "/crash": () => process.exit(1),
 };
 

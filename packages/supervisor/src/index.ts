@@ -9,5 +9,6 @@ export { CapturedOutput, type LineSink, lossySink } from "./processes/output.ts"
 export { claimPort, PROXY_PORTS } from "./processes/ports.ts";
 export { writeDurably } from "./processes/release-folder.ts";
 export { type LauncherOptions, SystemLauncher } from "./processes/system-launcher.ts";
+export type { HeldPort } from "./proxy/listener.ts";
 export { HEALTH_PATH, type LocalProxy, type ProxyOptions, startProxy } from "./proxy/proxy.ts";
 export { type RoutedRequest, Router, type RouterOptions } from "./proxy/router.ts";

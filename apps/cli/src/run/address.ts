@@ -16,6 +16,8 @@ import {
 import { DisterError, isDisterError, writtenAddress } from "@dister/types";
 import { systemClock, systemRng } from "@dister/types/system";
 import { LOOPBACK, OWN_ADDRESS, type RunRequest } from "../setup/run-request.ts";
+import { FAILING_MS_MAX } from "../setup/socket-unit.ts";
+import type { SystemdPort } from "./held-port.ts";
 
 /** The options of `dister run`, and what its port speaks. */
 type AddressRequest = RunRequest & { readonly protocol: Protocol };
@@ -23,6 +25,7 @@ type AddressRequest = RunRequest & { readonly protocol: Protocol };
 export interface AddressParts extends Pick<ProxyOptions, "log" | "isHealthy"> {
   readonly client: Client;
   readonly keeper: StateKeeper;
+  readonly held: SystemdPort | undefined;
   /** Aborts the wait for the cluster. */
   readonly signal: AbortSignal;
 }
@@ -75,11 +78,14 @@ function boundHost({ listen }: AddressRequest, machine: string): string {
 
 async function openProxy(request: AddressRequest, bound: string, parts: AddressParts) {
   const { protocol, listen, trustProxy: trustedPeers = [] } = request;
+  const held = protocol !== "none" && listen && parts.held?.isAt(bound, listen.port) ? parts.held : undefined;
+  // Nothing will accept connections on sockets at another address, such as one that the machine has had earlier.
+  if (held === undefined) await parts.held?.refuse();
   if (protocol === "none") return { proxy: undefined, port: null };
   // Listen on both IPv4 and IPv6 loopback, because nginx tries both addresses of `localhost`.
   const hosts = listen !== undefined && listen.host === undefined ? [LOOPBACK, "::1"] : [bound];
   const open = (port: number): Promise<LocalProxy> =>
-    startProxy({ protocol, hosts, port, trustedPeers, holdMs: HOLD_MS, ...parts }).catch(
+    startProxy({ protocol, hosts, port, trustedPeers, holdMs: HOLD_MS, ...parts, held }).catch(
       (error: NodeJS.ErrnoException) => {
         const [reason, ...advice] = LISTEN_PROBLEMS[error.code ?? ""] ?? [error.message];
         const problem = `cannot listen on ${writtenAddress(bound, port)}: ${reason}`;
@@ -89,7 +95,7 @@ async function openProxy(request: AddressRequest, bound: string, parts: AddressP
   const { proxy, port } = listen
     ? { proxy: await open(listen.port), port: listen.port }
     : await openAnyPort(open, parts);
-  parts.log(`listening on ${writtenAddress(bound, port)}`);
+  if (!held?.isWithheld) parts.log(`listening on ${writtenAddress(bound, port)}`);
   return { proxy, port };
 }
 
@@ -116,7 +122,10 @@ function hasAddress(host: string): boolean {
   }
 }
 
-async function machineAddress(request: AddressRequest, { client, keeper, signal, log }: AddressParts): Promise<string> {
+async function machineAddress(request: AddressRequest, parts: AddressParts): Promise<string> {
+  const { client, keeper, held, signal, log } = parts;
+  // The wait for the cluster has no limit, and callers must not wait with it.
+  using _refusing = setTimeout(() => void held?.refuse(), FAILING_MS_MAX);
   const old = keeper.state.host;
   const lookUp = (): Promise<string> =>
     client

@@ -26,10 +26,13 @@ import { DAY_MS } from "../session/arguments.ts";
 import { type Connection, inheritedVariables } from "../session/connection.ts";
 import { currentFolder } from "../setup/linux-process.ts";
 import type { RunRequest } from "../setup/run-request.ts";
+import { PORT_CLOSED_VARIABLE } from "../setup/socket-unit.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import type { Io } from "../terminal/io.ts";
 import { printable } from "../terminal/table.ts";
 import { openAddress } from "./address.ts";
+import { heldPort, type SystemdPort } from "./held-port.ts";
+import { startWatchdog } from "./watchdog.ts";
 
 const PASSED_SIGNALS: readonly NodeJS.Signals[] = ["SIGHUP", "SIGQUIT", "SIGUSR1", "SIGUSR2"];
 /** A second SIGINT within this time is the same Ctrl-C, which `npm` or `sudo` has passed on. */
@@ -38,8 +41,19 @@ const ECHO_MS = 1_000;
 const FLUSH_MS = 5_000;
 /** By this time, the first start has usually loaded and compiled all the code that it needs. */
 const SHRINK_AFTER_MS = 5_000;
-/** Variables that systemd sets, and that the program does not inherit, because they point to the files of `dister run` itself. */
-const UNIT_VARIABLES = ["STATE_DIRECTORY", "CREDENTIALS_DIRECTORY"];
+/** Variables that systemd sets, and that the program does not inherit, because they are meant for `dister run` itself. */
+const UNIT_VARIABLES = [
+  "STATE_DIRECTORY",
+  "CREDENTIALS_DIRECTORY",
+  "LISTEN_PID",
+  "LISTEN_PIDFDID",
+  "LISTEN_FDS",
+  "LISTEN_FDNAMES",
+  "NOTIFY_SOCKET",
+  "WATCHDOG_PID",
+  "WATCHDOG_USEC",
+  PORT_CLOSED_VARIABLE,
+];
 
 /** What lasts as long as `dister run`, even if its instance is opened again with another protocol. */
 interface Lasting {
@@ -49,6 +63,10 @@ interface Lasting {
   /** The base environment of the processes. */
   readonly env: object;
   readonly startId: string;
+  readonly held: SystemdPort | undefined;
+  /** The instance that is open at present. */
+  readonly open: { instance?: SupervisedInstance | undefined };
+  /** Its reason is the name of the signal that has ended `dister run`. */
   readonly signal: AbortSignal;
   readonly log: (line: string) => void;
 }
@@ -68,10 +86,20 @@ export async function supervise(given: RunRequest, { client, urls }: Connection,
   using _alive = setInterval(() => {}, DAY_MS);
   using _shrinking = setTimeout(shrinkHeap, SHRINK_AFTER_MS);
   using _signals = handleSignals(io, ending, launcher);
+  const held = heldPort(io.env, log);
+  const open: Lasting["open"] = {};
+  const onStarted = (): void => {
+    if (!held?.isWithheld) return;
+    // systemd can pass a socket only at a start.
+    log("starting once more to get the port back, which was closed after failed starts");
+    ending.abort();
+  };
+  using _watchdog = startWatchdog(io.env, { isHealthy: () => isHealthy(open), onStarted, log });
   using _claim = await claimInstance(request, urls);
 
   const keeper = openState(statePath(request.stateDir ?? stateFolder(io.env), request), log);
-  const lasting = { client, keeper, launcher, env: options.env, startId: randomUUID(), signal: ending.signal, log };
+  const { env } = options;
+  const lasting = { client, keeper, launcher, env, startId: randomUUID(), held, open, signal: ending.signal, log };
   const current = keeper.memory.head?.current ?? NO_VERSION;
   let protocol: Protocol | undefined =
     protocolOf(current, request) ?? likelyProtocol(request, request.listen !== undefined);
@@ -92,12 +120,11 @@ async function runInstance(
   request: RunRequest & { readonly protocol: Protocol },
   lasting: Lasting,
 ): Promise<Protocol | undefined> {
-  const { client, keeper, launcher, startId, signal, log } = lasting;
+  const { client, keeper, launcher, startId, held, open, signal, log } = lasting;
   const { service, type, overrides, protocol, instance: id, installed, weight } = request;
   const ended = once(signal, "abort").then(() => undefined);
-  let instance: SupervisedInstance | undefined;
-  const isHealthy = (): boolean => instance?.supervisor.status.isHealthy === true;
-  const address = await openAddress(request, { client, keeper, signal, log, isHealthy }).catch((error: unknown) => {
+  const parts = { client, keeper, held, signal, log, isHealthy: () => isHealthy(open) };
+  const address = await openAddress(request, parts).catch((error: unknown) => {
     if (!signal.aborted) throw error;
   });
   if (address === undefined) return undefined;
@@ -118,7 +145,7 @@ async function runInstance(
   const isTyped = overrides.command !== undefined && !installed && releasePart(overrides.cwd ?? "") === undefined;
   const first = watchFirstStart(launcher, { hasWorked: keeper.memory.worked.length > 0 });
   const mistakes = isTyped ? [first.failed] : [];
-  instance = new SupervisedInstance(
+  const instance = new SupervisedInstance(
     {
       client,
       clock: systemClock,
@@ -145,6 +172,7 @@ async function runInstance(
       minWaitMs: request.minWait,
     },
   );
+  open.instance = instance;
   const cause = await Promise.race([ended, instance.outgrown, instance.refused, ...mistakes]);
 
   const { target, isHealthy: isServing } = instance.supervisor.status;
@@ -153,10 +181,16 @@ async function runInstance(
   if (cause === undefined && proxy)
     log(`stopping when the open requests have finished, or after ${durationText(drainMs)}`);
   if (cause === undefined || isServing) await instance.drain();
+  // The unit of `--install` sends SIGINT for a stop, and SIGTERM for a restart.
+  if (typeof cause !== "string") await held?.release(signal.reason === "SIGINT" ? "refuse" : "wait");
   await proxy?.close(drainMs);
   await instance.stop();
   if (cause instanceof Error) throw cause;
   return cause;
+}
+
+function isHealthy({ instance }: Lasting["open"]): boolean {
+  return instance?.supervisor.status.isHealthy === true;
 }
 
 function withAbsoluteFolder(request: RunRequest, io: Io): RunRequest {
@@ -184,7 +218,7 @@ function handleSignals(io: Io, ending: AbortController, launcher: SystemLauncher
   const onSignal = (name: NodeJS.Signals): void => {
     if (PASSED_SIGNALS.includes(name) && !(name === "SIGHUP" && io.stderr.isTTY)) return launcher.signal(name);
     firstMs ??= performance.now();
-    ending.abort();
+    ending.abort(name);
     // A second Ctrl-C exits at once. Each of the program's processes is then stopped by its guard process.
     if (name === "SIGINT" && performance.now() - firstMs > ECHO_MS) process.exit(codeOfSignal(name));
   };

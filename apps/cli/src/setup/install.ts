@@ -1,5 +1,6 @@
 // `dister run --install` and `--uninstall`.
 
+import { isIP } from "node:net";
 import { dirname, resolve } from "node:path";
 import { deploy, readApplication, type Settings, timeLimitsOf, type Version } from "@dister/deploy";
 import { commandLine, durationText, isLoopback, serviceOfProcess, WEB } from "@dister/model";
@@ -14,8 +15,8 @@ import type { Account } from "./as-user.ts";
 import { fixedPart, type InstallPlan, planInstall } from "./install-plan.ts";
 import { waitForUnit } from "./install-wait.ts";
 import { assertUsable, currentFolder } from "./linux-process.ts";
-import { setupError } from "./machine.ts";
-import { fixedAddresses, type RunRequest } from "./run-request.ts";
+import { listenFailure, setupError } from "./machine.ts";
+import { fixedAddresses, LOOPBACK, OWN_ADDRESS, type RunRequest } from "./run-request.ts";
 import { assertUnitIsOwn, RunService, type ServiceName, type WholeInstallation } from "./run-service.ts";
 import { chooseToken, noToken, type TokenSources } from "./run-token.ts";
 import { STOP_LIMIT_MS, unitName } from "./run-unit.ts";
@@ -40,6 +41,8 @@ interface Checked {
   readonly request: InstallRequest;
   readonly plan: InstallPlan;
   readonly account: Account;
+  /** The addresses at which a socket unit is to hold the port of `--listen`. */
+  readonly heldHosts: readonly string[] | undefined;
 }
 
 /** How much longer than the start of its processes the installation waits, so that `dister run` itself can start and register. */
@@ -66,7 +69,7 @@ export async function install(request: InstallRequest, globals: GlobalOptions, i
   );
   const user = request.user ?? earlier[0]?.user ?? (await defaultUser(installed, plan.baseDir));
   const account = await system.accountThatRuns(user, process.argv[1]!);
-  const checked = { request, plan, account };
+  const checked = { request, plan, account, heldHosts: await hostsToHold(installed, request, tokens) };
   const others = await checkUnits(installed, checked);
   const keys = [...ownKeys([service], {}), ...ownKeys([service], io.env), ...(input?.keys ?? [])];
   assertKeysSuffice(keys, current?.variables ?? {});
@@ -172,6 +175,25 @@ async function defaultUser({ system }: RunService, folder: string): Promise<stri
   throw setupError("choose the user of the service with --user. Whoever may deploy gets the rights of that user");
 }
 
+/** Returns the addresses for the socket unit. Without `--listen` there are none, nor after a warning that says why. */
+async function hostsToHold({ system, machine }: RunService, request: RunRequest, tokens: TokenSources) {
+  const { listen } = request;
+  if (listen === undefined) return undefined;
+  const without = (reason: string): undefined => {
+    machine.report(`warning: port ${listen.port} will refuse connections while dister run restarts, because ${reason}`);
+  };
+  const hasPerl = await system.run("perl", ["-e", "1"]).then(
+    () => true,
+    () => false,
+  );
+  if (!hasPerl) return without("this machine has no perl. Install it, and repeat this command");
+  if (listen.host === undefined) return (await listenFailure("::1", 0)) === undefined ? [LOOPBACK, "::1"] : [LOOPBACK];
+  await using client = tokens.connect(tokens.given ?? tokens.root ?? tokens.stored?.secret ?? "");
+  const host = listen.host === OWN_ADDRESS ? (request.host ?? (await client.ownAddress())) : listen.host;
+  const isOwn = isIP(host) !== 0 && (await listenFailure(host, 0)) === undefined;
+  return isOwn ? [host] : without(`${printable(host)} is not an IP address of this machine`);
+}
+
 /** Checks that the planned units can be written and can listen. Returns the installed units that are not among them. */
 async function checkUnits({ earlier, system }: RunService, { request, plan, account }: Checked) {
   const { service, name } = request;
@@ -202,7 +224,7 @@ async function provideFolders({ system, machine }: RunService, { plan, account }
 }
 
 /** Returns the unit of one process type. It contains no stored setting. */
-function unitOf(type: string, { request, plan, account }: Checked, io: Io) {
+function unitOf(type: string, { request, plan, account, heldHosts }: Checked, io: Io) {
   const { service, name, instance, words, portWords, listen } = request;
   const { baseDir } = plan;
   const absolute = (path: string | undefined) => (path ? resolve(currentFolder(io), path) : undefined);
@@ -232,6 +254,7 @@ function unitOf(type: string, { request, plan, account }: Checked, io: Io) {
     command: [process.execPath, process.argv[1]!, "run", service, ...options],
     environment: { PATH: [...folders].join(":"), ...(insecure && { DISTER_INSECURE: insecure }) },
     port: isListener ? listen?.port : undefined,
+    heldHosts: isListener ? heldHosts : undefined,
   };
 }
 

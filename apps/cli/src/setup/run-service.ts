@@ -24,6 +24,7 @@ import {
   unitName,
   unitPaths,
 } from "./run-unit.ts";
+import { listenLines, markPaths, PORT_UNIT, PORT_UNIT_TEXT, socketUnitText } from "./socket-unit.ts";
 import { hasSystemd, System } from "./system.ts";
 import { updateUnitKeys } from "./unit-keys.ts";
 import { removeUserFolder } from "./user-folders.ts";
@@ -39,6 +40,7 @@ export interface ServiceName {
 export type WholeInstallation = Parameters<typeof runUnitText>[0];
 
 const DRAIN_PATH = `${UNIT_FOLDER}/${DRAIN_UNIT}`;
+const PORT_PATH = `${UNIT_FOLDER}/${PORT_UNIT}`;
 
 export class RunService {
   readonly system: System;
@@ -97,14 +99,20 @@ export class RunService {
    */
   async start(units: readonly WholeInstallation[], token: UnitToken | undefined): Promise<void> {
     const { machine, system } = this;
-    const texts = units.map((unit) => [unitPaths(unit).unit, runUnitText(unit)] as const);
+    const texts = new Map([[DRAIN_PATH, DRAIN_UNIT_TEXT], ...units.flatMap(unitFiles)]);
     if (token === undefined) machine.remove(this.#tokenPath);
     else if (token.secret !== this.tokens.stored?.secret) {
       onDisk("write", this.#tokenPath, () => mkdirSync(dirname(this.#tokenPath), { recursive: true, mode: 0o700 }));
       await machine.write(this.#tokenPath, token.secret);
     }
+    for (const unit of units) {
+      const { socket } = unitPaths(unit);
+      // A socket unit keeps running through a restart of its service, so it has to be stopped for other addresses.
+      if (exists(socket) && listenLines(readText(socket)) !== listenLines(texts.get(socket) ?? ""))
+        await this.#removeSocket(unit);
+    }
     // A unit file contains the id of the token, so a new token also changes that file.
-    for (const [path, text] of [[DRAIN_PATH, DRAIN_UNIT_TEXT], ...texts]) {
+    for (const [path, text] of texts) {
       if (exists(path) && readText(path) === text) machine.report(`kept ${path}`);
       else await machine.write(path, text, 0o644);
     }
@@ -139,13 +147,24 @@ export class RunService {
     machine.report(`stopped and disabled ${files.join(", ")}`);
     for (const unit of units) await this.#removeState(unit);
     if (units.length === this.earlier.length) machine.remove(this.#tokenPath);
-    for (const unit of units) machine.remove(unitPaths(unit).unit);
+    for (const unit of units) {
+      await this.#removeSocket(unit);
+      machine.remove(unitPaths(unit).unit);
+    }
+    if (installedUnits().length === 0) machine.remove(PORT_PATH);
     if (installedUnits().length === 0 && exists(DRAIN_PATH)) {
       await system.run("systemctl", ["stop", DRAIN_UNIT]);
       machine.remove(DRAIN_PATH);
     }
     await updateUnitKeys(system.env);
     await system.run("systemctl", ["daemon-reload"]);
+  }
+
+  async #removeSocket(unit: UnitName): Promise<void> {
+    const { socket } = unitPaths(unit);
+    if (!exists(socket)) return;
+    await this.system.run("systemctl", ["stop", "--job-mode=ignore-dependencies", `${unitName(unit)}.socket`]);
+    for (const path of [socket, ...markPaths(unitName(unit))]) this.machine.remove(path);
   }
 
   /** Only warns of a failure, because the user could otherwise prevent the removal of its unit. */
@@ -213,6 +232,18 @@ export function assertUnitIsOwn(name: UnitName): void {
   if (earlier?.service === name.service) return;
   const problem = earlier ? `belongs to the service ${earlier.service}` : "was not written by dister run --install";
   throw setupError(`${path} ${problem}; nothing was changed. Remove that unit, or choose another --name`);
+}
+
+/** Returns the path and the text of each file that a process type needs. */
+function unitFiles(unit: WholeInstallation): [path: string, text: string][] {
+  const { heldHosts, port } = unit;
+  const paths = unitPaths(unit);
+  if (heldHosts === undefined || port === undefined) return [[paths.unit, runUnitText(unit)]];
+  return [
+    [PORT_PATH, PORT_UNIT_TEXT],
+    [paths.socket, socketUnitText(unitName(unit), heldHosts, port)],
+    [paths.unit, runUnitText(unit)],
+  ];
 }
 
 /** Returns the units that use the token file of this service. @throws DisterError if one of them belongs to another service. */

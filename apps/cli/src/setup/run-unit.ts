@@ -3,7 +3,8 @@
 import { PROCESS_TYPE } from "@dister/deploy/browser";
 import { serviceOfProcess, WEB } from "@dister/model";
 import { setupError } from "./machine.ts";
-import { commandLine, quoted } from "./unit.ts";
+import { RESTART_PAUSE_MS, socketSettings } from "./socket-unit.ts";
+import { commandLine, quoted, shellLine } from "./unit.ts";
 
 /**
  * All that a unit is made of. It is also stored in the unit file, in a setting that systemd ignores, for later commands of root.
@@ -32,6 +33,8 @@ export interface Installation {
   readonly environment?: Readonly<Record<string, string>>;
   /** The port of `--listen`. */
   readonly port?: number | undefined;
+  /** The addresses at which a socket unit holds that port. Absent without a socket unit. */
+  readonly heldHosts?: readonly string[] | undefined;
 }
 
 export type UnitName = Pick<Installation, "service" | "name" | "process">;
@@ -48,6 +51,22 @@ export const STOP_LIMIT_MS = 3_600_000;
 export const DRAIN_UNIT = "disterd-drain.service";
 
 /**
+ * Runs as root when `dister run` has ended, and kills what is left in the unit, unless a guard is still giving a process its time
+ * to finish. A deliberate stop closes the socket and waits for the guards; a restart does not wait. A process that poses as a guard
+ * can only delay this.
+ */
+const CLEAN_UP = `PATH=/usr/bin:/bin;
+members() { grep -lsxF "$(grep -F "/%n" /proc/self/cgroup)" /proc/[0-9]*/cgroup | cut -d / -f 3; };
+has_guard() { for pid in $(members); do grep -qsxzF dister-guard /proc/$pid/cmdline && return; done; false; };
+if systemctl list-jobs --no-legend "%n" | grep -q " stop "; then
+systemctl stop --job-mode=ignore-dependencies "%N.socket" 2> /dev/null;
+while has_guard; do sleep 0.2; done;
+fi;
+for pid in $(members); do
+if [ $pid != $$ ] && [ -e /proc/$pid ]; then has_guard || exec systemctl kill --signal=KILL "%n"; break; fi;
+done`;
+
+/**
  * Returns the name of the systemd unit, without `.service`: `dister-shop` for the type `web`, and `dister-shop@mailer` for the type
  * `mailer`. Two services can map to the same name; `--install` then refuses the second.
  * @throws DisterError `DISTER_ERR_CONFIG` if the name of the type is invalid. Whoever may deploy can choose that name.
@@ -60,10 +79,11 @@ export function unitName({ service, name, process = WEB }: UnitName): string {
   return process === WEB ? shared : `${shared}@${process}`;
 }
 
-/** Returns the paths of a unit: its file, its default state folder, and the token file that all process types share. */
+/** Returns the paths of a unit: its file, that of its socket, its default state folder, and the token file that all process types share. */
 export function unitPaths(name: UnitName) {
   return {
     unit: `${UNIT_FOLDER}/${unitName(name)}.service`,
+    socket: `${UNIT_FOLDER}/${unitName(name)}.socket`,
     token: `/etc/credstore/${unitName({ ...name, process: WEB })}.token`,
     state: `/var/lib/${unitName(name)}`,
   };
@@ -81,6 +101,7 @@ export function runUnitText(installation: Installation & { readonly command: rea
   const { token, caFile, urls, port } = installation;
   const environment = { ...installation.environment, DISTER_URL: urls.join(",") };
   const name = unitName(installation);
+  const socket = installation.heldHosts && socketSettings(name);
   // systemd passes a copy of each credential to `dister run`, so that only root needs access to the originals.
   const credentials = {
     ...(token && { DISTER_TOKEN_FILE: unitPaths(installation).token }),
@@ -101,7 +122,7 @@ Description=${literal(serviceOfProcess(installation.service, installation.proces
 # This unit starts without waiting for the node. At shutdown, ${DRAIN_UNIT} makes the node wait for this unit.
 After=network-online.target
 Wants=network-online.target ${DRAIN_UNIT}
-# Never give up, for example while npm replaces dister.
+${socket?.unit ?? ""}# Never give up, for example while npm replaces dister.
 StartLimitIntervalSec=0
 X-Dister=${JSON.stringify(installation)}
 
@@ -113,14 +134,30 @@ StateDirectory=${name}
 StateDirectoryMode=0700
 SyslogIdentifier=${name}
 ${settings.join("\n")}
-
+${socket?.service ?? ""}
 Restart=always
-RestartSec=2
-# Only dister run gets SIGTERM. It drains, waits for open requests, and then stops the program within the timeouts of the service.
-KillMode=mixed
+RestartSec=${RESTART_PAUSE_MS / 1_000}
+# Only dister run gets a signal. It drains, waits for open requests, and then stops the program within the timeouts of the service.
+# After SIGINT its port refuses connections, and after SIGTERM they wait for the next start.
+KillSignal=SIGINT
+RestartKillSignal=SIGTERM
 TimeoutStopSec=${STOP_LIMIT_MS / 1_000}
+# If dister run is killed, a guard of each process stops it within its stop-timeout. The command kills whatever has no guard.
+KillMode=process
+ExecStopPost=-+${shellLine(CLEAN_UP)}
+# A frozen dister run is killed, and started again.
+WatchdogSec=20
+WatchdogSignal=SIGKILL
+NotifyAccess=all
 # If the kernel kills a process for its memory, dister run replaces only that process.
 OOMPolicy=continue
+LimitNOFILE=524288
+
+# Restrictions that ordinary programs do not notice. Most others imply NoNewPrivileges=, which breaks sendmail.
+ProtectSystem=full
+ReadWritePaths=-/usr/local -/usr/share -/usr/src
+ProtectControlGroups=yes
+CapabilityBoundingSet=~CAP_SYS_MODULE CAP_SYS_RAWIO CAP_SYS_BOOT CAP_SYS_TIME CAP_MKNOD CAP_MAC_ADMIN CAP_MAC_OVERRIDE
 
 [Install]
 WantedBy=multi-user.target

@@ -93,6 +93,14 @@ export function commandLine(command: readonly string[]): string {
 }
 
 /**
+ * Returns the value of `ExecStart=` for a shell script. systemd joins its lines, and replaces specifiers such as `%n` in it. The
+ * script must contain no single quote and no backslash.
+ */
+export function shellLine(script: string): string {
+  return `/bin/sh -c '${script.replaceAll("$", "$$$$").replaceAll("\n", " \\\n  ")}'`;
+}
+
+/**
  * Quotes one word for a systemd setting that is split into words. JSON quoting works here, because systemd.syntax(7) accepts the
  * same escapes.
  */

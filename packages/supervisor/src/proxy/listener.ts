@@ -12,10 +12,25 @@ const QUIET_WAIT_MS_MAX = 1_000;
 const QUIET_TURN_MS_MAX = 0.2;
 /** The errors of `listen` on a machine that lacks an address, or all of IPv6. */
 const MISSING_ADDRESS = ["EADDRNOTAVAIL", "EAFNOSUPPORT"];
+/** The number of connections that can wait to be accepted. */
+const BACKLOG = 4_096;
+
+/** Listening sockets that another process also has, such as systemd. Closing a copy of them makes connections wait. */
+export interface HeldPort {
+  /** Returns a new handle of each socket, for `server.listen`. The caller owns the handles. */
+  copies(): Promise<object[]>;
+  /** Makes the sockets refuse connections until a server listens on them again. Resolves with false if that has failed. Never rejects. */
+  refuse(): Promise<boolean>;
+}
+
+/** `refusing` and `closed` differ only for a held port: while it is closed, its connections wait for the next listener. */
+type PortState = "open" | "refusing" | "closed";
 
 export interface ListenerOptions {
   readonly hosts: readonly string[];
   readonly port: number;
+  /** The sockets to use instead of opening the port. */
+  readonly held?: HeldPort | undefined;
   readonly log: (line: string) => void;
 }
 
@@ -28,7 +43,7 @@ export class Listener {
   #options: ListenerOptions;
   readonly #accept: (socket: Socket) => void;
   readonly #servers: Server[] = [];
-  #wanted: "open" | "closed" = "open";
+  #wanted: PortState = "open";
   #changes = Promise.resolve();
   #nextTry: Timer | undefined;
   #hasLoggedFailure = false;
@@ -47,43 +62,68 @@ export class Listener {
 
   /** Opens the port for the first time. Rejects with the system's error. */
   async listen(): Promise<void> {
+    const { held } = this.#options;
+    if (held !== undefined) return await this.#adopt(held);
     for (const [index, host] of this.#options.hosts.entries()) {
       try {
         this.#servers.push(await this.#listenAt(host));
       } catch (error) {
         if (index > 0 && MISSING_ADDRESS.includes((error as NodeJS.ErrnoException).code ?? "")) continue;
-        for (const server of this.#servers.splice(0)) server.close();
+        this.#closeServers();
         throw error;
       }
     }
   }
 
   /** Opens or closes the port. Never rejects: a failure to open is logged, and tried again. Accepted connections stay open. */
-  set(wanted: "open" | "closed"): Promise<void> {
+  set(wanted: PortState): Promise<void> {
     this.#wanted = wanted;
     this.#changes = this.#changes.then(() => {
       this.#nextTry?.cancel();
-      return this.#wanted === "open" ? this.#reopen() : this.#close();
+      return this.#wanted === "open" ? this.#reopen() : this.#close(this.#wanted);
     });
     return this.#changes;
   }
 
   /** Closes the port at its present addresses, and opens it at others unless it is to stay closed. Never rejects. */
   move(hosts: readonly string[]): Promise<void> {
-    this.#options = { ...this.#options, hosts };
-    this.#changes = this.#changes.then(() => this.#close());
+    this.#changes = this.#changes.then(async () => {
+      await this.#close("refusing");
+      this.#closeServers();
+      this.#options = { ...this.#options, hosts, held: undefined };
+    });
     return this.set(this.#wanted);
   }
 
+  async #adopt(held: HeldPort): Promise<void> {
+    const servers = (await held.copies()).map((handle) => this.#newServer().listen(handle, BACKLOG));
+    this.#servers.push(...servers);
+    try {
+      await Promise.all(servers.map(async (server) => once(server, "listening").then(() => this.#logErrors(server))));
+    } catch (error) {
+      this.#closeServers();
+      throw error;
+    }
+  }
+
   async #listenAt(host: string): Promise<Server> {
-    const { hosts, port, log } = this.#options;
+    const { hosts, port } = this.#options;
+    const server = this.#newServer();
+    await once(server.listen({ host, port, backlog: BACKLOG, ipv6Only: hosts.length > 1 }), "listening");
+    return this.#logErrors(server);
+  }
+
+  #newServer(): Server {
     // Enable TCP keep-alive to detect a caller whose machine is gone, because requests have no time limit.
     const server = createServer({ allowHalfOpen: true, noDelay: true, keepAlive: true, keepAliveInitialDelay: 60_000 });
-    server.on("connection", (socket) => {
+    return server.on("connection", (socket) => {
       this.#acceptCount++;
       this.#accept(socket);
     });
-    await once(server.listen({ host, port, backlog: 4_096, ipv6Only: hosts.length > 1 }), "listening");
+  }
+
+  #logErrors(server: Server): Server {
+    const { port, log } = this.#options;
     return server.on("error", (error) => log(`Could not accept a connection at port ${port}: ${error.message}`));
   }
 
@@ -102,20 +142,32 @@ export class Listener {
     }
   }
 
+  async #close(state: Exclude<PortState, "open">): Promise<void> {
+    const { held } = this.#options;
+    if (this.#servers.length === 0) return;
+    if (held === undefined) await this.#waitForQuiet();
+    // If a held port cannot refuse, keep accepting: its callers would otherwise wait for nothing.
+    else if (state === "refusing" && !(await held.refuse())) return;
+    this.#closeServers();
+  }
+
+  #closeServers(): void {
+    for (const server of this.#servers.splice(0)) server.close();
+  }
+
   /**
-   * Closes the port at a quiet moment. Closing resets the connections that wait to be accepted, and nginx does not retry a POST
+   * Waits for a quiet moment to close the port. Closing resets the connections that wait to be accepted, and nginx does not retry a POST
    * that it has sent on one of them. Node.js accepts one connection in each turn of its event loop, so this waits for a short
    * turn that accepted none.
    */
-  async #close(): Promise<void> {
+  async #waitForQuiet(): Promise<void> {
     const endMs = performance.now() + QUIET_WAIT_MS_MAX;
     // Skip the rest of the current turn, which may not poll for connections any more.
     await setImmediate();
-    for (let isQuiet = false; !isQuiet && this.#servers.length > 0 && performance.now() < endMs; ) {
+    for (let isQuiet = false; !isQuiet && performance.now() < endMs; ) {
       const [countBefore, startMs] = [this.#acceptCount, performance.now()];
       await setImmediate();
       isQuiet = this.#acceptCount === countBefore && performance.now() - startMs < QUIET_TURN_MS_MAX;
     }
-    for (const server of this.#servers.splice(0)) server.close();
   }
 }

@@ -6,7 +6,7 @@ import type { Route, Traffic, TrialRoute } from "../core/traffic.ts";
 import { trustedAddresses } from "./headers.ts";
 import { HttpFront } from "./http-front.ts";
 import { IdlePool } from "./idle-pool.ts";
-import { Listener } from "./listener.ts";
+import { type HeldPort, Listener } from "./listener.ts";
 import { Router } from "./router.ts";
 import { ignoreError } from "./sockets.ts";
 import { forwardConnection } from "./tcp-connection.ts";
@@ -24,6 +24,8 @@ export interface ProxyOptions {
    */
   readonly hosts: readonly string[];
   readonly port: number;
+  /** The sockets for these addresses, if another process holds them. */
+  readonly held?: HeldPort | undefined;
   /** Addresses or CIDR ranges whose X-Forwarded-* headers are passed on, besides loopback. */
   readonly trustedPeers: readonly string[];
   /**
@@ -105,7 +107,7 @@ class ListeningProxy implements LocalProxy {
   route(route: Route): void {
     if (this.#state === "running") {
       const isRefusing = route.kind === "refuse";
-      void this.#listener.set(isRefusing ? "closed" : "open");
+      void this.#listener.set(isRefusing ? "refusing" : "open");
       // An idle connection gets no grace here, because a request on it could only get 503.
       this.#http?.setClosing(isRefusing ? 0 : undefined);
       // The preview keeps its port while requests are held, because an old process that restarts is no fault of the trial.
@@ -147,7 +149,7 @@ class ListeningProxy implements LocalProxy {
    */
   #routePreview(trial: TrialRoute | undefined): void {
     if (trial?.hasPreview && trial.newPorts.length > 0) {
-      const options = { ...this.#options, hosts: this.#options.hosts.slice(0, 1), port: 0 };
+      const options = { ...this.#options, hosts: this.#options.hosts.slice(0, 1), port: 0, held: undefined };
       this.#preview ??= new ListeningProxy(options, this.#clock);
       this.#preview.route({ kind: "forward", ports: trial.newPorts });
     } else {

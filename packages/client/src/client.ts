@@ -216,7 +216,7 @@ function clientMethods(core: Core): Omit<Client, "state" | "close" | typeof Symb
     watchState: (watched, options) => watchState(core, watched, options),
     followers: (followed, options) => listFollowers(caller, followed, options),
     register: (name, server, options) => register(core, name, server, options),
-    ownAddress: (options = {}) => ownHost(core, undefined, options),
+    ownAddress: (options = {}) => ownHost(core, undefined, options).finally(core.tasks.hold()),
     lease: (options) => createLease(core.leases, options),
     leases: (options) => caller.call("lease.list", {}, options),
     audit: (options) => caller.call("audit.list", {}, options),

@@ -121,6 +121,7 @@ describe.skipIf(!canBootMachines())("the unit of dister run", () => {
     vm1.write("/etc/hosts", "127.0.0.1 localhost vm1\n::1 localhost");
     const servers = [vm1, vm2].map(({ address }) => `server ${address}:3001 max_fails=0;`).join(" ");
     const sites = `server { listen 8080; location / { proxy_pass http://localhost:3000; } }
+      server { listen 8082; location / { proxy_pass http://127.0.0.1:3000; } }
       upstream both { ${servers} } server { listen 8081; location / { proxy_pass http://both; } }`;
     vm1.write("/etc/nginx/conf.d/shop.conf", sites);
     await vm1.sh(`systemctl restart nginx; dister init; cd /srv/shop; ${INSTALL} --listen 3000 ${COMMAND}`);
@@ -162,7 +163,8 @@ function onOneMachine(): void {
   });
 
   test.each(["KILL", "STOP"])("after SIG%s, dister run comes back, and only requests in flight fail", async (name) => {
-    const load = await startLoad();
+    // With the two addresses of localhost, nginx would give both up for 10 s after the requests in flight have failed.
+    const load = await startLoad("http://127.0.0.1:8082");
     const pid = await show("MainPID");
     await vm1.sh(`kill -${name} ${pid}`);
     await until(async () => ![pid, "0"].includes(await show("MainPID")));

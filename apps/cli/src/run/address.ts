@@ -78,7 +78,8 @@ function boundHost({ listen }: AddressRequest, machine: string): string {
 
 async function openProxy(request: AddressRequest, bound: string, parts: AddressParts) {
   const { protocol, listen, trustProxy: trustedPeers = [] } = request;
-  const held = protocol !== "none" && listen && parts.held?.isAt(bound, listen.port) ? parts.held : undefined;
+  const isHeld = protocol !== "none" && listen?.port !== undefined && parts.held?.isAt(bound, listen.port);
+  const held = isHeld ? parts.held : undefined;
   // Nothing will accept connections on sockets at another address, such as one that the machine has had earlier.
   if (held === undefined) await parts.held?.refuse();
   if (protocol === "none") return { proxy: undefined, port: null };

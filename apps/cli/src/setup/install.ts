@@ -178,7 +178,7 @@ async function defaultUser({ system }: RunService, folder: string): Promise<stri
 /** Returns the addresses for the socket unit. Without `--listen` there are none, nor after a warning that says why. */
 async function hostsToHold({ system, machine }: RunService, request: RunRequest, tokens: TokenSources) {
   const { listen } = request;
-  if (listen === undefined) return undefined;
+  if (listen?.port === undefined) return undefined;
   const without = (reason: string): undefined => {
     machine.report(`warning: port ${listen.port} will refuse connections while dister run restarts, because ${reason}`);
   };

@@ -23,8 +23,8 @@ require("node:http").createServer(async (request, response) => {
 const WORKER = `const fs = require("node:fs");
 const note = (step) => fs.appendFileSync(process.argv[2], step + " ");
 setInterval(() => {}, 1e6);
-if (!fs.existsSync(process.argv[2])) process.once("SIGTERM", () => {
-  process.on("SIGTERM", () => {});
+if (!fs.existsSync(process.argv[2])) process.once("SIGQUIT", () => {
+  process.on("SIGQUIT", () => {});
   note("signal");
   setInterval(() => fs.existsSync("/tmp/busy") || process.exit(note("finished")), 50);
 });
@@ -264,7 +264,7 @@ function fairness(): void {
   });
 
   async function installWorker(name: string, options = "") {
-    const command = `--protocol none --stop-timeout 10m ${options} -- node worker.js /tmp/${name}`;
+    const command = `--protocol none --stop-signal QUIT --stop-timeout 10m ${options} -- node worker.js /tmp/${name}`;
     await vm1.sh(`cd /srv/shop; dister run ${name} --install --user shop ${command}`);
     onTestFinished(async () => void (await vm1.sh(`rm -f /tmp/busy; dister run ${name} --uninstall`)));
     return () => vm1.sh(`cat /tmp/${name}`);

@@ -29,6 +29,8 @@ export interface TreeOptions {
   readonly output?: "ignore" | "capture";
   /** Milliseconds between the first signal of `stop` and SIGKILL. */
   readonly graceMs: number;
+  /** The signal that all processes of the tree get if this process is killed. Default: SIGTERM. */
+  readonly stopSignal?: NodeJS.Signals;
 }
 
 /** A command and all processes that it has started. It ends even if this process is killed. */
@@ -114,7 +116,7 @@ export async function startTree(command: readonly string[], options: TreeOptions
     const child = spawn(file, args, { env, cwd, stdio: [stdin, ...targets], detached: ownsGroup });
     if (child.pid === undefined) throw (await once(child, "error"))[0];
     const members = new TreeMembers(id, child.pid, ownsGroup);
-    guard.watch(members.target);
+    guard.watch(members.target, options.stopSignal ?? "SIGTERM");
     const exited = once(child, "exit").then(([code, signal]) => (code as number | null) ?? codeOfSignal(signal));
     const tree = superviseTree(members, exited, graceMs);
     void tree.ended.then(() => guard.dismiss());

@@ -148,7 +148,7 @@ export class SystemLauncher implements Launcher {
 
   async start({ number, proposal, folder }: Launch): Promise<RunningProcess> {
     const { program, variables } = proposal;
-    const { command, stopTimeoutMs: graceMs } = program;
+    const { command, stopSignal, stopTimeoutMs: graceMs } = program;
     const inherited = this.#options.env;
     const releaseFolder = this.#releaseFolder(proposal);
     if (releaseFolder?.state === "partial") throw new Error(`${variables[RELEASE_VARIABLE]} is not completely fetched`);
@@ -170,10 +170,12 @@ export class SystemLauncher implements Launcher {
       word.replace(VARIABLE, (all, braced, plain) =>
         Object.hasOwn(address, braced ?? plain) ? address[braced ?? plain]! : all,
       );
-    const tree = await startTree(command.map(expand), { ...options, output: "capture" }).catch((error: unknown) => {
-      release();
-      throw error;
-    });
+    const tree = await startTree(command.map(expand), { ...options, stopSignal, output: "capture" }).catch(
+      (error: unknown) => {
+        release();
+        throw error;
+      },
+    );
     const output = this.#capture(tree, `${number}:${tree.pid}`, variables);
     if (releaseFolder !== undefined) this.#releases.keepUntil(releaseFolder, tree.ended);
     this.#trees.add(tree);

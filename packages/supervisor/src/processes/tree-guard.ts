@@ -3,16 +3,16 @@ import { spawn } from "node:child_process";
 /** A shell that ends a tree of processes when this process cannot, because it is killed or paused. */
 export interface Guard {
   /** Tells the guard which tree to end: the pid of the first process, or its process group as a negative id. */
-  watch(target: number): void;
+  watch(target: number, stopSignal: NodeJS.Signals): void;
   killAfter(this: void, ms: number): void;
   dismiss(): void;
 }
 
 /**
- * The shell script of the guard. The first line of its input is the target. Each further line is the time until SIGKILL in
- * seconds, or is empty to dismiss the guard. The input ends when this process does. `send` signals the target first, and then
- * each marked process outside of it once. The order matters, because a shell whose child is killed first would go on with its
- * next command.
+ * The shell script of the guard. The first line of its input is the target and its stop signal. Each further line is the time
+ * until SIGKILL in seconds, or is empty to dismiss the guard. The input ends when this process does. `send` signals the target
+ * first, and then each marked process outside of it once. The order matters, because a shell whose child is killed first would go
+ * on with its next command.
  *
  * Descriptors 3 and 4 are the pipes of a captured output. The guard copies them to 5 and 6 after this process has ended, so that
  * a program that logs while it stops does not die of SIGPIPE. If that copy fails or falls behind, the rest is discarded.
@@ -30,7 +30,7 @@ send() {
   done
   $found
 }
-read -r target
+read -r target stop
 while read -r seconds; do
   [ "$seconds" ] || kill -s KILL 0
   [ "$timer" ] && kill -s ALRM "$timer" && wait "$timer"
@@ -42,7 +42,7 @@ if $captured; then
   { cat >&6; cat; } <&4 &
   exec 5>&- 6>&-
 fi
-send TERM && sleep "$grace" && send KILL && send KILL
+send "$stop" && sleep "$grace" && send KILL && send KILL
 kill -s KILL 0`;
 
 /**
@@ -62,7 +62,7 @@ export function startGuard(id: string, graceMs: number, readers?: readonly numbe
   input.on("error", () => {});
   guard.unref();
   return {
-    watch: (target) => void input.write(`${target}\n`),
+    watch: (target, stopSignal) => void input.write(`${target} ${stopSignal.slice("SIG".length)}\n`),
     killAfter: (ms) => void input.write(`${(ms / 1_000).toFixed(3)}\n`),
     dismiss: () => void input.end("\n\n"),
   };

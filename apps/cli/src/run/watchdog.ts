@@ -8,15 +8,18 @@ const MESSAGES_PER_LIMIT = 4;
 const PROVEN_AFTER_MS = 10_000;
 const POLL_MS = 100;
 
+export interface WatchdogParts {
+  /** Whether a process of the program passes its check, which proves the start at once. */
+  readonly isHealthy: () => boolean;
+  readonly onStarted: () => void;
+  readonly log: (line: string) => void;
+}
+
 /**
  * Tells systemd regularly that the event loop of `dister run` still turns, and once that the start has succeeded. It does nothing
  * outside a unit with `WatchdogSec=`. Node.js cannot write to systemd's datagram socket, so `systemd-notify` sends the messages.
- * @param isHealthy - whether a process of the program passes its check, which proves the start at once.
  */
-export function startWatchdog(
-  env: Io["env"],
-  { isHealthy, onStarted, log }: { isHealthy(): boolean; onStarted(): void; log(line: string): void },
-): Disposable | null {
+export function startWatchdog(env: Io["env"], { isHealthy, onStarted, log }: WatchdogParts): Disposable | null {
   if (env["WATCHDOG_PID"] !== String(process.pid)) return null;
   const intervalMs = Number(env["WATCHDOG_USEC"]) / 1_000 / MESSAGES_PER_LIMIT;
   const options = { env: { PATH: env["PATH"], NOTIFY_SOCKET: env["NOTIFY_SOCKET"] } };

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { DRAIN_UNIT, DRAIN_UNIT_TEXT, readInstallation, runUnitText, unitName, unitPaths } from "./run-unit.ts";
+import { PORT_UNIT, PORT_UNIT_TEXT, socketUnitText } from "./socket-unit.ts";
 
 type Unit = Parameters<typeof runUnitText>[0];
 
@@ -26,12 +27,13 @@ const ODD: Unit = {
   caFile: "/srv/my 100%/$x",
   environment: { PATH: "/opt/a b/$x/%h" },
   port: 80,
+  heldHosts: ["127.0.0.1", "::1"],
 };
 
 const linesOf = (unit: Unit): string[] => runUnitText(unit).split("\n");
 
 test("the unit outlasts crashes, lets dister run stop the program, and does not wait for the node", () => {
-  const settings = ["Restart=always", "StartLimitIntervalSec=0", "KillMode=mixed", "OOMPolicy=continue"];
+  const settings = ["Restart=always", "StartLimitIntervalSec=0", "KillMode=process", "OOMPolicy=continue"];
   expect(linesOf(UNIT)).toEqual(expect.arrayContaining([...settings, "StateDirectory=dister-shop"]));
   expect(linesOf(UNIT).filter((line) => line.startsWith("After="))).toEqual(["After=network-online.target"]);
 });
@@ -92,7 +94,8 @@ test.skipIf(spawnSync("systemd-analyze", ["--version"]).status !== 0)(
     const folder = mkdtempSync(join(tmpdir(), "dister-unit-"));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const units = [UNIT, ODD].map((unit) => [`${unitName(unit)}.service`, runUnitText(unit)] as const);
-    const paths = [...units, [DRAIN_UNIT, DRAIN_UNIT_TEXT]].map(([name, text]) => {
+    const socket = [`${unitName(ODD)}.socket`, socketUnitText(unitName(ODD), ODD.heldHosts!, 80)] as const;
+    const paths = [...units, socket, [DRAIN_UNIT, DRAIN_UNIT_TEXT], [PORT_UNIT, PORT_UNIT_TEXT]].map(([name, text]) => {
       writeFileSync(join(folder, name), text);
       return join(folder, name);
     });

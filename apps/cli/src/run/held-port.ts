@@ -26,7 +26,8 @@ process.on("message", () => {}).disconnect();`;
 /**
  * Makes each socket refuse connections for all processes that share it, which Node.js has no call for. `shutdown` resets the
  * connections that nobody has accepted yet, so the script first waits until there are none. With a time for handshakes, a filter
- * meanwhile drops each packet that begins a connection. Its sender repeats it after a second, and is then refused.
+ * meanwhile drops each packet that begins a connection. Its sender repeats it after a second, and is then refused. A kernel
+ * that reserves such filters for privileged users merely skips this step.
  */
 const REFUSE_SCRIPT = `
 my ($SOL_SOCKET, $SO_ATTACH_FILTER, $SO_DETACH_FILTER, $SO_ACCEPTCONN, $SHUT_RD) = (1, 26, 27, 30, 0);

@@ -206,7 +206,7 @@ function movingOn(): void {
     ["its token file is missing", `mv ${TOKEN} /root/token`, `mv /root/token ${TOKEN}`],
     ["the program cannot start", "touch /tmp/broken", "rm /tmp/broken"],
   ])("while %s, the port refuses; afterwards it opens, and is held again", async (cause, damage, repair) => {
-    await vm1.sh(`${damage}; systemctl restart dister-shop || true`);
+    await vm1.sh(`${damage}; systemctl restart dister-shop`);
     const startMs = performance.now();
     await until(refuses);
     console.log(`${cause}: the port refused after ${Math.round(performance.now() - startMs)} ms`);

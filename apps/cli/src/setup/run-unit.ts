@@ -127,7 +127,8 @@ StartLimitIntervalSec=0
 X-Dister=${JSON.stringify(installation)}
 
 [Service]
-Type=exec
+# With Type=exec and ExecStopPost=, a failed start can send systemd 247 into an endless loop.
+Type=simple
 ExecStart=${commandLine(installation.command)}
 User=${literal(installation.user)}
 StateDirectory=${name}

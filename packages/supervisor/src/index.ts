@@ -10,5 +10,6 @@ export { claimPort, PROXY_PORTS } from "./processes/ports.ts";
 export { writeDurably } from "./processes/release-folder.ts";
 export { type LauncherOptions, SystemLauncher } from "./processes/system-launcher.ts";
 export type { CapacityLimits } from "./proxy/capacity.ts";
+export type { HeldPort } from "./proxy/listener.ts";
 export { HEALTH_PATH, type LocalProxy, type ProxyOptions, startProxy } from "./proxy/proxy.ts";
 export { type RetryCause, type RoutedRequest, Router, type RouterOptions } from "./proxy/router.ts";

@@ -31,6 +31,8 @@ export interface TreeOptions {
   readonly graceMs: number;
   /** The start of the tree's id, by which a later process can find the tree if this process is killed. */
   readonly family?: string | undefined;
+  /** The signal that all processes of the tree get if this process is killed. Default: SIGTERM. */
+  readonly stopSignal?: NodeJS.Signals;
 }
 
 /** A command and all processes that it has started. It ends even if this process is killed. */
@@ -112,7 +114,7 @@ export async function startTree(command: readonly string[], options: TreeOptions
     const { pid } = child;
     if (pid === undefined) throw (await once(child, "error"))[0];
     const target = ownsGroup ? -pid : pid;
-    guard.watch(target);
+    guard.watch(target, options.stopSignal ?? "SIGTERM");
     const members = new TreeMembers(id, target);
     const exited = once(child, "exit").then(([code, signal]) => (code as number | null) ?? codeOfSignal(signal));
     const stopper = new TreeStopper(members, { pid, exited }, graceMs);

@@ -165,7 +165,7 @@ export class SystemLauncher implements Launcher {
 
   async start({ number, proposal, folder }: Launch): Promise<RunningProcess> {
     const { program, variables } = proposal;
-    const { command, stopTimeoutMs: graceMs } = program;
+    const { command, stopSignal, stopTimeoutMs: graceMs } = program;
     const inherited = this.#options.env;
     const releaseFolder = this.#releaseFolder(proposal);
     if (releaseFolder?.state === "partial") throw new Error(`${variables[RELEASE_VARIABLE]} is not completely fetched`);
@@ -189,7 +189,7 @@ export class SystemLauncher implements Launcher {
         Object.hasOwn(address, braced ?? plain) ? address[braced ?? plain]! : all,
       );
     const { family } = this.#options;
-    const tree = await startTree(command.map(expand), { ...options, family, output: "capture" }).catch(
+    const tree = await startTree(command.map(expand), { ...options, family, stopSignal, output: "capture" }).catch(
       (error: unknown) => {
         release();
         throw error;

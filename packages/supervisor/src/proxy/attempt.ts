@@ -1,6 +1,7 @@
 /** One attempt to have one process answer an HTTP request. What follows from its outcome is decided in exchange.ts. */
 import type { Capacity } from "./capacity.ts";
-import { BadMessage, parseReply, type ReplyHead } from "./message-head.ts";
+import type { IdlePool } from "./idle-pool.ts";
+import { BadMessage, fieldValue, parseReply, type ReplyHead } from "./message-head.ts";
 import { MessageReader } from "./message-reader.ts";
 import type { RetryCause } from "./router.ts";
 import { ProgramSocket } from "./sockets.ts";
@@ -17,29 +18,48 @@ export interface AttemptListener {
   onFailure(cause: RetryCause | "broken", reason: string): void;
 }
 
+export interface AttemptOptions {
+  readonly port: number;
+  readonly method: string;
+  /** Whether the request could be repeated, and so may meet a connection that its program is just closing. */
+  readonly mayReuse: boolean;
+  readonly pool: IdlePool;
+  readonly capacity: Capacity;
+}
+
 /** The most replies with a status below 200 before the final reply. */
 const INTERIM_COUNT_MAX = 16;
 
 /**
- * Each attempt has a connection of its own, as with nginx by default. So no request can meet a connection that its program is just
- * closing, no stray bytes can become another caller's reply, and no idle connection occupies a thread of the program.
+ * Only a GET that can be repeated may use a connection again, and only after a reply that leaves no doubt where it has ended. Any
+ * other request has a connection of its own, as with nginx by default.
  */
 export class Attempt {
-  readonly port: number;
   readonly socket: ProgramSocket;
   readonly reader = new MessageReader("lenient");
-  readonly #method: string;
+  /** Whether the process is asked to keep the connection alive. */
+  readonly asksKeepAlive: boolean;
+  readonly #options: AttemptOptions;
   readonly #listener: AttemptListener;
-  #state: "connecting" | "awaiting-reply" | "reading-body" | "reading-until-close" | "over" = "connecting";
+  readonly #isReused: boolean;
+  #state: "connecting" | "awaiting-reply" | "reading-body" | "reading-until-close" | "over";
+  #hasBytes = false;
   #interimCount = 0;
+  /** Whether the reply allows another request on the connection. */
+  #staysAlive = false;
 
-  constructor(port: number, capacity: Capacity, method: string, listener: AttemptListener) {
-    this.port = port;
-    this.#method = method;
+  /** The attempt is open at once if it has got an idle connection. */
+  constructor(options: AttemptOptions, listener: AttemptListener) {
+    const { port, pool } = options;
+    this.#options = options;
     this.#listener = listener;
-    this.socket = new ProgramSocket(port, capacity);
-    this.socket.on("connect", this.#onWritable).on("drain", this.#onWritable);
-    this.socket.on("data", this.#onData).on("end", this.#onEnd).on("close", this.#onEnd);
+    this.asksKeepAlive = options.mayReuse && pool.isTrusted(port);
+    const idle = this.asksKeepAlive ? pool.take(port) : undefined;
+    this.#isReused = idle !== undefined;
+    this.#state = this.#isReused ? "awaiting-reply" : "connecting";
+    this.socket = idle ?? new ProgramSocket(port, options.capacity).once("connect", this.#onWritable);
+    if (this.asksKeepAlive && !this.#isReused) pool.adopt(this.socket);
+    this.socket.on("drain", this.#onWritable).on("data", this.#onData).on("end", this.#onEnd).on("close", this.#onEnd);
   }
 
   get isOpen(): boolean {
@@ -48,15 +68,28 @@ export class Attempt {
 
   /** Closes the connection, so that the process sees if its caller has left. */
   cancel(): void {
+    if (this.#state === "over") return;
     this.#state = "over";
     this.socket.destroy();
   }
 
-  /** Hands the socket over after an upgrade, such as a WebSocket. */
+  /** Gives the connection up after a complete reply. */
+  finish(): void {
+    const { pool, port } = this.#options;
+    if (this.reader.unreadBytes > 0) pool.distrust(port);
+    if (!this.#staysAlive) return this.cancel();
+    this.detach();
+    pool.put(this.socket);
+  }
+
+  /** Hands the socket over, for example after an upgrade to a WebSocket. */
   detach(): void {
     this.#state = "over";
-    this.socket.off("connect", this.#onWritable).off("drain", this.#onWritable);
-    this.socket.off("data", this.#onData).off("end", this.#onEnd).off("close", this.#onEnd);
+    this.socket
+      .off("drain", this.#onWritable)
+      .off("data", this.#onData)
+      .off("end", this.#onEnd)
+      .off("close", this.#onEnd);
   }
 
   readonly #onWritable = (): void => {
@@ -65,38 +98,49 @@ export class Attempt {
   };
 
   readonly #onData = (bytes: Buffer): void => {
+    this.#hasBytes = true;
     this.reader.push(bytes);
     try {
       while (this.#state === "awaiting-reply" && !this.reader.needsBytes) this.#readHead();
       if (this.isOpen) this.#listener.onBytes();
     } catch (error) {
       if (!(error instanceof BadMessage)) throw error;
-      this.#fail("broken", error.message);
+      // On a connection that was used before, an invalid head is probably the late rest of the last reply.
+      const isStray = this.#isReused && this.#state === "awaiting-reply";
+      if (isStray) this.#options.pool.distrust(this.#options.port);
+      this.#fail(isStray ? "unread" : "broken", error.message);
     }
   };
 
   #readHead(): void {
     const lines = this.reader.readLines();
     if (lines === undefined) return;
-    const reply = parseReply(lines, this.#method);
+    const reply = parseReply(lines, this.#options.method);
     if (reply.status >= 200) {
       this.#state = reply.framing === "close" ? "reading-until-close" : "reading-body";
       this.reader.startBody(reply.framing);
+      const connection = fieldValue(reply.fields, "connection")?.toLowerCase();
+      if (connection !== undefined) this.#options.pool.trust(this.#options.port);
+      // Some programs send a body after a reply that must not have one, so only a reply with a body counts.
+      const hasClearEnd = reply.framing !== "close" && reply.framing !== 0;
+      this.#staysAlive = this.asksKeepAlive && connection === "keep-alive" && hasClearEnd;
     } else if (++this.#interimCount > INTERIM_COUNT_MAX) throw new BadMessage("there are too many interim replies");
     this.#listener.onHead(reply);
   }
 
   readonly #onEnd = (): void => {
-    const { error, errored, bytesRead, refusal } = this.socket;
-    const reason = error?.message ?? "the connection was closed before the reply was complete";
     if (this.#state === "over") return;
+    // If the process had closed the connection before the request arrived, its reset shows only at the next write.
+    if (this.#isReused && !this.#hasBytes && this.socket.writable) this.socket.write("\r\n");
+    const { error, errored, refusal } = this.socket;
+    const reason = error?.message ?? "the connection was closed before the reply was complete";
     if (this.#state === "connecting") return this.#fail(refusal, reason);
     if (this.#state === "reading-until-close" && !errored) {
       this.reader.startBody(0);
       return this.#listener.onBytes();
     }
     // The system resets a connection that is closed with unread bytes. A process that has read the request leaves a plain end.
-    this.#fail(error !== undefined && bytesRead === 0 ? "unread" : "broken", reason);
+    this.#fail(error !== undefined && !this.#hasBytes ? "unread" : "broken", reason);
   };
 
   #fail(cause: RetryCause | "broken", reason: string): void {

@@ -2,7 +2,8 @@
 import type { Socket } from "node:net";
 import { Attempt, type AttemptListener } from "./attempt.ts";
 import type { Capacity } from "./capacity.ts";
-import { interimText, nextBytes, replyText } from "./headers.ts";
+import { interimText, lastHeader, nextBytes, replyText } from "./headers.ts";
+import type { IdlePool } from "./idle-pool.ts";
 import { BadMessage, type ReplyHead } from "./message-head.ts";
 import type { MessageReader } from "./message-reader.ts";
 import { isEventStream, type RequestTraits } from "./request-traits.ts";
@@ -13,6 +14,7 @@ import { isBlocked, type ProgramSocket, setPaused } from "./sockets.ts";
 export interface ExchangeContext {
   readonly router: Router;
   readonly capacity: Capacity;
+  readonly pool: IdlePool;
   readonly log: (line: string) => void;
 }
 
@@ -89,7 +91,12 @@ export class Exchange implements RoutedRequest, AttemptListener {
     this.#wasHeldUp ||= isBlocked(socket);
     setPaused(attempt.socket, isBlocked(socket));
     if (!this.canSend) return;
-    const bytes = nextBytes(this.#sent === "nothing" ? this.#head : "", reader, this.#request.isChunked);
+    const option = this.#request.isUpgrade ? "Upgrade" : attempt.asksKeepAlive ? "keep-alive" : "close";
+    const bytes = nextBytes(
+      this.#sent === "nothing" ? this.#head + lastHeader(option) : "",
+      reader,
+      this.#request.isChunked,
+    );
     this.#sent = reader.isBodyComplete ? "all" : "part";
     if (bytes.length > 0) attempt.socket.write(bytes);
   }
@@ -97,8 +104,12 @@ export class Exchange implements RoutedRequest, AttemptListener {
   start(port: number): void {
     this.#sent = "nothing";
     this.#reply = undefined;
-    this.#attempt = new Attempt(port, this.#context.capacity, this.#request.method, this);
-    if (this.#request.isLongPoll) this.#prolong();
+    const { pool, capacity } = this.#context;
+    const { method, isLongPoll } = this.#request;
+    const mayReuse = method === "GET" && this.#mayRepeat;
+    this.#attempt = new Attempt({ port, method, mayReuse, pool, capacity }, this);
+    if (isLongPoll) this.#prolong();
+    if (this.#attempt.isOpen) this.relay();
   }
 
   cancel(): void {
@@ -144,7 +155,10 @@ export class Exchange implements RoutedRequest, AttemptListener {
       reply.head = "";
       if (bytes.length > 0) this.#caller.socket.write(bytes);
     } while (!reader.isBodyComplete && !reader.needsBytes);
-    if (reader.isBodyComplete) return this.#caller.complete(reply.keepsAlive);
+    if (reader.isBodyComplete) {
+      this.#attempt!.finish();
+      return this.#caller.complete(reply.keepsAlive);
+    }
     if (!this.#wasHeldUp) this.#context.router.progressed(this);
     this.#caller.advance();
   }
@@ -156,13 +170,19 @@ export class Exchange implements RoutedRequest, AttemptListener {
   onFailure(cause: RetryCause | "broken", reason: string): void {
     const { router, log } = this.#context;
     if (cause === "refused" || cause === "shortage") return router.retry(this, cause);
-    if (cause === "unread" && !this.#wasRepeated && (this.kind === "repeatable" || this.kind === "asset")) {
+    if (cause === "unread" && this.#mayRepeat) {
       this.#wasRepeated = true;
       return router.retry(this, cause);
     }
     if (!this.hasReplyBegun)
-      log(`The process at port ${this.#attempt!.port} did not answer a ${this.#request.method} request: ${reason}`);
+      log(
+        `The process at port ${this.#attempt!.socket.port} did not answer a ${this.#request.method} request: ${reason}`,
+      );
     if (!router.failed(this)) this.#caller.answer(502);
+  }
+
+  get #mayRepeat(): boolean {
+    return !this.#wasRepeated && (this.kind === "repeatable" || this.kind === "asset");
   }
 
   #upgrade(reply: ReplyHead): void {

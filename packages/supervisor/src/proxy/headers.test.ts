@@ -6,12 +6,12 @@ import { MessageReader } from "./message-reader.ts";
 const HOST = "Host: shop";
 const CHUNKED = "Transfer-Encoding: chunked";
 
-/** Returns the headers that a program gets, without the last one, which is `Connection`. */
+/** Returns the headers that a program gets, apart from `Connection`. */
 function forwarded(headers: readonly string[], method = "GET", peer?: string): string[] {
   const version = headers.includes(HOST) ? "1.1" : "1.0";
   return requestText(parseRequest([`${method} / HTTP/${version}`, ...headers]), peer)
     .split("\r\n")
-    .slice(1, -3);
+    .slice(1, -1);
 }
 
 test.for([

@@ -50,14 +50,14 @@ export function upgradeOf({ fields, framing }: RequestHead): string | undefined 
 }
 
 /**
- * Returns the head of a request for the program.
+ * Returns the head of a request for the program, up to its {@link lastHeader}.
  * @param untrustedPeer - the address of the caller. Undefined if the caller is trusted, so that its own forwarding headers are
  * kept.
  */
 export function requestText(request: RequestHead, untrustedPeer: string | undefined): string {
   const { method, target, fields, framing } = request;
   const host = fieldValue(fields, "host");
-  let text = `${method} ${target} HTTP/1.1\r\n${endToEnd(fields, untrustedPeer === undefined)}`;
+  let text = endToEnd(fields, untrustedPeer === undefined);
   // HTTP/1.0 does not require a Host, but the program gets HTTP/1.1.
   if (host === undefined) text += "Host: localhost\r\n";
   if (untrustedPeer !== undefined) {
@@ -69,9 +69,9 @@ export function requestText(request: RequestHead, untrustedPeer: string | undefi
   if (framing === "chunked") text += chunkedHeaders(fields);
   else if (framing > 0 || !USUALLY_WITHOUT_BODY.has(method)) text += `Content-Length: ${framing}\r\n`;
   const protocol = upgradeOf(request);
-  const end = protocol === undefined ? lastHeader(false) : `Connection: Upgrade\r\nUpgrade: ${protocol}\r\n\r\n`;
+  if (protocol !== undefined) text += `Upgrade: ${protocol}\r\n`;
   // Unlike `+`, `join` returns a plain string, which needs no more memory than its length.
-  return [text, end].join("");
+  return [`${method} ${target} HTTP/1.1\r\n`, text].join("");
 }
 
 /** Returns the head of a program's reply for its caller. */
@@ -80,7 +80,7 @@ export function replyText(reply: ReplyHead, sending: { isChunked: boolean; keeps
   let text = `HTTP/1.1 ${status} ${statusText}\r\n${endToEnd(fields, true)}`;
   if (length !== undefined) text += `Content-Length: ${length}\r\n`;
   if (sending.isChunked) text += chunkedHeaders(fields);
-  return text + lastHeader(sending.keepsAlive);
+  return text + lastHeader(sending.keepsAlive ? "keep-alive" : "close");
 }
 
 /** Returns a reply with a status below 200, with all its headers. */
@@ -92,7 +92,7 @@ export function interimText({ status, statusText, fields }: ReplyHead): string {
 export function ownReplyText(status: number, sending: { hasBody: boolean; keepsAlive: boolean }): string {
   const body = `${status} ${STATUS_CODES[status]}\n`;
   const headers = `Content-Type: text/plain\r\nContent-Length: ${body.length}\r\nCache-Control: no-store\r\n`;
-  const head = `HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\n${headers}${lastHeader(sending.keepsAlive)}`;
+  const head = `HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\n${headers}${lastHeader(sending.keepsAlive ? "keep-alive" : "close")}`;
   return sending.hasBody ? head + body : head;
 }
 
@@ -144,6 +144,7 @@ function chunkedHeaders(fields: readonly Field[]): string {
   return `Transfer-Encoding: chunked\r\n${trailer === undefined ? "" : `Trailer: ${trailer}\r\n`}`;
 }
 
-function lastHeader(keepsAlive: boolean): string {
-  return keepsAlive ? "Connection: keep-alive\r\n\r\n" : "Connection: close\r\n\r\n";
+/** Returns the header `Connection`, and the empty line that ends a head. */
+export function lastHeader(option: "keep-alive" | "close" | "Upgrade"): string {
+  return `Connection: ${option}\r\n\r\n`;
 }

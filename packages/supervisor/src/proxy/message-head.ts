@@ -5,7 +5,7 @@
 
 /**
  * Requests are `strict`: whatever two programs could read differently is refused. Replies are `lenient`, as they are with nginx. That
- * is safe, because each reply has a connection of its own, and gets the framing of the proxy.
+ * is safe, because each reply gets the framing of the proxy, and a connection is not used again after a reply without a clear end.
  */
 export type Grammar = "strict" | "lenient";
 

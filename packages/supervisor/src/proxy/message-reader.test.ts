@@ -3,7 +3,7 @@ import { Duplex } from "node:stream";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { SeededRng } from "@dister/testing";
 import { expect, test } from "vitest";
-import { nextBytes, requestText } from "./headers.ts";
+import { lastHeader, nextBytes, requestText } from "./headers.ts";
 import { BadMessage, parseRequest } from "./message-head.ts";
 import { HEAD_LIMITS, MessageReader } from "./message-reader.ts";
 
@@ -26,7 +26,12 @@ function read(text: string, pieceBytes = text.length) {
       const head = parseRequest(lines);
       reader.startBody(head.framing);
       const name = `${head.method} ${head.target}`;
-      open = { name, head: requestText(head, undefined), isChunked: head.framing === "chunked", parts: [] };
+      open = {
+        name,
+        head: requestText(head, undefined) + lastHeader("close"),
+        isChunked: head.framing === "chunked",
+        parts: [],
+      };
     }
     open?.parts.push(reader.readBody());
     if (open === undefined || !reader.isBodyComplete) return;

@@ -28,18 +28,6 @@ test.each([
   expect(requests).toEqual([]);
 });
 
-test("each request has a connection of its own, so that stray bytes of a program reach no other caller", async () => {
-  const stray = "HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nstray";
-  const { call, requests } = await setUp(({ socket, method }) => {
-    const head = "HTTP/1.1 200 OK\r\nConnection: keep-alive\r\nContent-Length: 3\r\n\r\n";
-    socket.write(head + (method === "HEAD" ? stray : `own${stray}`));
-  });
-  const caller = call(get().replace("GET", "HEAD") + get() + get("/", "Connection: close\r\n"));
-  await caller.closed;
-  expect(caller.text.replaceAll(/HTTP.*?\r\n\r\n/gs, "|")).toBe("||own|own");
-  expect(new Set(requests.map(({ socket }) => socket)).size).toBe(3);
-});
-
 test("a request that a process has read is never repeated, because it may be what has ended the process", async () => {
   const { call, requests } = await setUp((request) => request.socket.destroy());
   for (const bytes of [get(), post()]) await call(bytes).gets("502");

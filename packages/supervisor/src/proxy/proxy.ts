@@ -6,6 +6,7 @@ import type { Route, Traffic, TrialRoute } from "../core/traffic.ts";
 import { CallerConnection, type ConnectionContext } from "./caller-connection.ts";
 import { Capacity, type CapacityLimits } from "./capacity.ts";
 import { trustedAddresses } from "./headers.ts";
+import { IdlePool } from "./idle-pool.ts";
 import { type HeldPort, Listener } from "./listener.ts";
 import { systemLimits } from "./open-files.ts";
 import { Router } from "./router.ts";
@@ -98,7 +99,7 @@ class ListeningProxy implements LocalProxy {
     this.#clock = clock;
     this.#options = options;
     this.#router = router;
-    this.#context = { clock, router, capacity, turns: new Turns(), isHealthy, log };
+    this.#context = { clock, router, capacity, pool: new IdlePool(clock), turns: new Turns(), isHealthy, log };
     this.#isTrusted = trustedAddresses(options.trustedPeers);
     this.#listener = new Listener(clock, options, (socket) => this.#accept(socket));
   }
@@ -124,12 +125,14 @@ class ListeningProxy implements LocalProxy {
     if (this.#state !== "closed") this.#router.route(route);
   }
 
-  drain(port: number, limitMs: number): Promise<void> {
-    return this.#router.drain(port, limitMs);
+  async drain(port: number, limitMs: number): Promise<void> {
+    await this.#router.drain(port, limitMs);
+    this.#context.pool.close(port);
   }
 
   disconnect(port: number): void {
     this.#router.disconnect(port);
+    this.#context.pool.forget(port);
   }
 
   answerCount(port: number): number {
@@ -150,6 +153,7 @@ class ListeningProxy implements LocalProxy {
     await this.#waitForCallers(limitMs);
     this.#state = "closed";
     await this.#router.stop();
+    this.#context.pool.closeAll();
     for (const caller of this.#callers) caller.closeUnlessLasting();
   }
 

@@ -27,12 +27,14 @@ const SMALL_READ_BUFFER = SHARED_READ_BUFFER.subarray(0, 3 * 1_024);
  * 413, and close its connection. An ordinary socket would destroy itself at the next write, with that reply still unread.
  */
 export class ProgramSocket extends Socket {
+  readonly port: number;
   /** The first error of the system on this connection. */
   error: NodeJS.ErrnoException | undefined;
 
   constructor(port: number, capacity: Capacity) {
     const onread = { buffer: () => (capacity.isTight ? SMALL_READ_BUFFER : SHARED_READ_BUFFER), callback: receive };
     super({ allowHalfOpen: true, noDelay: true, highWaterMark: 1, onread } as SocketConstructorOpts);
+    this.port = port;
     this.on("error", noteError).connect(port, "127.0.0.1");
   }
 

@@ -1,8 +1,9 @@
 import type { Following, RolloutProgress } from "@dister/deploy";
 import { colored } from "../terminal/colors.ts";
+import { hintLines } from "../terminal/hint-lines.ts";
 import type { Io, TextOutput } from "../terminal/io.ts";
 import { printable } from "../terminal/table.ts";
-import { comparisonTable, countsText, hintLines, type StageRow, stageRows } from "./rollout-text.ts";
+import { comparisonTable, countsText, type StageRow, stageRows } from "./rollout-text.ts";
 
 /** The escape sequence that erases the terminal from the cursor to the end of the screen. */
 const TO_SCREEN_END = "\u001b[J";

@@ -17,7 +17,6 @@ import {
   versionText,
 } from "@dister/deploy/browser";
 import { countText, durationText, formatDuration } from "@dister/model";
-import type { StartHint } from "@dister/supervisor/reports";
 import { writtenAddress } from "@dister/types";
 import { formatTable, printable, simpleTable } from "../terminal/table.ts";
 import { timeText } from "../terminal/units.ts";
@@ -86,15 +85,6 @@ function runningState(
 
 function stageTitle({ step, size }: Stage): string {
   return step === "fetch" ? step : `${step} (${size})`;
-}
-
-/** Returns the lines that say why the processes of an instance do not start, with their output. */
-export function hintLines(name: string, { text, output }: StartHint): string[] {
-  return [`${name}: ${text}`, ...outputLines(output)];
-}
-
-export function outputLines(output: readonly string[]): string[] {
-  return output.length === 0 ? [] : ["Its last output:", ...output.map((line) => `  | ${line}`)];
 }
 
 /** Formats a table that compares the requests, failures, and latencies of the canaries and of the old version. */

@@ -5,7 +5,7 @@ import type { Client } from "@dister/client";
 import { readApplication } from "@dister/deploy/browser";
 import { serviceOfProcess, WEB } from "@dister/model";
 import type { StartHint } from "@dister/supervisor/reports";
-import { hintLines, outputLines } from "../deploy/rollout-text.ts";
+import { hintLines, outputLines } from "../terminal/hint-lines.ts";
 import { printable } from "../terminal/table.ts";
 import { isInUnit } from "./linux-process.ts";
 import { setupError } from "./machine.ts";

@@ -104,6 +104,7 @@ const REPORT: Required<Omit<InstanceReport, "headIndex" | "kept">> = {
   detectionMs: 1,
   overrides: ["command"],
   problems: [{ type: "unsaved", text: "t" }],
+  hint: { text: "t", output: ["o"] },
   trial: TRIAL,
 };
 const KEPT: InstanceReport["kept"] = {

@@ -67,6 +67,7 @@ describe.runIf(process.platform === "linux")("a program that cannot be reached",
   test.for([
     { name: "fixed", address: '0, "127.0.0.1"', hint: /listens on 127\.0\.0\.1:\d+, but not on .*--port/ },
     { name: "elsewhere", address: 'process.env.PORT, "::1"', hint: /listens on \[::1\]:\d+, but not on .*\$HOST/ },
+    { name: "unix", address: '"\\0shop" + process.pid', hint: /listens on the Unix socket @shop\d+.*\$PORT/ },
   ])("because it listens on $address is explained before it is given up", async ({ name, address, hint }) => {
     const code = `${SERVER}.listen(${address}); console.log("up with", process.env.SECRET)`;
     const { shown, failure, log } = await install(name, "--start-timeout", "10s", ...script(code));
@@ -77,6 +78,11 @@ describe.runIf(process.platform === "linux")("a program that cannot be reached",
   test("because it puts itself in the background is told not to", async () => {
     const { failure } = await install("daemon", "--", "sh", "-c", "echo forked; sleep 600 &");
     expect(failure).toMatch(/puts itself in the background.*\| forked/s);
+  });
+
+  test("because it goes into the background after it has passed is told not to", async () => {
+    const { failure } = await install("late-daemon", "--protocol", "none", "--", "sh", "-c", "sleep 1.5; sleep 600 &");
+    expect(failure).toMatch(/left processes behind.*puts itself in the background/s);
   });
 
   test("because it calls process.send fails the installation with its output", async () => {

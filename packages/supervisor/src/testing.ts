@@ -102,8 +102,8 @@ export class ScriptedProcess implements RunningProcess {
 
   become(behavior: Behavior): void {
     this.#behavior = behavior;
-    if (behavior === "exits") this.#exit({ code: 1, reason: "exited with code 1" });
-    if (behavior === "finishes") this.#exit({ code: 0, reason: "exited with code 0" });
+    if (behavior === "exits") this.#exit({ isClean: false, reason: "exited with code 1" });
+    if (behavior === "finishes") this.#exit({ isClean: true, reason: "exited with code 0" });
   }
 
   async check(signal: AbortSignal): Promise<CheckResult> {

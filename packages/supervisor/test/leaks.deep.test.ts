@@ -6,6 +6,7 @@ import { runInNewContext } from "node:vm";
 import { ManualClock } from "@dister/testing";
 import { reservePorts } from "@dister/testing/system";
 import { expect, test } from "vitest";
+import { REUSE_PERIOD_MS } from "../src/proxy/idle-pool.ts";
 import { startProxy } from "../src/proxy/proxy.ts";
 
 const head = (line: string, headers = "") => `${line} HTTP/1.1\r\nHost: shop\r\n${headers}\r\n`;
@@ -53,6 +54,8 @@ test("sockets and memory are back where they were after 100,000 requests whose c
     // A drain waits for every open request.
     proxy.route({ kind: "hold" });
     await proxy.drain(programPort, 1_000);
+    // This is far too short for any time limit of a caller.
+    clock.advance(REUSE_PERIOD_MS);
     await expect.poll(() => [socketCount(), clock.pending]).toEqual([socketsBefore, 0]);
     collectGarbage();
     return process.memoryUsage().heapUsed;

@@ -3,7 +3,7 @@
 import type { RequestListener } from "node:http";
 import { until } from "@dister/testing/system";
 import { expect, test } from "vitest";
-import { REUSE_PERIOD_MS } from "../src/proxy/idle-pool.ts";
+import { BUSY_GET_COUNT, REUSE_PERIOD_MS } from "../src/proxy/idle-pool.ts";
 import { get, post, setUp } from "./proxy-stage.ts";
 
 const KEPT = "HTTP/1.1 200 OK\r\nConnection: keep-alive\r\nContent-Length: 3\r\n\r\n";
@@ -15,8 +15,9 @@ async function withIdleConnection(odd: RequestListener = () => {}) {
     request.url === "/odd" ? odd(request, response) : void response.end("own"),
   );
   const send = (bytes: string, end = "own") => stage.call(bytes).gets(end);
+  await Promise.all(Array.from({ length: BUSY_GET_COUNT }, () => send(get())));
   await send(get());
-  await send(get());
+  stage.requests.splice(0, BUSY_GET_COUNT - 1);
   const idle = stage.requests[1]!.socket;
   /** Sends a request, and returns whether it has come over the connection of the request before it. */
   const isReusedBy = async (bytes: string): Promise<boolean> => {
@@ -34,8 +35,19 @@ test("a GET uses a connection again, and a POST never does", async () => {
 
 test("a program that never names Connection is always asked to close, because its reply may have no other end", async () => {
   const { call, requests } = await setUp(({ socket }) => void socket.write(STRAY));
-  for (let count = 0; count < 3; count++) await call(get()).gets("stray");
-  expect(requests.map(({ headers }) => headers.connection)).toEqual(["close", "close", "close"]);
+  await Promise.all(Array.from({ length: BUSY_GET_COUNT }, () => call(get()).gets("stray")));
+  await call(get()).gets("stray");
+  expect(requests.at(-1)!.headers.connection).toBe("close");
+});
+
+test("connections are used again only while many GETs arrive", async () => {
+  const { clock, isReusedBy } = await withIdleConnection();
+  const reuses: boolean[] = [];
+  for (let period = 0; period < 2; period++) {
+    clock.advance(REUSE_PERIOD_MS);
+    reuses.push(await isReusedBy(get()), await isReusedBy(get()));
+  }
+  expect(reuses).toEqual([false, true, false, false]);
 });
 
 test("an idle connection is closed at the end of its period, and a busy one after its reply", async () => {

@@ -41,6 +41,8 @@ describe.runIf(process.platform === "linux")("a worker", () => {
 
   test.for([
     ...inBoth("$W | tee -a log", "job printed"),
+    // `awk` is a wrapper that ends at the signal, and leaves its worker behind.
+    ["sh", `awk 'BEGIN { system("exec " ENVIRON["W"]) }' | tee -a log`, "job printed"],
     ["sh", "$W 2>&1 | cat | (sleep 0.1; sort >> log)", "job printed"],
     ["sh", "mkfifo pipe; sort < pipe >> log & $W > pipe; wait", "job printed"],
     ["sh", "true && $W && sleep 0.1 && echo after >> log", "after job"],

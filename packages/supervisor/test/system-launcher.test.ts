@@ -62,7 +62,7 @@ describe("a process", () => {
     const launcher = launcherOf({ open: async () => ({ DB: "opened" }) });
     const running = await launcher.start({ number: 1, proposal, folder: "/" });
     onTestFinished(() => running.stop());
-    expect(await running.exited).toEqual({ code: 0, reason: "exited with code 0" });
+    expect(await running.exited).toEqual({ isClean: true, reason: "exited with code 0" });
   });
 
   test.for(["..", "/etc", "/usr-other", "bin/../../etc", "$UP"])(

@@ -15,9 +15,9 @@ import type { System } from "./system.ts";
 /** A unit is idle if it has no process to run, as before the first release. */
 export type UnitState = "passing" | "idle";
 
-/** The result of one look at an instance: its process ids if nothing is wrong, and otherwise the problem. */
+/** The result of one look at an instance: the restarts of its processes if nothing is wrong, and otherwise the problem. */
 interface Observation {
-  readonly pids?: string;
+  readonly restarts?: string;
   readonly problem?: string;
   /** True if waiting will not solve the problem. */
   readonly isFinal?: boolean;
@@ -33,7 +33,7 @@ interface WaitParts {
 }
 
 /**
- * The same processes must stay healthy for this long, so that a program that exits right after its start does not count as a
+ * The processes must stay healthy for this long, so that a program that crashes right after its start does not count as a
  * success.
  */
 const STEADY_MS = 2_000;
@@ -46,12 +46,12 @@ export async function waitForUnit(
   installation: Installation,
   { client, system, limitMs, report }: WaitParts,
 ): Promise<UnitState> {
-  const { service, process = WEB, instance } = installation;
+  const { service, process = WEB, instance, port } = installation;
   const unit = unitName(installation);
   const endMs = performance.now() + limitMs;
   const restarts = async (): Promise<number> => Number(await system.unitProperty(unit, "NRestarts"));
   const restartsBefore = await restarts();
-  let steady: { pids?: string | undefined; sinceMs: number } = { sinceMs: 0 };
+  let steady: { seen?: string | undefined; sinceMs: number } = { sinceMs: 0 };
   const name = serviceOfProcess(service, process);
   let shownHint: string | undefined;
   for (;;) {
@@ -59,12 +59,16 @@ export async function waitForUnit(
     if ((await restarts()) - restartsBefore >= RESTARTS_MAX)
       seen = { problem: "dister run keeps ending", isFinal: true };
     const nowMs = performance.now();
-    const { pids, hint, problem = "its processes keep changing" } = seen;
-    if (pids !== steady.pids) steady = { pids, sinceMs: nowMs };
-    if (pids !== undefined && nowMs - steady.sinceMs >= STEADY_MS) return pids === "" ? "idle" : "passing";
+    const { hint, problem = "its processes keep changing" } = seen;
+    if (seen.restarts !== steady.seen) steady = { seen: seen.restarts, sinceMs: nowMs };
+    if (steady.seen !== undefined && nowMs - steady.sinceMs >= STEADY_MS)
+      return steady.seen === "" ? "idle" : "passing";
     if (seen.isFinal || nowMs > endMs + STEADY_MS) {
       const help = `The unit stays installed, and keeps trying. See its log: journalctl -u ${unit} -n 50`;
-      const lines = [`${name} is not healthy on ${instance}: ${problem}`, ...outputLines(hint?.output ?? []), help];
+      const lines = [`${name} is not healthy on ${instance}: ${problem}`, ...outputLines(hint?.output ?? [])];
+      if (port !== undefined)
+        lines.push(`dister itself listens on port ${port}. The program must listen on the port in $PORT.`);
+      lines.push(help);
       throw setupError(lines.map((line) => printable(line)).join("\n"));
     }
     if (hint !== undefined && hint.text !== shownHint) {
@@ -87,18 +91,22 @@ async function observe(client: Client, installation: Installation): Promise<Obse
   if (lasting !== undefined) return { problem: `it ${lasting.text}`, isFinal: true, hint };
   if (report.isFetching) return { problem: "it is still fetching the release" };
   const unready = processes.find(({ state }) => state !== "serving");
-  if (unready !== undefined) {
+  // A process that starts again after a planned exit still counts as ready.
+  if (unready !== undefined && report.readyCount < count) {
     const { number, state, output, lastEnd, restarts } = unready;
     const problem = `process ${number}: ${output ?? lastEnd?.reason ?? `still ${state}`}`;
     return { problem, hint, isFinal: state === "waiting" && restarts >= RESTARTS_MAX };
   }
   if (report.running !== report.wanted || report.readyCount !== count) return silent;
-  if (count === 0) return { pids: "" };
+  if (count === 0) return { restarts: "" };
   // The cluster may still show an earlier `dister run`, or one that was started by hand, under the same id.
-  if (!processes.every(({ pid }) => isInUnit(pid, unitName(installation)))) return silent;
+  if (!processes.every(({ pid, state }) => state !== "serving" || isInUnit(pid, unitName(installation)))) return silent;
   const all = await client.services.checks(serviceOfProcess(service, process));
   const checks = all.instances.find(({ id }) => id === instance);
-  if (checks?.state === "passing") return { pids: processes.map(({ pid }) => pid).join() };
+  if (checks?.state === "passing")
+    return {
+      restarts: [report.startId, ...new Set(processes.map(({ number, restarts }) => `${number} ${restarts}`))].join(),
+    };
   const observers = [checks, ...(checks?.checks ?? [])].flatMap((one) => one?.observers ?? []);
   const output = observers.find(({ state }) => state !== "passing")?.output;
   return { problem: `its state in the cluster is ${checks?.state ?? "unknown"}${output ? ` (${output})` : ""}` };

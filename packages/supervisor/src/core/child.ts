@@ -114,8 +114,8 @@ export class Child {
     const { traffic, log, onEvent } = this.#parts;
     const process = await this.#start();
     if (process !== undefined) {
-      void process.exited.then(({ code, reason }) => {
-        const isPlanned = code === 0 && this.hasPassed;
+      void process.exited.then(({ isClean, reason }) => {
+        const isPlanned = isClean && this.hasPassed;
         this.#report({ kind: isPlanned ? "plannedExit" : "crash", reason });
       });
       onEvent(this);

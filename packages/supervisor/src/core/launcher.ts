@@ -15,8 +15,8 @@ export interface CheckResult {
 
 /** How a process has ended. */
 export interface Exit {
-  /** The exit code, or 128 plus the number of a signal. */
-  readonly code: number;
+  /** True for the exit code 0, unless the program has only put itself in the background. */
+  readonly isClean: boolean;
   /** For people, such as `exited with code 1`. */
   readonly reason: string;
 }

@@ -1,6 +1,7 @@
 // Reads the listening TCP sockets of this machine, and explains why a program cannot be reached.
 
 import { createReadStream } from "node:fs";
+import { readFile } from "node:fs/promises";
 import { SocketAddress } from "node:net";
 import { endianness } from "node:os";
 import { writtenAddress } from "@dister/types";
@@ -18,6 +19,8 @@ export const HOST = "127.0.0.1";
 const WILDCARDS = ["0.0.0.0", "::", "::ffff:0.0.0.0"];
 /** The state LISTEN in `/proc/net/tcp`. */
 const LISTENING = " 0A ";
+/** The flag of a listener in `/proc/net/unix`. */
+const ACCEPTING = "00010000";
 const ADDRESSES_SHOWN = 3;
 
 /** Returns the listeners of this machine, which are none on systems without `/proc`. Rejects in a shortage. */
@@ -56,6 +59,15 @@ export function misplacedText(own: readonly Listener[], port: number): string | 
   return own.some((listener) => listener.port === port)
     ? `${fact}. Make it listen on $HOST, which is ${HOST}, and not on localhost or another address`
     : `${fact}. Unless it is still starting, make it listen on $PORT, or name its fixed port in the setting port (--port)`;
+}
+
+/** Names a Unix socket on which a program listens, and says what to do. @param inodes - those of the program's sockets. */
+export async function unixSocketText(inodes: ReadonlySet<string>): Promise<string | undefined> {
+  if (inodes.size === 0) return undefined;
+  const rows = (await readFile("/proc/net/unix", "utf8")).split("\n").map((line) => line.split(/ +/));
+  const path = rows.find(([, , , flags, , , inode = ""]) => flags === ACCEPTING && inodes.has(inode))?.[7];
+  if (path === undefined) return undefined;
+  return `the program listens on the Unix socket ${path}, but on no port. Unless it is still starting, make it listen on $HOST and $PORT`;
 }
 
 function listenerOf(line: string): Listener {

@@ -1,7 +1,6 @@
 // Runs the program of a supervisor as real processes: with their ports, their environment, and their checks.
 
 import { realpathSync, statSync } from "node:fs";
-import { constants } from "node:os";
 import { dirname, relative, resolve } from "node:path";
 import { type ProbeResult, tcpProbe, webProbe } from "@dister/health";
 import {
@@ -21,7 +20,8 @@ import { isShortage } from "../core/blame.ts";
 import type { CheckResult, FetchFailure, Launch, Launcher, RunningProcess } from "../core/launcher.ts";
 import type { StartHint } from "../core/process-report.ts";
 import type { Program, Proposal } from "../core/program.ts";
-import { accepts, HOST, isOpenToAll, misplacedText, readListeners } from "./listeners.ts";
+import { endText, exitOf } from "./exits.ts";
+import { accepts, HOST, isOpenToAll, misplacedText, readListeners, unixSocketText } from "./listeners.ts";
 import { maskedLines } from "./masking.ts";
 import { CapturedOutput, type CaptureOptions, OutputBudget } from "./output.ts";
 import { type ClaimedPort, claimPort } from "./ports.ts";
@@ -55,8 +55,6 @@ export interface LauncherOptions {
 }
 
 const NOT_LISTENING = `the program does not listen on ${HOST} at the port in $PORT`;
-const IN_BACKGROUND =
-  " before it passed its check. If the program puts itself in the background, turn that off: leave out & and options such as --daemon";
 const NO_HANDLER =
   "a worker was ended by SIGTERM, and may have lost a job. If it stops gracefully on another signal, as programs from PM2 do on SIGINT, set stop-signal";
 const VARIABLE = /\$(?:\{(\w+)\}|(\w+))/g;
@@ -297,15 +295,13 @@ export class SystemLauncher implements Launcher {
     options: TreeOptions,
   ): RunningProcess {
     const { stopSignal, stopTimeoutMs } = program;
+    const startMs = systemClock.nowMs();
     let hasPassed = false;
     const findHint = this.#hintFinder(tree, output);
     return {
       pid: tree.pid,
       port,
-      exited: output.exited.then(async (code) => {
-        const isSuspect = code === 0 && !hasPassed && (port !== undefined || (await tree.members.anyAlive()));
-        return { code, reason: endText(code) + (isSuspect ? IN_BACKGROUND : "") };
-      }),
+      exited: output.exited.then((code) => exitOf(tree, code, { hasPassed, hasPort: port !== undefined, startMs })),
       lastLines: () => output.lastLines(),
       check: async (signal) => {
         let result = await checkOnce(program, { port, options, hasPassed }, signal);
@@ -315,10 +311,10 @@ export class SystemLauncher implements Launcher {
         return hasPassed || port === undefined ? result : await findHint(port, result);
       },
       stop: async () => {
-        const startMs = systemClock.nowMs();
+        const signalMs = systemClock.nowMs();
         const code = await tree.stop(stopSignal);
         if (port === undefined && stopSignal === "SIGTERM" && code === codeOfSignal(stopSignal)) this.#note(NO_HANDLER);
-        if (systemClock.nowMs() - startMs < stopTimeoutMs) return;
+        if (systemClock.nowMs() - signalMs < stopTimeoutMs) return;
         this.#log(
           `pid ${tree.pid} did not end within ${durationText(stopTimeoutMs)} after ${stopSignal}, and was killed`,
         );
@@ -337,7 +333,7 @@ export class SystemLauncher implements Launcher {
       nextLookMs = systemClock.nowMs() + LOOK_MS;
       const sockets = await tree.members.sockets();
       const own = (await readListeners()).filter(({ inode }) => sockets.has(inode));
-      const text = misplacedText(own, port);
+      const text = misplacedText(own, port) ?? (own.length === 0 ? await unixSocketText(sockets) : undefined);
       if (text === hint?.text) return;
       hint = text === undefined ? undefined : { text, output: output.lastLines() };
       if (text !== undefined) this.#log(`pid ${tree.pid} does not pass its check: ${text}`);
@@ -462,15 +458,6 @@ function unknownResult({ message }: Error): CheckResult {
 
 function sealedNames(variables: Variables): string[] {
   return Object.keys(variables).filter((name) => isSealed(variables[name]!));
-}
-
-/**
- * Describes an exit code. Shells and npm report the signal that ended their program as a code above 128, so such a code is
- * described as that signal.
- */
-function endText(code: number): string {
-  const signal = (Object.keys(constants.signals) as NodeJS.Signals[]).find((name) => codeOfSignal(name) === code);
-  return signal === undefined ? `exited with code ${code}` : `was ended by ${signal}`;
 }
 
 function isFolder(path: string): boolean {

@@ -76,8 +76,9 @@ export class TreeStopper {
     this.#killAfter(this.#graceMs);
     while (plan.receivers.length > 0) {
       await waitForEnd(plan.receivers);
-      await this.#linger(plan, programSignal);
       const left = new Set(plan.waiting.map(identityOf));
+      await this.#endOrphans(left);
+      await this.#linger(plan, programSignal);
       plan = await this.#signalBelow((member) => left.has(identityOf(member)), programSignal, true);
     }
     await this.signal("SIGTERM");
@@ -88,6 +89,16 @@ export class TreeStopper {
     const plan = planSignal(members, isRoot, endsShells);
     for (const { pid } of plan.receivers) send(pid, signal);
     return plan;
+  }
+
+  /** Ends the processes that the program has left behind, while a command that reads their output still runs. */
+  async #endOrphans(spared: ReadonlySet<string>): Promise<void> {
+    if (spared.size === 0) return;
+    const pids = new Set((await patiently(() => this.#members.describe("SIGTERM"))).map(({ pid }) => pid));
+    const isOrphan = (member: Member): boolean => !pids.has(member.parent) && !spared.has(identityOf(member));
+    await waitForEnd(
+      (await this.#signalBelow((member) => pids.has(member.pid) && isOrphan(member), "SIGTERM")).receivers,
+    );
   }
 
   /** Lets the rest of a shell command finish, unless it is a loop that starts the program again. */

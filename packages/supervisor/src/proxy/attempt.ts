@@ -53,7 +53,7 @@ export class Attempt {
     const { port, pool } = options;
     this.#options = options;
     this.#listener = listener;
-    this.asksKeepAlive = options.mayReuse && pool.isTrusted(port);
+    this.asksKeepAlive = options.mayReuse && pool.admitsGet(port);
     const idle = this.asksKeepAlive ? pool.take(port) : undefined;
     this.#isReused = idle !== undefined;
     this.#state = this.#isReused ? "awaiting-reply" : "connecting";

@@ -2,8 +2,8 @@
 import type { Clock, Timer } from "@dister/types";
 
 export interface CapacityOptions {
-  /** Returns the present limits. It is called for each new connection. */
-  readonly limits: () => CapacityLimits;
+  /** Returns the present limits. It is called for each new connection, and once a second. */
+  readonly limits: (connectionCount: number) => CapacityLimits;
   readonly log: (line: string) => void;
   /** Called when a connection has closed or has become long-lived. */
   readonly onChange?: () => void;
@@ -48,6 +48,7 @@ const RESERVED_FILES = { share: 0.5, countMax: 2_048 };
 const SIZE_CLASSES = [0, 2 << 10, 8 << 10, 24 << 10, Number.POSITIVE_INFINITY];
 /** The share of the bytes from which the buffers count as tight. */
 const TIGHT_SHARE = 1 / 8;
+const SWEEP_MS = 1_000;
 const LOG_PAUSE_MS = 60_000;
 
 /** Returns the limits for a process that can have this many open files. */
@@ -70,14 +71,14 @@ export class Capacity {
   /** For each size class: its slots in the order in which they have entered it, and the sum of their bytes. */
   readonly #classes = SIZE_CLASSES.map((bytesMax) => ({ bytesMax, slots: new Set<Slot>(), heldBytes: 0 }));
   #heldBytes = 0;
-  /** Set while there are connections. It fires no later than the time limit of the oldest waiting one. */
+  /** Set while there are connections. */
   #timer: Timer | undefined;
   #quietUntilMs = 0;
 
   constructor(clock: Clock, options: CapacityOptions) {
     this.#clock = clock;
     this.#options = options;
-    this.#limits = options.limits();
+    this.#limits = options.limits(0);
   }
 
   /** The number of open connections. */
@@ -97,14 +98,10 @@ export class Capacity {
 
   /** Returns the slot of a new connection, which is `waiting`. If the proxy is full, another connection is evicted first. */
   admit(evict: Slot["evict"]): Slot {
-    this.#limits = this.#options.limits();
-    while (this.count >= this.#limits.connectionCount) {
-      this.#note(`${this.count} connections are open, which is the limit. The longest stuck ones are closed`);
-      this.#evict(this.#longestStuck, "crowded");
-    }
+    this.#makeRoom(1);
     const slot: Slot = { activity: "waiting", sinceMs: this.#clock.nowMs(), heldBytes: 0, evict };
     this.#slots.waiting.add(slot);
-    this.#timer ??= this.#clock.setTimer(CALLER_IDLE_MS, () => this.#expire());
+    this.#timer ??= this.#clock.setTimer(SWEEP_MS, () => this.#sweep());
     return slot;
   }
 
@@ -167,15 +164,23 @@ export class Capacity {
     slot.heldBytes = heldBytes;
   }
 
-  #expire(): void {
-    const { waiting } = this.#slots;
+  #makeRoom(newCount: number): void {
+    this.#limits = this.#options.limits(this.count);
+    while (this.count + newCount > this.#limits.connectionCount) {
+      this.#note(`${this.count} connections are open, which is the limit. The longest stuck ones are closed`);
+      this.#evict(this.#longestStuck, "crowded");
+    }
+  }
+
+  /** Applies the time limit, and also the limit on connections, because none is admitted while the descriptors are used up. */
+  #sweep(): void {
     const nowMs = this.#clock.nowMs();
-    const overdue = [...waiting].filter(({ sinceMs }) => nowMs - sinceMs >= CALLER_IDLE_MS);
-    for (const slot of overdue) this.#evict(slot, "timeout");
-    if (this.count === 0) return;
-    // Look at most once a second, because each look visits all waiting connections.
-    const dueMs = (first(waiting)?.sinceMs ?? nowMs) + CALLER_IDLE_MS;
-    this.#timer = this.#clock.setTimer(Math.max(1_000, dueMs - nowMs), () => this.#expire());
+    for (const slot of this.#slots.waiting) {
+      if (nowMs - slot.sinceMs < CALLER_IDLE_MS) break;
+      this.#evict(slot, "timeout");
+    }
+    this.#makeRoom(0);
+    if (this.count > 0) this.#timer = this.#clock.setTimer(SWEEP_MS, () => this.#sweep());
   }
 
   #evict(slot: Slot, cause: Parameters<Slot["evict"]>[0]): void {

@@ -7,6 +7,8 @@ import type { ProgramSocket } from "./sockets.ts";
  * frees a program that gives each connection a thread.
  */
 export const REUSE_PERIOD_MS = 200;
+/** With fewer GETs in a period, new connections cost little, and are safe from any program. */
+export const BUSY_GET_COUNT = 40;
 
 /**
  * What is known about the process at a port. A process is in none of the states until its first reply with a `Connection` header.
@@ -23,6 +25,8 @@ export class IdlePool {
   /** The connections that have been opened for reuse in the present period. */
   #young = new WeakSet<ProgramSocket>();
   #timer: Timer | undefined;
+  /** The GETs since `sinceMs`, which lies at most one period back, and whether the period before was busy. */
+  #load = { sinceMs: Number.NEGATIVE_INFINITY, getCount: 0, wasBusy: false };
   readonly #onStrayBytes: (this: ProgramSocket) => void;
 
   constructor(clock: Clock) {
@@ -33,8 +37,16 @@ export class IdlePool {
     };
   }
 
-  isTrusted(port: number): boolean {
-    return this.#trust.get(port) === "trusted";
+  /** Counts a GET, and returns whether it should ask its process to keep the connection alive. */
+  admitsGet(port: number): boolean {
+    const nowMs = this.#clock.nowMs();
+    const { sinceMs, getCount } = this.#load;
+    if (nowMs - sinceMs >= REUSE_PERIOD_MS) {
+      const wasBusy = getCount >= BUSY_GET_COUNT && nowMs - sinceMs < 2 * REUSE_PERIOD_MS;
+      this.#load = { sinceMs: nowMs, getCount: 0, wasBusy };
+    }
+    const isBusy = ++this.#load.getCount > BUSY_GET_COUNT || this.#load.wasBusy;
+    return isBusy && this.#trust.get(port) === "trusted";
   }
 
   /** Has no effect on a process that is distrusted. */
@@ -55,7 +67,7 @@ export class IdlePool {
 
   /** Takes over a connection whose reply is complete, and closes it if it may not be used again. */
   put(socket: ProgramSocket): void {
-    if (!this.#young.has(socket) || !this.isTrusted(socket.port)) return void socket.destroy();
+    if (!this.#young.has(socket) || this.#trust.get(socket.port) !== "trusted") return void socket.destroy();
     socket.on("data", this.#onStrayBytes).on("end", destroy).resume();
     const idle = this.#idle.get(socket.port) ?? [];
     idle.push(socket);

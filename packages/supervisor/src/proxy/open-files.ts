@@ -1,21 +1,24 @@
 import { readFileSync } from "node:fs";
 import type { Clock } from "@dister/types";
-import { CAPACITY, type CapacityLimits, capacityFor } from "./capacity.ts";
+import { isShortage } from "../core/blame.ts";
+import { CAPACITY, type CapacityOptions, capacityFor } from "./capacity.ts";
 
-const REREAD_MS = 1_000;
+/** The limit is read again after this time, or when the connections have grown by this number. */
+const REREAD = { afterMs: 500, growthCount: 16 };
 
 /** Returns a function with the limits that fit this process's limit on open files, which `prlimit` can change at any time. */
-export function systemLimits(clock: Clock): () => CapacityLimits {
+export function systemLimits(clock: Clock): CapacityOptions["limits"] {
   let limits = CAPACITY;
-  let dueMs = Number.NEGATIVE_INFINITY;
-  return () => {
-    if (clock.nowMs() < dueMs) return limits;
-    dueMs = clock.nowMs() + REREAD_MS;
+  let last = { atMs: Number.NEGATIVE_INFINITY, count: 0 };
+  return (count) => {
+    if (clock.nowMs() < last.atMs + REREAD.afterMs && count < last.count + REREAD.growthCount) return limits;
+    last = { atMs: clock.nowMs(), count };
     try {
       const soft = /^Max open files +(\d+)/m.exec(readFileSync("/proc/self/limits", "utf8"))?.[1];
       limits = soft === undefined ? CAPACITY : capacityFor(Number(soft));
-    } catch {
-      // The last limits stay on a system without /proc, and while no descriptor is free.
+    } catch (error) {
+      // If no descriptor is left even for this file, half of the connections must go. Otherwise the system has no /proc.
+      limits = isShortage(error) ? { ...CAPACITY, connectionCount: Math.max(1, count >> 1) } : CAPACITY;
     }
     return limits;
   };

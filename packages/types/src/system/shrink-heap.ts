@@ -17,4 +17,6 @@ export function shrinkHeap(): void {
 export function keepHeapSmall(): void {
   setFlagsFromString("--semi-space-growth-factor=1");
   setFlagsFromString("--heap-growing-percent=25");
+  // On a busy machine, the thread that frees dead buffers falls behind.
+  setFlagsFromString("--no-concurrent-array-buffer-sweeping");
 }

@@ -3,11 +3,12 @@
 
 import { readFileSync } from "node:fs";
 import { request } from "node:http";
+import { connect } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { startTestCluster, type TestCluster } from "@dister/daemon/testing";
-import { Child, reservePort } from "@dister/testing/system";
+import { Child, reservePort, until } from "@dister/testing/system";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { ATTACKS } from "./attacker.ts";
 import { Site } from "./site.ts";
@@ -85,6 +86,21 @@ describe.runIf(process.platform === "linux")("ordinary callers lose no request",
     await expectUnharmed(shop, name);
   });
 });
+
+test.runIf(process.platform === "linux")(
+  "if idle connections already fill the open files, the proxy recovers, and blames no process",
+  async () => {
+    const { site, port } = await startShop();
+    const idle = Array.from({ length: 600 }, () => connect(port, "127.0.0.1").on("error", () => {}));
+    onTestFinished(() => void idle.map((socket) => socket.destroy()));
+    expect(await call(port, "")).toBeUndefined();
+    await site.execute(["prlimit", "--nofile=256", `--pid=${site.pid}`]);
+    await until(async () => (await call(port, "")) === undefined);
+    expect((await callUntil(port, sleep(5_000))).failures).toEqual([]);
+    expect(site.log).not.toContain("fails its check");
+    await site.stop();
+  },
+);
 
 test("a GET that crashes its process ends only that process, and the other callers stay served", async () => {
   const { site, port } = await startShop();

@@ -134,7 +134,7 @@ export class SimulatedProcess implements RunningProcess {
     this.defectEndMs = world.nowMs + (durationMs ?? Number.POSITIVE_INFINITY);
     this.isAtFault ||= defect !== "failing";
     if (defect === "exited")
-      return parent.host.defer(() => this.#exit.resolve({ code: 1, reason: "exited with code 1" }));
+      return parent.host.defer(() => this.#exit.resolve({ isClean: false, reason: "exited with code 1" }));
     if (durationMs === undefined) return;
     world.simulation.after(durationMs, `${this.name} recovers`, () => {
       if (this.state === defect) this.state = "working";
@@ -148,7 +148,7 @@ export class SimulatedProcess implements RunningProcess {
     this.state = "exited";
     this.isAtFault = true;
     this.defectEndMs = Number.POSITIVE_INFINITY;
-    parent.host.defer(() => this.#exit.resolve({ code: 0, reason: "exited with code 0" }));
+    parent.host.defer(() => this.#exit.resolve({ isClean: true, reason: "exited with code 0" }));
   }
 
   async check(signal: AbortSignal): Promise<CheckResult> {
@@ -170,6 +170,6 @@ export class SimulatedProcess implements RunningProcess {
     this.state = "exited";
     this.isGone = true;
     this.defectEndMs = Math.min(this.defectEndMs, world.nowMs);
-    this.#exit.resolve({ code: 143, reason: "was ended by SIGTERM" });
+    this.#exit.resolve({ isClean: false, reason: "was ended by SIGTERM" });
   }
 }

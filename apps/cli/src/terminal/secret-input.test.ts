@@ -15,7 +15,8 @@ async function type(...pieces: string[]): Promise<string[]> {
     stdin.write(piece);
     await vi.advanceTimersByTimeAsync(100);
   }
-  await vi.runAllTimersAsync();
+  // Quick tests share a process, so a loop that another test has left could keep `runAllTimersAsync` from ending.
+  await vi.advanceTimersByTimeAsync(5_000);
   return [await reading, printed.join("")];
 }
 

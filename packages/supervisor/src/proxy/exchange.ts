@@ -5,7 +5,7 @@ import type { Capacity } from "./capacity.ts";
 import { interimText, lastHeader, nextBytes, replyText } from "./headers.ts";
 import type { IdlePool } from "./idle-pool.ts";
 import { BadMessage, type ReplyHead } from "./message-head.ts";
-import type { MessageReader } from "./message-reader.ts";
+import { joined, type MessageReader } from "./message-reader.ts";
 import { isEventStream, type RequestTraits } from "./request-traits.ts";
 import type { RetryCause, RoutedRequest, Router } from "./router.ts";
 import { isBlocked, type ProgramSocket, setPaused } from "./sockets.ts";
@@ -193,7 +193,7 @@ export class Exchange implements RoutedRequest, AttemptListener {
     this.#head = "";
     if (!this.#prolong()) return;
     attempt.detach();
-    socket.write(Buffer.concat([Buffer.from(interimText(reply), "latin1"), attempt.reader.readRest()]));
+    socket.write(joined([Buffer.from(interimText(reply), "latin1"), attempt.reader.readRest()]));
     this.#caller.tunnel(attempt.socket);
   }
 

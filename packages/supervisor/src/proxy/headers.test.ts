@@ -88,6 +88,19 @@ test("chunks lose their extensions, and trailers cannot smuggle a host, a caller
   expect(String(nextBytes("head ", reader, true))).toBe("head a\r\nx123456789\r\n0\r\nX-Sum: 7\r\n\r\n");
 });
 
+test("the bytes for a caller keep no larger block of memory alive", () => {
+  for (const [head, isChunked] of [
+    ["head", true],
+    ["", false],
+  ] as const) {
+    const reader = new MessageReader("lenient");
+    reader.startBody("chunked");
+    reader.push(Buffer.from("1\r\na\r\n1\r\nb\r\n"));
+    const bytes = nextBytes(head, reader, isChunked);
+    expect(bytes.buffer.byteLength).toBe(bytes.length);
+  }
+});
+
 test("an interim reply keeps the bytes of its headers", () => {
   const lines = ["HTTP/1.1 103 Hints", "A: \xe9", "B: 2"];
   expect(interimText(parseReply(lines, "GET"))).toBe(`${lines.join("\r\n")}\r\n\r\n`);

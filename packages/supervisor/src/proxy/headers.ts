@@ -107,7 +107,7 @@ export function nextBytes(head: string, reader: MessageReader, isChunked: boolea
   const before = isChunk ? `${head}${data.length.toString(16)}\r\n` : head;
   const after = (isChunk ? "\r\n" : "") + (isChunked && reader.isBodyComplete ? lastChunk(reader.takeTrailers()) : "");
   if (before === "" && after === "") return data;
-  const bytes = Buffer.allocUnsafe(before.length + data.length + after.length);
+  const bytes = Buffer.allocUnsafeSlow(before.length + data.length + after.length);
   bytes.write(before, "latin1");
   bytes.set(data, before.length);
   if (after !== "") bytes.write(after, before.length + data.length, "latin1");

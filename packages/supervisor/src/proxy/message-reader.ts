@@ -18,6 +18,17 @@ const LF = 10;
 
 export const NO_BYTES: Buffer = Buffer.alloc(0);
 
+/**
+ * Copies bytes into memory of their own. Node.js would cut a small buffer from a large shared block, and a slow caller would keep
+ * that whole block alive without being charged for it.
+ */
+export function joined(parts: readonly Buffer[]): Buffer {
+  const bytes = Buffer.allocUnsafeSlow(parts.reduce((sum, { length }) => sum + length, 0));
+  let at = 0;
+  for (const part of parts) at += part.copy(bytes, at);
+  return bytes;
+}
+
 /** What the reader expects next in a body. A body without chunks has only `data`. */
 type BodyPart = "data" | "chunk-line" | "chunk-end" | "trailers" | "nothing";
 
@@ -103,7 +114,7 @@ export class MessageReader {
       if (this.#expected === "data") parts.push(this.#readData());
       else this.#readFraming();
     }
-    return parts.length > 1 ? Buffer.concat(parts) : (parts[0] ?? NO_BYTES);
+    return parts.length > 1 ? joined(parts) : (parts[0] ?? NO_BYTES);
   }
 
   /** Returns the trailers of a complete body, and forgets them. */

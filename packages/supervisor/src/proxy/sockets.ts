@@ -2,6 +2,7 @@
 import { type ServerOpts, Socket, type SocketConstructorOpts } from "node:net";
 import { isShortage } from "../core/blame.ts";
 import type { Capacity, Slot } from "./capacity.ts";
+import { joined } from "./message-reader.ts";
 
 type Written = (error?: Error | null) => void;
 
@@ -60,7 +61,7 @@ export class ProgramSocket extends Socket {
 }
 
 function receive(this: Socket, count: number): boolean {
-  this.emit("data", Buffer.from(SHARED_READ_BUFFER.subarray(0, count)));
+  this.emit("data", joined([SHARED_READ_BUFFER.subarray(0, count)]));
   return true;
 }
 

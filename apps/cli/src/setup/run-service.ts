@@ -24,7 +24,7 @@ import {
   unitName,
   unitPaths,
 } from "./run-unit.ts";
-import { listenLines, markPaths, PORT_UNIT, PORT_UNIT_TEXT, socketUnitText } from "./socket-unit.ts";
+import { listenLines, MARKS, markPaths, PORT_UNIT, PORT_UNIT_TEXT, socketUnitText } from "./socket-unit.ts";
 import { hasSystemd, System } from "./system.ts";
 import { updateUnitKeys } from "./unit-keys.ts";
 import { removeUserFolder } from "./user-folders.ts";
@@ -151,7 +151,7 @@ export class RunService {
       await this.#removeSocket(unit);
       machine.remove(unitPaths(unit).unit);
     }
-    if (installedUnits().length === 0) machine.remove(PORT_PATH);
+    if (installedUnits().length === 0) for (const path of [PORT_PATH, MARKS]) machine.remove(path);
     if (installedUnits().length === 0 && exists(DRAIN_PATH)) {
       await system.run("systemctl", ["stop", DRAIN_UNIT]);
       machine.remove(DRAIN_PATH);

@@ -15,7 +15,7 @@ export const PORT_CLOSED_VARIABLE = "DISTER_PORT_CLOSED";
 export const PORT_UNIT = "disterd-port@.service";
 
 /** Only root can write here, and a reboot empties it. */
-const MARKS = "/run/disterd-port";
+export const MARKS = "/run/disterd-port";
 
 /** Returns the name under which systemd passes the sockets of an address. It cannot contain a colon. */
 export function socketName(host: string, port: number): string {

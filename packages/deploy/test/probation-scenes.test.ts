@@ -100,6 +100,18 @@ describe("a good version", () => {
     expect([(await site.read()).verdict?.status, site.runs]).toEqual(["passed", "v2 v2 | v2 v2"]);
   });
 
+  test("does not pass early if the clock of the deploy was a day behind those of the machines", async () => {
+    const site = await Site.running(1);
+    const clock = {
+      nowMs: () => site.clock.nowMs(),
+      wallMs: () => site.clock.wallMs() - PROBATION.maxMs,
+      setTimer: site.clock.setTimer.bind(site.clock),
+    };
+    await site.deploy({ release: "v2" }, { clock });
+    await site.pass(5);
+    expect((await site.read()).probation).toBeDefined();
+  });
+
   test("is not undone by an outage, and raises no alarm", async () => {
     const shop = await Shop.onProbation();
     shop.dead = ["v1", "v2"];

@@ -333,6 +333,13 @@ describe("the visitors", () => {
     expect(scene.failure).toEqual(text && { ...reason(text), isDoubt: true });
   });
 
+  test("must send the least number of requests even if the canaries were skipped", () => {
+    const actors = { a: { report: { canCompare: false, traffic: traffic({ new: { requests: 1, errors: 0 } }) } } };
+    const scene = new Scene(`${CANARIES}, switch 100%`, actors, { minRequests: 600 });
+    scene.play();
+    expect(scene.failure).toEqual({ ...reason("and at least 600 are required"), isDoubt: true });
+  });
+
   test("extend the soak of the canaries while a request may still turn out to hang", () => {
     const overdue = { report: { traffic: traffic({ overdue: 1 }) } };
     expect(new Scene(CANARIES, { a: overdue, b: counted(500, "api") }).play()).toBe(134);

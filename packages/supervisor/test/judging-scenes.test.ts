@@ -173,6 +173,17 @@ test("a switch ends although its standby has begun to fail", async () => {
   expect(supervisor.status.trial?.step).toBe("switch");
 });
 
+test("an outage that ends just at the switch does not cost the older pages their process", async () => {
+  const { want, pass, make, trial, route } = await beforeTrial({ count: 1 });
+  await want({ ...trial, step: "compare" }, 3);
+  make("v1", "fails");
+  await pass(10);
+  await want(trial, 1);
+  make("v1", "works");
+  await pass(3);
+  expect(route().pair).toMatchObject({ oldPorts: [1], newPorts: [2], share: 1 });
+});
+
 describe.for(["compare", "switch"] as const)("at the step %s, a trial", (step) => {
   async function onTrial() {
     const scene = await beforeTrial({ count: 1 });

@@ -222,10 +222,12 @@ describe("a standby", () => {
     expect(route()).toMatchObject({ ports: [3, 4], pair: { oldPorts: [2], newPorts: [3, 4] } });
   });
 
-  test("is not kept from a process that fails", async () => {
+  test("is not kept from a process that has never passed its check", async () => {
     const { want, launcher, pass, trial } = await withTrial({ count: 1 });
-    launcher.running[0]!.become("fails");
-    await pass(3);
+    launcher.scripts["v1"] = { behavior: "fails" };
+    launcher.running[0]!.become("exits");
+    await pass(70);
+    expect(launcher.releases).toBe("v1");
     await want(trial, 2);
     expect(launcher.releases).toBe("v2");
   });

@@ -298,6 +298,14 @@ describe("a missing asset", () => {
   });
 });
 
+test("a page without a cookie gets a route that only the new version has, because its browser may refuse cookies", () => {
+  const { send } = duringTrial({ share: 1, unmarkedPages: "old" });
+  expect(send("GET /reviews", CALL, 404, 200)).toEqual([OLD, NEW]);
+  expect(send("GET /reviews", LINK, 200)).toEqual([NEW]);
+  expect(send("GET /reviews", [...CALL, cookieOf("old")], 404), "a page that is known to be old").toEqual([OLD]);
+  expect(send("POST /reviews", CALL, 404), "a request that must not be repeated").toEqual([OLD]);
+});
+
 describe("after an undo, a new process", () => {
   function undone(ports = [OLD]): Stage {
     const stage = duringTrial();

@@ -47,6 +47,8 @@ export class ProbationJudge {
   #now: Now | undefined;
   /** Present unless it is idle. */
   #session: { readonly runId: string; readonly end: AbortController } | undefined;
+  /** When this machine has first seen the latest probation. The version's own time comes from another clock, which may be wrong. */
+  #firstSeen: { readonly runId: string; readonly wallMs: number } | undefined;
   /** The notices of a write whose outcome is unknown. They wait until the watch shows that it was applied. */
   #unconfirmed: { readonly notices: readonly Notice[]; readonly isStored: (now: Now) => boolean } | undefined;
 
@@ -63,11 +65,18 @@ export class ProbationJudge {
       for (const notice of this.#unconfirmed.notices) this.#options.onNotice(notice);
       this.#unconfirmed = undefined;
     }
+    if (now?.probation !== undefined && now.probation.runId !== this.#firstSeen?.runId)
+      this.#firstSeen = { runId: now.probation.runId, wallMs: this.#parts.clock.wallMs() };
     const runId = now?.trialIndex === 0 && !this.#options.signal.aborted ? now.probation?.runId : undefined;
     if (runId === this.#session?.runId) return;
     this.#session?.end.abort();
     this.#session = runId === undefined ? undefined : { runId, end: new AbortController() };
     if (this.#session !== undefined) void this.#persist(this.#session.end.signal);
+  }
+
+  /** Only the wall clock counts the time in which a machine was suspended. */
+  get #knownMs(): number {
+    return Math.max(0, this.#parts.clock.wallMs() - this.#firstSeen!.wallMs);
   }
 
   async #persist(signal: AbortSignal): Promise<void> {
@@ -81,11 +90,10 @@ export class ProbationJudge {
   }
 
   async #judgeUnderLock(signal: AbortSignal): Promise<undefined> {
-    const { client, clock } = this.#parts;
+    const { client } = this.#parts;
     const { service, id, ttlMs } = this.#options;
     // After the longest probation, any instance ends it. So a stolen token cannot keep it open by holding the lock.
-    const leftMs = Date.parse(this.#now!.head!.current.at) + PROBATION.maxMs - clock.wallMs();
-    const waitMs = Math.max(0, Math.min(leftMs, PROBATION.maxMs));
+    const waitMs = Math.max(0, PROBATION.maxMs - this.#knownMs);
     const lock = await client
       .lock(deployKeys(service).turns + LOCK, { value: id, ttlMs, waitMs, signal })
       .catch((error: unknown) => {
@@ -111,7 +119,7 @@ export class ProbationJudge {
         own = { probation: now.probation!, index: now.probationIndex, writtenMs: now.probation!.elapsedMs };
       const elapsedMs = Math.round(Math.min(clock.nowMs() - lastMs, 2 * STEP_MS_MAX));
       lastMs = clock.nowMs();
-      const look = { counts: reports(own.probation.runId), elapsedMs, wallMs: clock.wallMs() };
+      const look = { counts: reports(own.probation.runId), elapsedMs, knownMs: this.#knownMs, wallMs: clock.wallMs() };
       const { probation, verdict, isNews } = probationStep(head, own.probation, look);
       if (verdict !== undefined || isNews || probation.elapsedMs - own.writtenMs >= WRITE_MS) {
         const alarms = probation.alarms.slice(own.probation.alarms.length);

@@ -18,6 +18,8 @@ export interface ProbationLook {
   readonly counts: readonly TypedCounts[];
   /** The whole milliseconds since the last step. */
   readonly elapsedMs: number;
+  /** The milliseconds since this machine has first seen the probation. No token can change that, unlike the record. */
+  readonly knownMs: number;
   readonly wallMs: number;
 }
 
@@ -69,7 +71,7 @@ export function probationStep(head: Head, before: Probation, look: ProbationLook
   };
 
   const ended = { runId: before.runId, at: new Date(look.wallMs).toISOString(), alarms: probation.alarms };
-  const isOverdue = Math.max(elapsedMs, look.wallMs - Date.parse(head.current.at)) >= PROBATION.maxMs;
+  const isOverdue = Math.max(elapsedMs, look.knownMs) >= PROBATION.maxMs;
   const isNews = visibleText(probation) !== visibleText(before);
   if (harm !== undefined && canUndo && !isOverdue)
     return { probation, isNews, verdict: { ...ended, status: "rejected", failure: failureOf(harm, counts, names) } };

@@ -286,7 +286,8 @@ function isSoaked(state: RolloutState, instances: readonly RunningInstance[]): b
   const { step: present } = state.stages[state.at]!;
   const overtimeMs = passedMs - unconfirmedMs! - soakOf(rules.soakMs, present);
   const counts = judgedCounts(instances, rules.version.runId);
-  const shortage = present === "compare" ? requestShortage(counts, rules.minRequests) : undefined;
+  // The limit also holds up the commit, because the canaries may have been skipped.
+  const shortage = rules.terms && requestShortage(counts, rules.minRequests);
   const isWaiting = inquiry.open.length > 0 || counts.some((one) => one.counts.overdue > 0) || shortage !== undefined;
   const isLastSwitch = !state.stages
     .slice(state.at + 1)

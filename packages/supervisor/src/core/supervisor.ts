@@ -293,7 +293,8 @@ export class Supervisor {
     const extra = others.filter(({ standby, successor }) => standby ?? successor);
     const isLast = waiting.length === 0 || waiting.length + extra.length < this.#maxSurge(this.#target!);
     const isWanted = (this.#target!.isTrial || this.#isFormer(old)) && isLast && (seat.number > 1 || this.#count === 1);
-    if (!isWanted || old.state !== "serving" || old.version.isTrial) return this.#retire(seat, old);
+    // A process that fails its check stays too, because it may only be waiting for the end of an outage.
+    if (!isWanted || !old.hasPassed || old.version.isTrial) return this.#retire(seat, old);
     seat.standby = old;
     seat.current = undefined;
   }

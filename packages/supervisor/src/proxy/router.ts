@@ -50,7 +50,7 @@ interface Progress {
   waitingSinceMs?: number | undefined;
   /** True if the request was sent to a process that gets no ordinary requests, such as a canary or a standby. */
   isDetour?: boolean;
-  /** True if this request for a static file has got a 404, and has already been repeated at the other version. */
+  /** True if this request has got a 404, and has already been repeated at the other version. */
   hasCrossed?: boolean;
   /** True once it has failed, and was repeated at another process. */
   wasRescued?: boolean;
@@ -203,7 +203,8 @@ export class Router implements Traffic, Counting<SavedTable> {
     if (this.#observer.isFailure(answer.status)) {
       if (this.failed(request)) return false;
     } else if (seen !== undefined) this.#observer.answered(seen, answer, this.#clock.nowMs());
-    if (answer.status === 404 && request.kind === "asset" && this.#tryOtherVersion(request, progress)) return false;
+    const mayBeMisplaced = request.kind === "asset" || (request.kind === "repeatable" && seen?.assignment.isGuess);
+    if (answer.status === 404 && mayBeMisplaced && this.#tryOtherVersion(request, progress)) return false;
     progress.isError = answer.status >= 500;
     progress.waitingSinceMs = undefined;
     return true;
@@ -310,7 +311,7 @@ export class Router implements Traffic, Counting<SavedTable> {
     return rescuer;
   }
 
-  /** Repeats a request for a static file at the other version, because a file with a hash in its name exists in only one. */
+  /** Repeats a request at the other version, because a file with a hash in its name, or a new route, exists in only one. */
   #tryOtherVersion(request: RoutedRequest, progress: Progress): boolean {
     const { newPorts = [], oldPorts = [] } = this.#pair ?? {};
     // The process may have been replaced since the request began, and is then in neither list.

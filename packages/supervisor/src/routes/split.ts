@@ -30,6 +30,8 @@ export interface Assignment {
   readonly visitor?: number | undefined;
   /** The version that its valid cookie names. */
   readonly cookieSide?: Side | undefined;
+  /** Only the lack of a cookie says that its page is an old one. The browser may also have refused the cookie of a new page. */
+  readonly isGuess?: boolean | undefined;
 }
 
 /** The state of the comparison when a request arrives. */
@@ -72,7 +74,8 @@ export class Split {
     const known = cookieSide === undefined ? undefined : cookie;
     const pageSide = cookieSide ?? (hasCookies && isFromPage ? pair.unmarkedPages : undefined);
     const round = known?.round === moment.round ? moment.round : 0;
-    const staying = { side: pageSide, round, visitor: known?.visitor, cookieSide };
+    const isGuess = cookieSide === undefined && pageSide === "old" && pair.share > 0;
+    const staying = { side: pageSide, round, visitor: known?.visitor, cookieSide, isGuess };
     if (!hasCookies || !isPageLoad) return pageSide === undefined ? this.#draw(arrival, pair, moment) : staying;
 
     const visitor = known?.visitor ?? Math.floor(this.#rng.next() * 2 ** 32);

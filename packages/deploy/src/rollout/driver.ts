@@ -52,6 +52,8 @@ export interface RolloutProgress {
 /** Milliseconds after the death of the driver until the instances return to the stored version. */
 export const TRIAL_TTL_MS = 10_000;
 const POLL_MS = 200;
+/** During a soak, the instances report only once a second. */
+const SOAK_POLL_MS = 500;
 
 /**
  * One rollout, from its first write to its last.
@@ -154,7 +156,8 @@ export class RolloutDriver {
       if (ended !== undefined) return ended;
       this.#showProgress();
       // Pause longer if the look was slow, so that polling a large service does not keep a node busy.
-      await context.pause(Math.min(Math.max(POLL_MS, clock.nowMs() - startMs), STEP_MS_MAX / 2));
+      const pauseMs = Math.max(this.#state.phase === "soaking" ? SOAK_POLL_MS : POLL_MS, clock.nowMs() - startMs);
+      await context.pause(Math.min(pauseMs, STEP_MS_MAX / 2));
     }
   }
 

@@ -102,6 +102,13 @@ test("--wait --json prints one document with the rejection, and no variable", as
   expect(waiting.out + status.out).not.toContain('"A"');
 });
 
+test("rollout status does not say that a rejected version runs", async () => {
+  await (await onProbation("rejected")).end({ status: "rejected", failure: HARM });
+  const status = await outputOf("rollout", "status", "rejected");
+  expect(status).toContain(`rejected: ${HARM.reason}`);
+  expect(status).not.toContain("done: ");
+});
+
 test("Ctrl-C ends only the waiting, and a rollback ends the probation; both exit with 11", async () => {
   const probation = await onProbation("left");
   const interrupted = await probation.wait();

@@ -20,7 +20,7 @@ export {
 export { type ScaleResult, scale } from "./changes/scale.ts";
 export type { Destination } from "./changes/way-back.ts";
 export { DOUBT_MS } from "./judge/judge.ts";
-export { type RouteSummary, type Summary, summaryOf } from "./judge/summary.ts";
+export { partText, type RouteSummary, type Summary, summaryOf } from "./judge/summary.ts";
 export {
   type Application,
   applicationOf,
@@ -42,6 +42,7 @@ export {
 export { OLD_PAGES_MS, PROBATION, type Probation, type Verdict } from "./records/probation.ts";
 export { namesText, type Problem, problemsOf } from "./records/problems.ts";
 export { type InstanceReport, judgedCounts, PROCESSES_CHECK, parseReport, type TrialReport } from "./records/report.ts";
+export { expectAdvice, type Retry, recordedCommand } from "./records/retry.ts";
 export {
   currentStage,
   type Rollout,

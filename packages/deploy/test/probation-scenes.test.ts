@@ -112,6 +112,19 @@ describe("a good version", () => {
     expect((await site.read()).probation).toBeDefined();
   });
 
+  test("is not said to work at a route that has always failed", async () => {
+    const shop = new Shop(await Site.running(1));
+    shop.badCheckouts = ["v1", "v2"];
+    await shop.site.pass(30);
+    await shop.site.deploy({ release: "v2" });
+    await shop.site.pass(20);
+    const { routes } = probationSummary(await shop.site.read())!;
+    expect(routes.map(({ route, state }) => `${route} ${state}`).sort()).toEqual([
+      "GET / works",
+      "POST /checkout broken",
+    ]);
+  });
+
   test("is not undone by an outage, and raises no alarm", async () => {
     const shop = await Shop.onProbation();
     shop.dead = ["v1", "v2"];
@@ -238,7 +251,7 @@ describe("a version that breaks a page after its commit", () => {
     await site.pass(200);
     expect([site.runs, shop.notices]).toEqual(["v2 v2 | v2 v2", ["alarm POST /checkout"]]);
     expect(await site.problems()).toContainEqual(
-      expect.stringContaining("shop may be broken in v2 (#2): POST /checkout"),
+      expect.stringMatching(/^shop may be broken in v2 \(#2\): .*POST \/checkout/),
     );
     expect(site.machines[0]!.launcher.started.length - startCount).toBe(options.probation ? 0 : 1);
   });

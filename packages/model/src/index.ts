@@ -15,7 +15,7 @@ export { type Backoff, backoffMs, retry, withJitter } from "./basics/retry.ts";
 export { sleep } from "./basics/sleep.ts";
 export { SortedList } from "./basics/sorted-list.ts";
 export { TurnScheduler } from "./basics/turn-scheduler.ts";
-export { bytesText, countText, durationText } from "./basics/units.ts";
+export { bytesText, countText, durationText, numberText } from "./basics/units.ts";
 export {
   DEPLOY_PREFIX,
   deployKeys,

@@ -12,7 +12,14 @@ import type {
   RolloutSettings,
   VerifiedStage,
 } from "@dister/deploy";
-import { type Content, NO_VERSION, pickSettings, ROLLOUT_SETTINGS, versionText } from "@dister/deploy/browser";
+import {
+  type Content,
+  NO_VERSION,
+  pickSettings,
+  type Retry,
+  ROLLOUT_SETTINGS,
+  versionText,
+} from "@dister/deploy/browser";
 import { commandLine, shellQuoted, type Variables } from "@dister/model";
 import { shellCommand, startTree } from "@dister/supervisor/processes";
 import { isDisterError } from "@dister/types";
@@ -26,7 +33,7 @@ import { type Reply, warn } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
 import { changeLines, DRY_RUN, followedReply, shownVersion } from "./change-text.ts";
 import { RolloutDisplay } from "./display.ts";
-import { plainLine, type Retry } from "./failure-text.ts";
+import { plainLine } from "./failure-text.ts";
 import { probationStartLines, termsText } from "./probation-text.ts";
 import { replyAfterProbation } from "./probation-wait.ts";
 import { outcomeText, planText, verdictText } from "./rollout-text.ts";

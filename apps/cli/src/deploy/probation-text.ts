@@ -7,14 +7,16 @@ import {
   PROBATION,
   type ProbationTerms,
   probationSummary,
+  type Retry,
   type RolloutFailure,
+  recordedCommand,
   type Summary,
   versionText,
 } from "@dister/deploy/browser";
-import { commandLine, countText, durationText } from "@dister/model";
+import { commandLine, countText, durationText, numberText } from "@dister/model";
 import { printable } from "../terminal/table.ts";
-import { lastOutputLines, type Retry, recordedCommand, retryLines } from "./failure-text.ts";
-import { coverageLines, numberText, routeTable, suspicionLines, totalsLines } from "./traffic-text.ts";
+import { lastOutputLines, retryLines } from "./failure-text.ts";
+import { coverageLines, routeTable, suspicionLines, totalsLines } from "./traffic-text.ts";
 
 const EFFECTS: Readonly<Record<ProbationTerms["mode"], string>> = {
   undo: "the version is undone if it harms its visitors",

@@ -2,12 +2,18 @@
 
 import type { Client } from "@dister/client";
 import type { Plan } from "@dister/deploy";
-import { type Application, awaitProbation, type Version, versionText, type WaitOptions } from "@dister/deploy/browser";
+import {
+  type Application,
+  awaitProbation,
+  type Retry,
+  type Version,
+  versionText,
+  type WaitOptions,
+} from "@dister/deploy/browser";
 import { commandLine } from "@dister/model";
 import { EXIT, type ExitCode } from "../terminal/exit-code.ts";
 import type { Reply } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
-import type { Retry } from "./failure-text.ts";
 import { probationText, probationVerdictText } from "./probation-text.ts";
 
 /** How the wait for a probation has ended. */

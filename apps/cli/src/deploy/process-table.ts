@@ -10,14 +10,14 @@ import {
   scaledCount,
   type Totals,
 } from "@dister/deploy/browser";
-import { commandLine, durationText } from "@dister/model";
+import { commandLine, durationText, numberText } from "@dister/model";
 import { DisterError } from "@dister/types";
 import { readAllLocally, readLocally } from "../service/applications.ts";
 import type { Reply } from "../terminal/output.ts";
 import type { Column } from "../terminal/table.ts";
 import { tableReply } from "../terminal/table-reply.ts";
 import { probationLine } from "./probation-text.ts";
-import { addressWarnings, numberText } from "./traffic-text.ts";
+import { addressWarnings } from "./traffic-text.ts";
 
 const COLUMNS: readonly Column[] = [
   { title: "Service" },

@@ -8,7 +8,9 @@ import {
   judgedCounts,
   type ProcessReport,
   problemsOf,
+  type Retry,
   type Rollout,
+  recordedCommand,
   type Stage,
   type Summary,
   summaryOf,
@@ -18,7 +20,7 @@ import { countText, durationText, formatDuration } from "@dister/model";
 import { writtenAddress } from "@dister/types";
 import { printable, simpleTable } from "../terminal/table.ts";
 import { timeText } from "../terminal/units.ts";
-import { lastOutputLines, type Retry, recordedCommand, retryLines } from "./failure-text.ts";
+import { lastOutputLines, retryLines } from "./failure-text.ts";
 import { probationText } from "./probation-text.ts";
 import { routeTable, suspicionLines, totalsLines, worseLines } from "./traffic-text.ts";
 
@@ -177,9 +179,10 @@ function stateTexts(rollout: Rollout, application: Application): string[] {
   const isJudgedSince = (probation ?? verdict)?.runId === runId;
   const traffic =
     status === "running" ? liveTraffic(rollout, application) : isJudgedSince ? undefined : rollout.traffic;
+  const isRejected = isJudgedSince && verdict?.status === "rejected";
   const texts = [
     traffic && routeTable(traffic),
-    outcomeText(service, { ...rollout, traffic }),
+    isRejected ? undefined : outcomeText(service, { ...rollout, traffic }),
     probationText(application),
   ];
   return texts.filter((text) => text !== undefined);

@@ -1,11 +1,20 @@
 // The texts of what the proxies have counted for a version. Routes and suspicions come from other machines, so they are escaped.
 
-import { namesText, type RouteSummary, type RunningInstance, type Summary, type Totals } from "@dister/deploy/browser";
-import { countText } from "@dister/model";
+import {
+  namesText,
+  partText,
+  type RouteSummary,
+  type RunningInstance,
+  type Summary,
+  type Totals,
+} from "@dister/deploy/browser";
+import { countText, numberText } from "@dister/model";
 import { formatTable, printable } from "../terminal/table.ts";
 
 /** The most routes or suspicions in one list. */
 const ITEMS_SHOWN = 5;
+const ROUTES_LEGEND = `HARMED counts the visitors whose request went wrong, even if the old version then answered it.
+A verdict has other numbers, because it counts only the visitors of its comparison.`;
 const NGINX_LINE = "proxy_set_header X-Forwarded-For $proxy_add_x_forwarded_for;";
 
 /** Returns a table with the requests and errors of both versions. */
@@ -48,14 +57,15 @@ export function coverageLines({ routes }: Summary): string[] {
 export function routeTable({ routes }: Summary): string | undefined {
   if (routes.length === 0) return undefined;
   const counts = ["VISITORS", "HARMED", "VISITORS BEFORE", "HARMED BEFORE"];
-  return formatTable(
+  const table = formatTable(
     [{ title: "ROUTE" }, { title: "STATE" }, ...counts.map((title) => ({ title, align: "right" as const }))],
     routes.map(({ route, state, recent, past }) => [
       route,
-      state,
+      state === "broken" ? "broken before too" : state,
       ...[recent.callers, recent.hits, past.callers, past.hits].map(numberText),
     ]),
   );
+  return `${table}\n${ROUTES_LEGEND}`;
 }
 
 /** Returns a warning if a balancer hides the addresses of the visitors from any instance. */
@@ -66,14 +76,6 @@ export function addressWarnings(service: string, instances: readonly RunningInst
     `warning: the balancer in front of ${service} on ${namesText(lacking)} does not pass on the addresses of visitors, so one visitor could count as many.`,
     `For nginx, add this line beside proxy_pass: ${NGINX_LINE}`,
   ];
-}
-
-export function numberText(count: number): string {
-  return count.toLocaleString("en-US");
-}
-
-function partText({ hits, callers }: RouteSummary["past"]): string {
-  return `${numberText(hits)} of ${numberText(callers)}`;
 }
 
 function shortList(items: readonly string[]): string[] {

@@ -1,3 +1,5 @@
+import { numberText } from "@dister/model";
+
 /** Matches invisible characters, and characters that reorder the surrounding text. Tabs and line feeds do not match. */
 export const HIDDEN = /(?![\t\n])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}\p{Default_Ignorable_Code_Point}]/gu;
 
@@ -10,8 +12,4 @@ export function visible(text: string): string {
 export function errorsText({ errors, requests }: { readonly errors: number; readonly requests: number }): string {
   if (errors === 0) return "0";
   return `${numberText(errors)} (${Number(((100 * errors) / Math.max(errors, requests)).toPrecision(3))}%)`;
-}
-
-export function numberText(value: number): string {
-  return value.toLocaleString("en-US", { maximumFractionDigits: 1 });
 }

@@ -1,10 +1,11 @@
 import { BALANCE_POLICIES, type BalancePolicy, type Service } from "@dister/client";
+import { numberText } from "@dister/model";
 import { isInUse } from "@dister/types";
 import { useEffect } from "preact/hooks";
 import { route } from "../live/route.ts";
 import { client } from "../live/session.ts";
 import { useRead } from "../live/use-read.ts";
-import { numberText, visible } from "../model/format.ts";
+import { visible } from "../model/format.ts";
 import { Choice, Search } from "../parts/filters.tsx";
 import { Badge } from "../parts/labels.tsx";
 import { Card, Loaded } from "../parts/layout.tsx";

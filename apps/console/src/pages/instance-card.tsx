@@ -1,9 +1,9 @@
 import type { Instance, InstanceChecks, Service } from "@dister/client";
-import { countText } from "@dister/model";
+import { countText, numberText } from "@dister/model";
 import { isInUse } from "@dister/types";
 import { removeInstance, toggleDrain } from "../actions/services.ts";
 import type { InstanceEvent } from "../model/events.ts";
-import { numberText, visible } from "../model/format.ts";
+import { visible } from "../model/format.ts";
 import { addressOf } from "../model/services.ts";
 import type { Status } from "../model/status.ts";
 import { ActionButton } from "../parts/action-dialog.tsx";

@@ -1,11 +1,11 @@
 import type { MachineView, NodeView } from "@dister/client";
-import { countText, durationText, machineServices } from "@dister/model";
+import { countText, durationText, machineServices, numberText } from "@dister/model";
 import { writtenAddress } from "@dister/types";
 import { removeMember, saveBackup, toggleMachine, transferLeadership } from "../actions/members.ts";
 import { client, denied, health } from "../live/session.ts";
 import type { Cluster } from "../live/use-cluster.ts";
 import { REFRESH_MS, useRead } from "../live/use-read.ts";
-import { numberText, visible } from "../model/format.ts";
+import { visible } from "../model/format.ts";
 import { type Leadership, roleOf } from "../model/status.ts";
 import { ActionButton } from "../parts/action-dialog.tsx";
 import { Ago, Badge, MemberState, Tags } from "../parts/labels.tsx";

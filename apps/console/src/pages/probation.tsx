@@ -7,10 +7,10 @@ import {
   type RolloutFailure,
   versionText,
 } from "@dister/deploy/browser";
-import { countText, durationText } from "@dister/model";
+import { countText, durationText, numberText } from "@dister/model";
 import { acceptVersion } from "../actions/rollouts.ts";
 import type { WatchedApplication } from "../model/applications.ts";
-import { numberText, visible } from "../model/format.ts";
+import { visible } from "../model/format.ts";
 import { ActionButton } from "../parts/action-dialog.tsx";
 import { Ago, Badge } from "../parts/labels.tsx";
 import { Card, Notice } from "../parts/layout.tsx";

@@ -5,11 +5,11 @@ import {
   type RunningInstance,
   versionText,
 } from "@dister/deploy/browser";
-import { countText, durationText, serviceOfProcess } from "@dister/model";
+import { countText, durationText, numberText, serviceOfProcess } from "@dister/model";
 import { abortRollout } from "../actions/rollouts.ts";
 import { hrefOf } from "../model/address.ts";
 import { changesText, runsLabel, type WatchedApplication } from "../model/applications.ts";
-import { numberText, visible } from "../model/format.ts";
+import { visible } from "../model/format.ts";
 import {
   isRecent,
   isReturning,

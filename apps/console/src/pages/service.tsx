@@ -1,5 +1,5 @@
 import type { Instance, InstanceChecks, Service } from "@dister/client";
-import { countText, durationText, processOfService } from "@dister/model";
+import { countText, durationText, numberText, processOfService } from "@dister/model";
 import { isInUse } from "@dister/types";
 import { useEffect, useRef } from "preact/hooks";
 import { register, removeService } from "../actions/services.ts";
@@ -9,7 +9,7 @@ import type { Cluster } from "../live/use-cluster.ts";
 import { useEvents } from "../live/use-events.ts";
 import { useRead } from "../live/use-read.ts";
 import type { WatchedApplication } from "../model/applications.ts";
-import { errorsText, numberText, visible } from "../model/format.ts";
+import { errorsText, visible } from "../model/format.ts";
 import { latestRollout } from "../model/rollouts.ts";
 import { addressOf, filterInstances, isDown, isProtected, STATES } from "../model/services.ts";
 import type { Status } from "../model/status.ts";

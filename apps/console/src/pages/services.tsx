@@ -1,11 +1,10 @@
 import type { Service } from "@dister/client";
-import { countText } from "@dister/model";
+import { countText, numberText } from "@dister/model";
 import { register } from "../actions/services.ts";
 import { route } from "../live/route.ts";
 import { denied } from "../live/session.ts";
 import type { Cluster } from "../live/use-cluster.ts";
 import { hrefOf } from "../model/address.ts";
-import { numberText } from "../model/format.ts";
 import { filterServices, isDown, isProtected, stateCounts, tagsOf } from "../model/services.ts";
 import { ActionButton } from "../parts/action-dialog.tsx";
 import { InstanceFilters } from "../parts/filters.tsx";

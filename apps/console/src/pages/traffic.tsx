@@ -2,16 +2,17 @@
 
 import {
   type Changes,
-  ROLLOUT_SETTINGS,
+  expectAdvice,
+  partText,
   type RolloutFailure,
   type RouteSummary,
-  readSetting,
+  recordedCommand,
   type Summary,
   type Totals,
   type Version,
 } from "@dister/deploy/browser";
-import { commandLine, shellQuoted } from "@dister/model";
-import { errorsText, numberText, visible } from "../model/format.ts";
+import { numberText } from "@dister/model";
+import { errorsText, visible } from "../model/format.ts";
 import { Code, Copyable } from "../parts/code.tsx";
 import { Badge } from "../parts/labels.tsx";
 import { Notice } from "../parts/layout.tsx";
@@ -21,6 +22,7 @@ const SUSPICIONS_SHOWN = 3;
 const ROUTE_STATES: Readonly<Record<RouteSummary["state"], { state: string; text: string }>> = {
   works: { state: "passing", text: "works" },
   unseen: { state: "unknown", text: "still to come" },
+  broken: { state: "warning", text: "broken before too" },
   worse: { state: "critical", text: "worse" },
 };
 
@@ -61,18 +63,10 @@ interface RetryProps {
 }
 
 /** Says how to deploy a version whose route changes on purpose. */
-export function Retry({ service, change: { kind, release, changes }, failure }: RetryProps) {
-  const route = failure?.route;
-  if (route === undefined || readSetting(ROLLOUT_SETTINGS.expect, route) === undefined) return null;
-  const option = `--expect ${shellQuoted(route)}`;
-  // The records do not contain the values of variables, so the command of such a change is unknown.
-  const isKnown = kind === "deploy" && release && Object.values(changes.variables).flat().length === 0;
-  return (
-    <Copyable
-      label={`If ${route} changes on purpose, ${isKnown ? "run this" : "repeat the command with this option"}. The last resort is --force.`}
-      text={isKnown ? commandLine(`deploy ${option}`, service, release) : option}
-    />
-  );
+export function Retry({ service, change, failure }: RetryProps) {
+  const advice = failure && expectAdvice(failure, { command: recordedCommand(service, change, change.changes) });
+  if (advice === undefined) return null;
+  return <Copyable label={`${advice.sentence} this. The last resort is --force.`} text={advice.typed} />;
 }
 
 function Comparison({ traffic: { new: fresh, old, repeated } }: { traffic: Summary }) {
@@ -103,8 +97,7 @@ function Comparison({ traffic: { new: fresh, old, repeated } }: { traffic: Summa
 }
 
 function Routes({ routes }: { routes: readonly RouteSummary[] }) {
-  const partText = ({ hits, callers }: RouteSummary["past"]) =>
-    callers === 0 ? "–" : `${numberText(hits)} of ${numberText(callers)}`;
+  const cellText = (part: RouteSummary["past"]) => (part.callers === 0 ? "–" : partText(part));
   return (
     <section class="routes" aria-label="Routes" tabIndex={0}>
       <table class="comparison">
@@ -125,8 +118,8 @@ function Routes({ routes }: { routes: readonly RouteSummary[] }) {
               <td>
                 <Badge {...ROUTE_STATES[state]} />
               </td>
-              <td class={state === "worse" ? "critical" : ""}>{partText(recent)}</td>
-              <td>{partText(past)}</td>
+              <td class={state === "worse" ? "critical" : ""}>{cellText(recent)}</td>
+              <td>{cellText(past)}</td>
             </tr>
           ))}
         </tbody>

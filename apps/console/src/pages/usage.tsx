@@ -1,9 +1,9 @@
-import { bytesText } from "@dister/model";
+import { bytesText, numberText } from "@dister/model";
 import { type AccountUse, type NodeResource, type OwnerUsage, RESOURCE_NAMES, type Resource } from "@dister/types";
 import { client, denied } from "../live/session.ts";
 import type { Cluster } from "../live/use-cluster.ts";
 import { REFRESH_MS, useRead } from "../live/use-read.ts";
-import { numberText, visible } from "../model/format.ts";
+import { visible } from "../model/format.ts";
 import { WARNING_PART } from "../model/problems.ts";
 import { Badge } from "../parts/labels.tsx";
 import { Card, Loaded, Page } from "../parts/layout.tsx";

@@ -1,6 +1,6 @@
 // What people are shown of the counts, and of the judge's findings.
 
-import { WEB } from "@dister/model";
+import { numberText, WEB } from "@dister/model";
 import { integer, list, object, text } from "@dister/model/shape";
 import { ALL_ROUTES, SUSPICIONS_MAX, SYMPTOMS, type Symptom, TOTALS, type Totals } from "@dister/supervisor/reports";
 import type { Inquiry } from "./inquiry.ts";
@@ -31,8 +31,9 @@ export interface RouteSummary {
    * - `works`: the new version has served it about as well as the old one.
    * - `unseen`: nobody has used it with the new version yet.
    * - `worse`: it has gone wrong for most of its visitors, or is suspected.
+   * - `broken`: it has gone wrong for most of its visitors, but did so with earlier versions too.
    */
-  readonly state: "works" | "unseen" | "worse";
+  readonly state: (typeof STATES)[number];
 }
 
 /** What the two versions are called in a sentence. */
@@ -57,7 +58,7 @@ const VERBS: Readonly<Record<Symptom, string>> = {
 };
 
 const PART = object<Part>({ hits: integer(), callers: integer() });
-const STATES = ["worse", "unseen", "works"] as const;
+const STATES = ["worse", "broken", "unseen", "works"] as const;
 
 export const SUMMARY = object<Summary>({
   new: TOTALS,
@@ -123,19 +124,24 @@ function routeSummary({ type, route, past, recent }: TypedRow, isSuspected: bool
   const symptom = SYMPTOMS.reduce((worst, one) => ((recent[one] ?? 0) > (recent[worst] ?? 0) ? one : worst));
   const before = partOf(past, symptom);
   const now = partOf(recent, symptom);
-  const isWorse = isSuspected || (rateOf(now) > 0.5 && rateOf(now) > 2 * rateOf(before));
-  const state = isWorse ? "worse" : now.callers === 0 ? "unseen" : "works";
-  return { route: typed(type, route), past: before, recent: now, state };
+  return { route: typed(type, route), past: before, recent: now, state: isSuspected ? "worse" : stateOf(now, before) };
+}
+
+function stateOf(now: Part, before: Part): RouteSummary["state"] {
+  if (now.callers === 0) return "unseen";
+  if (rateOf(now) <= 0.5) return "works";
+  return rateOf(now) > 2 * rateOf(before) ? "worse" : "broken";
 }
 
 function typed(type: string, sentence: string): string {
   return type === WEB ? sentence : `${type}: ${sentence}`;
 }
 
-function partText({ hits, callers }: Part): string {
-  return `${hits.toLocaleString("en-US")} of ${callers.toLocaleString("en-US")}`;
+/** Returns a text such as `9 of 1,200`. */
+export function partText({ hits, callers }: Part): string {
+  return `${numberText(hits)} of ${numberText(callers)}`;
 }
 
 function timesText({ hits }: Part): string {
-  return hits === 0 ? "never" : hits === 1 ? "once" : `${hits.toLocaleString("en-US")} times`;
+  return hits === 0 ? "never" : hits === 1 ? "once" : `${numberText(hits)} times`;
 }

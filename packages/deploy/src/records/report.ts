@@ -1,7 +1,7 @@
 // What an instance of `dister run` says about itself. The report is a key that ends with the instance's lease.
 
 import { REPORTED_PROBLEMS, type ReportedProblem, WEB } from "@dister/model";
-import { integer, list, matching, object, oneOf, optional, orNothing, parse, text, when } from "@dister/model/shape";
+import { boolean, integer, list, matching, object, oneOf, optional, orNothing, parse, text } from "@dister/model/shape";
 import {
   OUTPUT,
   PROCESSES,
@@ -77,7 +77,6 @@ export interface TrialReport {
 /** The id of the `ttl` check with which `dister run` reports the health of its processes. */
 export const PROCESSES_CHECK = "processes";
 
-const BOOLEAN = when<boolean>((value) => typeof value === "boolean");
 const OVERRIDES_MAX = 50;
 
 const TRIAL = object<TrialReport>({
@@ -99,10 +98,10 @@ const REPORT = object<InstanceReport>({
   count: integer(),
   readyCount: integer(),
   processes: PROCESSES,
-  isHealthy: BOOLEAN,
-  isChanging: BOOLEAN,
-  isFetching: BOOLEAN,
-  canCompare: BOOLEAN,
+  isHealthy: boolean,
+  isChanging: boolean,
+  isFetching: boolean,
+  canCompare: boolean,
   detectionMs: integer(),
   overrides: list(text, OVERRIDES_MAX),
   problems: list(object({ type: oneOf(...REPORTED_PROBLEMS), text }), REPORTED_PROBLEMS.length),

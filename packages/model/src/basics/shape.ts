@@ -26,6 +26,8 @@ export function matching(pattern: RegExp): Shape<string> {
   return when((value) => pattern.test(uncutText(value)));
 }
 
+export const boolean = when<boolean>((value) => typeof value === "boolean");
+
 export const uncutText = when<string>((value) => typeof value === "string");
 
 export function text(value: unknown): string {

@@ -2,7 +2,12 @@
 
 /** A count with its noun: `1 key`, `2,500 keys`. */
 export function countText(count: number, noun: string, plural = `${noun}s`): string {
-  return `${count.toLocaleString("en-US")} ${count === 1 ? noun : plural}`;
+  return `${numberText(count)} ${count === 1 ? noun : plural}`;
+}
+
+/** A number with commas, and at most one decimal: `12,345.6`. */
+export function numberText(value: number): string {
+  return value.toLocaleString("en-US", { maximumFractionDigits: 1 });
 }
 
 /** A duration in a suitable unit: `850 ms`, `5 s`, `12.3 s`, `5 min`, `3 h 20 min`, `2 d 4 h`. */

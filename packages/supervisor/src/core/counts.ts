@@ -1,6 +1,6 @@
 // What a proxy counts about its callers, in the form in which that leaves the machine. docs/internals/judging.md explains its use.
 
-import { integer, list, object, oneOf, optional, text, when } from "@dister/model/shape";
+import { boolean, integer, list, object, oneOf, optional, text, when } from "@dister/model/shape";
 import { OUTPUT } from "./process-report.ts";
 
 /**
@@ -146,7 +146,6 @@ export function addTallies(a: Tally, b: Tally): Tally {
 /** No count of one proxy gets near this, and sums of such counts stay exact. */
 const COUNT = integer(0, 2 ** 40);
 const ROUTE_CHARS_MAX = 200;
-const BOOLEAN = when<boolean>((value) => typeof value === "boolean");
 export const ROUTE = when<string>((route) => text(route).length <= ROUTE_CHARS_MAX);
 export const TOTALS = object<Totals>({ requests: COUNT, errors: COUNT });
 
@@ -161,7 +160,7 @@ export const SUSPICION_FIELDS = {
   route: ROUTE,
   unit: oneOf(...UNITS),
   symptom: oneOf(...SYMPTOMS),
-  isUnconfirmed: optional(BOOLEAN),
+  isUnconfirmed: optional(boolean),
 };
 
 const SAMPLE = object<Sample>({
@@ -190,7 +189,7 @@ const JUDGED = object<JudgedCounts>({
 export const TRAFFIC = object<TrafficReport>({
   total: TOTALS,
   lately: TOTALS,
-  isFailing: BOOLEAN,
-  lacksAddresses: BOOLEAN,
+  isFailing: boolean,
+  lacksAddresses: boolean,
   judged: optional(JUDGED),
 });

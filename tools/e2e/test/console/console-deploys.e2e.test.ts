@@ -91,7 +91,7 @@ describe.runIf(hasBrowser)("a deploy in the console", () => {
     await see("Undone in stage 4 of 7");
     await Promise.all([stage(3, "passed"), stage(4, "failed"), stage(5, "not reached")]);
     await see(/POST \/checkout: Cannot read/);
-    await see("dister deploy --expect 'POST /checkout' web v3");
+    await see("dister deploy web v3 --expect 'POST /checkout'");
     await route(/POST \/checkout worse/);
     const { new: fresh, old } = (await latest())!.traffic!;
     expect(await figures("New")).toEqual([fresh.requests, fresh.errors]);
@@ -204,7 +204,7 @@ describe.runIf(hasBrowser)("a probation in the console", () => {
     web.customers.areBuying = true;
     await see(/^POST \/checkout failed for \d+ of \d+ visitors with v3/);
     await see(/POST \/checkout: Cannot read/);
-    await see("dister deploy --expect 'POST /checkout' web v3");
+    await see("dister deploy web v3 --expect 'POST /checkout'");
     await historyShows(/^rejectedv3/);
     await expectAccessible();
     expect(await act("Dismiss")).toBe("dister rollout accept web");

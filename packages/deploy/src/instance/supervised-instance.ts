@@ -72,6 +72,15 @@ export interface InstanceOptions
   readonly minWaitMs: number;
 }
 
+/** What the cluster has last accepted from an instance. */
+interface Sent {
+  health: string;
+  healthMs: number;
+  /** The report without its traffic, which is large, and stays the same object until it changes. */
+  report: string;
+  traffic: InstanceReport["traffic"];
+}
+
 /** The time between two reports during a trial. A soak counts only time that a later report confirms. */
 const TRIAL_REPORT_MS = REFRESH_MS.urgent;
 /** The weight of an instance that serves an outdated version, or is busy. Callers choose it almost only if there is no other. */
@@ -318,7 +327,7 @@ export class SupervisedInstance {
     const { signal } = this.#ending;
     signal.addEventListener("abort", () => this.#change.abort());
     signal.addEventListener("abort", () => this.#outdated.abort());
-    const sent = { health: "", healthMs: 0, report: "" };
+    const sent: Sent = { health: "", healthMs: 0, report: "", traffic: undefined };
     for (let failures = 0; ; ) {
       signal.throwIfAborted();
       const change = new AbortController();
@@ -397,7 +406,7 @@ export class SupervisedInstance {
    * Sends the instance's weight, report, and health to the cluster, if they have changed. The health is also repeated, so that its
    * check does not expire. Returns the time at which something must be sent again.
    */
-  async #send(registration: Registration, sent: { health: string; healthMs: number; report: string }): Promise<number> {
+  async #send(registration: Registration, sent: Sent): Promise<number> {
     const { client, clock } = this.#parts;
     const { id, ttlMs, port } = this.#options;
     const { signal } = this.#outdated;
@@ -423,10 +432,11 @@ export class SupervisedInstance {
   }
 
   /** If the cluster refuses the report, that is logged and the instance keeps running. No rollout counts on it then. */
-  async #sendReport(report: InstanceReport, lease: LogId, sent: { report: string }): Promise<void> {
-    const value = JSON.stringify(report);
-    if (sent.report === `${lease} ${value}`) return;
+  async #sendReport(report: InstanceReport, lease: LogId, sent: Sent): Promise<void> {
+    const text = `${lease} ${JSON.stringify({ ...report, traffic: undefined })}`;
+    if (sent.report === text && sent.traffic === report.traffic) return;
     sent.report = "";
+    const value = JSON.stringify(report);
     const key = instanceReportKey(this.#options.service, lease);
     // A report with a version contains its variables, which must not stay in the history of the key.
     const put = { op: "put", key, value, lease, ...(report.kept && { autoPurge: true as const }) } as const;
@@ -434,7 +444,8 @@ export class SupervisedInstance {
       if (!isDisterError(error) || !isRefusal(error) || REMOVED.includes(error.code)) throw error;
       this.#note("report", `this instance cannot report to deploys and to "dister ps": ${error.message}`);
     });
-    sent.report = `${lease} ${value}`;
+    sent.report = text;
+    sent.traffic = report.traffic;
   }
 
   /**

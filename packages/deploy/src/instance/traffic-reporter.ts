@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import type { Counting, Judging, SavedTable } from "@dister/supervisor";
 import type { TrafficReport } from "@dister/supervisor/reports";
 
@@ -16,7 +17,7 @@ export class TrafficReporter {
   }
 
   /**
-   * Returns the same report until a new one is due. That is soon only while a judge waits for it.
+   * Returns the same object until a new report is due, and differs. It is due soon only while a judge waits for it.
    * @param outputOf - returns the last lines of a process that is suspected.
    */
   report(
@@ -35,7 +36,9 @@ export class TrafficReporter {
     const counts = this.#proxy.report();
     // The output leaves this machine, so it is reported only if it may explain a failure.
     const judged = counts.judged && { ...counts.judged, output: isSuspected ? outputOf() : undefined };
-    this.#last = { report: { ...counts, judged }, atMs: nowMs, question };
+    const report = { ...counts, judged };
+    const isSame = last !== undefined && isDeepStrictEqual(last.report, report);
+    this.#last = { report: isSame ? last.report : report, atMs: nowMs, question };
     return this.#last.report;
   }
 

@@ -237,11 +237,16 @@ describe("a version that breaks a page after its commit", () => {
     expect(shop.site.runs).toBe("v1 v1 | v1 v1");
   });
 
-  test.for<[string, DeployOptions, (shop: Shop) => unknown]>([
-    ["with warn", { probation: "warn" }, () => {}],
-    ["if the old version no longer starts", {}, ({ site }) => site.script("v1", { behavior: "exits" })],
-    ["if the old version fails its requests", {}, (shop) => shop.dead.push("v1")],
-  ])("only raises an alarm %s", async ([, options, prepare]) => {
+  test.for<[string, DeployOptions, (shop: Shop) => unknown, RegExp]>([
+    ["with warn", { probation: "warn" }, () => {}, / before$/],
+    [
+      "if the old version no longer starts",
+      {},
+      ({ site }) => site.script("v1", { behavior: "exits" }),
+      /No visitor has reached v1/,
+    ],
+    ["if the old version fails its requests", {}, (shop) => shop.dead.push("v1"), /v1 no longer works/],
+  ])("only raises an alarm %s", async ([, options, prepare, cause]) => {
     const shop = await Shop.onProbation(options);
     const { site } = shop;
     await shop.idle(11);
@@ -253,6 +258,7 @@ describe("a version that breaks a page after its commit", () => {
     expect(await site.problems()).toContainEqual(
       expect.stringMatching(/^shop may be broken in v2 \(#2\): .*POST \/checkout/),
     );
+    expect((await site.read()).probation!.alarms[0]!.reason).toMatch(cause);
     expect(site.machines[0]!.launcher.started.length - startCount).toBe(options.probation ? 0 : 1);
   });
 
@@ -310,7 +316,7 @@ test("a site that fails most of its requests is a problem, also outside of a dep
   const shop = new Shop(await Site.running(1));
   shop.dead = ["v1"];
   await shop.site.pass(20);
-  expect(await shop.site.problems()).toEqual([expect.stringMatching(/^shop on vm1 fails most of its requests/)]);
+  expect(await shop.site.problems()).toEqual([expect.stringMatching(/^shop on vm1 fails most of its latest requests/)]);
   shop.dead = [];
   await shop.site.pass(40);
   expect(await shop.site.problems()).toEqual([]);

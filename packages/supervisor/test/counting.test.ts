@@ -134,6 +134,24 @@ test("evidence has only the callers after the pause, and a dismissed suspicion l
   expect([judged().evidence, recent("POST /cart", "requests")]).toEqual([[], { callers: 0 }]);
 });
 
+test("a comparison counts nobody while one version has no process, as in an outage that fails the checks", () => {
+  const suspicions = [{ id: 1, route: "POST /cart", unit: "visitors", symptom: "failure" }] as const;
+  const { clock, send, judge, judged } = switched({ suspicions });
+  const drawnPage = [...CALL, cookieOf("new", { round: 1 })];
+  clock.advance(3_000);
+  send("POST /cart", [...drawnPage, from(1)], 500);
+  judge({ share: 1, suspicions, oldPorts: [] });
+  send("POST /cart", [...drawnPage, from(2)], 500);
+  expect(judged().evidence[0]).toMatchObject({ fresh: { callers: 2 }, new: { callers: 1 } });
+});
+
+test("a row lists its first hits, and each visitor once", () => {
+  const { send, router } = switched();
+  for (const host of [1, 1, 2, 3, 4, 5]) send("POST /cart", [...NEW_PAGE, from(host)], 500);
+  const { recent, firstHits = [] } = TRAFFIC(router.report()).judged!.rows[0]!;
+  expect([recent.failure, firstHits.length, new Set(firstHits.map(({ voter }) => voter)).size]).toEqual([5, 4, 4]);
+});
+
 describe("the totals", () => {
   test("have the errors that callers have got, and those of the last minutes", () => {
     const { clock, send, router } = switched();
@@ -196,7 +214,9 @@ describe("the table", () => {
     await before.router.stop();
     const after = visitorStage(SAVED_TABLE(JSON.parse(JSON.stringify(before.router.save()))));
     after.judge({ share: 1 });
-    expect(after.judged().rows).toEqual(rows);
+    expect(after.judged().rows, "all but who was counted").toEqual(
+      rows.map((row) => ({ ...row, firstHits: undefined })),
+    );
     after.send("GET /cart", LINK, 404);
     expect(after.recent("GET /cart")).toEqual({ callers: 1, refusal: 1 });
   });

@@ -41,7 +41,8 @@ export function hintOf({ hint, refusal, isHealthy }: SupervisorStatus): Instance
 export function trafficProblems(traffic: TrafficReport | undefined): InstanceReport["problems"] {
   if (!traffic?.isFailing) return [];
   const { errors, requests } = traffic.lately;
-  return [{ type: "failing", text: `fails most of its requests: ${errors} of ${requests} in the last five minutes` }];
+  const text = `fails most of its latest requests, and has failed ${errors} of ${requests} in the last five minutes`;
+  return [{ type: "failing", text }];
 }
 
 /** Returns how the processes are doing with the current version. */

@@ -50,6 +50,25 @@ describe("a cell is suspected", () => {
     expect(judge(NO_INQUIRY, machines(["web", "api", "admin"]), 0).inquiry.open).toEqual([]);
   });
 
+  test("not because one bot has failed on each of 30 machines, but if 30 visitors have", () => {
+    const judged = (voterAt: (machine: number) => number) => {
+      const all = Array.from({ length: 30 }, (_, at) => {
+        const firstHits = [{ voter: voterAt(at), symptom: "failure" }] as const;
+        const past = { callers: 200, failure: 1 };
+        return web({ rows: [{ ...CHECKOUT, past, recent: { callers: 2, failure: 1 }, firstHits }] });
+      });
+      return judge(NO_INQUIRY, all, 0).inquiry.open.length;
+    };
+    expect([judged(() => 4), judged((machine) => 4 * machine)]).toEqual([0, 1]);
+  });
+
+  test("no longer if many fresh callers have not confirmed it, even at a route that always fails a little", () => {
+    const rows = [{ ...CHECKOUT, past: { callers: 5_000, failure: 150 }, recent: { callers: 1_000, failure: 70 } }];
+    const evidence = [{ id: 1, fresh: sample(4, 100), new: NONE, old: NONE }];
+    const { dismissed } = judge(raised(rows), [web({ rows, evidence })], 30_000).inquiry;
+    expect(dismissed).toMatchObject([{ way: "passing" }]);
+  });
+
   test("only once, and for only the worst routes of an outage", () => {
     const rows = Array.from(
       { length: 50 },

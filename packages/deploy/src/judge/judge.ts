@@ -39,6 +39,8 @@ export interface Doubt extends Finding {
   readonly isLasting: boolean;
   /** Most visitors of the route have the symptom, even without the address that has it most often. */
   readonly isWidespread: boolean;
+  /** Whether a comparison has sent any caller to the old version. */
+  readonly hasReachedOld: boolean;
 }
 
 export interface Judgment {
@@ -221,8 +223,8 @@ function isDismissed(one: Case, requests: number, isCrowded: boolean): boolean {
 /** Whether the fresh callers show that the trouble is over. */
 function isOver({ suspicion, fresh, past }: Case): boolean {
   const expected = rateOf(suspicion.raised) * fresh.callers;
-  const hasFallen = expected >= EXPECTED_HITS.over && fresh.hits < expected / RATE_FACTOR;
-  return hasFallen && !isWorseThanPast(fresh, past, suspicion, CHANCE.confirm);
+  const hasFallen = suspicion.isUnconfirmed === true || fresh.hits < expected / RATE_FACTOR;
+  return expected >= EXPECTED_HITS.over && hasFallen && !isWorseThanPast(fresh, past, suspicion, CHANCE.confirm);
 }
 
 /** Whether the old version has the symptom about as often as the new one. */
@@ -253,6 +255,7 @@ function doubtOf(one: Case, rows: ReadonlyMap<string, TypedRow>): Doubt | undefi
   return {
     ...findingOf(suspicion, { new: isConfirmed ? fresh : suspicion.raised, old: past, isCompared: false }, rows),
     isLasting: isRecurring || ageMs >= DOUBT_MS,
+    hasReachedOld: one.old.callers > 0,
     isWidespread:
       unit === "visitors" && rateOf(others) > 0.5 && isWorseThanPast(others, past, suspicion, CHANCE.confirm),
   };

@@ -11,7 +11,7 @@ export interface TypedCounts {
   readonly counts: JudgedCounts;
 }
 
-export interface TypedRow extends Row {
+export interface TypedRow extends Omit<Row, "firstHits"> {
   readonly type: string;
 }
 
@@ -23,13 +23,24 @@ export interface Pooled extends Part {
 /** Each second counts for at most as many hits as the second with this rank, so that three bursts weigh no more than single hits. */
 const BURST_RANK = 4;
 
+/** A visitor counts on at most this many machines. Otherwise one bot at a page that always fails would make every version suspect. */
+const MACHINES_MAX = 3;
+
 /** Returns the rows of all machines, by {@link rowKey}. */
 export function sumRows(all: readonly TypedCounts[]): Map<string, TypedRow> {
   const sums = new Map<string, TypedRow>();
+  const machineCounts = new Map<string, number>();
   for (const { type, counts } of all) {
-    for (const { route, unit, past, recent } of counts.rows) {
+    for (const { route, unit, past, recent: reported, firstHits = [] } of counts.rows) {
       const key = rowKey({ type, route, unit });
       const sum = sums.get(key);
+      let recent = reported;
+      for (const { voter, symptom } of firstHits) {
+        const hit = `${key} ${voter} ${symptom}`;
+        const machineCount = (machineCounts.get(hit) ?? 0) + 1;
+        machineCounts.set(hit, machineCount);
+        if (machineCount > MACHINES_MAX) recent = { ...recent, [symptom]: Math.max(0, (recent[symptom] ?? 0) - 1) };
+      }
       sums.set(key, {
         type,
         route,

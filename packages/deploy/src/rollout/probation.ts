@@ -54,7 +54,13 @@ export function probationStep(head: Head, before: Probation, look: ProbationLook
   const alarm = [...suspected, ...doubts.filter(({ isLasting }) => isLasting)]
     .map((finding) => ({ finding, failure: failureOf(finding, counts, names) }))
     .find(({ finding, failure }) => isNewAlarm(finding, failure, before.alarms))?.failure;
-  const note = isFormerBroken ? `. ${names.old} no longer works, so nothing was undone` : "";
+  const isFormerMissing = canUndo && !doubts.some(({ hasReachedOld }) => hasReachedOld);
+  const missing = `. No visitor has reached ${names.old} for a comparison, so nothing was undone. If it cannot start, the log of dister run says why`;
+  const note = isFormerBroken
+    ? `. ${names.old} no longer works, so nothing was undone`
+    : isFormerMissing
+      ? missing
+      : "";
   // Visitors that a comparison has sent to the former version may have its pages.
   const hasCompared = canUndo && isComparing(before.inquiry) && !isComparing(inquiry) && hasOldPages(terms);
   const probation: Probation = {

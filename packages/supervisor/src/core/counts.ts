@@ -32,6 +32,9 @@ export const SUSPICIONS_MAX = 24;
 /** The most visitors, and the most hits, in one sample of one proxy. */
 export const SAMPLE_MAX = { voters: 200, hits: 60 };
 
+/** The most entries in the `firstHits` of a row. */
+export const FIRST_HITS_MAX = 4;
+
 /** A number of callers, and how many of them have met each symptom. A symptom that nobody has met is left out. */
 export type Tally = { readonly callers: number } & { readonly [Name in Symptom]?: number | undefined };
 
@@ -44,6 +47,13 @@ export interface Row {
   readonly past: Tally;
   /** The latest counts with the version that is being judged. */
   readonly recent: Tally;
+  /** The first visitors in `recent` who have met a symptom, by which the judge notices one who has reached many machines. */
+  readonly firstHits?: readonly VoterHit[] | undefined;
+}
+
+export interface VoterHit {
+  readonly voter: number;
+  readonly symptom: Symptom;
 }
 
 /** One cell of the table that looks worse than in the past. The proxies collect fresh evidence about it. */
@@ -169,12 +179,17 @@ const SAMPLE = object<Sample>({
   hits: list(object<Hit>({ second: COUNT, voter: optional(COUNT) }), SAMPLE_MAX.hits),
 });
 
+const ROW = object<Row>({
+  route: ROUTE,
+  unit: oneOf(...UNITS),
+  past: TALLY,
+  recent: TALLY,
+  firstHits: optional(list(object<VoterHit>({ voter: COUNT, symptom: oneOf(...SYMPTOMS) }), FIRST_HITS_MAX)),
+});
+
 const JUDGED = object<JudgedCounts>({
   id: text,
-  rows: list(
-    object<Row>({ route: ROUTE, unit: oneOf(...UNITS), past: TALLY, recent: TALLY }),
-    UNITS.length * ROUTES_MAX,
-  ),
+  rows: list(ROW, UNITS.length * ROUTES_MAX),
   evidence: list(object<Evidence>({ id: integer(-2), fresh: SAMPLE, new: SAMPLE, old: SAMPLE }), SUSPICIONS_MAX + 2),
   new: TOTALS,
   old: TOTALS,

@@ -1,4 +1,12 @@
-import { addTallies, SYMPTOMS, type Symptom, type Tally, type Unit } from "../core/counts.ts";
+import {
+  addTallies,
+  FIRST_HITS_MAX,
+  SYMPTOMS,
+  type Symptom,
+  type Tally,
+  type Unit,
+  type VoterHit,
+} from "../core/counts.ts";
 
 /** The callers after which a window starts again, so that harm which begins late is not diluted. */
 const WINDOW_CALLERS: Readonly<Record<Unit, number>> = { visitors: 200, requests: 2_000, checks: 2_000 };
@@ -39,6 +47,10 @@ export class Counter {
 
   get recent(): Tally {
     return { ...this.#judged.tally };
+  }
+
+  get firstHits(): readonly VoterHit[] | undefined {
+    return this.#judged.firstHits;
   }
 
   get pastCallers(): number {
@@ -88,6 +100,7 @@ export class Counter {
 
 class Window {
   readonly tally: { -readonly [Name in keyof Tally]: Tally[Name] };
+  firstHits: readonly VoterHit[] | undefined;
   /** For each voter, a bit for each column in which it was counted. */
   readonly #counted = new Map<number, number>();
   #sinceMs: number | undefined;
@@ -109,6 +122,12 @@ class Window {
     if (voter !== undefined) this.#counted.set(voter, after);
     if (before === 0) this.tally.callers++;
     if (symptom !== undefined) this.tally[symptom] = (this.tally[symptom] ?? 0) + 1;
+    if (symptom !== undefined && voter !== undefined) this.#noteHit({ voter, symptom });
     return before === 0;
+  }
+
+  #noteHit(hit: VoterHit): void {
+    const { firstHits = [] } = this;
+    if (firstHits.length < FIRST_HITS_MAX) this.firstHits = [...firstHits, hit];
   }
 }

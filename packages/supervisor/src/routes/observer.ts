@@ -307,7 +307,9 @@ export class Observer {
     }
     if (judged === undefined || judged.files.isEmpty) return;
     const side = isJudged ? "new" : "old";
-    const drawn = assignment.round > 0 && assignment.side === side ? side : undefined;
+    // The callers of a version without a process go to the other one. An outage would then fill only one of the two samples.
+    const hasRival = this.#pair![isJudged ? "oldPorts" : "newPorts"].length > 0;
+    const drawn = assignment.round > 0 && assignment.side === side && hasRival ? side : undefined;
     const routes = [seen.visit.route, ...records.map(({ route }) => route)];
     if (judged.files.add({ ...vote, unit, routes, drawn, startMs })) judged.suspectPort = seen.port;
   }

@@ -110,7 +110,7 @@ export class RouteTable {
   rows(): Row[] {
     return this.#counters()
       .filter(({ counter }) => counter.callers > 0)
-      .map(({ route, unit, counter }) => ({ route, unit, ...savedCounts(counter) }));
+      .map(({ route, unit, counter }) => ({ route, unit, ...savedCounts(counter), firstHits: counter.firstHits }));
   }
 
   save(): SavedTable {

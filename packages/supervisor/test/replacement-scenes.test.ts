@@ -222,14 +222,13 @@ describe("a standby", () => {
     expect(route()).toMatchObject({ ports: [3, 4], pair: { oldPorts: [2], newPorts: [3, 4] } });
   });
 
-  test("is not kept from a process that has never passed its check", async () => {
-    const { want, launcher, pass, trial } = await withTrial({ count: 1 });
-    launcher.scripts["v1"] = { behavior: "fails" };
+  test("is kept from a process that is starting after a crash when the switch comes", async () => {
+    const { want, launcher, pass, trial, route } = await withTrial({ count: 1 });
+    await want({ ...trial, step: "compare" }, 3);
     launcher.running[0]!.become("exits");
-    await pass(70);
-    expect(launcher.releases).toBe("v1");
+    await pass(0.5);
     await want(trial, 2);
-    expect(launcher.releases).toBe("v2");
+    expect(route()).toMatchObject({ ports: [2], pair: { oldPorts: [3] } });
   });
 
   test("is not kept from an earlier trial", async () => {

@@ -293,8 +293,8 @@ export class Supervisor {
     const extra = others.filter(({ standby, successor }) => standby ?? successor);
     const isLast = waiting.length === 0 || waiting.length + extra.length < this.#maxSurge(this.#target!);
     const isWanted = (this.#target!.isTrial || this.#isFormer(old)) && isLast && (seat.number > 1 || this.#count === 1);
-    // A process that fails its check stays too, because it may only be waiting for the end of an outage.
-    if (!isWanted || !old.hasPassed || old.version.isTrial) return this.#retire(seat, old);
+    // A process that fails its check, or is starting after a crash, stays too, because it may soon serve again.
+    if (!isWanted || !old.version.hasPassed || old.version.isTrial) return this.#retire(seat, old);
     seat.standby = old;
     seat.current = undefined;
   }
@@ -308,7 +308,8 @@ export class Supervisor {
     if (seat.standby !== undefined) this.#advanceStandby(seat, seat.standby);
     for (const child of [seat.current, seat.successor]) {
       if (child === undefined) continue;
-      const isUseless = child.version !== target && (child === seat.successor || child.state === "starting");
+      const isAbandoned = child.state === "starting" && seat.successor?.result?.outcome !== "passed";
+      const isUseless = child.version !== target && (child === seat.successor || isAbandoned);
       const isNeedless = child === seat.successor && seat.current !== undefined && !this.#isOutdated(seat);
       if (isUseless || isNeedless) this.#retire(seat, child);
     }

@@ -195,8 +195,8 @@ const BUGS: readonly PlantedBug[] = [
     bug: "no old process is kept after the switch",
     rule: "undone-trials",
     file: "supervisor/src/core/supervisor.ts",
-    find: "if (!isWanted || !old.hasPassed",
-    replace: "if (true || !old.hasPassed",
+    find: "if (!isWanted || !old.version.hasPassed",
+    replace: "if (true || !old.version.hasPassed",
   },
   {
     name: "undone-trial-in-use",

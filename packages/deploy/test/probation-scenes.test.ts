@@ -229,6 +229,23 @@ describe("a version that breaks a page after its commit", () => {
     expect(shop.site.runs).toBe("v1 v1 | v1 v1");
   });
 
+  test("is announced even if the judge misses the reply, and a later version has come before it is back", async () => {
+    const shop = await Shop.onProbation({}, 1);
+    const { site } = shop;
+    const machine = site.machines[0]!;
+    const apply = site.cluster.records.set.bind(site.cluster.records);
+    site.cluster.records.set = (key, record) => {
+      if (key === KEYS.verdict) Object.assign(machine.link, { isCut: true, losesReply: true });
+      return apply(key, record);
+    };
+    await shop.untilRejected();
+    await site.deploy({ release: "v3" }, { force: true }).catch(() => undefined);
+    expect([(await site.read()).head?.current.release, shop.notices]).toEqual(["v3", []]);
+    machine.link.isCut = false;
+    await site.pass(10);
+    expect(shop.notices).toEqual(["rejected POST /checkout"]);
+  });
+
   test("is still judged after a later deploy has failed", async () => {
     const shop = await Shop.onProbation();
     shop.site.script("v3", { behavior: "exits" });

@@ -66,6 +66,12 @@ export class Machine {
       get isCut() {
         return link.isCut || !isOn.value;
       },
+      get losesReply() {
+        return link.losesReply === true;
+      },
+      set losesReply(loses) {
+        link.losesReply = loses;
+      },
     };
     const log = (line: string) => this.log.push(line);
     const files = {

@@ -5,10 +5,11 @@ import { deployKeys, retry, sleep } from "@dister/model";
 import { isDisterError, logIdIndex } from "@dister/types";
 import type { TypedCounts } from "../judge/sums.ts";
 import type { Now } from "../records/application.ts";
+import { listKey } from "../records/history.ts";
 import { PROBATION, type Probation, type Verdict } from "../records/probation.ts";
 import { judgedCounts, parseReport } from "../records/report.ts";
 import type { RolloutFailure } from "../records/rollout.ts";
-import type { Head } from "../records/version.ts";
+import { type Head, parseVersion } from "../records/version.ts";
 import { probationStep } from "../rollout/probation.ts";
 import { STEP_MS_MAX } from "../rollout/step.ts";
 import type { ClusterParts } from "./follower.ts";
@@ -31,6 +32,14 @@ export interface JudgeOptions {
   readonly onNotice: (notice: Notice) => void;
 }
 
+/** A write whose outcome is unknown. Its notices wait until the cluster shows that it was applied. */
+interface Unconfirmed {
+  readonly notices: readonly Notice[];
+  readonly head: Head;
+  readonly verdict: Verdict | undefined;
+  readonly isStored: (now: Now) => boolean;
+}
+
 /** No process type can have this name. */
 const LOCK = "@judge";
 const STEP_MS = 1_000;
@@ -49,8 +58,7 @@ export class ProbationJudge {
   #session: { readonly runId: string; readonly end: AbortController } | undefined;
   /** When this machine has first seen the latest probation. The version's own time comes from another clock, which may be wrong. */
   #firstSeen: { readonly runId: string; readonly wallMs: number } | undefined;
-  /** The notices of a write whose outcome is unknown. They wait until the watch shows that it was applied. */
-  #unconfirmed: { readonly notices: readonly Notice[]; readonly isStored: (now: Now) => boolean } | undefined;
+  #unconfirmed: Unconfirmed | undefined;
 
   constructor(parts: ClusterParts, options: JudgeOptions) {
     this.#parts = parts;
@@ -61,10 +69,7 @@ export class ProbationJudge {
   /** @param now - undefined while this machine does not follow the cluster. */
   see(now: Now | undefined): void {
     this.#now = now;
-    if (now !== undefined && this.#unconfirmed?.isStored(now)) {
-      for (const notice of this.#unconfirmed.notices) this.#options.onNotice(notice);
-      this.#unconfirmed = undefined;
-    }
+    if (now !== undefined && this.#unconfirmed !== undefined) this.#confirm(this.#unconfirmed, now);
     if (now?.probation !== undefined && now.probation.runId !== this.#firstSeen?.runId)
       this.#firstSeen = { runId: now.probation.runId, wallMs: this.#parts.clock.wallMs() };
     const runId = now?.trialIndex === 0 && !this.#options.signal.aborted ? now.probation?.runId : undefined;
@@ -72,6 +77,23 @@ export class ProbationJudge {
     this.#session?.end.abort();
     this.#session = runId === undefined ? undefined : { runId, end: new AbortController() };
     if (this.#session !== undefined) void this.#persist(this.#session.end.signal);
+  }
+
+  #confirm({ notices, head, verdict, isStored }: Unconfirmed, now: Now): void {
+    if (!isStored(now) && now.probation?.runId === head.current.runId) return;
+    this.#unconfirmed = undefined;
+    const announce = (): void => {
+      for (const notice of notices) this.#options.onNotice(notice);
+    };
+    if (isStored(now)) return announce();
+    // A later change has removed the verdict before this machine saw it. That change has put a rejection into the history.
+    const { service, signal } = this.#options;
+    const key = listKey(deployKeys(service).versions, head.current.number + 1);
+    const look = async (): Promise<void> => {
+      const next = parseVersion((await this.#parts.client.kv.record(key, { signal }))?.value);
+      if (next?.isRejection && next.at === verdict?.at) announce();
+    };
+    void retry(look, { ...this.#parts, signal }).catch(() => undefined);
   }
 
   /** Only the wall clock counts the time in which a machine was suspended. */
@@ -179,7 +201,7 @@ export class ProbationJudge {
       if (succeeded) for (const notice of notices) this.#options.onNotice(notice);
       return succeeded ? logIdIndex(logid) : undefined;
     } catch (error) {
-      if (notices.length > 0) this.#unconfirmed = { notices, isStored };
+      if (notices.length > 0) this.#unconfirmed = { notices, head, verdict, isStored };
       this.see(this.#now);
       throw error;
     }

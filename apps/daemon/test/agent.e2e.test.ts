@@ -92,11 +92,15 @@ test("each machine has its own instances and sessions, which outlast a restart o
     node: [{ host: "127.0.2.9" }],
   });
 
+  // It is given the name of the other machine. It is refused until it has joined again, under the name of its own record.
   await cluster.kill(one.slot);
   cluster.slots[one.slot]!.config.Name = "web2";
   cluster.run(one.slot);
   await cluster.ready([one.slot]);
-  expect((await one.call("PUT agent/service/deregister/web")).text).toContain("has the name web2");
+  await until(async () => (await one.call("GET agent/services")).status === 200);
+  expect((await one.call("PUT agent/service/deregister/web")).status).toBe(200);
+  const left: Health[] = (await two.call("GET health/service/web")).json;
+  expect(left.map(({ Node }) => Node.Address)).toEqual(["127.0.2.2"]);
 });
 
 test("requests and waiting queries at an agent outlast each server, and its token only serves its lease", async () => {

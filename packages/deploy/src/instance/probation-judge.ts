@@ -32,12 +32,13 @@ export interface JudgeOptions {
   readonly onNotice: (notice: Notice) => void;
 }
 
-/** A write whose outcome is unknown. Its notices wait until the cluster shows that it was applied. */
-interface Unconfirmed {
-  readonly notices: readonly Notice[];
+/** One write of the judge. */
+interface Write {
   readonly head: Head;
+  readonly probation: Probation;
   readonly verdict: Verdict | undefined;
-  readonly isStored: (now: Now) => boolean;
+  /** The alarms that it adds. */
+  readonly alarms: readonly RolloutFailure[];
 }
 
 /** No process type can have this name. */
@@ -58,7 +59,8 @@ export class ProbationJudge {
   #session: { readonly runId: string; readonly end: AbortController } | undefined;
   /** When this machine has first seen the latest probation. The version's own time comes from another clock, which may be wrong. */
   #firstSeen: { readonly runId: string; readonly wallMs: number } | undefined;
-  #unconfirmed: Unconfirmed | undefined;
+  /** A write whose outcome is unknown. Its notices wait until the cluster shows that it was applied. */
+  #unconfirmed: Write | undefined;
 
   constructor(parts: ClusterParts, options: JudgeOptions) {
     this.#parts = parts;
@@ -79,21 +81,27 @@ export class ProbationJudge {
     if (this.#session !== undefined) void this.#persist(this.#session.end.signal);
   }
 
-  #confirm({ notices, head, verdict, isStored }: Unconfirmed, now: Now): void {
-    if (!isStored(now) && now.probation?.runId === head.current.runId) return;
-    this.#unconfirmed = undefined;
-    const announce = (): void => {
-      for (const notice of notices) this.#options.onNotice(notice);
-    };
-    if (isStored(now)) return announce();
-    // A later change has removed the verdict before this machine saw it. That change has put a rejection into the history.
+  #confirm(write: Write, now: Now): void {
+    if (isStored(write, now)) {
+      this.#unconfirmed = undefined;
+      this.#announce(write);
+    } else if (now.probation?.runId !== write.probation.runId) {
+      this.#unconfirmed = undefined;
+      const { signal } = this.#options;
+      void retry(() => this.#confirmByHistory(write), { ...this.#parts, signal }).catch(() => undefined);
+    }
+  }
+
+  /** A later change can remove a verdict before this machine has seen it. That change puts a rejection into the history. */
+  async #confirmByHistory(write: Write): Promise<void> {
     const { service, signal } = this.#options;
-    const key = listKey(deployKeys(service).versions, head.current.number + 1);
-    const look = async (): Promise<void> => {
-      const next = parseVersion((await this.#parts.client.kv.record(key, { signal }))?.value);
-      if (next?.isRejection && next.at === verdict?.at) announce();
-    };
-    void retry(look, { ...this.#parts, signal }).catch(() => undefined);
+    const key = listKey(deployKeys(service).versions, write.head.current.number + 1);
+    const next = parseVersion((await this.#parts.client.kv.record(key, { signal }))?.value);
+    if (next?.isRejection && next.at === write.verdict?.at) this.#announce(write);
+  }
+
+  #announce(write: Write): void {
+    for (const notice of noticesOf(write)) this.#options.onNotice(notice);
   }
 
   /** Only the wall clock counts the time in which a machine was suspended. */
@@ -174,36 +182,39 @@ export class ProbationJudge {
   }
 
   /** Returns the new index of the probation, or undefined if somebody else has changed it, or a rollout has begun. */
-  async #write(
-    change: { head: Head; probation: Probation; verdict: Verdict | undefined; alarms: readonly RolloutFailure[] },
-    modifyIndex: number,
-  ): Promise<number | undefined> {
-    const { head, probation, verdict, alarms } = change;
+  async #write(write: Write, modifyIndex: number): Promise<number | undefined> {
+    const { probation, verdict } = write;
     const keys = deployKeys(this.#options.service);
     const put = (key: string, value: object): Operation => ({ op: "put", key, value: JSON.stringify(value) });
     const then: Operation[] =
       verdict === undefined
         ? [put(keys.probation, probation)]
         : [{ op: "delete", key: keys.probation }, put(keys.verdict, verdict)];
-    const notices: Notice[] = alarms.map((alarm) => ({ ...alarm, event: "alarm", head }));
-    if (verdict?.failure !== undefined) notices.push({ ...verdict.failure, event: "rejected", head });
-    const isStored = (now: Now): boolean =>
-      verdict === undefined
-        ? now.probation?.runId === probation.runId && now.probation.alarms.length >= probation.alarms.length
-        : now.verdict?.at === verdict.at || now.head?.current.at === verdict.at;
+    const hasNotices = noticesOf(write).length > 0;
     const compare = [
       { key: keys.probation, modifyIndex },
       { key: keys.trial, modifyIndex: 0 },
     ];
     try {
       const { succeeded, logid } = await this.#parts.client.txn({ compare, then });
-      if (succeeded && notices.length > 0) this.#unconfirmed = undefined;
-      if (succeeded) for (const notice of notices) this.#options.onNotice(notice);
+      if (succeeded && hasNotices) this.#unconfirmed = undefined;
+      if (succeeded) this.#announce(write);
       return succeeded ? logIdIndex(logid) : undefined;
     } catch (error) {
-      if (notices.length > 0) this.#unconfirmed = { notices, head, verdict, isStored };
+      if (hasNotices) this.#unconfirmed = write;
       this.see(this.#now);
       throw error;
     }
   }
+}
+
+function noticesOf({ head, verdict, alarms }: Write): Notice[] {
+  const notices: Notice[] = alarms.map((alarm) => ({ ...alarm, event: "alarm", head }));
+  if (verdict?.failure !== undefined) notices.push({ ...verdict.failure, event: "rejected", head });
+  return notices;
+}
+
+function isStored({ probation, verdict }: Write, now: Now): boolean {
+  if (verdict !== undefined) return now.verdict?.at === verdict.at || now.head?.current.at === verdict.at;
+  return now.probation?.runId === probation.runId && now.probation.alarms.length >= probation.alarms.length;
 }

@@ -55,12 +55,7 @@ export function probationStep(head: Head, before: Probation, look: ProbationLook
     .map((finding) => ({ finding, failure: failureOf(finding, counts, names) }))
     .find(({ finding, failure }) => isNewAlarm(finding, failure, before.alarms))?.failure;
   const isFormerMissing = canUndo && !doubts.some(({ hasReachedOld }) => hasReachedOld);
-  const missing = `. No visitor has reached ${names.old} for a comparison, so nothing was undone. If it cannot start, the log of dister run says why`;
-  const note = isFormerBroken
-    ? `. ${names.old} no longer works, so nothing was undone`
-    : isFormerMissing
-      ? missing
-      : "";
+  const note = alarmNote(names.old, { isFormerBroken, isFormerMissing });
   // Visitors that a comparison has sent to the former version may have its pages.
   const hasCompared = canUndo && isComparing(before.inquiry) && !isComparing(inquiry) && hasOldPages(terms);
   const probation: Probation = {
@@ -88,6 +83,13 @@ export function probationStep(head: Head, before: Probation, look: ProbationLook
 /** Returns what the proxies have counted so far for the version on probation. */
 export function probationSummary({ probation, instances }: Application): Summary | undefined {
   return probation && summaryOf(judgedCounts(instances, probation.runId), probation.inquiry);
+}
+
+/** Returns the end of an alarm's text, which says why the version was not undone. */
+function alarmNote(former: string, facts: { isFormerBroken: true | undefined; isFormerMissing: boolean }): string {
+  if (facts.isFormerBroken) return `. ${former} no longer works, so nothing was undone`;
+  if (!facts.isFormerMissing) return "";
+  return `. No visitor has reached ${former} for a comparison, so nothing was undone. If it cannot start, the log of dister run says why`;
 }
 
 function isComparing({ open }: Inquiry): boolean {

@@ -247,8 +247,7 @@ export class Observer {
    * show it, and there only as a failure, of which any rise counts.
    */
   #isDeadLink({ visit, answer }: Observation, record: RouteRecord | undefined): boolean {
-    const isKnown = record?.hasWorked === true && record.route === visit.route;
-    return answer!.status === 404 && visit.isPageLoad && visit.isFromPage && !isKnown;
+    return answer!.status === 404 && visit.isPageLoad && visit.isFromPage && !hasWorkedItself(visit.route, record);
   }
 
   /**
@@ -288,8 +287,7 @@ export class Observer {
     else if (visit.isFromPage) table.calls.add({ ...vote, symptom: undefined });
 
     // Otherwise one caller could undo a release with bad input for a route that the old version lacks.
-    const isKnown =
-      (record?.route === visit.route && record.hasWorked) || table.all.visitors.pastCallers < KNOWN_VISITORS;
+    const isKnown = hasWorkedItself(visit.route, record) || table.all.visitors.pastCallers < KNOWN_VISITORS;
     if (visit.isFromPage || assignment.cookieSide !== undefined || kind === "asset" || !isKnown) return;
     const failure = symptom === "failure" ? symptom : undefined;
     this.#vote(seen, "requests", records, { voter: undefined, symptom: failure, isJudged, nowMs });
@@ -313,6 +311,11 @@ export class Observer {
     const routes = [seen.visit.route, ...records.map(({ route }) => route)];
     if (judged.files.add({ ...vote, unit, routes, drawn, startMs })) judged.suspectPort = seen.port;
   }
+}
+
+/** @param record - the row of the route, or that of its coarser form, which says nothing about the route itself. */
+function hasWorkedItself(route: string, record: RouteRecord | undefined): boolean {
+  return record?.route === route && record.hasWorked;
 }
 
 /** Without an address, a browser is known by its cookie, or else by its other headers. */

@@ -65,7 +65,7 @@ export const PROBATION_BUGS: readonly PlantedBug[] = [
     rule: "stored-rejections",
     file: "deploy/src/instance/probation-judge.ts",
     find: "    const compare = [",
-    replace: "    for (const notice of notices) this.#options.onNotice(notice);\n    const compare = [",
+    replace: "    this.#announce(write);\n    const compare = [",
   },
   {
     name: "change-ignores-verdict",

@@ -222,7 +222,9 @@ describe("a suspicion", () => {
     const ended = { fresh: sample(1, 30), new: sample(0, 20), old: sample(0, 20) };
     const again = (before: Inquiry) => raised(SUSPECT_ROWS, decide([ended], MINUTE_MS, confirmed(before)).inquiry);
     expect(decide([{}], 0, again(SUSPECTED)).doubts).toEqual([]);
-    expect(decide([{}], 0, again(again(SUSPECTED))).doubts).toMatchObject([{ isLasting: true, isWidespread: false }]);
+    expect(decide([{}], 0, again(again(SUSPECTED))).doubts).toMatchObject([
+      { isLasting: true, isWidespread: false, hasReachedOld: true },
+    ]);
   });
 });
 

@@ -39,7 +39,7 @@ export interface Doubt extends Finding {
   readonly isLasting: boolean;
   /** Most visitors of the route have the symptom, even without the address that has it most often. */
   readonly isWidespread: boolean;
-  /** Whether a comparison has sent any caller to the old version. */
+  /** Whether this comparison, or one just before it, has sent any caller to the old version. */
   readonly hasReachedOld: boolean;
 }
 
@@ -255,7 +255,7 @@ function doubtOf(one: Case, rows: ReadonlyMap<string, TypedRow>): Doubt | undefi
   return {
     ...findingOf(suspicion, { new: isConfirmed ? fresh : suspicion.raised, old: past, isCompared: false }, rows),
     isLasting: isRecurring || ageMs >= DOUBT_MS,
-    hasReachedOld: one.old.callers > 0,
+    hasReachedOld: isRecurring || one.old.callers > 0,
     isWidespread:
       unit === "visitors" && rateOf(others) > 0.5 && isWorseThanPast(others, past, suspicion, CHANCE.confirm),
   };

@@ -1,6 +1,6 @@
 // What a supervisor does while a version is judged: standbys after the commit, process numbers, and excuses.
 
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import type { Program, Wanted } from "../src/index.ts";
 import type { Behavior } from "../src/testing.ts";
 import { JUDGING, serving } from "./stage.ts";
@@ -183,6 +183,17 @@ test("an outage that ends just at the switch does not cost the older pages their
   await pass(3);
   expect(route().pair).toMatchObject({ oldPorts: [1], newPorts: [2], share: 1 });
 });
+
+test.for(["start", "compare", "switch"] as const)(
+  "the step %s is complete only when a verification can reach the new version alone",
+  async (step) => {
+    const { want, trial, supervisor, router } = await beforeTrial();
+    await want({ ...trial, step, judging: { ...JUDGING, hasPreview: true } });
+    expect(supervisor.status.trial?.step).toBe("fetch");
+    vi.spyOn(router, "observed").mockReturnValue({ previewPort: 4_000 });
+    expect(supervisor.status.trial).toMatchObject({ step, previewPort: 4_000 });
+  },
+);
 
 describe.for(["compare", "switch"] as const)("at the step %s, a trial", (step) => {
   async function onTrial() {

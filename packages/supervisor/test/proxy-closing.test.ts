@@ -147,20 +147,19 @@ describe("the preview port", () => {
       stage.proxy.route({ kind: "forward", ports, pair: { ...pair, ...change } });
     const previewPort = () => stage.proxy.observed().previewPort;
     route();
-    return { ...stage, route, previewPort, port: await until(previewPort) };
+    return { ...stage, pair, route, previewPort, port: await until(previewPort) };
   }
 
-  test("stays the same through later routes, also while requests are held", async () => {
-    const { proxy, route, previewPort, port } = await setUpPreview();
-    proxy.route({ kind: "hold" });
-    route();
-    expect(previewPort()).toBe(port);
+  test.for(["hold", "refuse"] as const)("stays open while no old process serves: %s", async (kind) => {
+    const { proxy, pair, previewPort, port } = await setUpPreview();
+    proxy.route({ kind, pair });
+    expect([previewPort(), await isOpen(port)]).toEqual([port, true]);
   });
 
   test.for<[string, (stage: Awaited<ReturnType<typeof setUpPreview>>) => unknown]>([
     ["it is not asked for", ({ route }) => route({ hasPreview: false })],
     ["the new version has no process", ({ route }) => route({ newPorts: [] })],
-    ["requests are refused", ({ proxy }) => proxy.route({ kind: "refuse" })],
+    ["no version is being judged", ({ proxy }) => proxy.route({ kind: "refuse" })],
     ["the proxy closes", ({ proxy }) => proxy.close(0)],
   ])("closes when %s", async ([, change]) => {
     const stage = await setUpPreview();

@@ -337,11 +337,8 @@ describe("the verification", () => {
   test("gets the port that reaches only the new version, if the instance has one", async () => {
     const site = await Site.running(1);
     const verify = vi.fn();
-    const { run, client, txn } = await driving(site, { soak: 6_000 }, { verify });
-    vi.spyOn(client.kv, "list").mockImplementation(async function* (prefix: string) {
-      for await (const record of site.client.kv.list(prefix))
-        yield { ...record, value: String(record.value).replace('"beat":', '"previewPort":4000,"beat":') };
-    } as never);
+    const { run, txn } = await driving(site, { soak: 6_000 }, { verify });
+    vi.spyOn(site.machines[0]!.router, "observed").mockReturnValue({ previewPort: 4_000 });
     await run();
     expect(verify.mock.calls[0]![0].instances).toEqual([{ name: "vm1", address: "vm1.invalid:4000" }]);
     expect(writing('"hasPreview":true')(txn.mock.calls[0]![0])).toBe(true);

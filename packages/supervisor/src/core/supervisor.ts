@@ -175,11 +175,14 @@ export class Supervisor {
     const isSilent = ({ isBusy, state, result }: Child): boolean =>
       isBusy || (state === "starting" && result !== undefined);
     const isInDoubt = [...this.#children].some((child) => child.version === trial.version && isSilent(child));
-    const isComplete =
-      (hasSwitched || canary?.state === "serving") && !isInDoubt && !this.#excuses.isCharged(trial.version);
+    // Until the preview port has opened, a verification would reach the old version.
+    const { previewPort } = this.#components.traffic?.observed() ?? {};
+    const lacksPreview = this.#judging?.hasPreview === true && this.#count > 0 && previewPort === undefined;
+    const isServing = hasSwitched || canary?.state === "serving";
+    const isComplete = isServing && !isInDoubt && !lacksPreview && !this.#excuses.isCharged(trial.version);
     return {
       id: proposal.id,
-      previewPort: this.#components.traffic?.observed().previewPort,
+      previewPort,
       step: isComplete ? trial.step : isFetched ? "fetch" : undefined,
       refusal: refusal?.reason,
       output: refusal?.output,

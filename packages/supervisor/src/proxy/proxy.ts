@@ -131,8 +131,8 @@ class ListeningProxy implements LocalProxy {
       void this.#listener.set(isRefusing ? "refusing" : "open");
       // An idle connection gets no grace here, because a request on it could only get 503.
       this.#setClosing(isRefusing ? 0 : undefined);
-      // The preview keeps its port while requests are held, because an old process that restarts is no fault of the trial.
-      if (routing.kind !== "hold") this.#routePreview(isRefusing ? undefined : routing.pair);
+      // The preview also works while no old process serves, because the new version may be the cure for that.
+      this.#routePreview(routing.pair);
     }
     if (this.#state !== "closed") this.#router.route(routing);
   }

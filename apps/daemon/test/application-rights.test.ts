@@ -320,6 +320,29 @@ describe.each(ENTRANCES)("the probation of an application, at a %s", (entrance) 
   });
 });
 
+test("a machine can report on a release job that exists, but can neither create one nor hold a version", async () => {
+  const { job, hold, head, once } = deployKeys("shop");
+  const put = (key: string) => ({ op: "put", key, value: "1" });
+  const release = { op: "delete", key: hold };
+  const under = (modifyIndex: number, ...then: object[]): Request => [
+    "POST /txn",
+    { compare: [{ key: job, modifyIndex }], then },
+  ];
+  await expectRefused(vm1, [under(0, put(job)), ["POST /kv", { [job]: "1" }], ["POST /kv", { [hold]: "1" }]]);
+  await admin.kv.set({ [job]: "0", [hold]: "0" });
+  const { modifyIndex } = (await admin.kv.record(job))!;
+  const wrong = [[release], [put(hold)], [put(job), put(hold)], [put(job), put(head)], [{ op: "delete", key: job }]];
+  await expectRefused(vm1, [
+    ...wrong.map((operations) => under(modifyIndex, ...operations)),
+    txn(put(job)),
+    ["DELETE /kv", [hold]],
+    txn(put(`${deployKeys("shopx").once}a`)),
+  ]);
+  await accepted(vm1, ...under(modifyIndex, put(job), release));
+  expect(await admin.kv.record(hold)).toBeFalsy();
+  await accepted(vm1, ...txn(put(`${once}a`)));
+});
+
 describe("an installed instance that is absent", () => {
   /** Registers an instance with a new token, and ends its lease. Returns the reply to the registration. */
   async function install(tokenName: string, id: string) {

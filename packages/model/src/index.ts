@@ -29,6 +29,8 @@ export {
   WEB,
 } from "./keys/deploy-keys.ts";
 export {
+  CURRENT_LINK,
+  disputedLines,
   type Environment,
   type EnvironmentChanges,
   environmentChanges,

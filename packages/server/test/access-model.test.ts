@@ -125,6 +125,7 @@ const OTHER_ROWS: readonly Row[] = [
   // No rule allows these.
   ["POST /invitation/use", ["an-invitation"], { name: "n", role: "client", secret: newTokenSecret(systemRng) }],
   ["POST /machine/leave", ["a-node"], {}],
+  ["POST /token/server", ["a-node"]],
   ["GET /certificate?key=k", ["a-node"]],
 ];
 

@@ -114,6 +114,7 @@ const SAMPLES: { readonly [Name in OperationName]: Sample<Name> } = {
   "balance.pickMany": { query: { name: "web", count: 2 } },
   "balance.pick": { query: { name: "web", policy: "hash", key: "user" } },
   "token.bootstrap": { code: "DISTER_ERR_FORBIDDEN" },
+  "token.forServer": { code: "DISTER_ERR_DENIED" },
   "token.create": { body: { name: "more", rules: ["operate"] } },
   "token.list": {},
   "token.self": {},

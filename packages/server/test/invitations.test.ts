@@ -1,5 +1,5 @@
 import { X509Certificate } from "node:crypto";
-import { createKey, parseJoinToken, publicKeyOf } from "@dister/certificates";
+import { createKey, newNodeToken, parseJoinToken, publicKeyOf } from "@dister/certificates";
 import { firstAuthority } from "@dister/certificates/signing";
 import { until } from "@dister/testing/system";
 import { newTokenSecret, type OperationReply, type RoleName } from "@dister/types";
@@ -29,7 +29,7 @@ async function invite(role: RoleName, name?: string): Promise<string> {
 }
 
 async function use(at: TestNode, invitation: string, name: string, role: RoleName) {
-  const secret = newTokenSecret(systemRng);
+  const secret = newNodeToken();
   const { status } = await request(
     at,
     "POST",
@@ -43,6 +43,27 @@ async function use(at: TestNode, invitation: string, name: string, role: RoleNam
 const join = async (name: string, role: RoleName) => use(nodes[0]!, await invite(role, name), name, role);
 const certificate = (token: { secret: string }, at = nodes[0]!, publicKey = key) =>
   request<OperationReply<"certificate.issue">>(at, "GET", `/certificate?key=${publicKey}`, undefined, bearer(token));
+
+it("a node cannot choose the id of its token", async () => {
+  const body = { name: "chooser", role: "client", secret: newTokenSecret(systemRng) };
+  const invitation = bearer({ secret: await invite("client") });
+  expect((await request(nodes[0]!, "POST", "/invitation/use", body, invitation)).status).toBe(403);
+});
+
+it("only the node of a server gets a token for root, which ends with the next one and with the node", async () => {
+  const ask = (node: { secret: string }) =>
+    request<{ secret: string }>(nodes[0]!, "POST", "/token/server", undefined, bearer(node));
+  const statusOf = async (token: { secret: string }) =>
+    (await request(nodes[0]!, "GET", "/token", undefined, bearer(token))).status;
+  for (const role of ["client", "monitor"] as const)
+    expect((await ask(await join(`no-${role}`, role))).status).toBe(403);
+  const server = await join("managed", "server");
+  const first = (await ask(server)).body.data;
+  const second = (await ask(server)).body.data;
+  expect([await statusOf(server), await statusOf(first), await statusOf(second)]).toEqual([403, 401, 200]);
+  await request(nodes[0]!, "POST", "/machine/leave", {}, bearer(server));
+  expect(await statusOf(second)).toBe(401);
+});
 
 it("of several nodes that use one invitation at the same time, one gets a token", async () => {
   const invitation = await invite("client");

@@ -3,6 +3,7 @@ import { setTimeout } from "node:timers/promises";
 import { promisify } from "node:util";
 import type { AuditRecord } from "@dister/server";
 import { DisterError, LIMITS, type LogFields, type Logger } from "@dister/types";
+import { isJournalStream } from "@dister/types/system";
 import { type Logger as Pino, pino, stdSerializers, stdTimeFunctions } from "pino";
 import { LogQueue, type Output } from "./log-queue.ts";
 import { LineLimiter } from "./rate-limited-logger.ts";
@@ -57,6 +58,7 @@ export async function openLogger({ folder, level, fields }: LoggerOptions): Prom
   const events = await open("disterd");
   const calls = await open("audit");
   const refusals = await open("refused");
+  const isJournal = folder === "" && isJournalStream(STANDARD_OUTPUT, process.env);
   const root = pino(
     {
       level,
@@ -65,7 +67,7 @@ export async function openLogger({ folder, level, fields }: LoggerOptions): Prom
       timestamp: stdTimeFunctions.isoTime,
       formatters: { level: (label) => ({ level: label }) },
     },
-    { write: (line) => queue.add(events, line) },
+    { write: (line) => queue.add(events, isJournal ? priorityOf(line) + line : line) },
   );
   const limiter = new LineLimiter(LIMITS.auditRefusalsMax);
   const readLimiter = new LineLimiter(READ_LINES_MAX);
@@ -83,6 +85,12 @@ export async function openLogger({ folder, level, fields }: LoggerOptions): Prom
     queue.add(isRefused ? refusals : calls, `${line}\n`);
   };
   return { logger: adapt(root), audit, flush: () => queue.flush() };
+}
+
+/** Returns the prefix from which the journal takes the priority of a line, and which it then removes. See sd-daemon(3). */
+function priorityOf(line: string): string {
+  const level = /^\{"level":"(\w+)"/.exec(line)?.[1] ?? "";
+  return { fatal: "<2>", error: "<3>", warn: "<4>", debug: "<7>" }[level] ?? "";
 }
 
 /**

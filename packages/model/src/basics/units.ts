@@ -10,13 +10,14 @@ export function numberText(value: number): string {
   return value.toLocaleString("en-US", { maximumFractionDigits: 1 });
 }
 
-/** A duration in a suitable unit: `850 ms`, `5 s`, `12.3 s`, `5 min`, `3 h 20 min`, `2 d 4 h`. */
+/** A duration in a suitable unit: `850 ms`, `5 s`, `12.3 s`, `2 min 59 s`, `15 min`, `3 h 20 min`, `2 d 4 h`. */
 export function durationText(ms: number): string {
   if (ms <= 0) return "0 s";
   if (ms < 1_000) return `${Math.round(ms)} ms`;
   if (ms < 60_000) return `${Math.round(ms / 100) / 10} s`;
   const minutes = Math.floor(ms / 60_000);
-  if (minutes < 60) return `${minutes} min`;
+  const seconds = Math.floor(ms / 1_000) % 60;
+  if (minutes < 60) return minutes < 10 && seconds > 0 ? `${minutes} min ${seconds} s` : `${minutes} min`;
   const hours = Math.floor(minutes / 60);
   if (hours < 24) return minutes % 60 === 0 ? `${hours} h` : `${hours} h ${minutes % 60} min`;
   const days = Math.floor(hours / 24);

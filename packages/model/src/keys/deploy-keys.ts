@@ -39,18 +39,22 @@ export function deployKeys(application: string) {
   const all = `${DEPLOY_PREFIX}${application}/`;
   return {
     all,
-    /** The keys that each instance watches: `head`, `scale`, `trial`, `probation`, and `verdict`. */
+    /** The keys that each instance watches: those from `head` to `hold`. */
     now: `${all}now/`,
     head: `${all}now/head`,
     scale: `${all}now/scale`,
     trial: `${all}now/trial`,
     probation: `${all}now/probation`,
     verdict: `${all}now/verdict`,
+    job: `${all}now/job`,
+    hold: `${all}now/hold`,
     versions: `${all}versions/`,
     rollouts: `${all}rollouts/`,
     reports: `${all}reports/`,
     /** The locks with which the instances of an exclusive program take turns, one for each process type, and the lock of the judge. */
     turns: `${all}turns/`,
+    /** The last periods in which each command of `dister exec --once` has run. */
+    once: `${all}once/`,
   } as const;
 }
 

@@ -21,9 +21,11 @@ export interface EnvironmentChanges {
 
 /** The variable that names the code of a version. Unlike the values of other variables, its value is shown everywhere. */
 export const RELEASE_VARIABLE = "RELEASE";
+/** The name of the link to the release that a machine serves. It lies where a release of this name would. */
+export const CURRENT_LINK = "current";
 
-/** One variable. For dotenv text, `offset` is where its line starts. */
-type Entry = readonly [name: string, value: string, offset?: number];
+/** One variable. For dotenv text, `offset` is where its line starts, and `written` is its value with any quotes, and a comment that has such a quote. */
+type Entry = readonly [name: string, value: string, offset?: number, written?: string];
 
 const NAME = /^[A-Za-z_][\w.-]*$/;
 const JSON_START = /^\s*[{[]/;
@@ -31,6 +33,16 @@ const BLANK_LINE = /[ \t]*(?:#[^\n]*)?(?:\n|$)/y;
 const ASSIGNMENT = /[ \t]*(?:export[ \t]+)?([A-Za-z_][\w.-]*)[ \t]*=([^\n]*)/y;
 const QUOTED = /[ \t]*(?:"((?:[^"\\]|\\[\s\S])*)"|'([^']*)'|`([^`]*)`)/y;
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", '"': '"', "\\": "\\" };
+/** What the common loaders of Node.js, PHP, Ruby, and Python read in different ways, in a value as it is written. */
+const DISPUTES: readonly (readonly [pattern: RegExp, reason: string])[] = [
+  [/^(?!').*\$|\$\{/s, "some take $ for the start of another variable"],
+  [/^(?!["']).*#/s, "some take # for the start of a comment"],
+  [/^(?!').*\\|\\\\|\\'$/s, "some take a backslash for an escape"],
+  [/^[ \t]+$/, "some take the next line for its value"],
+  [/\n/, "some cut or change a value of several lines"],
+  [/^(["']).*\1.*\1/, "some take a later quote for the end of the value"],
+  [/^`/, "only some take backticks for quotes"],
+];
 /** Matches a JSON string or a JSON number. */
 const JSON_TOKEN = /"(?:[^"\\]|\\.)*"?|(-?\d[\d.eE+-]*)/g;
 
@@ -58,6 +70,19 @@ export function parseEnvironment(value: string | Uint8Array): Environment {
     variables.set(name, one);
   }
   return { variables: sortedVariables(variables) };
+}
+
+/**
+ * Returns a sentence for each line of valid dotenv text that the common loaders read in different ways. Without such lines, they
+ * all give the values of {@link parseEnvironment}, or refuse the text. No sentence quotes a value.
+ */
+export function disputedLines(value: string): string[] {
+  const text = value.replace(/^\uFEFF/, "").replaceAll("\r\n", "\n");
+  const entries = JSON_START.test(text) ? [] : dotenvEntries(text);
+  return (typeof entries === "string" ? [] : entries).flatMap(([name, , offset, written]) => {
+    const [, reason] = DISPUTES.find(([pattern]) => pattern.test(written!)) ?? [];
+    return reason === undefined ? [] : `line ${lineAt(text, offset!)}, ${name}: ${reason}`;
+  });
 }
 
 /** Says why a variable cannot be set, without quoting it, or returns undefined. */
@@ -118,15 +143,21 @@ function dotenvEntries(text: string): Entry[] | string {
     const from = at - rest.length;
     if (!/^[ \t]*["'`]/.test(rest)) {
       const plain = rest.replace(/[ \t]#.*/s, "").trimEnd();
-      entries.push([name, plain.trim(), start]);
+      entries.push([name, plain.trim(), start, plain.trim() || rest]);
       continue;
     }
     at = from;
     const [quoted, double, single, backticks] = take(QUOTED) ?? [];
     if (quoted === undefined) return `the quote in line ${line()} is never closed`;
-    if (text[at] === "#" || !take(BLANK_LINE)) return `line ${line()} has more text after its closing quote`;
+    const [comment] = (text[at] !== "#" && take(BLANK_LINE)) || [];
+    if (comment === undefined) return `line ${line()} has more text after its closing quote`;
     const value = double?.replace(/\\(.)/g, (all, char) => ESCAPES[char] ?? all) ?? single ?? backticks!;
-    entries.push([name, value, start]);
+    entries.push([
+      name,
+      value,
+      start,
+      quoted.trimStart() + (comment.includes(quoted.at(-1)!) ? comment.trimEnd() : ""),
+    ]);
   }
   return entries;
 }

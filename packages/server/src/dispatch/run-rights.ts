@@ -1,4 +1,5 @@
-// The writes that the rule `run APP` allows: a machine's own instances, their reports, their turns, and the judging of a probation.
+// The writes that the rule `run APP` allows: a machine's own instances, their reports, their turns, the judging of a probation,
+// and the progress of a release command.
 // They are checked in two steps. `allows` answers for the permissions of a request, which are only names. `confine` then examines
 // the command that the request writes, so it covers every API.
 
@@ -47,7 +48,7 @@ export class RunRights {
     const { right, name, isPrefix, instance: id } = need;
     if (name === undefined || isPrefix || id === null) return false;
     if (right === "kv:write")
-      return this.#isTurn(name) || this.#probationOf(name) !== undefined || this.#isOwnReport(name, state);
+      return this.#isTurn(name) || this.#isPeriod(name) || this.#isProgressKey(name) || this.#isOwnReport(name, state);
     if (right !== "service:write" || !this.#runner.applications.includes(processOfService(name).application))
       return false;
     const instance = id === undefined ? undefined : state.instance({ service: name, id });
@@ -80,7 +81,7 @@ export class RunRights {
     if (command.type === "kvSet") for (const [key] of command.pairs) this.#assertPut(key, undefined);
     if (command.type === "kvAdd") this.#assertPut(command.key, undefined);
     if (command.type === "kvDelete" || command.type === "kvPurge")
-      for (const key of command.keys) this.#assertNoProbation(key);
+      for (const key of command.keys) this.#assertNoProgressKey(key);
     if (command.type === "txn") this.#assertTransaction(command);
     // A session can last forever, and can leave its keys behind when it ends.
     if (command.type === "leaseAdd" && !has("kv:write") && !has("service:write")) {
@@ -89,25 +90,27 @@ export class RunRights {
   }
 
   #assertTransaction(txn: TxnCommand): void {
-    if (this.#runner.applications.some((application) => isJudgment(txn, application))) return;
+    if (this.#runner.applications.some((application) => isProgress(txn, application))) return;
     for (const one of [...txn.then, ...txn.else]) this.#assertOperation(one);
   }
 
-  #assertNoProbation(key: string): void {
-    if (this.#probationOf(key) === undefined || this.#runner.has("kv:write", key)) return;
-    throw this.#denial(`kv:write for '${key}'. The rule run allows only the judging of a probation that is running`);
+  #assertNoProgressKey(key: string): void {
+    if (!this.#isProgressKey(key) || this.#runner.has("kv:write", key)) return;
+    throw this.#denial(
+      `kv:write for '${key}'. The rule run allows only the judging of a probation that is running, and the report of a release command`,
+    );
   }
 
-  /** Returns the application whose probation or verdict a key is. */
-  #probationOf(key: string): string | undefined {
-    return this.#runner.applications.find((application) => {
-      const { probation, verdict } = deployKeys(application);
-      return key === probation || key === verdict;
+  /** Whether {@link isProgress} decides about a key. */
+  #isProgressKey(key: string): boolean {
+    return this.#runner.applications.some((application) => {
+      const { probation, verdict, job, hold } = deployKeys(application);
+      return [probation, verdict, job, hold].some((one) => one === key);
     });
   }
 
   #assertOperation(operation: TxnOperation): void {
-    if (operation.type === "put" || operation.type === "delete") this.#assertNoProbation(operation.key);
+    if (operation.type === "put" || operation.type === "delete") this.#assertNoProgressKey(operation.key);
     if (operation.type === "put") this.#assertPut(operation.key, operation.lease);
     if (operation.type !== "lock" || this.#runner.has("kv:write", operation.name) || this.#isTurn(operation.name))
       return;
@@ -117,7 +120,7 @@ export class RunRights {
   /** A report must be attached to the lease after which it is named, so that it cannot outlast its instance. */
   #assertPut(key: string, lease: LeaseId | undefined): void {
     const { applications, has } = this.#runner;
-    if (has("kv:write", key)) return;
+    if (has("kv:write", key) || this.#isPeriod(key)) return;
     if (lease !== undefined && applications.some((application) => key === instanceReportKey(application, lease)))
       return;
     throw this.#denial(
@@ -181,6 +184,11 @@ export class RunRights {
     return this.#runner.applications.some((application) => name.startsWith(deployKeys(application).turns));
   }
 
+  /** Whether a key records the periods of `dister exec --once`. */
+  #isPeriod(key: string): boolean {
+    return this.#runner.applications.some((application) => key.startsWith(deployKeys(application).once));
+  }
+
   #isOwnReport(key: string, state: State): boolean {
     const lease = Number(key.slice(key.lastIndexOf("/") + 1));
     if (!Number.isSafeInteger(lease) || lease <= NEW_LEASE) return false;
@@ -202,20 +210,25 @@ export class RunRights {
 }
 
 /**
- * Whether a transaction only updates a probation that is running, or replaces it with a verdict. So a machine can neither begin a
- * probation, nor write a verdict after its end, nor change a verdict.
+ * Whether a transaction only moves on a probation or a release job that exists. So a machine can neither begin a probation, nor
+ * write a verdict after its end, nor change a verdict, nor hold a version back.
  */
-function isJudgment({ compare, then, else: otherwise }: TxnCommand, application: string): boolean {
-  const { probation, verdict } = deployKeys(application);
-  const isGuarded = compare.some(
-    ({ field, name, is, to }) => field === "modifyIndex" && name === probation && is === "=" && Number(to) > 0,
+function isProgress({ compare, then, else: otherwise }: TxnCommand, application: string): boolean {
+  const { probation, verdict, job, hold } = deployKeys(application);
+  const allowed = [
+    { existing: probation, steps: [`put ${probation}`] },
+    { existing: probation, steps: [`delete ${probation}`, `put ${verdict}`] },
+    { existing: job, steps: [`put ${job}`] },
+    { existing: job, steps: [`put ${job}`, `delete ${hold}`] },
+  ];
+  const requires = (key: string): boolean =>
+    compare.some(({ field, name, is, to }) => field === "modifyIndex" && name === key && is === "=" && Number(to) > 0);
+  const given = then.map((one) =>
+    one.type === "delete" || (one.type === "put" && one.lease === undefined) ? `${one.type} ${one.key}` : undefined,
   );
-  const puts = (operation: TxnOperation | undefined, key: string): boolean =>
-    operation?.type === "put" && operation.key === key && operation.lease === undefined;
-  const [first, second] = then;
-  const isUpdate = then.length === 1 && puts(first, probation);
-  const isEnd = then.length === 2 && first!.type === "delete" && first!.key === probation && puts(second, verdict);
-  return isGuarded && otherwise.length === 0 && (isUpdate || isEnd);
+  const isGiven = (steps: readonly string[]): boolean =>
+    steps.length === given.length && steps.every((one, at) => one === given[at]);
+  return otherwise.length === 0 && allowed.some(({ existing, steps }) => requires(existing) && isGiven(steps));
 }
 
 /** Whether the result of {@link RunRights.confine} depends on who has registered an instance. */

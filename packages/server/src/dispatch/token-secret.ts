@@ -5,6 +5,16 @@ type TokenSettings = Omit<Token, "id" | "hash">;
 /** The settings of a token with all rights. */
 export const ROOT_TOKEN: TokenSettings = { name: "root", rules: RIGHTS, roles: [], expiresMs: 0 };
 
+/** Returns the name of the token with which root on a server manages the cluster. */
+export function serverRootName(node: string): string {
+  return `root:${node.toLowerCase()}`;
+}
+
+/** Returns the ids of the tokens with that name. */
+export function serverRootIds(node: string, { tokens }: Access): string[] {
+  return [...tokens.values()].filter(({ name }) => name === serverRootName(node)).map(({ id }) => id);
+}
+
 /**
  * Creates a new access token, by default with all rights. Returns the secret that callers send, and the record to store, which
  * contains only a hash of that secret.

@@ -1,5 +1,6 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from "node:http";
-import { isIP } from "node:net";
+import { isIP, type Socket } from "node:net";
+import { isLoopback } from "@dister/model";
 import { DisterError } from "@dister/types";
 import { REPLY_HEADERS } from "./http-errors.ts";
 
@@ -37,7 +38,7 @@ export function allowedOrigin(
   if (!isKnown && !options.hosts.includes(name)) {
     throw new DisterError("DISTER_ERR_FORBIDDEN", { reason: `host ${JSON.stringify(name)} is not in Api.hosts` });
   }
-  if (origin === undefined || isOwnOrigin(origin, host, "encrypted" in socket)) {
+  if (origin === undefined || isOwnOrigin(origin, host, socket)) {
     assertOwnSite(headers, url);
     return undefined;
   }
@@ -77,8 +78,11 @@ function assertOwnSite(headers: IncomingHttpHeaders, url: string): void {
 }
 
 /** True for requests of the console, which has the same origin as the API. */
-function isOwnOrigin(origin: string, host: string, isTls: boolean): boolean {
-  return origin.toLowerCase() === `${isTls ? "https" : "http"}://${host.toLowerCase()}`;
+function isOwnOrigin(origin: string, host: string, socket: Socket): boolean {
+  // With `dister console`, the browser speaks plain HTTP to its own machine, and a relay on this one speaks TLS to the node.
+  const mayBeRelayed = hostName(host) === "127.0.0.1" && isLoopback(socket.remoteAddress ?? "");
+  const schemes = "encrypted" in socket ? ["https", ...(mayBeRelayed ? ["http"] : [])] : ["http"];
+  return schemes.some((scheme) => origin.toLowerCase() === `${scheme}://${host.toLowerCase()}`);
 }
 
 function hostName(header: string): string {

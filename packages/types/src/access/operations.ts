@@ -49,6 +49,12 @@ export const ACCESS_OPERATIONS = {
     // No token is needed, but the call works only once, and only on the loopback interface of a member.
     needs: "public",
   }),
+  "token.forServer": operation({
+    summary:
+      "Creates a token with all rights for root on the server whose node token the caller has, in place of an earlier one",
+    reply: CreatedTokenSchema,
+    needs: () => [],
+  }),
   "token.create": operation({
     summary: "Creates a token",
     body: jsonBody(NewTokenSchema),

@@ -72,6 +72,7 @@ export const ROUTES = Object.freeze({
   "balance.pick": read("GET /balance"),
 
   "token.bootstrap": once("POST /token/bootstrap"),
+  "token.forServer": once("POST /token/server"),
   "token.create": once("POST /token"),
   "token.list": read("GET /token"),
   "token.self": read("GET /token/self"),

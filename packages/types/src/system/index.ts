@@ -1,5 +1,6 @@
 /** Access to the system: the clock, random numbers, the version of Node.js, files, the heap, the debugger, and HTTP requests. */
 
+export { isJournalStream } from "./journal-stream.ts";
 export { keepDebuggerClosed } from "./keep-debugger-closed.ts";
 export { lightFetch } from "./light-fetch.ts";
 export { assertNodeVersion } from "./node-version.ts";

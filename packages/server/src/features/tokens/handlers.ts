@@ -1,3 +1,4 @@
+import { nodeOfToken } from "@dister/model";
 import {
   type Access,
   ANONYMOUS,
@@ -6,14 +7,16 @@ import {
   isOwnMachine,
   type Member,
   type Rng,
+  ROLE,
   type StateReader,
   type Token,
   type TokenView,
 } from "@dister/types";
 import type { Handlers, Writes } from "../../dispatch/call.ts";
+import { describeCaller } from "../../dispatch/policy.ts";
 import type { RecentAudit } from "../../dispatch/recent-audit.ts";
 import type { RequestAuth } from "../../dispatch/request-auth.ts";
-import { newToken } from "../../dispatch/token-secret.ts";
+import { newToken, ROOT_TOKEN, serverRootIds, serverRootName } from "../../dispatch/token-secret.ts";
 import type { Reads } from "../../gateway/reads.ts";
 
 interface TokenParts {
@@ -56,6 +59,20 @@ export function tokenHandlers({
       auth.isAudited = true;
       recordToken(auth, token);
       call.logId = (await writes.write({ type: "tokenAdd", token, isFirst: true })).logId;
+      return { ...viewToken(token), secret };
+    },
+    // This gives a server nothing new: with its node token, it gets a certificate with which it can change anything.
+    "token.forServer": async (_input, call) => {
+      const { token: own } = call.auth.confirm();
+      const node = own?.node?.role === ROLE.server ? nodeOfToken(own) : undefined;
+      if (node === undefined)
+        throw new DisterError("DISTER_ERR_DENIED", { caller: describeCaller(own), need: "the node token of a server" });
+      const earlier = serverRootIds(node, await currentAccess());
+      const { token, secret } = newToken(rng, { ...ROOT_TOKEN, name: serverRootName(node) });
+      call.auth.isAudited = true;
+      recordToken(call.auth, token);
+      if (earlier.length > 0) await writes.write({ type: "tokenDelete", ids: earlier });
+      call.logId = (await writes.write({ type: "tokenAdd", token, isFirst: false })).logId;
       return { ...viewToken(token), secret };
     },
     "token.create": async ({ body: { ttl, ...settings } }, call) => {

@@ -1,4 +1,4 @@
-import { fingerprintOf, formatJoinToken } from "@dister/certificates";
+import { fingerprintOf, formatJoinToken, isNodeToken } from "@dister/certificates";
 import { isExpired, NODE_CHECKS_SERVICE, nodeOfToken } from "@dister/model";
 import {
   type Authority,
@@ -98,6 +98,8 @@ export function nodeTokenHandlers(parts: NodeTokenParts): Handlers<"invitation" 
           `the invitation is for ${reusable ? "names that start with" : "the name"} ${invited}, not for ${name}`,
         );
       }
+      if (!isNodeToken(secret))
+        throw forbidden("a node cannot choose the id of its token. Join with the dister of this release");
       const token = tokenWith(secret, {
         name: nodeTokenName(name),
         rules: nodeRules(name, services),

@@ -3,6 +3,7 @@ import { type Member, type NodeId, ROLE, type StateReader, type Transport } from
 import type { MembershipManager } from "../../cluster/membership/membership-manager.ts";
 import { assertQuorum } from "../../cluster/membership/quorum.ts";
 import type { Handler, Writes } from "../../dispatch/call.ts";
+import { serverRootIds } from "../../dispatch/token-secret.ts";
 import type { Peers } from "../../peers/peers.ts";
 import { wrongKind } from "./node-handlers.ts";
 
@@ -64,9 +65,10 @@ export async function removeNodes(names: readonly string[], parts: RemovalParts)
   for (const name of others) await forget(name, parts);
 }
 
-/** Deletes the token and the machine of a node. The token goes first, so that the agent of a client node cannot join again. */
+/** Deletes the tokens and the machine of a node. The tokens go first, so that the agent of a client node cannot join again. */
 async function forget(name: string, { state, writes }: Pick<RemovalParts, "state" | "writes">): Promise<void> {
   const token = tokenOfNode(name, state.access());
-  if (token !== undefined) await writes.write({ type: "tokenDelete", ids: [token.id] });
+  const ids = token === undefined ? [] : [token.id, ...serverRootIds(name, state.access())];
+  if (ids.length > 0) await writes.write({ type: "tokenDelete", ids });
   if (state.machine(name) !== undefined) await writes.write({ type: "machineDelete", name });
 }

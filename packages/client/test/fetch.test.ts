@@ -142,6 +142,12 @@ test("fetch does not blame an instance for an invalid request", async () => {
   expect(counts()).toEqual([1, 0]);
 });
 
+test("a redirect to the name of the service goes to the same instance, and a loop ends", async () => {
+  const { fetch, received } = await scene({ raw: "", status: 302, location: "http://orders/login" }, OK);
+  await expect(fetch(URL_OF_ITEM)).rejects.toThrow("too many redirects");
+  expect(received[0]!.slice(0, 2)).toMatchObject([{ url: "/items/7?full=1" }, { url: "/login" }]);
+});
+
 describe("a redirect of a POST", () => {
   test("to an address that refuses does not repeat the POST", async () => {
     const { fetch, counts } = await scene({ raw: "", status: 303, location: await deadUrl() }, OK);

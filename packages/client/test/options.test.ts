@@ -52,6 +52,7 @@ const ARGUMENTS: Record<string, readonly unknown[] | null> = {
   "nodes.invite": [],
   "nodes.rotateAuthority": [],
   "tokens.bootstrap": [],
+  "tokens.forServer": [],
   "tokens.create": [{ name: "t" }],
   "tokens.list": [],
   "tokens.self": [],

@@ -18,10 +18,12 @@ export interface TokenRequest {
 /** A new token. The cluster cannot return its secret again. */
 export type NewToken = OperationReply<"token.create">;
 
-/** Tokens. All methods except `bootstrap` and `self` need the right `admin`. */
+/** Tokens. All methods except `bootstrap`, `forServer`, and `self` need the right `admin`. */
 export interface TokensClient {
   /** Creates the first token, which has all rights, and turns access control on. Needs the loopback address of a server. */
   bootstrap(options?: CallOptions): Promise<NewToken>;
+  /** Creates the token of root on a server, which has all rights, in place of an earlier one. Needs the node token of that server. */
+  forServer(options?: CallOptions): Promise<NewToken>;
   /** Creates a token. After `DISTER_ERR_UNKNOWN_OUTCOME`, the token may exist even though you never received its secret. */
   create(token: TokenRequest, options?: CallOptions): Promise<NewToken>;
   /** Returns all tokens, without their secrets. */
@@ -72,6 +74,7 @@ export function accessClients(caller: Caller): { tokens: TokensClient; roles: Ro
   return {
     tokens: {
       bootstrap: (options) => caller.call("token.bootstrap", {}, options),
+      forServer: (options) => caller.call("token.forServer", {}, options),
       async create(token, options) {
         assertOptions(token, ["name", "rules", "roles", "ttlMs", "share"]);
         const { ttlMs: ttl, ...fields } = token;

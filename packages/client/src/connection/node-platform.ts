@@ -3,6 +3,7 @@ import { randomUUID } from "node:crypto";
 import { createSocket, type SocketType } from "node:dgram";
 import { readFileSync } from "node:fs";
 import { mkdir, rename, rm, writeFile } from "node:fs/promises";
+import type { Agent } from "node:http";
 import { hostname, networkInterfaces } from "node:os";
 import { basename, dirname } from "node:path";
 import { performance } from "node:perf_hooks";
@@ -45,7 +46,10 @@ export const platform: Platform = {
     const timer = setInterval(() => undefined, DAY_MS);
     return () => clearInterval(timer);
   },
-  openSocket,
+  openSocket(url, protocol, listener, trustFile) {
+    const agent = trustFile === undefined ? (this.socketAgent as Agent | undefined) : new VerifyingAgent(trustFile);
+    return openSocket(url, protocol, listener, agent);
+  },
   localTrustFile,
   verifiedFetch,
   readFile: (path, options) => (options?.isPrivate ? readPrivateFile(path) : readFileSync(path, "utf8")),
@@ -84,7 +88,8 @@ export function withFallback(
   const keyFile = settings.trustFiles.get(localUrl);
   if (settings.urls.length > 1 || !keyFile || !isLoopback(new URL(localUrl).hostname)) return transport;
   const linkTo = (url: string, trust: Trust): Link => {
-    const open: Platform["openSocket"] = (to, protocol, listener) => openSocket(to, protocol, listener, trust);
+    const open: Platform["openSocket"] = (to, protocol, listener) =>
+      openSocket(to, protocol, listener, new VerifyingAgent(trust));
     const fetches = new Map([[url, verifiedFetch(trust)]]);
     return { url, transport: openTransport({ ...platform, openSocket: open }, { ...settings, fetches }) };
   };
@@ -112,10 +117,10 @@ async function replaceFile(path: string, text: string): Promise<void> {
   }
 }
 
-function openSocket(url: string, protocol: string, listener: SocketListener, trust?: Trust): Socket {
+function openSocket(url: string, protocol: string, listener: SocketListener, agent: Agent | undefined): Socket {
   const socket = new WebSocket(url, protocol, {
     perMessageDeflate: false,
-    ...(trust && { agent: new VerifyingAgent(trust) }),
+    ...(agent && { agent }),
     finishRequest: (request) => void request.on("socket", (connection) => connection.unref()).end(),
   });
   socket.on("upgrade", (response) => {

@@ -21,6 +21,8 @@ export interface Platform {
   keepAlive(): () => void;
   /** Opens a WebSocket, which does not keep the process alive. No method of the listener is called before it returns. */
   openSocket(url: string, protocol: string, listener: SocketListener, trustFile?: string): Socket;
+  /** An `http.Agent` that makes the connection of a WebSocket without a trust file, as through a tunnel. Not available in browsers. */
+  readonly socketAgent?: object;
   /** Returns the file with the public key of the node at a URL, if that is the node of this machine. */
   localTrustFile?(url: string): string | undefined;
   /** Returns a `fetch` that trusts only the CA or the public key in a file. Not available in browsers. */

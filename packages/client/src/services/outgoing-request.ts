@@ -39,18 +39,27 @@ export function isValid({ url, init, isReplayable }: OutgoingRequest): boolean {
   }
 }
 
-/** Continues a request that was sent with `redirect: "manual"` as the Fetch standard does (§4.4). */
-export async function followRedirect(fetch: Fetch, request: OutgoingRequest, response: Response): Promise<Response> {
+/**
+ * Returns the request that follows a redirect, as the Fetch standard has it (§4.4), or undefined if the response is no redirect.
+ * @param resolve - can replace the address to which the redirect leads.
+ */
+export function redirected(
+  request: OutgoingRequest,
+  response: Response,
+  resolve: (location: URL) => URL,
+): OutgoingRequest | undefined {
   const location = response.headers.get("location");
-  if (location === null || !REDIRECT_STATUSES.includes(response.status)) return response;
+  if (location === null || !REDIRECT_STATUSES.includes(response.status)) return undefined;
   discard(response);
-  const url = new URL(location, request.url);
+  const url = resolve(new URL(location, request.url));
   if (!isHttp(url)) throw new TypeError("fetch failed: a redirect to another scheme than http and https");
-  const isGet = response.status === 303 || (response.status < 303 && request.method === "POST");
+  const isGet =
+    response.status === 303 ? request.method !== "HEAD" : response.status < 303 && request.method === "POST";
   const headers = new Headers(request.init.headers);
   for (const name of isGet ? BODY_HEADERS : []) headers.delete(name);
   for (const name of url.origin === request.url.origin ? [] : CREDENTIAL_HEADERS) headers.delete(name);
-  return fetch(url, { ...request.init, headers, ...(isGet && { method: "GET", body: null }) });
+  const init = { ...request.init, headers, ...(isGet && { method: "GET", body: null }) };
+  return { ...request, url, init, method: isGet ? "GET" : request.method };
 }
 
 export function isHttp({ protocol }: URL): boolean {

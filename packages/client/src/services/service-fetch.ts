@@ -7,11 +7,11 @@ import type { FollowedInstance } from "./followed-instance.ts";
 import {
   discard,
   type Fetch,
-  followRedirect,
   isHttp,
   isValid,
   type OutgoingRequest,
   outgoingRequest,
+  redirected,
 } from "./outgoing-request.ts";
 import {
   acquireTable,
@@ -43,6 +43,8 @@ type Outcome = { readonly isSent: boolean } & ({ readonly response: Response } |
 
 /** Milliseconds between two checks that the application is reading a body. */
 const BODY_CHECK_MS = 1_000;
+/** The limit of the Fetch standard. */
+const REDIRECTS_MAX = 20;
 const IDEMPOTENT_METHODS: readonly string[] = ["GET", "HEAD", "OPTIONS", "PUT", "DELETE"];
 
 /** Returns a `fetch` for which the host of a URL is the name of a service. */
@@ -103,19 +105,25 @@ async function sendWithRetries(table: ServiceTable, request: OutgoingRequest, se
 
 /** Sends the request to one instance. Never rejects: an error is part of the outcome. */
 async function send(instance: FollowedInstance, request: OutgoingRequest, settings: FetchSettings): Promise<Outcome> {
-  const { fetch, retries } = settings;
-  const { showsRedirects } = settings.core.platform;
-  const { init } = request;
-  // Follow redirects here for a request that is not idempotent. With `fetch`, a connection refused after a redirect looks like an
-  // unsent request, and the retry would repeat its effect.
-  const ownsRedirect =
-    showsRedirects && retries > 0 && !isIdempotent(request) && (init.redirect ?? "follow") === "follow";
+  const { fetch, core } = settings;
+  // Redirects are followed here, because `fetch` would look up the name of the service in DNS. Also, a connection refused after a
+  // redirect would look like an unsent request, and the retry would repeat its effect.
+  const ownsRedirects = core.platform.showsRedirects && (request.init.redirect ?? "follow") === "follow";
+  const sendOnce = ({ url: to, init }: OutgoingRequest) =>
+    fetch(to, ownsRedirects ? { ...init, redirect: "manual" } : init);
+  const resolve = (location: URL): URL => (location.host === request.url.host ? urlAt(instance, location) : location);
   let url: URL | undefined;
   let response: Response | undefined;
   try {
     url = urlAt(instance, request.url);
-    response = await fetch(url, ownsRedirect ? { ...init, redirect: "manual" } : init);
-    if (ownsRedirect) response = await followRedirect(fetch, { ...request, url }, response);
+    let sent: OutgoingRequest | undefined = { ...request, url };
+    response = await sendOnce(sent);
+    for (let count = 1; ownsRedirects; count++) {
+      sent = redirected(sent, response, resolve);
+      if (sent === undefined) break;
+      if (count > REDIRECTS_MAX) throw new TypeError("fetch failed: too many redirects");
+      response = Object.defineProperty(await sendOnce(sent), "redirected", { value: true });
+    }
     return { response, isSent: true };
   } catch (error) {
     return { error, isSent: url !== undefined && (response !== undefined || !isUnconnected(error)) };

@@ -1,5 +1,14 @@
 /** Keeps the processes of a program alive behind one port. `dister run` is built on it. */
-export type { CheckResult, Exit, FetchFailure, Launch, Launcher, RunningProcess } from "./core/launcher.ts";
+export type {
+  CheckResult,
+  Exit,
+  FetchFailure,
+  Launch,
+  Launcher,
+  RunningProcess,
+  RunningTask,
+  Task,
+} from "./core/launcher.ts";
 export type { ProcessCheck, Program, Proposal, ReleaseRules, Timing } from "./core/program.ts";
 export type { SupervisorStatus, TrialStatus } from "./core/status.ts";
 export { Supervisor, type SupervisorComponents } from "./core/supervisor.ts";

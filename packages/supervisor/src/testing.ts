@@ -2,7 +2,16 @@
 
 import { RELEASE_VARIABLE, sleep } from "@dister/model";
 import type { Clock } from "@dister/types";
-import type { CheckResult, Exit, FetchFailure, Launch, Launcher, RunningProcess } from "./core/launcher.ts";
+import type {
+  CheckResult,
+  Exit,
+  FetchFailure,
+  Launch,
+  Launcher,
+  RunningProcess,
+  RunningTask,
+  Task,
+} from "./core/launcher.ts";
 import type { Proposal } from "./core/program.ts";
 
 /** What a scripted process does: it passes its check, answers it with an error, answers nothing, or has ended with code 1 or 0. */
@@ -19,6 +28,11 @@ export interface Script {
   /** The time that the fetch takes. Default: the code is already here. */
   readonly fetchMs?: number;
   readonly fetchFails?: boolean;
+  /** The time that a task takes. Default: 0. */
+  readonly taskMs?: number;
+  readonly taskFails?: boolean;
+  /** The memory that a process uses at first. Default: it cannot be measured. */
+  readonly memoryBytes?: number;
 }
 
 /** A launcher whose processes follow the script of their variable `RELEASE`. */
@@ -27,6 +41,8 @@ export class ScriptedLauncher implements Launcher {
   readonly scripts: Record<string, Script> = {};
   /** All processes that were ever started, the oldest first. */
   readonly started: ScriptedProcess[] = [];
+  /** All tasks that were ever started, the oldest first. */
+  readonly tasks: Task[] = [];
   /** What a link in the working directory points to at present. */
   folder = "/srv/first";
   /** The highest number of processes that have existed at once. */
@@ -54,6 +70,17 @@ export class ScriptedLauncher implements Launcher {
     return sleep(this.#clock, fetchMs ?? 0, signal).then(() => failure);
   }
 
+  run(task: Task): RunningTask {
+    const { taskMs = 0, taskFails } = this.scripts[task.proposal.variables[RELEASE_VARIABLE]!] ?? {};
+    const output = [`${task.command} begins`];
+    this.tasks.push(task);
+    const failure = sleep(this.#clock, taskMs).then(() => {
+      output.push(`${task.command} ends`);
+      return taskFails ? "exited with code 1" : undefined;
+    });
+    return { failure, output: () => ({ output: [...output], lineCount: output.length }) };
+  }
+
   resolveFolder(): string {
     return this.folder;
   }
@@ -73,6 +100,8 @@ export class ScriptedProcess implements RunningProcess {
   readonly port: number | undefined;
   readonly launch: Launch;
   readonly exited: Promise<Exit>;
+  readonly memoryBytes?: () => Promise<number | undefined>;
+  usedBytes: number | undefined;
   isGone = false;
   readonly #clock: Clock;
   readonly #stopMs: number;
@@ -82,11 +111,13 @@ export class ScriptedProcess implements RunningProcess {
   constructor(
     clock: Clock,
     launch: Launch,
-    { pid, behavior = "works", startMs = 1_000, stopMs = 0 }: Script & { readonly pid: number },
+    { pid, behavior = "works", startMs = 1_000, stopMs = 0, memoryBytes }: Script & { readonly pid: number },
   ) {
     this.#clock = clock;
     this.#stopMs = stopMs;
     this.pid = pid;
+    this.usedBytes = memoryBytes;
+    if (memoryBytes !== undefined) this.memoryBytes = async () => this.usedBytes;
     this.port = launch.proposal.program.port === "none" ? undefined : pid;
     this.launch = launch;
     this.exited = new Promise((resolve) => (this.#exit = resolve));

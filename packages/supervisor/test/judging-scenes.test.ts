@@ -262,3 +262,41 @@ test("a crash does not end a trial if the old version has a habit of crashing", 
   await pass(10);
   expect(supervisor.status.trial).toMatchObject({ step: "switch", refusal: undefined });
 });
+
+describe("a process that uses too much memory", () => {
+  const MIB = 2 ** 20;
+  async function leaking(need?: "pages") {
+    const scene = await beforeTrial({ count: 1, memoryBytesMax: 100 * MIB });
+    scene.launcher.scripts["v2"] = { memoryBytes: 50 * MIB };
+    await scene.want(scene.trial, 5);
+    await scene.want(scene.probation(need), 1);
+    return { ...scene, leaker: scene.launcher.running.at(-1)! };
+  }
+
+  test.for([undefined, "pages"] as const)(
+    "is replaced without a gap, and without blame; standby for %s",
+    async (need) => {
+      const { leaker, pass, served, supervisor } = await leaking(need);
+      await pass(40);
+      expect(supervisor.status.processes.at(-1)).toMatchObject({ pid: leaker.pid, memoryBytes: 50 * MIB });
+      leaker.usedBytes = 500 * MIB;
+      for (let tick = 0; tick < 100; tick++) {
+        await pass(0.1);
+        expect(served()).toBe("v2");
+      }
+      const { processes, refusal, isChanging } = supervisor.status;
+      expect([leaker.isGone, refusal, isChanging]).toEqual([true, undefined, false]);
+      const lastEnd = { reason: "used 500.0 MiB, more than the 100.0 MiB of max-memory" };
+      expect(processes.at(-1)).toMatchObject({ state: "serving", restarts: 0, lastEnd });
+    },
+  );
+
+  test("keeps serving while no replacement starts", async () => {
+    const { leaker, pass, route, launcher } = await leaking();
+    launcher.scripts["v2"] = { behavior: "exits" };
+    leaker.usedBytes = 500 * MIB;
+    await pass(120);
+    expect(route()).toMatchObject({ ports: [leaker.port] });
+    expect(launcher.started.length).toBeLessThan(15);
+  });
+});

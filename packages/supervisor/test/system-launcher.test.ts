@@ -81,7 +81,7 @@ describe("output", () => {
     const sinkOf = (name: "out" | "err") => (lines: Uint8Array) => {
       printed[name] += Buffer.from(lines).toString("latin1");
     };
-    const launcher = launcherOf({ sinks: [sinkOf("out"), sinkOf("err")] });
+    const launcher = launcherOf({ sinksFor: () => [sinkOf("out"), sinkOf("err")] });
     const running = await launcher.start({
       number: 2,
       proposal: proposalOf({ command: ["sh", "-c", script] }, { SECRET: "hunter2" }),

@@ -18,6 +18,8 @@ export const BLAME = {
   crash: { isReplaced: true, isCrash: true, blames: "any version" },
   /** It has exited with code 0 after it had passed, as a worker does that limits its jobs or its time. */
   plannedExit: { isReplaced: true, isCrash: false, blames: "nobody" },
+  /** It uses more memory than its limit. It keeps serving until its replacement has passed, like an outdated process. */
+  oversize: { isReplaced: false, isCrash: false, blames: "nobody" },
   /** `dister run` or its machine has lacked the descriptors, memory, or processes to start it. */
   shortage: { isReplaced: true, isCrash: false, blames: "nobody" },
   /** It has answered nothing for its hang timeout. Its open requests get their drain, which shows whether it was only busy. */

@@ -1,4 +1,4 @@
-import { durationText, sleep } from "@dister/model";
+import { bytesText, durationText, sleep } from "@dister/model";
 import type { Clock } from "@dister/types";
 import { type Incident, isShortage } from "./blame.ts";
 import type { CheckResult, Launcher, RunningProcess } from "./launcher.ts";
@@ -23,6 +23,11 @@ export const FAILED_CHECKS_MAX = 2;
 const START_CHECK_FACTOR = 20;
 /** A process that has answered no request must pass its checks for this long, so that its start counts as a success. */
 const STARTED_MS = 2_000;
+/**
+ * The time between two measurements of a process's memory, and the least change that is reported. A process is replaced for its
+ * memory only at a minimum age, so that a limit which is too low does not replace it all the time.
+ */
+const MEMORY = { intervalMs: 5_000, changeShare: 0.1, ageMsMin: 30_000 };
 
 /**
  * One process, from its start until nothing is left of it.
@@ -51,6 +56,10 @@ export class Child {
   retiredAtMs = Number.POSITIVE_INFINITY;
   /** It has passed before, but has answered neither its last check nor a request. That lasts until it answers or is stopped. */
   isBusy = false;
+  /** Undefined until it was measured. */
+  memoryBytes: number | undefined;
+  /** It has used more memory than its program allows. */
+  isOversized = false;
   hasEnded = false;
   readonly #parts: ChildParts;
   readonly #retired = new AbortController();
@@ -119,6 +128,7 @@ export class Child {
         this.#report({ kind: isPlanned ? "plannedExit" : "crash", reason });
       });
       onEvent(this);
+      if (process.memoryBytes !== undefined) void this.#measureUntilRetired(process);
       await this.#checkUntilRetired(process);
       if (process.port !== undefined) await traffic?.drain(process.port, this.#timing.drainTimeoutMs);
       const isFrozen = this.#silence !== undefined && !(this.isBusy && this.#hasAnsweredRequests());
@@ -180,6 +190,25 @@ export class Child {
       }
       const intervalMs = timing.checkIntervalMs / (this.state === "starting" ? START_CHECK_FACTOR : 1);
       await sleep(clock, Math.max(0, startMs + intervalMs - clock.nowMs()), signal);
+    }
+  }
+
+  async #measureUntilRetired(process: RunningProcess): Promise<void> {
+    const { clock, onEvent } = this.#parts;
+    const { signal } = this.#retired;
+    for (let ageMs = MEMORY.intervalMs; ; ageMs += MEMORY.intervalMs) {
+      await sleep(clock, MEMORY.intervalMs, signal);
+      const bytes = signal.aborted ? undefined : await process.memoryBytes!();
+      if (signal.aborted) return;
+      if (bytes === undefined) continue;
+      const { memoryBytesMax = Number.POSITIVE_INFINITY } = this.version.proposal.program;
+      const isChanged = Math.abs(bytes - (this.memoryBytes ?? 0)) > MEMORY.changeShare * bytes;
+      if (isChanged) this.memoryBytes = bytes;
+      if (bytes > memoryBytesMax && ageMs >= MEMORY.ageMsMin && !this.isOversized) {
+        this.isOversized = true;
+        const reason = `used ${bytesText(bytes)}, more than the ${bytesText(memoryBytesMax)} of max-memory`;
+        this.#report({ kind: "oversize", reason });
+      } else if (isChanged) onEvent(this);
     }
   }
 

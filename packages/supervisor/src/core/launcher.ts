@@ -36,6 +36,8 @@ export interface RunningProcess {
    * masked.
    */
   lastLines?(): readonly string[];
+  /** Returns the memory of all its processes in bytes, or undefined if the system does not tell at present. Never rejects. */
+  memoryBytes?(): Promise<number | undefined>;
   /** Asks the program to end, kills it after a time limit, and resolves when none of its processes is left. Never rejects. */
   stop(): Promise<void>;
 }
@@ -56,6 +58,26 @@ export interface FetchFailure {
   readonly output: readonly string[];
 }
 
+/** A shell command that runs once, with the folder and the variables of a version. */
+export interface Task {
+  /** Marks its lines in the log. */
+  readonly name: string;
+  readonly command: string;
+  readonly proposal: Proposal;
+  /** Further variables. */
+  readonly variables?: Variables | undefined;
+  readonly timeoutMs: number;
+  /** How many lines {@link RunningTask.output} returns. Default: `OUTPUT_LIMITS.lineCount`. */
+  readonly keptLineCount?: number | undefined;
+}
+
+export interface RunningTask {
+  /** Resolves when none of its processes is left: with a reason such as `exited with code 1`, or undefined after a success. */
+  readonly failure: Promise<string | undefined>;
+  /** Returns its last lines, masked as in {@link RunningProcess.lastLines}, and how many lines it has printed in all. */
+  output(): { readonly output: readonly string[]; readonly lineCount: number };
+}
+
 /** Starts processes. The messages of its errors are shown to users, and contain no values of variables. */
 export interface Launcher {
   /**
@@ -71,9 +93,6 @@ export interface Launcher {
   resolveFolder(proposal: Proposal): string;
   /** Rejects if the program cannot be run. The error or its `cause` has the `code` of the system, if there is one. */
   start(launch: Launch): Promise<RunningProcess>;
-  /**
-   * Runs a shell command with the folder and the variables of a version, within a time limit. Never rejects.
-   * @returns why it has failed, such as `exited with code 1`, or undefined after a success.
-   */
-  run?(command: string, proposal: Proposal, variables: Variables): Promise<string | undefined>;
+  /** Starts a task, whose code must already be here. Never throws. */
+  run(task: Task): RunningTask;
 }

@@ -33,6 +33,8 @@ export interface ProcessReport {
   readonly folder?: string | undefined;
   /** When the process started: ISO 8601, by the clock of its machine. */
   readonly startedAt?: string | undefined;
+  /** The memory of the process and its children, to within a tenth. Shared memory counts once. */
+  readonly memoryBytes?: number | undefined;
   /** Why the check fails, for a `failing` process. */
   readonly output?: string | undefined;
   /**
@@ -74,6 +76,7 @@ const PROCESS = object<ProcessReport>({
   release: optional(text),
   folder: optional(text),
   startedAt: optional(time),
+  memoryBytes: optional(integer()),
   output: optional(text),
   restarts: integer(),
   lastEnd: optional(object({ reason: text, at: time })),

@@ -40,6 +40,8 @@ export interface Program extends Timing {
   readonly count: number;
   /** The most processes beyond the count while they are replaced, at least 1. Default: half of the count, rounded up. */
   readonly maxSurge?: number | undefined;
+  /** A process that uses more memory than this, together with its children, is replaced. Default: no limit. */
+  readonly memoryBytesMax?: number | undefined;
   /** The program must not run twice, so it has one process, which stops before the next one starts. */
   readonly isExclusive: boolean;
   /** `free`: each process gets a free port in `PORT`. A number: the program always listens there. `none`: it is a worker. */

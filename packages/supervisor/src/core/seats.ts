@@ -125,6 +125,7 @@ export function processReports(seats: readonly Seat[], children: readonly Child[
       release: version.proposal.variables[RELEASE_VARIABLE],
       folder: version.folder,
       startedAt: new Date(startedAtWallMs).toISOString(),
+      memoryBytes: child.memoryBytes,
       output: state === "failing" ? result?.output : undefined,
       restarts: seat?.restarts ?? 0,
       lastEnd: seat?.lastEnd,

@@ -52,7 +52,8 @@ const LEAVING_MS = 5_000;
  * 1. A failure retires only the process that has failed.
  * 2. A serving process is retired only when its replacement or a standby serves in its place, unless a program is exclusive, the
  *    count is lowered, or the supervisor stops.
- * 3. A replacement or a canary starts only while there are fewer extra processes than the program's `maxSurge`.
+ * 3. A replacement or a canary starts only while there are fewer extra processes than the program's `maxSurge`. A process
+ *    that uses too much memory does not wait for a canary or a standby to end.
  * 4. Every process is in `#children` until nothing is left of it.
  * 5. There is at most one canary, which does not outlast its trial. A standby lasts while its version is wanted as the former one.
  * 6. With several seats, neither a canary nor a standby has the number 1, because programs run their scheduled jobs there.
@@ -354,6 +355,9 @@ export class Supervisor {
     for (const seat of outdated.slice(0, this.#roomFor(target, nowMs))) {
       seat.successor = this.#start(seat, target);
     }
+    const oversized = outdated.find(({ current }) => current!.isOversized);
+    if (oversized !== undefined && this.#seats.every(({ successor }) => successor === undefined))
+      oversized.successor = this.#start(oversized, target);
     const [first] = outdated;
     if (first !== undefined && first.successor === undefined && this.#lacksSparePlace(first)) {
       this.#retire(first, first.current!);
@@ -412,7 +416,7 @@ export class Supervisor {
   /** A process that was started for a comparison, and has then taken over, can have another number than its seat. */
   #isOutdated({ current, number }: Seat): boolean {
     if (this.#target === undefined || current === undefined) return false;
-    return current.version !== this.#target || current.number !== number;
+    return current.version !== this.#target || current.number !== number || current.isOversized;
   }
 
   /** Whether a process of a version must wait, because it or an existing process must not run beside another. */
@@ -467,7 +471,8 @@ export class Supervisor {
       const facts = { hasPassed: child.hasPassed, hasWitness: this.#oldChildren.length > 0 };
       if (!version.isTrial || !this.#excuses.accept(charge, facts)) this.#blame(version, cause);
     }
-    if (child === seat.current) {
+    if (kind === "oversize") seat.lastEnd = { reason, at: new Date(clock.wallMs()).toISOString() };
+    else if (child === seat.current) {
       const servingSinceMs = seat.renewal?.servingSinceMs ?? child.servingSinceMs;
       const isRenewed = kind === "plannedExit" && child.state === "serving";
       seat.renewal = isRenewed ? { version, servingSinceMs } : undefined;

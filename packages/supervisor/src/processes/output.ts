@@ -19,6 +19,8 @@ export interface CaptureOptions {
   readonly variables: Variables;
   /** The names of the environment variables whose values are stored encrypted (sealed) in the cluster. */
   readonly sealed?: readonly string[];
+  /** How many of the last lines are remembered. Default: `OUTPUT_LIMITS.lineCount`. */
+  readonly keptLineCount?: number | undefined;
   /** Shared by all outputs of one event loop. Default: one for this output alone. */
   readonly budget?: OutputBudget;
 }
@@ -101,6 +103,8 @@ export class OutputBudget {
 export class CapturedOutput {
   /** Resolves with the exit code of the command's main process, but only after that process's output has been read. */
   readonly exited: Promise<number>;
+  /** How many lines were remembered so far. */
+  lineCount = 0;
   readonly #options: CaptureOptions;
   readonly #budget: OutputBudget;
   #tail: readonly Buffer[] = [];
@@ -178,7 +182,8 @@ export class CapturedOutput {
   }
 
   #remember(lines: readonly string[]): void {
-    const { lineCount } = OUTPUT_LIMITS;
+    const { keptLineCount: lineCount = OUTPUT_LIMITS.lineCount } = this.#options;
+    this.lineCount += lines.length;
     const starts = lines.slice(-lineCount).map((line) => Buffer.from(line.slice(0, REMEMBERED_BYTES_MAX), "latin1"));
     this.#tail = [...this.#tail, ...starts].slice(-lineCount);
     this.#masked = undefined;

@@ -2,6 +2,7 @@
 // descriptors or memory is thrown, because it must not look like the end of a process.
 
 import { existsSync, readdirSync, readFileSync, readlinkSync } from "node:fs";
+import { readFile } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { isShortage } from "../core/blame.ts";
 
@@ -74,6 +75,14 @@ export function readStat(pid: number): ProcessStat | undefined {
 export function effectiveUser(pid: number): number | undefined {
   const uid = /^Uid:\t\d+\t(\d+)/m.exec(readProcessFile(pid, "status"))?.[1];
   return uid === undefined ? undefined : Number(uid);
+}
+
+/** Returns the memory of a process. Pages that it shares count in part, so the sum over a program and its workers is right. */
+export async function memoryOf(pid: number): Promise<number> {
+  // The kernel walks all pages for this file, so it is not read in the event loop.
+  const text = await readFile(`/proc/${pid}/smaps_rollup`, "utf8").catch(() => readProcessFile(pid, "status"));
+  const kibibytes = [...text.matchAll(/^(?:Pss|SwapPss|VmRSS|VmSwap):\s+(\d+)/gm)].map(([, count]) => Number(count));
+  return 1_024 * kibibytes.reduce((sum, count) => sum + count, 0);
 }
 
 export function readProcessFile(pid: number, name: string): string {

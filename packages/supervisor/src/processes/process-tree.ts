@@ -57,7 +57,7 @@ export interface ProcessTree {
   /** Kills all processes after this time, even if this process is paused. Replaces the time of an earlier call. */
   killAfter(ms: number): void;
   /** Tells what the processes are and have, on systems with `/proc`. */
-  readonly members: Pick<TreeMembers, "anyAlive" | "users" | "sockets">;
+  readonly members: Pick<TreeMembers, "anyAlive" | "users" | "sockets" | "memoryBytes">;
 }
 
 /** A command that cannot be run. */

@@ -1,10 +1,10 @@
 // The folder of one release, and the records about it. Several `dister run` of one machine can share both.
 
 import { execFile } from "node:child_process";
-import { createHash } from "node:crypto";
+import { createHash, randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
-import { lstat, mkdir, open, readFile, realpath, rename, rm, writeFile } from "node:fs/promises";
+import { lstat, mkdir, open, readFile, readlink, realpath, rename, rm, symlink, writeFile } from "node:fs/promises";
 import { createServer } from "node:net";
 import { basename, dirname, join } from "node:path";
 import { promisify } from "node:util";
@@ -92,6 +92,15 @@ export class ReleaseFolder {
     // One call flushes the whole file system, which is much faster than one call for each file.
     await run("sync", ["-f", this.path]);
     await writeDurably(this.#done, fetchId);
+  }
+
+  /** Makes a link beside this folder point to it, in one step. Anything else than a link stays where it is. */
+  async linkFrom(link: string): Promise<void> {
+    const stats = await lstat(link).catch(ignoreMissing);
+    if (stats !== undefined && (!stats.isSymbolicLink() || (await readlink(link)) === this.name)) return;
+    const fresh = join(dirname(link), `.${randomUUID()}`);
+    await symlink(this.name, fresh);
+    await rename(fresh, link);
   }
 
   /** Removes the marker files, and also the folder if dister has created it. Returns whether the folder was removed. */

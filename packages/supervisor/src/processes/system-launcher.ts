@@ -4,6 +4,7 @@ import { realpathSync, statSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { type ProbeResult, tcpProbe, webProbe } from "@dister/health";
 import {
+  CURRENT_LINK,
   durationText,
   isSealed,
   RELEASE_VARIABLE,
@@ -17,7 +18,15 @@ import {
 import { writtenAddress } from "@dister/types";
 import { assertPrivatePath, pathProblem, systemClock } from "@dister/types/system";
 import { isShortage } from "../core/blame.ts";
-import type { CheckResult, FetchFailure, Launch, Launcher, RunningProcess } from "../core/launcher.ts";
+import type {
+  CheckResult,
+  FetchFailure,
+  Launch,
+  Launcher,
+  RunningProcess,
+  RunningTask,
+  Task,
+} from "../core/launcher.ts";
 import type { StartHint } from "../core/process-report.ts";
 import type { Program, Proposal } from "../core/program.ts";
 import { endText, exitOf } from "./exits.ts";
@@ -45,8 +54,12 @@ export interface LauncherOptions {
    * that a killed launcher has left behind.
    */
   readonly family?: string;
-  /** Receive the lines of standard output and standard error, marked with `[NUMBER:PID]` or `[fetch RELEASE]`. */
-  readonly sinks?: CaptureOptions["sinks"];
+  /**
+   * Returns where the standard output and standard error of one process go. Their lines are marked with `[NUMBER:PID]`,
+   * `[fetch RELEASE]`, or the name of a task.
+   * @param ended - resolves when the process has ended. Its last lines can follow a moment later.
+   */
+  readonly sinksFor?: (proposal: Proposal, ended: Promise<unknown>) => CaptureOptions["sinks"];
   /**
    * Decrypts the encrypted (sealed) values among the variables, as `openVariables` of `@dister/secrets` does. Without this
    * function, a version with such values cannot run.
@@ -64,8 +77,8 @@ const UNCHECKED_MS = 1_000;
 const LOOK_MS = 3_000;
 /** Milliseconds for which a port stays claimed after its process has ended, so that no late request reaches another program. */
 const PORT_REST_MS = 5_000;
-/** The time limit of a command that `run` starts, in milliseconds. */
-const COMMAND_MS = 60_000;
+/** Milliseconds between SIGTERM and SIGKILL for a task, in which a migration can roll back its transaction. */
+const TASK_GRACE_MS = 10_000;
 /** Names of variables whose values only this launcher can choose. */
 const OWN_VARIABLES = ["PORT", "DISTER_PROCESS"];
 /**
@@ -148,6 +161,14 @@ export class SystemLauncher implements Launcher {
     if (folder !== undefined) await this.#releases.pin(folder);
   }
 
+  /** Points the link `current`, which lies where a release of that name would, to a version's release. Rejects if it cannot write. */
+  async linkRelease(proposal: Proposal): Promise<void> {
+    const folder = this.#usableReleaseFolder(proposal);
+    const variables = { ...proposal.variables, [RELEASE_VARIABLE]: CURRENT_LINK };
+    const link = this.#usableReleaseFolder({ ...proposal, variables });
+    if (folder !== undefined && link !== undefined) await folder.linkFrom(link.path);
+  }
+
   #usableReleaseFolder(proposal: Proposal): ReleaseFolder | undefined {
     try {
       return this.#releaseFolder(proposal);
@@ -195,7 +216,7 @@ export class SystemLauncher implements Launcher {
         throw error;
       },
     );
-    const output = this.#capture(tree, `${number}:${tree.pid}`, variables);
+    const output = this.#capture(tree, proposal, { mark: `${number}:${tree.pid}` });
     if (releaseFolder !== undefined) this.#releases.keepUntil(releaseFolder, tree.ended);
     this.#trees.add(tree);
     void tree.ended.then(() => {
@@ -209,18 +230,24 @@ export class SystemLauncher implements Launcher {
     );
   }
 
-  async run(command: string, proposal: Proposal, variables: Variables): Promise<string | undefined> {
-    try {
+  run({ name, command, proposal, variables, timeoutMs, keptLineCount }: Task): RunningTask {
+    let output: CapturedOutput | undefined;
+    const execute = async (): Promise<string | undefined> => {
       const cwd = this.resolveFolder(proposal);
+      const releaseFolder = this.#releaseFolder(proposal);
       const env = { ...this.#options.env, PWD: cwd, ...(await this.#open(proposal.variables)), ...variables };
-      const tree = await startTree(shellCommand(command), { env, cwd, stdin: "ignore", output: "capture", graceMs: 0 });
-      const output = this.#capture(tree, "notify", proposal.variables);
-      const code = await finish(tree, COMMAND_MS, new AbortController().signal);
+      const options = { env, cwd, stdin: "ignore", output: "capture", graceMs: TASK_GRACE_MS } as const;
+      const tree = await startTree(shellCommand(command), options);
+      output = this.#capture(tree, proposal, { mark: name, keptLineCount });
+      if (releaseFolder !== undefined) this.#releases.keepUntil(releaseFolder, tree.ended);
+      const code = await finish(tree, timeoutMs, new AbortController().signal);
       await output.exited;
-      return code === 0 ? undefined : code === undefined ? `took more than ${durationText(COMMAND_MS)}` : endText(code);
-    } catch (error) {
-      return `could not start: ${(error as Error).message}`;
-    }
+      return code === 0 ? undefined : code === undefined ? `took more than ${durationText(timeoutMs)}` : endText(code);
+    };
+    return {
+      failure: execute().catch(({ message }: Error) => `could not start: ${message}`),
+      output: () => ({ output: output?.lastLines() ?? [], lineCount: output?.lineCount ?? 0 }),
+    };
   }
 
   /**
@@ -281,7 +308,7 @@ export class SystemLauncher implements Launcher {
       this.#log(`fetching ${release} into ${folder.path}`);
       // The low priority leaves the CPU to the old version, which serves meanwhile.
       const tree = await startTree(["nice", ...shellCommand(command)], options);
-      const output = this.#capture(tree, `fetch ${release}`, variables);
+      const output = this.#capture(tree, proposal, { mark: `fetch ${release}` });
       const code = await finish(tree, fetchTimeoutMs, signal);
       await output.exited;
       if (code === 0) return undefined;
@@ -294,11 +321,12 @@ export class SystemLauncher implements Launcher {
     }));
   }
 
-  #capture(tree: ProcessTree, mark: string, variables: Variables): CapturedOutput {
-    const { sinks, env } = this.#options;
+  #capture(tree: ProcessTree, proposal: Proposal, own: Pick<CaptureOptions, "mark" | "keptLineCount">): CapturedOutput {
+    const { sinksFor, env } = this.#options;
+    const { variables } = proposal;
     return new CapturedOutput(tree, {
-      mark,
-      sinks,
+      ...own,
+      sinks: sinksFor?.(proposal, tree.ended),
       budget: this.#budget,
       variables: { DISTER_TOKEN: env["DISTER_TOKEN"] ?? "", ...(this.#opened.get(variables) ?? variables) },
       sealed: sealedNames(variables),
@@ -319,6 +347,7 @@ export class SystemLauncher implements Launcher {
       port,
       exited: output.exited.then((code) => exitOf(tree, code, { hasPassed, hasPort: port !== undefined, startMs })),
       lastLines: () => output.lastLines(),
+      memoryBytes: () => tree.members.memoryBytes().catch(() => undefined),
       check: async (signal) => {
         let result = await checkOnce(program, { port, options, hasPassed }, signal);
         if (!hasPassed && result.outcome === "passed" && port !== undefined)

@@ -5,6 +5,7 @@ import {
   hasProcessTable,
   isAlive,
   mapInTurns,
+  memoryOf,
   type ProcessStat,
   readProcessFile,
   readStat,
@@ -65,6 +66,13 @@ export class TreeMembers {
   /** Returns the effective users of the processes. Rejects in a shortage. */
   async users(): Promise<Set<number>> {
     return new Set(await mapInTurns(await this.#scan(), ({ pid }) => effectiveUser(pid) ?? []));
+  }
+
+  /** Returns the memory of the processes in bytes, or undefined without `/proc`. Rejects in a shortage. */
+  async memoryBytes(): Promise<number | undefined> {
+    let bytes = 0;
+    for (const { pid } of await this.#scan()) bytes += await memoryOf(pid);
+    return bytes || undefined;
   }
 
   /** Returns the inodes of the sockets that the processes have open. Rejects in a shortage. */

@@ -2,6 +2,7 @@
 
 export type { ProcessReport, Totals, TrafficReport, TrialStep } from "@dister/supervisor/reports";
 export { type AcceptOptions, accept, awaitProbation, type WaitOptions } from "./changes/accept.ts";
+export { claimPeriod, type PeriodClaim } from "./changes/once.ts";
 export { type PurgeOptions, purge } from "./changes/purge.ts";
 export {
   type Decision,
@@ -25,11 +26,13 @@ export {
   type Application,
   applicationOf,
   applicationProblem,
+  awaitsJob,
   isSupervised,
   type Now,
   nowOf,
   type RunningInstance,
   readApplication,
+  releaseJobOf,
 } from "./records/application.ts";
 export {
   type HistoryEntry,
@@ -39,8 +42,9 @@ export {
   listsOf,
   readWithLists,
 } from "./records/history.ts";
-export { OLD_PAGES_MS, PROBATION, type Probation, type Verdict } from "./records/probation.ts";
+export { OLD_PAGES_MS, PROBATION, type Probation, probationMode, type Verdict } from "./records/probation.ts";
 export { namesText, type Problem, problemsOf } from "./records/problems.ts";
+export { DEFAULT_RELEASE_TIMEOUT_MS, jobText, type ReleaseJob } from "./records/release-job.ts";
 export { type InstanceReport, judgedCounts, PROCESSES_CHECK, parseReport, type TrialReport } from "./records/report.ts";
 export { expectAdvice, type Retry, recordedCommand } from "./records/retry.ts";
 export {
@@ -66,6 +70,7 @@ export {
 export type { Following, FollowOptions } from "./rollout/followers.ts";
 export { isOutage, type OperationOptions } from "./rollout/operation.ts";
 export { probationSummary } from "./rollout/probation.ts";
+export { HOSTS_RULE, isSshHost } from "./settings/hosts.ts";
 export {
   type Overrides,
   PROCESS_TYPE,

@@ -72,7 +72,7 @@ test.for([
   [`${HEAD}  mailer: { command: " " }`, 5, "command must be a shell command"],
   [`${HEAD}  mailer: { command: "a\\0b" }`, 5, "command must be a shell command"],
   [`${HEAD}    check: /up\n    cout: 2\n    count: x`, 6, 'no setting "cout"'],
-  [`${HEAD}sook: 1s`, 5, "The settings here are service, processes, verify, cwd, fetch, fetch-timeout"],
+  [`${HEAD}sook: 1s`, 5, "The settings here are service, hosts, processes, verify, cwd, fetch, fetch-timeout"],
   [`${HEAD}command: x`, 5, "command belongs to a process type"],
   [`${HEAD}stop-timeout: 1s`, 5, "stop-timeout belongs to a process type"],
   [`${HEAD}    fail-on: 429`, 5, "fail-on belongs at the top"],

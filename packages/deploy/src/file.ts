@@ -4,6 +4,7 @@ import { DisterError } from "@dister/types";
 import { type Document, isMap, isNode, isScalar, LineCounter, parseDocument } from "yaml";
 import { z } from "zod";
 import { applicationProblem } from "./records/application.ts";
+import { HOSTS_RULE, isSshHost, SSH_HOST } from "./settings/hosts.ts";
 import { PROCESS_TYPE, type Settings, SHARED_SETTINGS, settingsProblem } from "./settings/settings.ts";
 import { PROCESS_SETTINGS, readSetting, type Setting, type SettingTable, writtenName } from "./settings/table.ts";
 
@@ -41,6 +42,7 @@ const PROCESS = z.strictObject(
 const FILE = z.strictObject(
   {
     service: z.string("service must name the application, such as: service: shop"),
+    hosts: z.custom((given) => [given].flat().length > 0 && [given].flat().every(isSshHost), HOSTS_RULE).optional(),
     verify: z.string("verify must be a shell command").min(1, "verify must be a shell command").optional(),
     processes: z.record(z.string(), PROCESS, "processes must list the process types by name, such as web"),
     ...fieldsOf(SHARED_SETTINGS),
@@ -74,7 +76,7 @@ export function parseDeployFile(text: string, name = "dister.yaml"): DeployFile 
     const unknown = issue.keys[0]!;
     throw invalid(offsetOf(document, [...issue.path, unknown]), unknownText(unknown, issue.path.length === 0));
   }
-  const { service, verify, processes, ...shared } = parsed.data;
+  const { service, hosts: _hosts, verify, processes, ...shared } = parsed.data;
   const wrongName = applicationProblem(service);
   if (wrongName !== undefined) throw invalid(offsetOf(document, ["service"]), wrongName);
   if (Object.keys(processes).length === 0)
@@ -103,6 +105,12 @@ export function deployFileSchema(): object {
     title: "dister.yaml",
     ...closed(["service", "processes"], {
       service: { description: "The name of the application", type: "string" },
+      hosts: {
+        description: "The machines that commands reach by SSH, such as deploy@vm1.example.com",
+        type: ["array", "string"],
+        pattern: SSH_HOST.source,
+        items: { type: "string", pattern: SSH_HOST.source },
+      },
       verify: { description: "Shell command that must succeed during and after each soak", type: "string" },
       processes: {
         description: "The process types by name",
@@ -183,6 +191,6 @@ function unknownText(name: string, isAtTop: boolean): string {
   if (isAtTop && ofProcess.includes(name)) return `${name} belongs to a process type, below processes`;
   if (!isAtTop && shared.includes(name)) return `${name} belongs at the top of the file`;
   if (name === "env") return 'the file contains no variables. Set them with "dister env set"';
-  const known = isAtTop ? ["service", "processes", "verify", ...shared] : ofProcess;
+  const known = isAtTop ? ["service", "hosts", "processes", "verify", ...shared] : ofProcess;
   return `there is no setting ${JSON.stringify(name)}. The settings here are ${known.join(", ")}`;
 }

@@ -9,6 +9,7 @@ export {
   RolloutError,
   restart,
 } from "./changes/deploy.ts";
+export { type ReleaseCommandOptions, retryReleaseCommand } from "./changes/release-command.ts";
 export { publishedKeys, type VariableEdits } from "./changes/variables.ts";
 export type { RolloutOptions, RolloutProgress, VerifiedStage } from "./rollout/driver.ts";
 export { timeLimitsOf } from "./rollout/plan.ts";

@@ -2,6 +2,7 @@
 export { type LocalRollbackOptions, planLocalRollback, rollbackLocally } from "./instance/local-rollback.ts";
 export type { Memory, Order } from "./instance/memory.ts";
 export { likelyProtocol, type Protocol, proposalOf, protocolOf, type Role } from "./instance/proposals.ts";
+export { readSavedVersion, type SavedVersion } from "./instance/saved-version.ts";
 export { openState, type RunName, statePath } from "./instance/state-files.ts";
 export { parseRunState, type RunState, type StateDisk, StateKeeper } from "./instance/state-keeper.ts";
 export {

@@ -16,7 +16,7 @@ const currentOf = async (site: Site) => (await site.read()).head!.current;
 describe("a rollback", () => {
   test("reverts the release, the command, and the variables, and a second one changes nothing", async () => {
     const { site, vm1 } = await harmed();
-    expect(vm1.held).toEqual({ pinned: "v1", kept: "v2" });
+    expect(vm1.held).toEqual({ pinned: "v1", kept: "v2", linked: "v2" });
     const { plan, following } = await site.rollback();
     expect(plan.changes).toMatchObject({
       release: { after: "v1" },

@@ -55,8 +55,19 @@ export function instance(
 export function stored(fields: Partial<Stored> = {}): Stored {
   const now = { head: undefined, headIndex: 0, isRestored: false, counts: {}, scaleIndex: 0, trialIndex: 0 };
   const unjudged = { probation: undefined, probationIndex: 0, verdict: undefined, verdictIndex: 0 };
+  const noJob = { jobRecord: undefined, jobIndex: 0, isHeld: false };
   const lists = { versions: [], rollouts: [], keys: [] };
-  return { service: "shop", trial: undefined, instances: [], others: [], ...now, ...unjudged, ...lists, ...fields };
+  return {
+    service: "shop",
+    trial: undefined,
+    instances: [],
+    others: [],
+    ...now,
+    ...unjudged,
+    ...noJob,
+    ...lists,
+    ...fields,
+  };
 }
 
 /** The counts of a proxy for `run2`, in which each version has answered 500 requests. */

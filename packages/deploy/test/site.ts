@@ -1,7 +1,7 @@
 // The application `shop` on a few machines: the real code of this package and of the supervisor, with scripted processes.
 
 import type { Variables } from "@dister/model";
-import { type Proposal, type RoutedRequest, Router, type Visit } from "@dister/supervisor";
+import { type Proposal, type RoutedRequest, Router, type Task, type Visit } from "@dister/supervisor";
 import { ScriptedLauncher } from "@dister/supervisor/testing";
 import { ManualClock, SeededRng } from "@dister/testing";
 import type { Destination } from "../src/browser.ts";
@@ -26,11 +26,11 @@ export const SETTINGS: api.Settings = {
 export class Machine {
   readonly link: Link = { isCut: false };
   readonly log: string[] = [];
-  /** The variables of each run of the command `notify`. */
-  readonly notified: Variables[] = [];
+  /** The tasks that were started before the last boot. */
+  readonly #earlierTasks: Task[] = [];
   readonly disk = { text: "{}", order: undefined as Order | undefined, isFull: false };
-  /** The releases that were last pinned and kept. */
-  readonly held: { pinned?: string | undefined; kept?: string | undefined } = {};
+  /** The releases that were last pinned, kept, and linked. */
+  readonly held: Partial<Record<"pinned" | "kept" | "linked", string | undefined>> = {};
   launcher: ScriptedLauncher;
   instance!: SupervisedInstance;
   router!: Router;
@@ -51,16 +51,28 @@ export class Machine {
     return this.launcher.releases;
   }
 
+  /** The variables of each run of the command `notify`. */
+  get notified(): Variables[] {
+    return this.#tasksNamed("notify").map(({ variables }) => variables!);
+  }
+
+  /** The release of each run of the release command. */
+  get released(): string[] {
+    return this.#tasksNamed("release").map(({ proposal }) => proposal.variables["RELEASE"]!);
+  }
+
+  #tasksNamed(name: string): Task[] {
+    return [...this.#earlierTasks, ...this.launcher.tasks].filter((task) => task.name === name);
+  }
+
   boot(): void {
     const { clock, cluster, rng } = this.#site;
     const { link, disk, held } = this;
     const isOn = { value: true };
-    const { scripts } = this.launcher;
+    const { scripts, tasks } = this.launcher;
+    this.#earlierTasks.push(...tasks);
     this.launcher = new ScriptedLauncher(clock);
     Object.assign(this.launcher.scripts, scripts);
-    const run = async (_command: string, _proposal: Proposal, variables: Variables) =>
-      void this.notified.push(variables);
-    Object.assign(this.launcher, { run });
     this.#isOn = isOn;
     this.#link = {
       get isCut() {
@@ -88,6 +100,9 @@ export class Machine {
       async pinRelease({ variables }: Proposal) {
         held.pinned = variables["RELEASE"];
       },
+      async linkRelease({ variables }: Proposal) {
+        held.linked = variables["RELEASE"];
+      },
       async keepRelease({ variables }: Proposal) {
         held.kept = variables["RELEASE"];
       },
@@ -95,6 +110,9 @@ export class Machine {
     const keeper = new StateKeeper({ disk: files, clock, log }, parseRunState(disk.text)!);
     const { id, protocol = "http" } = this.#options;
     this.router = new Router(clock, { holdMs: 60_000, atDrainLimit: "cut", rng, table: keeper.state.table });
+    // A real proxy opens this port when a verification needs it.
+    const observed = this.router.observed.bind(this.router);
+    this.router.observed = () => ({ ...observed(), previewPort: 3_000 });
     const parts = { client: cluster.connect(this.#link), clock, rng, log, keeper, releases, launcher: this.launcher };
     this.instance = new SupervisedInstance(protocol === "none" ? parts : { ...parts, traffic: this.router }, {
       service: "shop",

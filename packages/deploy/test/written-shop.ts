@@ -86,10 +86,12 @@ export function instance(name: string, fields: Partial<RunningInstance> = {}): R
 export function application(fields: Partial<Application> = {}): Application {
   const now = { head: head(version(1)), headIndex: HEAD_INDEX, isRestored: false, counts: {}, scaleIndex: 0 };
   const unjudged = { probation: undefined, probationIndex: 0, verdict: undefined, verdictIndex: 0 };
+  const noJob = { jobRecord: undefined, jobIndex: 0, isHeld: false };
   return {
     service: "shop",
     ...now,
     ...unjudged,
+    ...noJob,
     trial: undefined,
     trialIndex: 0,
     instances: [],

@@ -37,7 +37,10 @@ describe("the plan of a deploy", () => {
     const { status, plan } = await shop.deploy(V2, { message: "why", onPlan });
     const changes = changesBetween(version(1), drafted);
     const expected = { service: "shop", before: version(1), version: drafted, changes };
-    expect([status, plan]).toEqual(["stored", { ...expected, stages: [], soakMs: 0, warnings: [] }]);
+    expect([status, plan]).toEqual([
+      "stored",
+      { ...expected, stages: [], soakMs: 0, runsReleaseCommand: false, warnings: [] },
+    ]);
     expect(onPlan).toHaveBeenCalledExactlyOnceWith(plan);
     expect(onPlan).toHaveReturnedWith(0);
   });

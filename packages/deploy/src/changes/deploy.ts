@@ -1,12 +1,13 @@
 // Makes a new version: tries it with a rollout, and stores it if it passes.
 
-import type { Client } from "@dister/client";
-import { commandLine, releasePart, releaseProblem } from "@dister/model";
+import type { Client, Operation } from "@dister/client";
+import { CURRENT_LINK, commandLine, deployKeys, releasePart, releaseProblem } from "@dister/model";
 import { checkFields, checkFunction, DisterError, isDisterError } from "@dister/types";
 import type { RunningInstance } from "../records/application.ts";
-import { checkApplication } from "../records/application.ts";
+import { awaitsJob, checkApplication, releaseJobOf } from "../records/application.ts";
 import { readWithLists } from "../records/history.ts";
 import { assertAgreement, namesText } from "../records/problems.ts";
+import { jobText } from "../records/release-job.ts";
 import type { Rollout, Stage } from "../records/rollout.ts";
 import type { ProbationTerms } from "../records/terms.ts";
 import { type Changes, changesBetween, isSameContent, NO_VERSION, type Version } from "../records/version.ts";
@@ -15,6 +16,7 @@ import { awaitFollowers, type Following, type FollowOptions } from "../rollout/f
 import { Context, isOutage, type OperationOptions, refused } from "../rollout/operation.ts";
 import {
   activeInstances,
+  forcedRules,
   isCurrentRejected,
   previewStages,
   type RolloutRules,
@@ -23,7 +25,16 @@ import {
   timeLimitsOf,
   totalSoakMs,
 } from "../rollout/plan.ts";
-import { closeRollout, headWith, nextVersionNumber, type Stored, storeHead, unchanged } from "../rollout/writes.ts";
+import {
+  closeRollout,
+  headWith,
+  type JobWrites,
+  NO_JOB,
+  nextVersionNumber,
+  type Stored,
+  storeHead,
+  unchanged,
+} from "../rollout/writes.ts";
 import {
   pickSettings,
   processSettings,
@@ -33,6 +44,7 @@ import {
   valueProblem,
 } from "../settings/settings.ts";
 import { ROLLOUT_SETTINGS } from "../settings/table.ts";
+import { planJob, type ReleaseCommandOptions } from "./release-command.ts";
 import { checkEdits, editedVariables, type VariableEdits } from "./variables.ts";
 
 /** What a new version changes. Everything else stays as it is stored. */
@@ -45,8 +57,13 @@ export interface Change extends VariableEdits {
 }
 
 /** The settings among these options replace the stored ones for this rollout only. Durations are in milliseconds. */
-export interface DeployOptions extends OperationOptions, RolloutSettings, RolloutOptions, FollowOptions {
-  /** Stores the version at once, without a canary, an old process afterwards, or a probation. Nothing undoes it then. */
+export interface DeployOptions
+  extends OperationOptions,
+    RolloutSettings,
+    RolloutOptions,
+    ReleaseCommandOptions,
+    FollowOptions {
+  /** Stores the version as soon as its release command has succeeded, without a canary, an old process afterwards, or a probation. Nothing undoes it then. */
   readonly force?: boolean | undefined;
   /** Called before anything is changed. If it throws, nothing is. */
   readonly onPlan?: ((plan: Plan) => void) | undefined;
@@ -63,8 +80,12 @@ export interface Plan {
   readonly stages: readonly Stage[];
   /** The time that the stages wait in all, in milliseconds, unless a suspicion extends it. */
   readonly soakMs: number;
+  /** True if the release command runs. Without stages, it runs on the first machine that reports, and all others wait for it. */
+  readonly runsReleaseCommand: boolean;
   /** What happens after the commit; absent if the rollout has no canaries. `reason` says why the mode is `warn` and not `undo`. */
-  readonly probation?: { readonly mode: ProbationTerms["mode"]; readonly reason?: string | undefined } | undefined;
+  readonly probation?:
+    | (Pick<ProbationTerms, "mode" | "isFormerFinal"> & { readonly reason?: string | undefined })
+    | undefined;
   readonly warnings: readonly string[];
 }
 
@@ -100,7 +121,15 @@ export class RolloutError extends DisterError {
   }
 }
 
-const OPTIONS = [...Object.keys(ROLLOUT_SETTINGS), "verify", "onProgress", "onFollowing", "force", "onPlan"];
+const OPTIONS = [
+  ...Object.keys(ROLLOUT_SETTINGS),
+  "verify",
+  "onProgress",
+  "onFollowing",
+  "force",
+  "onPlan",
+  "releaseCommand",
+];
 /** The most characters of a version as JSON. The head contains two versions, and a report can contain a head. */
 const VERSION_CHARS_MAX = 131_072;
 /** How long the trial of a dead rollout can last. The cluster ends a lease after about two TTLs at the latest. */
@@ -110,6 +139,7 @@ const FIRST_REPORT_MS = 5_000;
 /** How long a rollout that its caller has aborted still waits to see the instances return, in milliseconds. */
 const ABORT_WAIT_MS = 2_000;
 const POLL_MS = 200;
+const JOB_POLL_MS = 1_000;
 
 /**
  * Changes the release, the settings, or the variables of an application. The new version is tried on more and more instances, and
@@ -117,7 +147,8 @@ const POLL_MS = 200;
  * @throws RolloutError if the version was undone, after the instances have returned.
  * @throws DisterError `DISTER_ERR_INVALID` for wrong input, or if there are instances but none can try the version;
  * `DISTER_ERR_SERVICE_NOT_FOUND` for a release of an unknown application without settings; `DISTER_ERR_LOCK_HELD` while another
- * rollout runs; `DISTER_ERR_CONFLICT` while a machine and the cluster disagree; `DISTER_ERR_UNKNOWN_OUTCOME` if the version may or
+ * rollout runs; `DISTER_ERR_CONFLICT` while a machine and the cluster disagree, or the outcome of a release command is unknown;
+ * `DISTER_ERR_UNKNOWN_OUTCOME` if the version may or
  * may not be stored; and the errors of the client.
  */
 export async function deploy(client: Client, change: Change, options: DeployOptions = {}): Promise<DeployResult> {
@@ -125,6 +156,7 @@ export async function deploy(client: Client, change: Change, options: DeployOpti
   const { release, settings } = change;
   const wrongRelease = release === undefined ? undefined : releaseProblem(typeof release === "string" ? release : "");
   if (wrongRelease !== undefined) throw refused(wrongRelease);
+  if (release === CURRENT_LINK) throw refused(`a release cannot be named ${release}, because a link has that name`);
   const wrongSetting = settings === undefined ? undefined : settingsProblem(settings);
   if (wrongSetting !== undefined) throw refused(`settings.${wrongSetting.path.join(".")}: ${wrongSetting.message}`);
   checkEdits(change);
@@ -138,25 +170,41 @@ export async function restart(client: Client, service: string, options: DeployOp
 
 type Request = Change & Pick<Version, "kind">;
 
+/** A change that is ready to be made. Without `rules`, it needs no rollout. */
+interface Planned {
+  readonly stored: Stored;
+  readonly plan: Plan;
+  readonly job: JobWrites;
+  readonly rules?: RolloutRules;
+}
+
 async function makeVersion(client: Client, request: Request, options: DeployOptions): Promise<DeployResult> {
   checkApplication(request.service);
   const context = new Context(client, request.service, options, OPTIONS);
   const wrong = valueProblem(ROLLOUT_SETTINGS, options);
   if (wrong !== undefined) throw refused(wrong.message);
   if (options.verify !== undefined) checkFunction("verify", options.verify);
+  if (![undefined, "rerun", "skip"].includes(options.releaseCommand))
+    throw refused("releaseCommand must be rerun or skip");
   // If no node answers at all, the address is probably wrong, and waiting would only hide that.
   await readWithLists(client, request.service, { signal: options.signal }).catch((error: unknown) => {
     if (!isOutage(error) || isDisterError(error, "DISTER_ERR_PEER_UNREACHABLE")) throw error;
   });
-  for (;;) {
+  for (let awaitedJob: string | undefined; ; ) {
     const stored = await readWhenReady(context, options);
     assertAgreement(stored);
-    const { plan, rules } = await planChange(context, { stored, request }, options);
+    const planned = await planChange(context, { stored, request }, options);
+    const { plan, rules } = planned;
+    const earlier = releaseJobOf(stored);
+    if (plan.runsReleaseCommand && earlier?.status === "running" && !options.dryRun) {
+      if (earlier.id !== awaitedJob) context.onWait(`waiting, because ${jobText(earlier)}`);
+      awaitedJob = earlier.id;
+      await context.pause(JOB_POLL_MS);
+      continue;
+    }
     options.onPlan?.(plan);
     if (options.dryRun) return { status: "planned", plan };
-    const result = rules
-      ? await tryOut(context, { stored, plan, rules }, options)
-      : await store(context, { stored, plan }, options);
+    const result = await (rules ? tryOut(context, { ...planned, rules }, options) : store(context, planned, options));
     if (result !== undefined) return result;
   }
 }
@@ -202,7 +250,7 @@ async function planChange(
   context: Context,
   { stored, request }: { readonly stored: Stored; readonly request: Request },
   options: DeployOptions,
-): Promise<{ plan: Plan; rules?: RolloutRules }> {
+): Promise<Planned> {
   const { service, head, instances, others, versions } = stored;
   const before = head?.current;
   if (before === undefined && instances.length === 0 && request.kind !== "env" && request.settings === undefined) {
@@ -216,7 +264,8 @@ async function planChange(
   const { kind, release = current.release, settings = current.settings } = request;
   const runId = context.newId();
   // A release that does not work may have been mended under the same name.
-  const isRetry = request.release !== undefined && isCurrentRejected(instances);
+  const isStuck = stored.isHeld && !awaitsJob(stored);
+  const isRetry = request.release !== undefined && (isStuck || isCurrentRejected(instances));
   const fetchId = release === current.release && !isRetry ? current.fetchId : runId;
   const drafted: Version = {
     number: nextVersionNumber(stored),
@@ -230,9 +279,11 @@ async function planChange(
   };
   if (JSON.stringify(drafted).length > VERSION_CHARS_MAX)
     throw refused(`the variables and settings of a version can have at most ${VERSION_CHARS_MAX} characters in all`);
-  const isUnchanged = kind !== "restart" && !isRetry && isSameContent(current, drafted);
+  const skipsHold = stored.isHeld && options.releaseCommand === "skip";
+  const isUnchanged = kind !== "restart" && !isRetry && !skipsHold && isSameContent(current, drafted);
   const version = isUnchanged ? current : drafted;
   const changes = changesBetween(current, version);
+  const job = isUnchanged ? NO_JOB : planJob(context, { application: stored, version }, options);
   const plan = {
     service,
     before,
@@ -240,16 +291,26 @@ async function planChange(
     changes,
     stages: [],
     soakMs: 0,
+    runsReleaseCommand: job.runs,
     warnings: [...warnings, ...planWarnings(stored, version, changes)],
   };
-  if (isUnchanged || options.force || instances.length + others.length === 0) return { plan };
+  if (options.force && job.runs && activeInstances(instances).length > 0) {
+    const rules = forcedRules(version, options);
+    return { stored, job, rules, plan: { ...plan, stages: previewStages(rules, instances) } };
+  }
+  if (isUnchanged || options.force || instances.length + others.length === 0) return { stored, job, plan };
   assertCanTry(stored, version);
-  const given = { ...pickSettings(ROLLOUT_SETTINGS, options), hasVerification: options.verify !== undefined };
+  const given = {
+    ...pickSettings(ROLLOUT_SETTINGS, options),
+    hasVerification: options.verify !== undefined,
+    hasJob: job.runs,
+  };
   const { previous } = headWith(stored, version, runId);
   const rules = rulesFor({ version, before, previous }, given, instances);
   const stages = previewStages(rules, instances);
-  const probation = rules.terms && { mode: rules.terms.mode, reason: rules.warnReason };
-  return { plan: { ...plan, stages, soakMs: totalSoakMs(rules, stages), probation }, rules };
+  const { terms, warnReason: reason } = rules;
+  const probation = terms && { mode: terms.mode, isFormerFinal: terms.isFormerFinal, reason };
+  return { stored, job, rules, plan: { ...plan, stages, soakMs: totalSoakMs(rules, stages), probation } };
 }
 
 /** @throws DisterError `DISTER_ERR_INVALID` if a rollout would pass although it has not shown that the site still works. */
@@ -310,33 +371,46 @@ function planWarnings(
 /** Returns undefined if the application has changed since it was read. */
 async function store(
   context: Context,
-  { stored, plan }: { readonly stored: Stored; readonly plan: Plan },
+  { stored, plan, job }: Planned,
   options: DeployOptions,
 ): Promise<DeployResult | undefined> {
   const { version, before = NO_VERSION } = plan;
   const isNew = version !== before;
   if (isNew) {
+    const hold: Operation = { op: "put", key: deployKeys(stored.service).hold, value: version.runId };
     const operations = [
       ...closeRollout(stored, "", version.at),
       ...storeHead(stored, headWith(stored, version, context.newId())),
+      ...job.operations,
+      ...(job.runs ? [hold] : []),
     ];
-    if ((await context.write(unchanged(stored), operations)) === undefined) return undefined;
+    if ((await context.write([...unchanged(stored), ...job.compare], operations)) === undefined) return undefined;
   }
-  const goal = { runId: version.runId, expected: stored.instances.map(({ name }) => name) };
-  const following = await awaitFollowers(context, goal, { ...options, ...timeLimitsOf(version.settings, options) });
-  return { status: isNew ? "stored" : "unchanged", plan, following };
+  return {
+    status: isNew ? "stored" : "unchanged",
+    plan,
+    following: await followersOf(context, { stored, plan }, options),
+  };
+}
+
+function followersOf(context: Context, { stored, plan }: Pick<Planned, "stored" | "plan">, options: DeployOptions) {
+  const { runId, settings } = plan.version;
+  const goal = { runId, expected: stored.instances.map(({ name }) => name) };
+  return awaitFollowers(context, goal, { ...options, ...timeLimitsOf(settings, options) });
 }
 
 /** Returns undefined if the application has changed since it was read. */
 async function tryOut(
   context: Context,
-  { stored, plan, rules }: { readonly stored: Stored; readonly plan: Plan; readonly rules: RolloutRules },
+  { stored, plan, job, rules }: Required<Planned>,
   options: DeployOptions,
 ): Promise<DeployResult | undefined> {
   const { client, service, clock } = context;
-  const driver = new RolloutDriver(context, { stored, version: plan.version, rules }, options);
+  const driver = new RolloutDriver(context, { stored, version: plan.version, rules, job }, options);
   const rollout = await driver.run();
   if (rollout === undefined) return undefined;
+  if (rollout.status === "done" && rules.isForced)
+    return { status: "stored", plan, following: await followersOf(context, { stored, plan }, options) };
   if (rollout.status === "done") return { status: "done", plan, rollout };
   // After an abort by the caller, or without the cluster, look only briefly.
   const brief = new AbortController();

@@ -97,8 +97,12 @@ export class Follower {
     if (!this.#hasStarted || this.#isFresh) return undefined;
     const { type, overrides, startId } = this.#options;
     const { counts, rejected } = this.#keeper.memory;
+    // Without a version, a command on the command line would run, before the release command has prepared anything for it.
+    const isWaiting = this.current === NO_VERSION && this.#now?.isHeld === true;
     const stored = {
-      stored: this.#propose(this.current),
+      stored: isWaiting
+        ? { ...proposalOf(NO_VERSION, { type, overrides: {} }), id: "held" }
+        : this.#propose(this.current),
       count: overrides.count ?? scaledCount(counts, type),
       ...(this.current.runId === this.#failedBefore && { hasFailedBefore: true }),
     };
@@ -115,6 +119,18 @@ export class Follower {
     const step = this.#isCutOff && steps[startId] !== "switch" ? "fetch" : steps[startId]!;
     const judging = this.#options.protocol === "http" ? trialJudging(trial, step, type) : undefined;
     return { ...stored, trial: { ...proposal, problem }, step, judging: judging && this.#reachable(judging) };
+  }
+
+  /** What the cluster has last said. */
+  get now(): Now | undefined {
+    return this.#now;
+  }
+
+  /** Returns how this machine would run a version of the cluster, or undefined if it would run no process of it. */
+  runnable(version: Version): Proposal | undefined {
+    const isKnown = !this.#isFresh && this.followed !== undefined && version.runId !== this.#keeper.memory.rejected;
+    const proposal = isKnown ? proposalOf(version, this.#options) : undefined;
+    return proposal?.problem === undefined && proposal?.program.command.length ? proposal : undefined;
   }
 
   /** What the cluster says, if this machine follows it. */
@@ -259,8 +275,10 @@ export class Follower {
     this.#now = now;
     this.#hasStarted = true;
     if (this.#isFresh && isFirst) void this.#awaitAgreement();
-    if (!this.#isFresh && relationTo(this.#keeper.memory, now) === "follow")
-      this.#remember(afterFollowing(this.#keeper.memory, now));
+    const { memory } = this.#keeper;
+    // A version that is held is not saved, so that it cannot start without the cluster either.
+    if (!this.#isFresh && relationTo(memory, now) === "follow")
+      this.#remember(afterFollowing(memory, now.isHeld ? { ...now, head: memory.head } : now));
     this.#options.onChange();
   }
 

@@ -3,7 +3,7 @@
 import type { Judging } from "@dister/supervisor";
 import type { Suspicion, TrialStep } from "@dister/supervisor/reports";
 import { suspicionsOf, type TypedSuspicion } from "../judge/inquiry.ts";
-import { OLD_PAGES_MS, type Probation } from "../records/probation.ts";
+import { OLD_PAGES_MS, type Probation, probationMode } from "../records/probation.ts";
 import type { Trial } from "../records/rollout.ts";
 import type { ProbationTerms, Terms } from "../records/terms.ts";
 
@@ -21,14 +21,14 @@ export function trialJudging({ version, judging }: Trial, step: TrialStep, type:
   };
 }
 
-/** @returns also what the former version is needed for: `pages` that it has served, a `comparison`, or nothing. */
+/** @returns also what the former version is needed for: `pages` that it has served, a `comparison`, which may start it, or nothing. */
 export function probationJudging(
   terms: ProbationTerms,
   { runId, elapsedMs, formerUntilMs, inquiry, isFormerBroken }: Probation,
   type: string,
 ): { judging: Judging; need: "pages" | "comparison" | undefined } {
   const suspicions = ownSuspicions(suspicionsOf(inquiry), type);
-  const canCompare = terms.mode === "undo" && !isFormerBroken;
+  const canCompare = probationMode(terms, { elapsedMs, formerUntilMs }) === "undo" && !isFormerBroken;
   const hasOldPages = elapsedMs < Math.min(OLD_PAGES_MS, formerUntilMs);
   const judging: Judging = {
     ...rulesOf(terms),
@@ -40,7 +40,10 @@ export function probationJudging(
     suspicions,
   };
   const isCompared = canCompare && suspicions.some(({ isUnconfirmed }) => !isUnconfirmed);
-  return { judging, need: isCompared ? "comparison" : elapsedMs < formerUntilMs ? "pages" : undefined };
+  return {
+    judging,
+    need: isCompared && !terms.isFormerFinal ? "comparison" : elapsedMs < formerUntilMs ? "pages" : undefined,
+  };
 }
 
 function rulesOf({ replyTimeoutMs, failOn, expect, hasCookies }: Terms) {

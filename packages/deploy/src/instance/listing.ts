@@ -5,7 +5,7 @@ import { STARTING } from "./reports.ts";
 
 export interface ListingListener {
   /** Called after each change of the instance's state, which may mean that the instance has a new lease. */
-  onState(): void;
+  onState(state: string | undefined): void;
   /** Receives a line for the log. The same line can come again. */
   onLine(line: string): void;
 }
@@ -20,7 +20,7 @@ export async function watchListing(
   for await (const { entries } of client.watchState({ service }, { signal })) {
     const event = entries.get(`${service}/${id}`);
     const state = event?.type === "instance" ? event.instance?.state : undefined;
-    if (state !== lastState) listener.onState();
+    if (state !== lastState) listener.onState(state);
     lastState = state;
     // Read the cause each time the watch yields, about every ten seconds, because the cause can change while the state stays
     // the same.

@@ -6,6 +6,7 @@ import type { Notice } from "./probation-judge.ts";
 
 /** The waits before the attempts to run `notify`, in milliseconds. */
 const ATTEMPT_WAITS_MS = [0, 10_000, 60_000];
+const TIMEOUT_MS = 60_000;
 
 /**
  * Logs a rejection or an alarm, and runs the service's `notify` command until it succeeds, at most three times. Never rejects.
@@ -34,7 +35,7 @@ export async function notify(
   };
   for (const waitMs of ATTEMPT_WAITS_MS) {
     if (waitMs > 0) await sleep(clock, waitMs, signal);
-    const failure = await launcher.run?.(command, proposal, variables);
+    const failure = await launcher.run({ name: "notify", command, proposal, variables, timeoutMs: TIMEOUT_MS }).failure;
     if (failure !== undefined) log(`the command of notify ${failure}`);
     if (failure === undefined || signal.aborted) return;
   }

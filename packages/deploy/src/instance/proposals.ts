@@ -88,6 +88,7 @@ function programOf(settings: Overrides): Program {
     cwd: command.length === 0 ? "." : (settings.cwd ?? "."),
     count: settings.count ?? 1,
     maxSurge: settings.maxSurge,
+    memoryBytesMax: settings.maxMemory,
     isExclusive: exclusive,
     port: protocol === "none" ? "none" : port,
     extraPorts: settings.extraPort ?? [],

@@ -2,6 +2,7 @@ import { sleep } from "@dister/model";
 import { integer, object, optional, orNothing, parse, text } from "@dister/model/shape";
 import { SAVED_TABLE, type SavedTable } from "@dister/supervisor";
 import type { Clock } from "@dister/types";
+import type { Version } from "../records/version.ts";
 import { MEMORY, type Memory, NO_MEMORY, type Order } from "./memory.ts";
 
 /** What `dister run` remembers between its starts. */
@@ -47,6 +48,12 @@ const STATE = object<RunState>({
 
 export function parseRunState(json: string): RunState | undefined {
   return parse(STATE, json);
+}
+
+/** Returns the stored version that the processes run: the current one once they all do, and otherwise the last that has worked. */
+export function runningVersion({ memory, outcome }: RunState): Version | undefined {
+  const current = memory?.head?.current;
+  return outcome?.result === DONE && outcome.runId === current?.runId ? current : memory?.worked[0]?.version;
 }
 
 /** Keeps the state of one `dister run` on its disk. A write that fails is tried again every second, until the keeper closes. */

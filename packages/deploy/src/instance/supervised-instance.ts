@@ -11,6 +11,7 @@ import {
   type Traffic,
 } from "@dister/supervisor";
 import { isDisterError, LIMITS, type LogId, type Timer } from "@dister/types";
+import { instanceName } from "../records/application.ts";
 import { probationProblems } from "../records/problems.ts";
 import { type InstanceReport, PROCESSES_CHECK } from "../records/report.ts";
 import { scaledCount } from "../records/version.ts";
@@ -21,8 +22,9 @@ import { watchListing } from "./listing.ts";
 import { notify } from "./notify.ts";
 import { type Notice, ProbationJudge } from "./probation-judge.ts";
 import { lacksRelease, type Protocol, proposalOf, protocolOf } from "./proposals.ts";
+import { ReleaseRunner } from "./release-runner.ts";
 import { healthOf, hintOf, outcomeOf, problemsOf, type Situation, trafficProblems } from "./reports.ts";
-import type { RunState, StateKeeper } from "./state-keeper.ts";
+import { type RunState, runningVersion, type StateKeeper } from "./state-keeper.ts";
 import { REFRESH_MS, TrafficReporter } from "./traffic-reporter.ts";
 
 /** The dependencies of an instance. The errors of the client's background work should go to the same log. */
@@ -31,7 +33,7 @@ export interface InstanceComponents extends ClusterParts, Pick<SupervisorCompone
   readonly traffic?: (Traffic & Counting<SavedTable>) | undefined;
   readonly keeper: StateKeeper;
   /** Keeps the folders of releases, as the methods of `SystemLauncher` with these names do. A rejection is tried again. */
-  readonly releases?: { keepRelease(proposal: Proposal): Promise<void>; pinRelease(proposal: Proposal): Promise<void> };
+  readonly releases?: Record<"keepRelease" | "pinRelease" | "linkRelease", (proposal: Proposal) => Promise<void>>;
   /** Tracks the address of this machine. Default: the address never changes. */
   readonly machine?: OwnMachine;
 }
@@ -115,9 +117,12 @@ export class SupervisedInstance {
   readonly refused: Promise<Error>;
   /** Resolves if the version to run needs another protocol. The caller must then stop this instance, and open a new one. */
   readonly outgrown: Promise<Protocol>;
+  /** True if the cluster has last listed this instance as draining, or in maintenance. */
+  isOutOfUse = false;
   readonly #parts: InstanceComponents;
   #options: InstanceOptions;
   readonly #follower: Follower;
+  readonly #runner: ReleaseRunner;
   /** Both are present if the program speaks HTTP. */
   readonly #reporter: TrafficReporter | undefined;
   readonly #judge: ProbationJudge | undefined;
@@ -165,6 +170,12 @@ export class SupervisedInstance {
       onRefusal: (error) => this.#follower.isFresh && this.#refuse(error),
     });
     this.#wasFresh = this.#follower.isFresh;
+    this.#runner = new ReleaseRunner(parts, {
+      ...options,
+      name: instanceName(options),
+      // Others tell from the report of an instance that its job is still running.
+      proposalOf: (version) => (this.#isAccepted ? this.#follower.runnable(version) : undefined),
+    });
     if (options.protocol === "http" && parts.traffic !== undefined) {
       const onNotice = (notice: Notice): void => this.#notify(notice);
       this.#reporter = new TrafficReporter(parts.traffic);
@@ -184,10 +195,11 @@ export class SupervisedInstance {
 
   /**
    * Takes the instance out of use for good, and waits until the programs that call it have acknowledged that. The processes keep
-   * serving. Never rejects.
+   * serving. A release command that is running here ends first. Never rejects.
    */
   async drain(): Promise<void> {
     const { log } = this.#parts;
+    await this.#runner.close();
     this.#final.abort();
     try {
       const { pending = [] } = (await this.#registration?.drain(this.#drainLimits())) ?? {};
@@ -203,7 +215,7 @@ export class SupervisedInstance {
    */
   async stop(): Promise<void> {
     this.#final.abort();
-    await this.supervisor.stop();
+    await Promise.all([this.supervisor.stop(), this.#runner.close()]);
     if (this.#reporter !== undefined) this.#parts.keeper.update({ table: this.#parts.traffic!.save() });
     this.#ending.abort();
     await Promise.all([this.#published, this.#turn]);
@@ -224,6 +236,7 @@ export class SupervisedInstance {
     if (this.#ending.signal.aborted) return;
     const { service, type } = this.#options;
     const { wanted, otherProtocol, current, disagreement } = this.#follower;
+    this.#runner.see(this.#follower.now);
     if (otherProtocol !== undefined) return this.#outgrow(otherProtocol);
     this.#note(
       "disagreement",
@@ -232,7 +245,7 @@ export class SupervisedInstance {
     if (wanted === undefined) return this.#change.abort();
     const lacksType = protocolOf(current, this.#options) === undefined;
     const missing = lacksType && current.number > 0 ? `a version with the process type ${type}` : "the first release";
-    const isIdle = lacksType || lacksRelease(current, this.#options);
+    const isIdle = (lacksType || lacksRelease(current, this.#options)) && !this.#follower.now?.isHeld;
     this.#note(
       "idle",
       isIdle ? `waiting for ${missing}. Deploy one with: dister deploy ${service} RELEASE` : undefined,
@@ -258,9 +271,15 @@ export class SupervisedInstance {
       this.#parts.keeper.update({ outcome: outcomeOf(this.supervisor.status, this.#situation) });
   }
 
-  /** Protects the release that a rollback would need, and then removes the releases that are too old. */
-  async #keepReleases({ memory }: RunState): Promise<void> {
+  /** Moves the link `current`, protects the release that a rollback would need, and then removes the releases that are too old. */
+  async #keepReleases(state: RunState): Promise<void> {
     const { releases } = this.#parts;
+    const { memory } = state;
+    // The link is for a web server, so a worker, which can be at another version, leaves it alone.
+    const serving = this.#options.port === null ? undefined : runningVersion(state);
+    await (serving && releases?.linkRelease(proposalOf(serving, this.#options)))?.catch(({ message }: Error) =>
+      this.#note("link", `cannot move the link to the current release: ${message}`),
+    );
     const previous = memory?.head?.previous;
     const worked = memory?.worked[0]?.version;
     if (previous !== undefined) await releases?.pinRelease(proposalOf(previous, this.#options));
@@ -293,7 +312,7 @@ export class SupervisedInstance {
     const { target, trial, processes, count, readyCount, isHealthy, isFetching, detectionMs } = status;
     const { head, counts } = keeper.memory;
     const situation = this.#situation;
-    const state = { judging: this.#judging, isTrial: trial !== undefined };
+    const state = { judging: this.#judging, isTrial: trial !== undefined, isOutOfUse: this.isOutOfUse };
     const traffic = this.#reporter?.report(state, () => this.supervisor.suspectOutput, clock.nowMs());
     const { followed } = this.#follower;
     const ofProbation = followed === undefined ? [] : probationProblems(followed).slice(0, 1);
@@ -338,6 +357,7 @@ export class SupervisedInstance {
         this.#registration ??= await this.#register();
         const dueMs = await this.#send(this.#registration, sent);
         this.#isAccepted = true;
+        this.#runner.see(this.#follower.now);
         failures = 0;
         await sleep(clock, Math.max(0, dueMs - clock.nowMs()), change.signal);
       } catch (error) {
@@ -395,7 +415,11 @@ export class SupervisedInstance {
     const check = [processes, ...(reachability ? [reachability] : [])];
     const options = { id, host, local, installed, tags, weight: this.#weight, ttlMs, check };
     const registration = await client.register(service, { port }, options);
-    const listener = { onState: () => this.#change.abort(), onLine: (line: string) => this.#note("listing", line) };
+    const onState = (state: string | undefined): void => {
+      this.isOutOfUse = state === "draining" || state === "maintenance";
+      this.#change.abort();
+    };
+    const listener = { onState, onLine: (line: string) => this.#note("listing", line) };
     const watch = () => watchListing(client, { service, id, signal }, listener);
     if (!this.#watchesListing) void retry(watch, { ...this.#parts, signal }).catch(() => undefined);
     this.#watchesListing = true;
@@ -425,7 +449,7 @@ export class SupervisedInstance {
     }
     const table = this.#reporter?.tableToSave(clock.nowMs());
     if (table !== undefined) this.#parts.keeper.update({ table });
-    const isWatched = report.trial !== undefined || this.#judging !== undefined;
+    const isWatched = report.trial !== undefined || this.#judging !== undefined || this.isOutOfUse;
     const nextBeatMs =
       (report.trial?.beat ?? Math.floor(clock.nowMs() / TRIAL_REPORT_MS)) * TRIAL_REPORT_MS + TRIAL_REPORT_MS;
     return Math.min(sent.healthMs + ttlMs / 3, isWatched ? nextBeatMs : Number.POSITIVE_INFINITY);

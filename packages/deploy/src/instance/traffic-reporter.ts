@@ -17,18 +17,18 @@ export class TrafficReporter {
   }
 
   /**
-   * Returns the same object until a new report is due, and differs. It is due soon only while a judge waits for it.
+   * Returns the same object until a new report is due, and differs. It is due soon only while a judge or a drain waits for it.
    * @param outputOf - returns the last lines of a process that is suspected.
    */
   report(
-    { judging, isTrial }: { readonly judging: Judging | undefined; readonly isTrial: boolean },
+    { judging, isTrial, isOutOfUse }: { judging: Judging | undefined; isTrial: boolean; isOutOfUse: boolean },
     outputOf: () => readonly string[] | undefined,
     nowMs: number,
   ): TrafficReport {
     const last = this.#last;
     const isSuspected = (judging?.suspicions.length ?? 0) > 0;
     const question = `${judging?.id} ${judging?.suspicions.map(({ id }) => id).join()}`;
-    const isUrgent = judging !== undefined && (isTrial || isSuspected || this.#proxy.hasNews());
+    const isUrgent = isOutOfUse || (judging !== undefined && (isTrial || isSuspected || this.#proxy.hasNews()));
     const periodMs = isUrgent || last?.report.total.requests === 0 ? REFRESH_MS.urgent : REFRESH_MS.usual;
     // The periods are aligned with the beats of a trial, so that both need only one write.
     if (last?.question === question && Math.floor(nowMs / periodMs) === Math.floor(last.atMs / periodMs))

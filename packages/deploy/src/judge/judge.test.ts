@@ -211,6 +211,20 @@ describe("a suspicion", () => {
     expect(decide([file], DOUBT_MS).doubts).toMatchObject([{ isLasting: true }]);
   });
 
+  test.for([
+    [0, true],
+    [1, false],
+  ] as const)(
+    "with 12 hanging requests, and %s of 3 at the old version, is a widespread doubt: %s",
+    ([hits, isWidespread]) => {
+      const rows: Row[] = [
+        { ...CHECKOUT, unit: "requests", past: { callers: 2_000 }, recent: { callers: 4, failure: 4 } },
+      ];
+      const file = { fresh: sample(12, 12), new: sample(12, 12), old: sample(hits, 3, 100) };
+      expect(decide([file], DOUBT_MS, raised(rows))).toMatchObject({ harm: undefined, doubts: [{ isWidespread }] });
+    },
+  );
+
   test("is no widespread doubt if one address and a few mistyped passwords make the majority", () => {
     const others = sample(2, 6, 10);
     const hostile = [4, 5, 6].map((voter) => ({ voter, second: voter }));

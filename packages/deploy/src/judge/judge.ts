@@ -37,7 +37,10 @@ export interface Finding extends Omit<TypedSuspicion, "id"> {
 export interface Doubt extends Finding {
   /** It has been open for {@link DOUBT_MS}, or keeps coming back. */
   readonly isLasting: boolean;
-  /** Most visitors of the route have the symptom, even without the address that has it most often. */
+  /**
+   * Most visitors of the route have the symptom, even without the address that has it most often. Or most of the callers that were
+   * drawn for the new version have it, and the comparison is nearly decided.
+   */
   readonly isWidespread: boolean;
   /** Whether this comparison, or one just before it, has sent any caller to the old version. */
   readonly hasReachedOld: boolean;
@@ -252,12 +255,15 @@ function doubtOf(one: Case, rows: ReadonlyMap<string, TypedRow>): Doubt | undefi
   const isRecurring = suspicion.last?.way === "ended" && suspicion.last.count >= STREAK.count;
   if (isShared(one) || !(isConfirmed || isRecurring)) return undefined;
   const others = withoutWorstAddress(fresh);
+  const isCommon =
+    unit === "visitors" && rateOf(others) > 0.5 && isWorseThanPast(others, past, suspicion, CHANCE.confirm);
+  // While requests hang, so few are drawn that the old version's sample can stay too small for a conviction.
+  const isNearlyProven = rateOf(one.new) > 0.5 && isProven(one.new, one.old, suspicion.symptom, CHANCE.confirm);
   return {
     ...findingOf(suspicion, { new: isConfirmed ? fresh : suspicion.raised, old: past, isCompared: false }, rows),
     isLasting: isRecurring || ageMs >= DOUBT_MS,
     hasReachedOld: isRecurring || one.old.callers > 0,
-    isWidespread:
-      unit === "visitors" && rateOf(others) > 0.5 && isWorseThanPast(others, past, suspicion, CHANCE.confirm),
+    isWidespread: isCommon || isNearlyProven,
   };
 }
 

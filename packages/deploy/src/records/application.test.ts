@@ -110,6 +110,8 @@ test("the indexes are those of the last writes, or 0, and a head that was writte
     trialIndex: 0,
     probationIndex: 0,
     verdictIndex: 0,
+    jobIndex: 0,
+    isHeld: false,
     isRestored: false,
     counts: {},
   };

@@ -4,6 +4,7 @@ import type { Client, Instance, KvRecord, ReadOptions, Service } from "@dister/c
 import { deployKeys, instanceReportKey, processOfService, serviceOfProcess, WEB } from "@dister/model";
 import { DisterError, SERVICE_NAME } from "@dister/types";
 import { headAfterRejection, type Probation, parseProbation, parseVerdict, type Verdict } from "./probation.ts";
+import { parseReleaseJob, type ReleaseJob } from "./release-job.ts";
 import { type InstanceReport, PROCESSES_CHECK, parseReport } from "./report.ts";
 import { parseTrial, type Trial } from "./rollout.ts";
 import { type Counts, type Head, parseCounts, parseHead, type Version } from "./version.ts";
@@ -27,6 +28,11 @@ export interface Now {
   /** How the last probation has ended, unless a head was written since. `version` is the version that it was about. */
   readonly verdict: (Verdict & { readonly version: Version }) | undefined;
   readonly verdictIndex: number;
+  /** The latest release job as it is stored. `releaseJobOf` says what has really become of it. */
+  readonly jobRecord: ReleaseJob | undefined;
+  readonly jobIndex: number;
+  /** True if the current version was stored before its release command has succeeded. No machine starts it until then. */
+  readonly isHeld: boolean;
 }
 
 /** One `dister run`. */
@@ -81,8 +87,13 @@ export function nowOf(service: string, recordAt: RecordAt): Now {
   // Each write creates the head's key anew. A restore gives every key a new `modifyIndex`, and keeps its `createIndex`.
   const isRestored = head !== undefined && head.createIndex !== head.modifyIndex;
   const records = { probation: recordAt(keys.probation), verdict: recordAt(keys.verdict) };
+  const judged = judgedHead(parseHead(head?.value), records, isRestored);
+  const job = recordAt(keys.job);
   return {
-    ...judgedHead(parseHead(head?.value), records, isRestored),
+    ...judged,
+    jobRecord: parseReleaseJob(job?.value),
+    jobIndex: job?.modifyIndex ?? 0,
+    isHeld: judged.head !== undefined && recordAt(keys.hold)?.value === judged.head.current.runId,
     headIndex,
     probationIndex: records.probation?.modifyIndex ?? 0,
     verdictIndex: records.verdict?.modifyIndex ?? 0,
@@ -123,7 +134,7 @@ export function applicationOf(service: string, recordAt: RecordAt, services: rea
     if (application !== service) continue;
     for (const instance of listed) {
       const { id, state, since, host, port, local, lease } = instance;
-      const name = type === WEB ? id : `${id}/${type}`;
+      const name = instanceName({ id, type });
       const record = lease === undefined ? undefined : recordAt(instanceReportKey(service, lease));
       const report = record?.lease === lease ? parseReport(record?.value) : undefined;
       if (isSupervised(instance)) instances.push({ type, id, name, state, since, host, port, local, report });
@@ -131,6 +142,11 @@ export function applicationOf(service: string, recordAt: RecordAt, services: rea
     }
   }
   return { service, ...nowOf(service, recordAt), instances, others };
+}
+
+/** Returns {@link RunningInstance.name}. */
+export function instanceName({ id, type }: Pick<RunningInstance, "id" | "type">): string {
+  return type === WEB ? id : `${id}/${type}`;
 }
 
 /** Whether `dister run` has registered an instance. */
@@ -164,4 +180,24 @@ export async function readRecords(client: Client, prefix: string, options: ReadO
   const records: KvRecord[] = [];
   for await (const record of client.kv.list(prefix, options)) records.push(record);
   return records;
+}
+
+/** Returns the latest job with the status that it really has. Undefined if it is pending for a version that nobody wants any more. */
+export function releaseJobOf(application: Application): ReleaseJob | undefined {
+  const { jobRecord: job, instances, trial, head, isHeld, isRestored } = application;
+  if (job?.status === "running") {
+    const isAlive = instances.some(({ report }) => report !== undefined && report.startId === job.startId);
+    return isAlive ? job : { ...job, status: "unknown" };
+  }
+  if (job?.status !== "pending" || trial?.version.runId === job.runId) return job;
+  if (!isHeld || head!.current.runId !== job.runId) return undefined;
+  // The command may have run after the backup was made.
+  return isRestored ? { ...job, status: "unknown" } : job;
+}
+
+/** Whether the current version waits for a release command that is pending or running. */
+export function awaitsJob(application: Application): boolean {
+  const { runId, status } = releaseJobOf(application) ?? {};
+  const isOwn = application.isHeld && runId === application.head!.current.runId;
+  return isOwn && (status === "pending" || status === "running");
 }

@@ -4,6 +4,7 @@
 import { integer, list, object, oneOf, optional, parse, text, time } from "@dister/model/shape";
 import { INQUIRY, type Inquiry } from "../judge/inquiry.ts";
 import { FAILURE, type RolloutFailure } from "./rollout.ts";
+import type { ProbationTerms } from "./terms.ts";
 import type { Head, Version } from "./version.ts";
 
 /** A probation that is running. Its key exists from the commit until the verdict, or until the next head. */
@@ -62,6 +63,14 @@ const VERDICT = object<Verdict>({
 
 export const parseProbation = (json: unknown): Probation | undefined => parse(PROGRESS, json);
 export const parseVerdict = (json: unknown): Verdict | undefined => parse(VERDICT, json);
+
+/** Returns the mode that a probation has at present. */
+export function probationMode(
+  { mode, isFormerFinal }: ProbationTerms,
+  { elapsedMs, formerUntilMs }: Pick<Probation, "elapsedMs" | "formerUntilMs">,
+): ProbationTerms["mode"] {
+  return mode === "undo" && isFormerFinal && elapsedMs >= formerUntilMs ? "warn" : mode;
+}
 
 /**
  * Returns the head that a rejection amounts to: a rollback by one step. Every reader derives it in the same way, and the next change

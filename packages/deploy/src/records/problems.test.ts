@@ -43,7 +43,7 @@ test("an absent instance is a problem, with a command that is safe to paste", ()
 
 test.for([
   ["crashLoop", "dister ps shop"],
-  ["outdated", "Read its log"],
+  ["outdated", "dister logs shop"],
   ["disagreement", "dister reconcile shop"],
   ["unsaved", "may run an older version"],
 ] as const)("the reported problem %s has its own advice", ([type, advice]) => {

@@ -3,12 +3,17 @@
 import { commandLine, type ReportedProblem, serviceOfProcess, shellQuoted } from "@dister/model";
 import { DisterError } from "@dister/types";
 import type { Application, Now, RunningInstance } from "./application.ts";
+import { awaitsJob, releaseJobOf } from "./application.ts";
+import { jobText } from "./release-job.ts";
 import { scaledCount, versionText } from "./version.ts";
 
 /** Something that an operator must act on. Its texts contain what machines have reported, so escape them for output. */
 export interface Problem {
-  /** `restored`: a machine has not confirmed the version from a backup. `nowhere`: a process type has no instance. */
-  readonly type: ReportedProblem | "absent" | "restored" | "nowhere";
+  /**
+   * `restored`: a machine has not confirmed the version from a backup. `nowhere`: a process type has no instance. `releaseCommand`:
+   * the outcome of a release command is unknown, or the current version cannot start without one.
+   */
+  readonly type: ReportedProblem | "absent" | "restored" | "nowhere" | "releaseCommand";
   readonly service: string;
   /** The name of the instance, if the problem has one. */
   readonly id?: string | undefined;
@@ -18,6 +23,8 @@ export interface Problem {
   readonly advice: string;
 }
 
+export const UNKNOWN_JOB_ADVICE =
+  "Make sure that it no longer runs, and look at the database. Then deploy with --rerun-release-command or --skip-release-command";
 const NAMES_MAX = 10;
 
 /** Returns the instances that keep another version than the present head's. */
@@ -50,7 +57,10 @@ export function assertAgreement(application: Application): void {
 
 export function problemsOf(application: Application): Problem[] {
   const { service, head, counts, instances } = application;
-  const problems = instances.flatMap((instance) => instanceProblems(service, instance));
+  const problems = [
+    ...instances.flatMap((instance) => instanceProblems(service, instance)),
+    ...jobProblems(application),
+  ];
   const accept = `\`${commandLine("rollout accept", service)}\``;
   const details = `Run \`${commandLine("rollout status", service)}\` for the details.`;
   for (const { type, text } of probationProblems(application)) {
@@ -75,6 +85,18 @@ export function problemsOf(application: Application): Problem[] {
     problems.push({ type: "nowhere", service, title: `the process type ${type} of ${service} runs nowhere`, advice });
   }
   return problems;
+}
+
+export function jobProblems(application: Application): Problem[] {
+  const { service, head, isHeld, trial } = application;
+  const job = releaseJobOf(application);
+  const type = "releaseCommand";
+  if (job?.status === "unknown")
+    return [{ type, service, title: `${service}: ${jobText(job)}`, advice: `${UNKNOWN_JOB_ADVICE}.` }];
+  if (!isHeld || awaitsJob(application) || trial !== undefined) return [];
+  const cause = job?.status === "failed" ? jobText(job) : "its release command has not succeeded";
+  const title = `${service} does not start ${versionText(head!.current)}, because ${cause}`;
+  return [{ type, service, title, advice: "The database may have changed. Mend the cause, and deploy again." }];
 }
 
 /** Returns the rejection or the alarms of the last probation. Each text completes a sentence that starts with the service. */
@@ -107,11 +129,11 @@ function instanceProblems(service: string, { type, id, name, state, report }: Ru
     return [{ type: "absent", service, id: name, title: `${service} is absent on ${name}`, advice }];
   }
   const advice = {
-    crashLoop: `Run \`${commandLine("ps", service)}\` to see why, and read the program's log on that machine.`,
-    outdated: "It keeps trying. Read its log on that machine.",
+    crashLoop: `Run \`${commandLine("ps", service)}\` to see why, and \`${commandLine("logs", service)}\` for the program's output.`,
+    outdated: `It keeps trying. Run \`${commandLine("logs", service)}\` for the details.`,
     disagreement: reconcileAdvice(service),
     unsaved: "It keeps trying. Until that works, a start without the cluster may run an older version.",
-    failing: `Read the program's log on that machine. If the last change is the cause, run \`${commandLine("rollback", service)}\`.`,
+    failing: `Run \`${commandLine("logs", service)}\` for the program's output. If the last change is the cause, run \`${commandLine("rollback", service)}\`.`,
   };
   // Each instance repeats the problems of a probation, for the metrics.
   return (report?.problems ?? []).flatMap(({ type: problem, text }) =>

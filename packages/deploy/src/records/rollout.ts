@@ -28,6 +28,8 @@ export interface Trial {
   readonly headIndex: number;
   /** How far each chosen instance is to go, by the `startId` of its report. */
   readonly steps: Readonly<Record<string, TrialStep>>;
+  /** True while any chosen instance may claim the release job. */
+  readonly isReleasing?: true | undefined;
   /** What the proxies need to judge the version. Absent if the rollout has no canaries. */
   readonly judging?: TrialTerms | undefined;
 }
@@ -39,7 +41,7 @@ export interface TrialTerms extends Terms {
 
 /**
  * The status of a rollout. Only a rollout that is `done` has stored its version.
- * - `failed`: an instance or the verification has failed, or the visitors have shown harm or left doubt.
+ * - `failed`: an instance, the release command, or the verification has failed, or the visitors have shown harm or left doubt.
  * - `interrupted`: the program that ran the rollout has died, or has lost the cluster for too long.
  */
 export type RolloutStatus = "running" | "done" | "failed" | "aborted" | "interrupted";
@@ -65,7 +67,8 @@ export interface Rollout extends Pick<Version, "number" | "kind" | "runId" | "re
 }
 
 export interface Stage {
-  readonly step: TrialStep;
+  /** In the stage `release`, one instance runs the release command. */
+  readonly step: TrialStep | "release";
   /** How many instances of each process type have reached the step afterwards: a number, or a percentage such as `50%`. */
   readonly size: string;
   /** The names of the instances that this stage adds. The field is missing until the stage begins. */
@@ -94,6 +97,7 @@ const TRIAL = object<Trial>({
   version: VERSION,
   headIndex: integer(),
   steps: when((steps) => Object.values(steps).every(STEP)),
+  isReleasing: optional(oneOf(true)),
   judging: optional(
     object<TrialTerms>({ ...TERMS_FIELDS, hasPreview: Boolean, suspicions: list(TYPED_SUSPICION, SUSPICIONS_MAX) }),
   ),
@@ -114,7 +118,7 @@ const CHANGES = object<Changes>({
 });
 
 const STAGE = object<Stage>({
-  step: STEP,
+  step: oneOf(...STEPS, "release"),
   size: matching(/^\d{1,6}%?$/),
   instances: optional(list(text, LIMITS.serviceNodesMax)),
 });

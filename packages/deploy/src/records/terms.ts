@@ -24,6 +24,8 @@ export interface ProbationTerms extends Terms {
    * - `off`: nothing is judged. The probation lasts only while old pages are served.
    */
   readonly mode: "undo" | "warn" | "off";
+  /** True if `undo` becomes `warn` once the processes of the former version have stopped, as after a migration. */
+  readonly isFormerFinal?: true | undefined;
   /** The `runId` of the version that was current before. */
   readonly formerId: string;
   /** A shell command that is run after a rejection or an alarm. */
@@ -43,6 +45,7 @@ export const TERMS_FIELDS = {
 export const PROBATION_TERMS = object<ProbationTerms>({
   ...TERMS_FIELDS,
   mode: oneOf("undo", "warn", "off"),
+  isFormerFinal: optional(oneOf(true)),
   formerId: text,
   notify: optional(text),
 });

@@ -4,15 +4,16 @@ import type { Condition, Lease, Operation } from "@dister/client";
 import { deployKeys } from "@dister/model";
 import { DisterError, HOST_NAME, isDisterError, logIdIndex, writtenAddress } from "@dister/types";
 import { suspicionsOf } from "../judge/inquiry.ts";
-import { type RunningInstance, readApplication } from "../records/application.ts";
+import { type RunningInstance, readApplication, releaseJobOf } from "../records/application.ts";
 import { listKey, makeRoom, nextNumber } from "../records/history.ts";
+import type { ReleaseJob } from "../records/release-job.ts";
 import { hasReached, interrupted, parseRollout, type Rollout, type Trial } from "../records/rollout.ts";
 import { changesBetween, NO_VERSION, type Version } from "../records/version.ts";
 import { type Context, isOutage, PAUSE_MS_MAX } from "./operation.ts";
 import { type RolloutRules, soakOf } from "./plan.ts";
 import { startProbation } from "./probation.ts";
 import { type Observation, type RolloutState, STEP_MS_MAX, startState, step } from "./step.ts";
-import { closeRollout, headWith, type Stored, storeHead, unchanged } from "./writes.ts";
+import { closeRollout, headWith, type JobWrites, NO_JOB, type Stored, storeHead, unchanged } from "./writes.ts";
 
 export interface RolloutOptions {
   /**
@@ -45,6 +46,8 @@ export interface RolloutProgress {
   /** The record of the rollout, with the live request counts. */
   readonly rollout: Rollout;
   readonly instances: readonly RunningInstance[];
+  /** The release command of this rollout, with its last lines. */
+  readonly job?: ReleaseJob | undefined;
   /** Milliseconds for which the changed instances have stayed healthy in this stage. A suspicion extends the soak. */
   readonly soakedMs: number;
 }
@@ -67,6 +70,7 @@ export class RolloutDriver {
   readonly #options: RolloutOptions;
   readonly #stored: Stored;
   readonly #version: Version;
+  readonly #jobWrites: JobWrites;
   readonly #recordKey: string;
   readonly #ended = new AbortController();
   /** The `modifyIndex` of the record and of the trial, after the last write. */
@@ -75,20 +79,22 @@ export class RolloutDriver {
   #state: RolloutState;
   #rollout: Rollout;
   #instances: readonly RunningInstance[];
+  #job: ReleaseJob | undefined;
   #verified: Observation["verified"];
 
   constructor(
     context: Context,
-    change: { stored: Stored; version: Version; rules: RolloutRules },
+    change: { stored: Stored; version: Version; rules: RolloutRules; job?: JobWrites },
     options: RolloutOptions,
   ) {
-    const { stored, version, rules } = change;
+    const { stored, version, rules, job = NO_JOB } = change;
     const { number, kind, runId, release, author, message, at } = version;
     const { rollouts } = deployKeys(context.service);
     this.#context = context;
     this.#options = options;
     this.#stored = stored;
     this.#version = version;
+    this.#jobWrites = job;
     this.#recordKey = listKey(rollouts, nextNumber(stored, rollouts));
     this.#instances = stored.instances;
     this.#state = startState(rules, context.clock.nowMs());
@@ -134,8 +140,9 @@ export class RolloutDriver {
   async #begin(): Promise<boolean> {
     const stored = this.#stored;
     const room = makeRoom(stored, deployKeys(stored.service).rollouts);
-    const before = [...closeRollout(stored, "", this.#rollout.startedAt), ...room];
-    return await this.#offer(this.#state, [...unchanged(stored), { key: this.#recordKey, modifyIndex: 0 }], before);
+    const before = [...closeRollout(stored, "", this.#rollout.startedAt), ...room, ...this.#jobWrites.operations];
+    const compare = [...unchanged(stored), { key: this.#recordKey, modifyIndex: 0 }, ...this.#jobWrites.compare];
+    return await this.#offer(this.#state, compare, before);
   }
 
   async #drive(): Promise<Rollout> {
@@ -148,6 +155,8 @@ export class RolloutDriver {
       const isOverdue = clock.wallMs() - lastWallMs > PAUSE_MS_MAX;
       lastWallMs = clock.wallMs();
       this.#instances = application.instances;
+      const job = releaseJobOf(application);
+      this.#job = job?.runId === this.#version.runId ? job : undefined;
       const isIntact =
         application.trialIndex === this.#written.trial &&
         application.headIndex === this.#stored.headIndex &&
@@ -164,7 +173,8 @@ export class RolloutDriver {
   /** Returns the final record if the rollout has ended. After a write that was not applied, the next look finds the reason. */
   async #takeStep(): Promise<Rollout | undefined> {
     const before = this.#state;
-    const next = step(before, { instances: this.#instances, verified: this.#verified }, this.#context.clock.nowMs());
+    const observation = { instances: this.#instances, job: this.#job, verified: this.#verified };
+    const next = step(before, observation, this.#context.clock.nowMs());
     if (next.outcome !== undefined) this.#state = next;
     if (next.outcome?.status === "failed") return await this.#end({ status: "failed", failure: next.outcome.failure });
     if (next.outcome !== undefined) return await this.#commit(next.outcome.warnings);
@@ -221,6 +231,7 @@ export class RolloutDriver {
       version: this.#version,
       headIndex: this.#stored.headIndex,
       steps: Object.fromEntries(state.chosen.map((choice) => [choice.startId, choice.step])),
+      isReleasing: state.stages[state.at]!.step === "release" ? true : undefined,
       judging: trialTerms(state),
     };
     for (;;) {
@@ -310,7 +321,7 @@ export class RolloutDriver {
 
   #showProgress(): void {
     const rollout = this.#rollout.status === "running" ? this.#recordOf(this.#state) : this.#rollout;
-    this.#options.onProgress?.({ rollout, instances: this.#instances, soakedMs: this.#state.passedMs });
+    this.#options.onProgress?.({ rollout, instances: this.#instances, job: this.#job, soakedMs: this.#state.passedMs });
   }
 }
 

@@ -1,7 +1,8 @@
 // Waits until the machines have followed something that is already decided, and names those that cannot.
 
 import { durationText } from "@dister/model";
-import { type Application, type RunningInstance, readApplication } from "../records/application.ts";
+import { type Application, type RunningInstance, readApplication, releaseJobOf } from "../records/application.ts";
+import { jobProblems } from "../records/problems.ts";
 import { type InstanceReport, problemText } from "../records/report.ts";
 import { NO_VERSION, scaledCount } from "../records/version.ts";
 import { type Context, isOutage } from "./operation.ts";
@@ -78,9 +79,10 @@ function isAtGoal({ running, wanted, isFetching }: InstanceReport, { runId, retu
 
 function standingOf(
   { state, type, report }: RunningInstance,
-  { head, headIndex, counts }: Application,
+  application: Application,
   goal: Goal,
 ): "followed" | "waiting" | { readonly reason: string } {
+  const { head, headIndex, counts, isHeld } = application;
   const { runId, returning } = goal;
   if (state === "absent") return { reason: "is absent. It follows when it reaches the cluster again" };
   if (report?.headIndex !== headIndex) return "waiting";
@@ -93,6 +95,8 @@ function standingOf(
     if ((head?.current ?? NO_VERSION).runId !== runId) return { reason: "has been given a later version" };
     const refusal = problemText(report, "disagreement") ?? problemText(report, "outdated");
     if (refusal !== undefined) return { reason: refusal };
+    const [obstacle] = isHeld ? jobProblems(application) : [];
+    if (isHeld) return obstacle === undefined ? "waiting" : { reason: `must wait: ${obstacle.title}` };
   }
   if (!isAtGoal(report, goal) || report.scale !== scaledCount(counts, type)) return "waiting";
   // An instance that waits for its first release has nothing to do.
@@ -131,7 +135,8 @@ export async function awaitFollowers(
       options.onFollowing?.(following);
       if (following.waiting.length === 0) return following;
       const advanced = following.waiting.filter(({ name, readyCount }) => readyCount > (best.get(name) ?? -1));
-      const hasProgress = advanced.length > 0 || following.followed.some((name) => best.delete(name));
+      const isReleasing = application.isHeld && releaseJobOf(application)?.status === "running";
+      const hasProgress = advanced.length > 0 || following.followed.some((name) => best.delete(name)) || isReleasing;
       for (const { name, readyCount } of advanced) best.set(name, readyCount);
       stalledMs = hasProgress ? 0 : stalledMs + Math.min(clock.nowMs() - lastMs, STEP_MS_MAX);
       lastMs = clock.nowMs();

@@ -27,6 +27,8 @@ export interface RolloutRules extends TimeLimits {
   /** The rollout fails if its canaries get fewer requests than this, even after it has waited beyond the soak for more. */
   readonly minRequests?: number | undefined;
   readonly hasVerification: boolean;
+  /** True if the rollout only runs the release command, and then stores the version untried. */
+  readonly isForced?: true | undefined;
   /** The process types that serve requests. An instance of each must run the version before it is stored. */
   readonly servingTypes: readonly string[];
 }
@@ -42,6 +44,7 @@ export interface TimeLimits {
 export type StepOf = (startId: string) => TrialStep | undefined;
 
 const DEFAULTS = { stages: ["1", "50%", "100%"], soakMs: 30_000, stageTimeoutMs: 120_000, replyTimeoutMs: 10_000 };
+const RELEASE_STAGE: Stage = { step: "release", size: "1" };
 export const DEFAULT_FETCH_TIMEOUT_MS = 600_000;
 export const DEFAULT_START_TIMEOUT_MS = 60_000;
 
@@ -64,7 +67,7 @@ export function timeLimitsOf(settings: Settings, given: RolloutSettings): TimeLi
  */
 export function rulesFor(
   change: { readonly version: Version; readonly before?: Version | undefined; readonly previous?: Version | undefined },
-  given: RolloutSettings & { readonly hasVerification: boolean },
+  given: RolloutSettings & { readonly hasVerification: boolean; readonly hasJob?: boolean },
   instances: readonly RunningInstance[],
 ): RolloutRules {
   const { version, before = NO_VERSION } = change;
@@ -91,12 +94,14 @@ export function rulesFor(
   // One canary starts first, so that a version that crashes its machine affects only one machine.
   const canaries = hasCanaries ? [...each("start", ["1", "100%"]), ...each("compare", ["100%"])] : [];
   const switches = each("switch", sizes.at(-1) === "100%" ? sizes : [...sizes, "100%"]);
-  const stages = [...each("fetch", ["100%"]), ...canaries, ...switches];
+  const stages = [...each("fetch", ["100%"]), ...(given.hasJob ? [RELEASE_STAGE] : []), ...canaries, ...switches];
   const soaking = previewStages({ stages, version }, instances).filter(
     ({ step, instances: added }) => step === "switch" && added!.length > 0,
   );
   const warnReason = hasCanaries && probation === "undo" ? obstacleToUndo(change) : undefined;
   const mode = warnReason === undefined ? probation : "warn";
+  // Old code can damage migrated data without failing a request.
+  const isFormerFinal = given.hasJob && mode === "undo" && settings.probation === undefined ? true : undefined;
   return {
     ...timeLimitsOf(version.settings, given),
     version: { runId: version.runId, settings: version.settings },
@@ -105,12 +110,26 @@ export function rulesFor(
     soakMs: { compare: soakMs, switch: soakMs && Math.max(neededMs, Math.ceil(soakMs / Math.max(1, soaking.length))) },
     names: shortNames(version, before),
     terms: hasCanaries
-      ? { replyTimeoutMs, failOn, expect, hasCookies, mode, formerId: before.runId, notify }
+      ? { replyTimeoutMs, failOn, expect, hasCookies, mode, isFormerFinal, formerId: before.runId, notify }
       : undefined,
     warnReason,
     minRequests,
     hasVerification: given.hasVerification,
     servingTypes: servingTypes(instances),
+  };
+}
+
+/** Returns the rules for a version that is stored untried, once its release command has succeeded. */
+export function forcedRules(version: Version, given: RolloutSettings): RolloutRules {
+  return {
+    ...timeLimitsOf(version.settings, given),
+    version: { runId: version.runId, settings: version.settings },
+    stages: [{ step: "fetch", size: "1" }, RELEASE_STAGE],
+    soakMs: { compare: 0, switch: 0 },
+    names: shortNames(version, undefined),
+    hasVerification: false,
+    isForced: true,
+    servingTypes: [],
   };
 }
 
@@ -132,7 +151,7 @@ export function totalSoakMs({ soakMs }: RolloutRules, stages: readonly Stage[]):
   return stages.reduce((sum, { step, instances }) => sum + (instances?.length ? soakOf(soakMs, step) : 0), 0);
 }
 
-export function soakOf(soakMs: RolloutRules["soakMs"], step: TrialStep): number {
+export function soakOf(soakMs: RolloutRules["soakMs"], step: Stage["step"]): number {
   return step === "compare" || step === "switch" ? soakMs[step] : 0;
 }
 
@@ -143,8 +162,10 @@ export function previewStages(
 ): Stage[] {
   const steps = new Map<string, TrialStep>();
   return rules.stages.map((stage) => {
+    const { step } = stage;
+    if (step === "release") return { ...stage, instances: [] };
     const added = chooseFor(stage, rules, instances, (startId) => steps.get(startId));
-    for (const { report } of added) steps.set(report!.startId, stage.step);
+    for (const { report } of added) steps.set(report!.startId, step);
     return { ...stage, instances: added.map(({ name }) => name) };
   });
 }
@@ -191,6 +212,8 @@ export function chooseFor(
   instances: readonly RunningInstance[],
   stepOf: StepOf,
 ): RunningInstance[] {
+  // The instances decide among themselves who runs the release command.
+  if (step === "release") return [];
   const present = ({ report }: RunningInstance) => report && stepOf(report.startId);
   const active = new Set(activeInstances(instances));
   const isEligible = (one: RunningInstance): boolean => {

@@ -6,7 +6,14 @@ import { type Finding, judge, suspectedFinding } from "../judge/judge.ts";
 import { type Summary, summaryOf } from "../judge/summary.ts";
 import type { TypedCounts } from "../judge/sums.ts";
 import type { Application } from "../records/application.ts";
-import { ALARMS_MAX, OLD_PAGES_MS, PROBATION, type Probation, type Verdict } from "../records/probation.ts";
+import {
+  ALARMS_MAX,
+  OLD_PAGES_MS,
+  PROBATION,
+  type Probation,
+  probationMode,
+  type Verdict,
+} from "../records/probation.ts";
 import { judgedCounts } from "../records/report.ts";
 import type { RolloutFailure } from "../records/rollout.ts";
 import type { ProbationTerms } from "../records/terms.ts";
@@ -46,7 +53,7 @@ export function probationStep(head: Head, before: Probation, look: ProbationLook
   const names = shortNames(head.current, head.previous?.runId === terms.formerId ? head.previous : undefined);
   const { inquiry, harm, doubts, isOldBroken } = judge(before.inquiry, counts, look.elapsedMs, isLongEnough(before));
   const isFormerBroken = before.isFormerBroken ?? (isOldBroken ? true : undefined);
-  const canUndo = terms.mode === "undo" && !isFormerBroken;
+  const canUndo = probationMode(terms, before) === "undo" && !isFormerBroken;
   const elapsedMs = before.elapsedMs + look.elapsedMs;
 
   const isJustBroken = isFormerBroken && !before.isFormerBroken;

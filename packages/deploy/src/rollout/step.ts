@@ -1,13 +1,14 @@
 // A rollout as a pure function: from its state and one look at the instances to its next state. See docs/internals/rollouts.md.
 
 import { countText, durationText, WEB } from "@dister/model";
-import type { TrialStep } from "@dister/supervisor/reports";
+import { OUTPUT_LIMITS, type TrialStep } from "@dister/supervisor/reports";
 import { type Inquiry, NO_INQUIRY } from "../judge/inquiry.ts";
 import { DOUBT_MS, judge } from "../judge/judge.ts";
 import { type Summary, summaryOf } from "../judge/summary.ts";
 import type { TypedCounts } from "../judge/sums.ts";
 import type { RunningInstance } from "../records/application.ts";
 import { namesText } from "../records/problems.ts";
+import type { ReleaseJob } from "../records/release-job.ts";
 import { judgedCounts, problemText, type TrialReport } from "../records/report.ts";
 import { hasReached, type Rollout, type RolloutFailure, type Stage } from "../records/rollout.ts";
 import type { Terms } from "../records/terms.ts";
@@ -55,6 +56,8 @@ export interface RolloutState {
   /** The highest progress in this stage, and the time since it was reached. */
   progress: number;
   stalledMs: number;
+  /** For how long the stage `release` has waited for a job that is not known to run, and whether the job has succeeded. */
+  job: { waitedMs: number; hasSucceeded: boolean };
   inquiry: Inquiry;
   /** What the proxies have counted, and what follows from it. */
   traffic: Summary | undefined;
@@ -70,6 +73,8 @@ export interface RolloutState {
 /** One look at the world. */
 export interface Observation {
   readonly instances: readonly RunningInstance[];
+  /** The latest release job, if it belongs to this rollout. */
+  readonly job?: ReleaseJob | undefined;
   /** The result of the last verification that has ended. */
   readonly verified?: { readonly round: number; readonly error?: string | undefined } | undefined;
 }
@@ -98,6 +103,7 @@ export function startState(rules: RolloutRules, nowMs: number, round = 0): Rollo
     unconfirmedMs: undefined,
     progress: 0,
     stalledMs: 0,
+    job: { waitedMs: 0, hasSucceeded: false },
     inquiry: NO_INQUIRY,
     traffic: undefined,
     pages: "none",
@@ -107,7 +113,7 @@ export function startState(rules: RolloutRules, nowMs: number, round = 0): Rollo
 }
 
 /** Returns the next state, and leaves the given one unchanged. */
-export function step(before: RolloutState, { instances, verified }: Observation, nowMs: number): RolloutState {
+export function step(before: RolloutState, { instances, job, verified }: Observation, nowMs: number): RolloutState {
   const state = structuredClone(before);
   const elapsedMs = Math.min(nowMs - state.lastNowMs, STEP_MS_MAX);
   state.lastNowMs = nowMs;
@@ -116,6 +122,7 @@ export function step(before: RolloutState, { instances, verified }: Observation,
   const waiting = state.chosen.filter((choice) => !isComplete(state, choice, instanceOf(choice, instances)));
   measure(state, { instances, waiting, elapsedMs });
   const failure =
+    jobFailure(state, job, elapsedMs) ??
     instanceFailure(state, instances) ??
     visitorsFailure(state, instances, elapsedMs) ??
     verificationFailure(state, verified) ??
@@ -180,6 +187,25 @@ function measure(
   const progress = state.chosen.length - waiting.length + switched.reduce((sum, one) => sum + one.readyCount, 0);
   state.stalledMs = waiting.length === 0 || progress > state.progress ? 0 : state.stalledMs + elapsedMs;
   state.progress = Math.max(state.progress, progress);
+}
+
+/** Follows the release command. It has a time limit of its own, which its instance enforces. */
+function jobFailure(state: RolloutState, job: ReleaseJob | undefined, elapsedMs: number): RolloutFailure | undefined {
+  const stage = state.stages[state.at]!;
+  if (stage.step !== "release") return undefined;
+  const { status = "unknown", instance, reason, output = [] } = job ?? {};
+  const isSilent = status === "pending" || status === "unknown";
+  state.stages[state.at] = { ...stage, instances: instance === undefined ? [] : [instance] };
+  state.job = { waitedMs: isSilent ? state.job.waitedMs + elapsedMs : 0, hasSucceeded: status === "succeeded" };
+  const known = { instance, output: output.slice(-OUTPUT_LIMITS.lineCount) };
+  if (status === "failed") return { ...known, reason: `the release command ${reason}` };
+  if (state.job.waitedMs <= LOST_MS.used) return undefined;
+  return status === "pending"
+    ? { reason: "no instance has started the release command" }
+    : {
+        ...known,
+        reason: "it stopped, or lost its connection to the cluster, so the outcome of the release command is unknown",
+      };
 }
 
 function instanceFailure(state: RolloutState, instances: readonly RunningInstance[]): RolloutFailure | undefined {
@@ -260,9 +286,11 @@ function advance(state: RolloutState, instances: readonly RunningInstance[]): vo
     // This also replaces the instances that were dropped.
     if (choose(state, instances)) return;
     const stage = state.stages[state.at]!;
+    if (stage.step === "release") return state.job.hasSucceeded ? nextStage(state, instances) : undefined;
+    const { step: asked } = stage;
     // The canaries are skipped if no instance can run one at this moment, as when the old version keeps crashing.
     const isNeeded = stage.step === "fetch" || stage.step === "switch";
-    if (isNeeded && !state.chosen.some((choice) => hasReached(choice.step, stage.step))) {
+    if (isNeeded && !state.chosen.some((choice) => hasReached(choice.step, asked))) {
       // An outage that has ended the trial has also ended the leases of the instances, which now register again.
       if (state.timeMs <= LOST_MS.unused) return;
       state.outcome = { status: "failed", failure: { reason: "no instance is left to try the change" } };
@@ -345,7 +373,7 @@ function choose(state: RolloutState, instances: readonly RunningInstance[]): boo
     const { name, type } = instance;
     const { startId } = instance.report!;
     const asked = {
-      step: stage.step,
+      step: stage.step as TrialStep,
       wasBroken: isBroken(instance) || problemText(instance.report, "crashLoop") !== undefined,
     };
     const known = choiceOf(startId);
@@ -360,6 +388,7 @@ function choose(state: RolloutState, instances: readonly RunningInstance[]): boo
 }
 
 function warningsOf(state: RolloutState, instances: readonly RunningInstance[]): string[] {
+  if (state.rules.isForced) return [];
   const isUntried = state.rules.terms !== undefined && !state.traffic?.new.requests;
   const warnings = isUntried ? ["the change got no requests, so only its checks have passed"] : [];
   const skipped = instances

@@ -51,10 +51,10 @@ export function nextPosition(
 
 /**
  * Returns the head after a new version. A version that changes nothing, such as a restart, is not what a rollback undoes. A version
- * that the machines have rejected is not what a rollback restores.
+ * that the machines have rejected, or that has never been released, is not what a rollback restores.
  */
 export function headWith(
-  stored: Pick<Stored, "head" | "isRestored"> & Partial<Pick<Stored, "instances">>,
+  stored: Pick<Stored, "head" | "isRestored"> & Partial<Pick<Stored, "instances" | "isHeld">>,
   version: Version,
   newId: string,
 ): Head {
@@ -63,12 +63,13 @@ export function headWith(
   if (version.kind === "rollback") return { ...next, isUndone: true };
   if (head !== undefined && isSameContent(head.current, version))
     return { ...next, previous: head.previous, isUndone: head.isUndone };
+  if (stored.isHeld) return { ...next, previous: head!.previous };
   const beforeRejected = isCurrentRejected(stored.instances ?? []) ? head?.previous : undefined;
   return { ...next, previous: beforeRejected ?? head?.current };
 }
 
 /**
- * Returns the operations that store a head, and its current version if that is new. They end any probation.
+ * Returns the operations that store a head, and its current version if that is new. They end any probation, and the hold of another version.
  * @param probation - a probation that begins with this head. Without it, the head's terms are dropped.
  */
 export function storeHead(stored: Stored, head: Head, probation?: Probation): Operation[] {
@@ -80,7 +81,9 @@ export function storeHead(stored: Stored, head: Head, probation?: Probation): Op
     value: JSON.stringify(value),
     autoPurge: true,
   });
-  const deletions = [keys.head, keys.probation, keys.verdict].map((key): Operation => ({ op: "delete", key }));
+  const endsHold = stored.isHeld && head.current.runId !== stored.head!.current.runId;
+  const ended = [keys.head, keys.probation, keys.verdict, ...(endsHold ? [keys.hold] : [])];
+  const deletions = ended.map((key): Operation => ({ op: "delete", key }));
   const pointer = [...deletions, put(keys.head, { ...head, probation: probation && head.probation })];
   if (probation !== undefined) pointer.push({ op: "put", key: keys.probation, value: JSON.stringify(probation) });
   // The version that a rejection has made is stored only now.
@@ -107,3 +110,13 @@ export function closeRollout(stored: Stored, reason: string, at: string): Operat
   const ended: Rollout = { ...rollout, traffic: undefined, ...(rollout.status === "running" && aborted) };
   return [...trial, { op: "put", key, value: JSON.stringify(ended) }];
 }
+
+/** What the first write of a change does about the release command. */
+export interface JobWrites {
+  /** True if they create a pending job. */
+  readonly runs: boolean;
+  readonly compare: readonly Condition[];
+  readonly operations: readonly Operation[];
+}
+
+export const NO_JOB: JobWrites = { runs: false, compare: [], operations: [] };

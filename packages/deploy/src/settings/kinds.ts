@@ -47,6 +47,21 @@ export function duration(minMs: number, maxMs: number): Kind<number> {
   };
 }
 
+const SIZE = /^(\d+(?:\.\d+)?) ?([MG])(?:i?B)?$/i;
+const MIB = 2 ** 20;
+
+/** An amount of memory, which is stored in bytes. `M`, `MB`, and `MiB` mean the same, as they do for PM2 and Docker. */
+export const MEMORY: Kind<number> = {
+  ...integer(16 * MIB, 2 ** 44),
+  expected: "a size with a unit, such as 500M or 1.5G, and at least 16M",
+  schema: { type: "string", pattern: "^[0-9.]+ ?[MGmg](i?[Bb])?$" },
+  fromText(given) {
+    const [, number, unit = ""] = SIZE.exec(given) ?? [];
+    return Math.round(Number(number) * (unit.toUpperCase() === "G" ? 1_024 : 1)) * MIB;
+  },
+  toText: (bytes) => `${bytes / MIB}M`,
+};
+
 /** @param pattern - default: any text that is not blank. */
 export function text(expected: string, pattern = /\S/): Kind<string> {
   return {

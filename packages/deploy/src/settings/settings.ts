@@ -3,6 +3,7 @@
 import { releasePart, shellQuoted } from "@dister/model";
 import { text } from "./kinds.ts";
 import {
+  JOB_SETTINGS,
   PROCESS_SETTINGS,
   RELEASE_SETTINGS,
   ROLLOUT_SETTINGS,
@@ -22,7 +23,7 @@ export interface ProcessSettings extends ValuesOf<typeof PROCESS_SETTINGS> {
 }
 
 /** What dister.yaml says about an application. It contains only the settings that were given, and no defaults. */
-export interface Settings extends ReleaseSettings, RolloutSettings {
+export interface Settings extends ReleaseSettings, ValuesOf<typeof JOB_SETTINGS>, RolloutSettings {
   /** The process types by name. */
   readonly processes: Readonly<Record<string, ProcessSettings>>;
 }
@@ -50,7 +51,7 @@ export const NO_SETTINGS: Settings = { processes: {} };
 export const PROCESS_TYPE = /^[a-z][a-z0-9-]{0,29}$/;
 export const PROCESS_TYPE_RULE =
   "the name of a process type must start with a lower-case letter, and have at most 30 of a-z, 0-9, and -";
-export const SHARED_SETTINGS: SettingTable = { ...RELEASE_SETTINGS, ...ROLLOUT_SETTINGS };
+export const SHARED_SETTINGS: SettingTable = { ...RELEASE_SETTINGS, ...JOB_SETTINGS, ...ROLLOUT_SETTINGS };
 const PROCESS_TYPES_MAX = 20;
 const LIST_ITEMS_MAX = 20;
 const COMMAND_WORDS_MAX = 1_000;

@@ -1,7 +1,7 @@
 // Declares each setting once, for dister.yaml, for the options of the command line, and for the stored versions.
 // A setting `stopTimeout` is `stop-timeout` in the file, and `--stop-timeout` on the command line.
 
-import { choice, duration, FLAG, integer, type Kind, SIGNAL, text } from "./kinds.ts";
+import { choice, duration, FLAG, integer, type Kind, MEMORY, SIGNAL, text } from "./kinds.ts";
 
 export interface Setting<Value = unknown> {
   readonly kind: Kind<Value>;
@@ -51,6 +51,16 @@ export const RELEASE_SETTINGS = {
   },
 } as const satisfies SettingTable;
 
+/** The settings of the command that prepares a release. Only the file has them, because the command runs on any one machine. */
+export const JOB_SETTINGS = {
+  releaseCommand: {
+    kind: COMMAND,
+    argument: "command",
+    description: "Shell command that runs once on one machine before a new release starts, such as a migration",
+  },
+  releaseTimeout: time("Time limit of the release command (default: 1h)", 1_000),
+} as const satisfies SettingTable;
+
 /** The settings of one process type, apart from its command. */
 export const PROCESS_SETTINGS = {
   protocol: {
@@ -67,6 +77,11 @@ export const PROCESS_SETTINGS = {
     kind: integer(1, COUNT_MAX),
     argument: "n",
     description: "Most extra processes during a change (default: half of the count, rounded up)",
+  },
+  maxMemory: {
+    kind: MEMORY,
+    argument: "size",
+    description: "Replace a process that uses more memory than this, such as 500M, together with its children",
   },
   exclusive: { kind: FLAG, description: "Stop the old process before the new one starts, and hold requests meanwhile" },
   port: {
@@ -133,7 +148,7 @@ export const ROLLOUT_SETTINGS = {
   probation: {
     kind: choice("undo", "warn", "off"),
     argument: "mode",
-    description: "What follows from harm after the commit: undo, warn, or off (default: undo)",
+    description: "What follows from harm after the commit: undo, warn, or off (default: undo; see release-command)",
   },
   notify: { kind: COMMAND, argument: "command", description: "Shell command to run after a rejection or an alarm" },
   expect: {

@@ -138,6 +138,7 @@ const LAYERS = {
   "apps/cli": [
     "version\\.ts",
     "terminal",
+    "ssh",
     "session",
     "files",
     "secrets",
@@ -152,6 +153,7 @@ const LAYERS = {
     "setup",
     "deploy",
     "run",
+    "daily",
     "migrate",
   ],
 };

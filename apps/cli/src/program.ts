@@ -1,10 +1,12 @@
-import { Argument, Command, CommanderError } from "commander";
+import { HOSTS_RULE, isSshHost } from "@dister/deploy/browser";
+import { Argument, Command, CommanderError, InvalidArgumentError, Option } from "commander";
 import { addAudit, addRole, addToken } from "./access/commands.ts";
 import { addOwner } from "./access/owner-commands.ts";
 import { addBackups } from "./backup/commands.ts";
 import { addCluster, addNode } from "./cluster/commands.ts";
 import { addNodes, listNodes, removeNodes } from "./cluster/nodes.ts";
 import { completeLine, completionText, namesOf, SCRIPTS, SHELLS, type Shell, type Word } from "./completion.ts";
+import { addInspection } from "./daily/commands.ts";
 import { addDailyCommands, addDeploy, addRareCommands } from "./deploy/commands.ts";
 import { addEnv } from "./deploy/env-commands.ts";
 import { addKv } from "./kv/commands.ts";
@@ -21,6 +23,7 @@ import { examples } from "./session/help.ts";
 import type { Session } from "./session/session.ts";
 import { addCert, addSetup } from "./setup/commands.ts";
 import { addKeypair } from "./setup/keypair-commands.ts";
+import { FROM_SSH } from "./ssh/ssh.ts";
 import { EXIT } from "./terminal/exit-code.ts";
 import { done, type Reply } from "./terminal/output.ts";
 import { addUp } from "./up/commands.ts";
@@ -56,6 +59,15 @@ export function buildProgram(session: Session, prepare: (program: Command) => vo
       "API address of a node, repeatable or comma-separated (default: $DISTER_URL or the local node)",
       accumulating(readApi),
     )
+    .addOption(
+      new Option(
+        "--ssh <hosts>",
+        "Go through SSH to USER@HOST; repeatable or comma-separated (default: hosts in dister.yaml)",
+      )
+        .argParser(accumulating(readHosts))
+        .conflicts("api"),
+    )
+    .addOption(new Option(FROM_SSH, "Used through SSH: read no dister.yaml, and use sudo where needed").hideHelp())
     .addOption(durationOption("--timeout", "Time limit of a call, including retries (default: 10s)", 1, TIMEOUT_MS_MAX))
     .option(
       "--request-id <id>",
@@ -65,6 +77,7 @@ export function buildProgram(session: Session, prepare: (program: Command) => vo
   addDeploy(program, session);
   addEnv(program, session);
   addDailyCommands(program, session);
+  addInspection(program, session);
   addRun(program, session);
   addRareCommands(program, session);
   program.commandsGroup("Keys and services:");
@@ -105,6 +118,12 @@ export function buildProgram(session: Session, prepare: (program: Command) => vo
   return program;
 }
 
+function readHosts(text: string, before: readonly string[] = []): string[] {
+  const hosts = readList(text);
+  if (hosts.every(isSshHost)) return [...new Set([...before, ...hosts])];
+  throw new InvalidArgumentError(`The ${HOSTS_RULE}.`);
+}
+
 function addCompletion(program: Command, session: Session): void {
   program
     .command("completion")
@@ -126,7 +145,7 @@ function addCompletion(program: Command, session: Session): void {
         print(await namesOf(client, names, start));
         return EXIT.done;
       };
-      await session.run(printNames, { timeout: COMPLETION_MS });
+      await session.run(printNames, { timeout: COMPLETION_MS, isDirect: true });
     });
 }
 

@@ -2,7 +2,8 @@ import { systemClock } from "@dister/types/system";
 import { type Command, CommanderError } from "commander";
 import { runDaemonCommand } from "./backup/daemon-command.ts";
 import { buildProgram } from "./program.ts";
-import { apiUrls, connect, type GlobalOptions } from "./session/connection.ts";
+import { Reach } from "./reach.ts";
+import type { GlobalOptions } from "./session/connection.ts";
 import { EXIT } from "./terminal/exit-code.ts";
 import { describeError, withoutValues } from "./terminal/failure.ts";
 import type { Io } from "./terminal/io.ts";
@@ -13,6 +14,9 @@ import { followEvents } from "./watch/follow.ts";
 
 /** Default time limit of a call of `dister watch`, short enough to report an unresponsive node soon. */
 const WATCH_TIMEOUT_MS = 3_000;
+
+/** The commands that change the machine on which they run. */
+const OF_THIS_MACHINE = ["run", "init", "join", "leave", "up"];
 
 /** Options of {@link run}. */
 export interface RunOptions {
@@ -28,9 +32,10 @@ export interface RunOptions {
 export async function run(argv: readonly string[], io: Io, options: RunOptions = {}): Promise<number> {
   let exitCode: number = EXIT.done;
   let written = "";
-  const request = { urls: [] as readonly string[], change: false };
+  let change = false;
   const globals = (): GlobalOptions => program.opts<GlobalOptions>();
   const show = (reply: Reply): void => showReply(io, globals().json === true, reply);
+  const reach = new Reach(io, globals);
   const program: Command = buildProgram(
     {
       io,
@@ -38,16 +43,17 @@ export async function run(argv: readonly string[], io: Io, options: RunOptions =
       get json() {
         return globals().json === true;
       },
-      async run(work, { timeout, client } = {}) {
-        const warn = (message: string): void => void io.stderr.write(`dister: ${message}\n`);
-        request.urls = apiUrls(globals(), io);
-        const defaults = timeout === undefined ? {} : { timeout };
-        const connection = connect({ ...defaults, ...globals(), env: io.env, warn }, request.urls, client);
-        try {
-          exitCode = await work(connection);
-        } finally {
-          await connection.client.close();
-        }
+      get isFromSsh() {
+        return globals().fromSsh === true;
+      },
+      project: () => reach.project(),
+      hosts: () => reach.hosts(),
+      call: (work) => reach.connected(({ client }) => work(client)),
+      async stream(work) {
+        exitCode = await work();
+      },
+      async run(work, defaults) {
+        exitCode = await reach.connected(work, defaults);
       },
       read(work) {
         return this.run(async (connection) => {
@@ -57,7 +63,7 @@ export async function run(argv: readonly string[], io: Io, options: RunOptions =
         });
       },
       write(work) {
-        request.change = true;
+        change = true;
         return this.read(work);
       },
       async local(work) {
@@ -92,6 +98,14 @@ export async function run(argv: readonly string[], io: Io, options: RunOptions =
       }),
   );
 
+  program.hook("preAction", (_root, command) => {
+    if (command.registeredArguments[0]?.name() === "service") reach.file = command.opts<{ file?: string }>().file;
+    if (globals().ssh !== undefined && OF_THIS_MACHINE.includes(commandPath(program).join(" ")))
+      program.error(
+        "this command acts on the machine on which it runs, so it cannot use --ssh. Log in, and run it there",
+      );
+  });
+
   try {
     await program.parseAsync(argv, { from: "user" });
     return exitCode;
@@ -107,7 +121,7 @@ export async function run(argv: readonly string[], io: Io, options: RunOptions =
       io.stderr.write(written);
       return EXIT.usage;
     }
-    const failure = describeError(asUsageError(error), { ...request, command: commandPath(program) });
+    const failure = describeError(asUsageError(error), { urls: reach.tried, change, command: commandPath(program) });
     showFailure(io, json, withoutValues(failure, argv));
     return failure.exitCode;
   }

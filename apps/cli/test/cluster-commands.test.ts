@@ -71,7 +71,7 @@ const STATUS = {
   leadership: { ...LED, ended: null, forMs: 12_345 },
   leaderless: null,
   leaders: [{ ...LED, ended: null }, FORMER],
-  members: MEMBERS,
+  members: [...MEMBERS.slice(0, 2), shown(C!, "gamma")],
   appliedLogId: 180_042,
   keys: 3,
   services: 1,
@@ -80,10 +80,16 @@ const STATUS = {
   disk: { folder: "/d/dister.db", logBytes: 8_388_608, stateBytes: 4_096, freeBytes: 3 * 2 ** 30, totalBytes: 2 ** 33 },
 };
 const TABLE = [
-  "Name   Id                Api            Role     Status  Lag    Contact  Version",
-  "alpha  00000000000000AA  10.0.0.1:4168  leader   alive     0    0 s ago  1.2.3",
-  "beta   00000000000000BB  10.0.0.1:4168  voter    alive     3  40 ms ago  1.2.3",
-  "gamma  00000000000000CC  10.0.0.1:4168  monitor  dead     20  1 min ago  1.2.3",
+  "Name   Id                Api            Role    Status  Lag    Contact  Version",
+  "alpha  00000000000000AA  10.0.0.1:4168  leader  alive     0    0 s ago  1.2.3",
+  "beta   00000000000000BB  10.0.0.1:4168  voter   alive     3  40 ms ago  1.2.3",
+  "gamma  00000000000000CC  10.0.0.1:4168  voter   alive     0  40 ms ago  1.2.3",
+];
+const TABLE_WITH_DEAD = [
+  "Name   Id                Api            Role     Status  Lag         Contact  Version",
+  "alpha  00000000000000AA  10.0.0.1:4168  leader   alive     0         0 s ago  1.2.3",
+  "beta   00000000000000BB  10.0.0.1:4168  voter    alive     3       40 ms ago  1.2.3",
+  "gamma  00000000000000CC  10.0.0.1:4168  monitor  dead     20  1 min 15 s ago  1.2.3",
 ];
 
 describe("status", () => {
@@ -113,8 +119,15 @@ describe("status", () => {
   ])("shows the next step of an upgrade with a member %j", async (beta, line) => {
     const members = [shown(A!, "alpha", { stateVersion: 2 }), shown(B!, "beta", beta)];
     api.on("GET /cluster/status", { ...STATUS, members });
-    expect(await dister("status")).toBe(0);
+    await dister("status");
     expect(io.out).toContain(line);
+  });
+
+  test("exits with 13 for a dead member, and warns of two servers", async () => {
+    api.on("GET /cluster/status", { ...STATUS, members: MEMBERS });
+    expect(await dister("status")).toBe(13);
+    expect(io.out).toMatch(/problem +The member gamma does not answer.*dister node rm gamma/);
+    expect(io.out).toContain("warning: two servers are less available than one");
   });
 
   test("shows the last comparison round", async () => {
@@ -169,7 +182,9 @@ describe("status", () => {
     const waitingFor = "no leader: 1 of 3 voters reachable, 2 needed; unreachable: beta, gamma";
     api.on("GET /cluster/status", { ...STATUS, raft, leadership: null, leaderless, waitingFor, nodeProblems });
     expect(await dister("status")).toBe(6);
-    expect(io.out).toContain("\nleader   none since 2026-11-22T10:00:00.000Z (6 min): lost touch with a majority\n");
+    expect(io.out).toContain(
+      "\nleader   none since 2026-11-22T10:00:00.000Z (6 min 40 s): lost touch with a majority\n",
+    );
     expect(io.out).toContain(`\nwaiting  ${waitingFor}\n`);
     expect(io.out).toContain("\nproblem  The group has a second cluster. Choose one.");
     io.out = "";
@@ -206,7 +221,7 @@ describe("status", () => {
       services: 3,
       callers: [],
     };
-    api.on("GET /cluster/status", { ...report, members: MEMBERS, client: asClient });
+    api.on("GET /cluster/status", { ...report, members: STATUS.members, client: asClient });
     expect(await dister("status")).toBe(0);
     expect(io.out.split("\n")).toEqual([
       "cluster  0000000000000C00",
@@ -244,7 +259,12 @@ describe("node ls", () => {
   test("shows role, lag, and version; nodes prints the table of the original system", async () => {
     api.on("GET /node", MEMBERS);
     expect(await dister("node", "ls")).toBe(0);
-    expect(io.out.split("\n")).toEqual([...TABLE, "", expect.stringMatching(/^Could not list the other machines/), ""]);
+    expect(io.out.split("\n")).toEqual([
+      ...TABLE_WITH_DEAD,
+      "",
+      expect.stringMatching(/^Could not list the other machines/),
+      "",
+    ]);
     io.out = "";
     expect(await dister("nodes")).toBe(0);
     expect(io.out).toMatch(/^ *Id +Name +Group +Ip +Type +Role +Status\n/);

@@ -166,7 +166,7 @@ describe.concurrent("dister.yaml", () => {
   });
 });
 
-test("env exec passes on variables, input, signals, and the exit code, but not the token", async ({ expect }) => {
+test("exec passes on variables, input, signals, and the exit code, but not the token", async ({ expect }) => {
   await store("job", "NAME=a");
   const script = 'trap "exit 7" TERM; read line; echo "$NAME $line $DISTER_TOKEN"; while :; do sleep 1; done';
   // This turns access control on, so the test is the last of its file.
@@ -174,7 +174,7 @@ test("env exec passes on variables, input, signals, and the exit code, but not t
   const env = { ...process.env, DISTER_URL: node.url, DISTER_TOKEN: secret, NAME: "inherited" };
   for (const options of [[], ["--pass-token"]]) {
     const [file, ...args] = [...WITHOUT_ROOT, process.execPath, MAIN];
-    const child = spawn(file, [...args, "env", "exec", "job", ...options, "--", "sh", "-c", script], { env });
+    const child = spawn(file, [...args, "exec", "job", ...options, "--", "sh", "-c", script], { env });
     child.stdin.end("typed\n");
     const line = String(await once(child.stdout, "data")).trim();
     child.kill("SIGTERM");

@@ -6,6 +6,7 @@ import {
   chmodSync,
   chownSync,
   copyFileSync,
+  cpSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -115,7 +116,7 @@ describe.skipIf(!CAN_SWITCH_USER)("the user of a service, while root works on it
 
 const CAN_MOUNT = CAN_SWITCH_USER && spawnSync("unshare", ["--mount", "true"]).status === 0;
 
-describe.skipIf(!CAN_MOUNT)("whoever may deploy a service, when root runs env exec", () => {
+describe.skipIf(!CAN_MOUNT)("whoever may deploy a service, when root runs exec", () => {
   const EXTRA_GID = OTHER_UID + 7;
   let site: Site;
   let one: TestMachine;
@@ -129,7 +130,8 @@ describe.skipIf(!CAN_MOUNT)("whoever may deploy a service, when root runs env ex
     one = site.add("one");
     expect(await one.setUp("init")).toMatchObject({ code: 0 });
     deployToken = (await site.admin(one, "token", "create", "ci", "--deploy", "shop")).out.trim();
-    // Node.js may be installed where only root can run it.
+    // Node.js and the checkout may lie where only root can read them.
+    for (const name of ["dist", "package.json"]) cpSync(join(MAIN, "../..", name), inSite(name), { recursive: true });
     copyFileSync(process.execPath, inSite("node"));
     mkdirSync(inSite("etc"));
     writeFileSync(
@@ -138,12 +140,15 @@ describe.skipIf(!CAN_MOUNT)("whoever may deploy a service, when root runs env ex
     );
     writeFileSync(inSite("etc/group"), `root:x:0:\nshop:x:${OTHER_UID}:\nuploads:x:${EXTRA_GID}:shop\n`);
     unitToken = (await site.admin(one, "token", "create", "one", "--run", "shop")).out.trim();
+    writeFileSync(inSite("node.pub"), one.read("node.pub"));
     const installation = {
       service: "shop",
       user: "shop",
       urls: [one.url],
       token: { id: "0", isCreated: false },
-      caFile: one.env.DISTER_CA_FILE,
+      caFile: inSite("node.pub"),
+      baseDir: site.folder,
+      stateDir: inSite("state"),
     };
     mkdirSync(inSite("etc/systemd/system"), { recursive: true });
     writeFileSync(inSite("etc/systemd/system/dister-shop.service"), `X-Dister=${JSON.stringify(installation)}\n`);
@@ -163,7 +168,7 @@ describe.skipIf(!CAN_MOUNT)("whoever may deploy a service, when root runs env ex
     const env = {
       ...one.env,
       DISTER_TOKEN: one.read("root.token"),
-      DISTER: `${process.execPath} ${MAIN}`,
+      DISTER: `${inSite("node")} ${inSite("dist/dister.cjs")}`,
       ROOT_PASSWORD: "root-marker",
       // The new /etc has no certificates.
       NODE_EXTRA_CA_CERTS: "",
@@ -174,7 +179,7 @@ describe.skipIf(!CAN_MOUNT)("whoever may deploy a service, when root runs env ex
     return child;
   }
 
-  const exec = (command: string): string => `exec $DISTER env exec shop -- ${command}`;
+  const exec = (command: string): string => `exec $DISTER exec shop -- ${command}`;
 
   test("runs its code in NODE_OPTIONS and LD_PRELOAD only as the user of the service", async () => {
     const code = "console.log('attack-as-'+process.geteuid())";
@@ -204,26 +209,35 @@ describe.skipIf(!CAN_MOUNT)("whoever may deploy a service, when root runs env ex
   });
 
   test("gets the token of the unit, and only with --pass-token", async () => {
-    const print = (options: string) => asRoot(`$DISTER env exec shop ${options} -- printenv DISTER_TOKEN`).ended;
+    const print = (options: string) => asRoot(`$DISTER exec shop ${options} -- printenv DISTER_TOKEN`).ended;
     expect([(await print("")).stdout, (await print("--pass-token")).stdout]).toEqual(["", `${unitToken}\n`]);
   });
 
-  test("does not get into the present folder of root, if the user could not go there itself", async () => {
+  test("does not get into the present folder of root", async () => {
     const cwd = join(one.dir, "open");
     mkdirSync(cwd, { mode: 0o755 });
-    const { stdout, stderr } = await asRoot(exec("pwd"), { cwd }).ended;
-    expect([stdout, stderr]).toEqual([
-      "/\n",
-      `note: the command runs in /, because the user shop cannot enter ${cwd}\n`,
-    ]);
+    expect(await asRoot(exec("pwd"), { cwd }).ended).toMatchObject({ stdout: `${site.folder}\n`, stderr: "" });
   });
 
-  test("can neither type into the terminal of root nor send it commands", async () => {
+  /** Runs a script on a new terminal, which stands for that of root. */
+  function onTerminal(script: string): Child {
+    writeFileSync(inSite("root.sh"), script);
+    return asRoot("script -qec 'sh root.sh' /dev/null", { hasInput: true });
+  }
+
+  test("gets a terminal, but has no descriptor of the terminal of root", async () => {
+    const { stdout } = await onTerminal(`tty; ${exec("sh -c 'tty; ls -l /proc/[0-9]*/fd/ 2>/dev/null'")}`).ended;
+    const [ofRoot, own, ...open] = stdout.match(/\/dev\/pts\/\d+/g)!;
+    expect(open).toContain(own);
+    expect(open).not.toContain(ofRoot);
+  });
+
+  test("cannot send commands to the terminal of root while the input is not that terminal", async () => {
     const attack = String.raw`for fd in 0 1 2; do test -t $fd && echo has-terminal; done
       (: </dev/tty) 2>/dev/null && echo has-terminal
       printf '\033]52;c;?\007 \033[31mred\n'`;
     writeFileSync(inSite("attack.sh"), attack);
-    const { stdout } = await asRoot(`script -qec "${exec("sh attack.sh")}" /dev/null`, { hasInput: true }).ended;
+    const { stdout } = await onTerminal(`${exec("sh attack.sh")} </dev/null`).ended;
     expect(stdout).toBe("\\u001b]52;c;?\\u0007 \x1b[31mred\r\n");
   });
 

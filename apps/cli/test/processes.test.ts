@@ -13,7 +13,7 @@ const minutesAgo = (minutes: number): string => new Date(NOW_MS - minutes * 60_0
 const ABSENT =
   "shop is absent on vm3. Start it on that machine. If it is gone for good, run `dister service rm --instance=vm3 shop`.";
 const CRASHING =
-  "shop on vm2 keeps crashing. Run `dister ps shop` to see why, and read the program's log on that machine.";
+  "shop on vm2 keeps crashing. Run `dister ps shop` to see why, and `dister logs shop` for the program's output.";
 
 const REPORTS: Readonly<Record<string, Pick<InstanceReport, "processes">>> = {
   vm1: { processes: [{ number: 1, state: "serving", pid: 41, version: "#7", startedAt: minutesAgo(90), restarts: 0 }] },
@@ -74,12 +74,12 @@ async function dister(token: keyof typeof secrets, ...argv: string[]) {
 
 test("ps lists the processes of all machines, escapes their reports, and says what to do about problems", async () => {
   expect((await dister("root", "ps")).out.split("\n")).toEqual([
-    "Service  Type  Instance  Health    Requests  Errors  Process  Pid  Release  Version  State           Age  Restarts  Last end",
-    "mail     web   vm1       draining         -       -        -    -  -        -        -                 -         -  -",
-    "shop     web   vm1       passing      1,200       3        1   41  -        #7       serving  1 h 30 min         0  -",
-    "shop     web   vm2       passing          -       -        1    7  -        #7       failing       5 min         0  -",
-    "shop     web   vm2       passing                           2    -  -        -        waiting           -         4  exited\\u001b[2J (1 min ago)",
-    "shop     web   vm3       absent           -       -        -    -  -        -        -                 -         -  -",
+    "Service  Type  Instance  Health    Requests  Errors  Process  Pid  Release  Version  State           Age  Memory  Restarts  Last end",
+    "mail     web   vm1       draining         -       -        -    -  -        -        -                 -       -         -  -",
+    "shop     web   vm1       passing      1,200       3        1   41  -        #7       serving  1 h 30 min       -         0  -",
+    "shop     web   vm2       passing          -       -        1    7  -        #7       failing       5 min       -         0  -",
+    "shop     web   vm2       passing                           2    -  -        -        waiting           -       -         4  exited\\u001b[2J (1 min ago)",
+    "shop     web   vm3       absent           -       -        -    -  -        -        -                 -       -         -  -",
     "",
     "Requests and errors are those of the last five minutes.",
     "shop (web) on vm1 takes these settings from its command line: command",
@@ -107,7 +107,7 @@ test("ps leaves out what the token cannot read, and fails only for a service tha
 
 test("status lists the problems that the token can see, and the command in the advice ends one", async () => {
   const { code, out } = await dister("root", "status");
-  expect([code, out]).toEqual([0, expect.stringContaining(`\n\nproblem  ${CRASHING}\nproblem  ${ABSENT}\n`)]);
+  expect([code, out]).toEqual([13, expect.stringContaining(`\n\nproblem  ${CRASHING}\nproblem  ${ABSENT}\n`)]);
   expect(await dister("observer", "status")).toMatchObject({ code: 0, out: expect.not.stringContaining("problem") });
   expect((await dister("root", "service", "get", "shop", "--table")).out).toContain("shop: 2 of 3 eligible");
 

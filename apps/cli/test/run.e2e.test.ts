@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { reservePorts } from "@dister/daemon/testing";
 import { openState, SupervisedInstance } from "@dister/deploy/instance";
 import type { CheckResult } from "@dister/supervisor";
+import { ScriptedLauncher } from "@dister/supervisor/testing";
 import { eventually, until } from "@dister/testing/system";
 import { systemClock } from "@dister/types/system";
 import { describe, test } from "vitest";
@@ -280,7 +281,7 @@ test("the log says so when the cluster cannot reach the proxy, although the proc
     check: () => check.promise,
     async stop() {},
   };
-  const launcher = { resolveFolder: () => "/", start: async () => started };
+  const launcher = Object.assign(new ScriptedLauncher(systemClock), { start: async () => started });
   const log = (line: string) => lines.push(line);
   const keeper = openState(join(folder, "state", "walled.json"), log);
   const instance = new SupervisedInstance(

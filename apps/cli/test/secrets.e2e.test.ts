@@ -136,9 +136,9 @@ test("a fetch gets no sealed values, and neither it nor the program inherits a c
   await run.stop();
 });
 
-test("env exec opens sealed values, and env get and env ls do not", async () => {
+test("exec opens sealed values, and env get and env ls do not", async () => {
   const { attempt, succeed, keys } = await withPassword("cron");
-  const exec = ["env", "exec", "cron", "--", "sh", "-c", `test "$DB" = ${FIRST}`];
+  const exec = ["exec", "cron", "--", "sh", "-c", `test "$DB" = ${FIRST}`];
   const execOn = ({ env }: ReturnType<typeof machine>) =>
     new Child([...WITHOUT_ROOT, process.execPath, MAIN, ...exec], { env: { ...env, DISTER_URL: node.url } }).ended;
   expect(await execOn(machine("cron"))).toMatchObject({ code: 0 });

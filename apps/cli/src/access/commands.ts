@@ -1,12 +1,14 @@
 import type { Client, NewToken } from "@dister/client";
 import type { TokenView } from "@dister/types";
-import { type Amounts, DisterError, RESOURCE_NAMES, type Rule } from "@dister/types";
+import { type Amounts, DisterError, isHexId, RESOURCE_NAMES, type Rule } from "@dister/types";
 import { type Command, InvalidArgumentError } from "commander";
 import { DAEMON_FLAGS, forDaemon } from "../backup/commands.ts";
 import { keyLine } from "../secrets/key-line.ts";
 import { accumulating, DAY_MS, durationOption, readList, readNonEmpty, repeatable } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { CommandError, refused } from "../terminal/failure.ts";
 import { done, type Reply } from "../terminal/output.ts";
 import { formatTable } from "../terminal/table.ts";
 import { sinceText } from "../terminal/units.ts";
@@ -96,15 +98,30 @@ export function addToken(program: Command, session: Session): void {
   token
     .command("rm")
     .description("Revoke a token")
-    .argument("<id>")
-    .addHelpText("after", examples("dister token rm 3F2A9C0D41B7E865"))
-    .action((id: string) =>
-      session.write(async ({ client, write }) => removed("token", id, await client.tokens.revoke([id], write))),
+    .argument("<token>", "Its id, or its name if no other token has that name")
+    .addHelpText("after", examples("dister token rm 3F2A9C0D41B7E865", "dister token rm pipeline"))
+    .action((given: string) =>
+      session.write(async ({ client, write }) => {
+        const id = isHexId(given.toUpperCase()) ? given.toUpperCase() : await idOfName(client, given);
+        return removed("token", id, await client.tokens.revoke([id], write));
+      }),
     );
   forDaemon(token.command("reset").description("Create a token with all rights; run it on a stopped server"))
     .argument("[flags...]", DAEMON_FLAGS)
     .addHelpText("after", examples("dister token reset --SavePath=/var/lib/dister > root.token"))
     .action((flags: string[]) => session.daemon(["token-reset", ...flags]));
+}
+
+async function idOfName(client: Client, name: string): Promise<string> {
+  const ids = (await client.tokens.list()).filter((token) => token.name === name).map(({ id }) => id);
+  if (ids.length === 1) return ids[0]!;
+  if (ids.length > 1) throw refused(`${ids.length} tokens have that name. Give one of their ids: ${ids.join(", ")}`);
+  // The argument is not quoted, because it may be the secret of a token.
+  throw new CommandError(
+    "DISTER_ERR_KEY_NOT_FOUND",
+    'no token has that name or id; see "dister token ls"',
+    EXIT.notFound,
+  );
 }
 
 export function addRole(program: Command, session: Session): void {

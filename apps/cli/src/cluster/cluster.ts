@@ -1,6 +1,7 @@
 import type { Client, WriteOptions } from "@dister/client";
 import { type Problem, problemsOf } from "@dister/deploy/browser";
-import { DisterError, isHexId } from "@dister/types";
+import { commandLine } from "@dister/model";
+import { DisterError, isHexId, STATUS } from "@dister/types";
 import { readAllLocally } from "../service/applications.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import type { Reply } from "../terminal/output.ts";
@@ -8,13 +9,17 @@ import { printable } from "../terminal/table.ts";
 import { machineLines } from "./machines.ts";
 import { clientText, problemsText, statusText } from "./status-text.ts";
 
-/** Shows the leader, the members, and problems. The exit code tells whether the node is ready and reports no problem. */
+export const TWO_SERVERS =
+  "two servers are less available than one, because the cluster stops if either of them fails. Add a third server";
+
+/** Shows the leader, the members, and problems. The exit code tells whether the node is ready, and whether there is any problem. */
 export async function showStatus(client: Client): Promise<Reply> {
   const report = await client.status();
   const { node, raft, waitingFor } = report;
   const leader = "client" in report ? report.client.leader : (raft?.leader ?? null);
   // A node of release 0.2.0 reports no problems.
-  const reported = report.nodeProblems ?? [];
+  const dead = report.members.filter(({ status }) => status !== STATUS.alive).map(({ name }) => deadMember(name));
+  const reported = [...(report.nodeProblems ?? []), ...dead];
   const whenReady = reported.length > 0 ? EXIT.problem : EXIT.done;
   const exitCode = leader === null || waitingFor !== null ? EXIT.noLeader : whenReady;
   if (!("client" in report) && raft === null) {
@@ -29,6 +34,7 @@ export async function showStatus(client: Client): Promise<Reply> {
     exitCode,
   };
   if (reported.length > 0) reply.text += `\n\n${problemsText(reported)}`;
+  if (report.members.filter(({ voter }) => voter).length === 2) reply.text += `\n\nwarning: ${TWO_SERVERS}`;
   // Skip machines and services if the node is not ready, because it would show outdated instances, or keep the command waiting.
   if (exitCode === EXIT.noLeader) return reply;
   // Ignore errors, so that a caller who may not list machines still gets the status.
@@ -37,7 +43,7 @@ export async function showStatus(client: Client): Promise<Reply> {
   try {
     const problems = await readProblems(client);
     const text = problems.length === 0 ? reply.text : `${reply.text}\n\n${problemsText(problems)}`;
-    return { ...reply, data: { ...report, problems }, text };
+    return { ...reply, data: { ...report, problems }, text, exitCode: problems.length > 0 ? EXIT.problem : exitCode };
   } catch (error) {
     if (!(error instanceof DisterError)) throw error;
     return {
@@ -45,6 +51,14 @@ export async function showStatus(client: Client): Promise<Reply> {
       text: `${reply.text}\n\nCould not check the services for problems: ${printable(error.message)}`,
     };
   }
+}
+
+function deadMember(name: string): Pick<Problem, "title" | "advice"> {
+  const removal = commandLine("node rm", name);
+  return {
+    title: `The member ${name} does not answer`,
+    advice: `Start it. If it is gone for good, run \`${removal}\`.`,
+  };
 }
 
 async function readProblems(client: Client): Promise<Problem[]> {

@@ -1,4 +1,6 @@
+import type { RunningInstance } from "@dister/deploy/browser";
 import type { Command } from "commander";
+import { withArrivals } from "../service/arriving-requests.ts";
 import { type WaitFlags, withWait } from "../service/commands.ts";
 import { propagatedReply } from "../service/instances.ts";
 import { examples } from "../session/help.ts";
@@ -33,7 +35,11 @@ export function addNode(program: Command, session: Session): Command {
       (name: string, { wait: waitMs, minWait: minWaitMs, reason, yes }: WaitFlags & { reason?: string; yes?: true }) =>
         session.write(async ({ client, write }) => {
           await confirmDrain(client, name, session.io, yes);
-          return drainMachine(client, name, { ...write, waitMs, minWaitMs, reason });
+          const reply = await drainMachine(client, name, { ...write, waitMs, minWaitMs, reason });
+          const [machine] = await client.nodes.machines({ name }).catch(() => []);
+          const isDrained = ({ id, host, local }: RunningInstance): boolean =>
+            id === name || (machine !== undefined && (local ?? host) === machine.address);
+          return withArrivals(reply, client, { isDrained, waitMs });
         }),
     );
   withWait(node.command("resume"))
@@ -66,7 +72,7 @@ export function addCluster(program: Command, session: Session): void {
   program
     .command("status")
     .description(
-      "Show the leader, the members, and problems; exits with 6 without a leader, and with 13 if the node reports a problem",
+      "Show the leader, the members, and problems; exits with 6 without a leader, and with 13 for any problem",
     )
     .addHelpText("after", examples("dister status --json"))
     .action(() => session.read(({ client }) => showStatus(client)));

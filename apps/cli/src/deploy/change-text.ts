@@ -42,10 +42,11 @@ export function shownVersion({ number, release, kind, restores }: Version) {
 /**
  * Returns the result of a command that has stored a decision, and has watched the instances follow.
  * @param decided - what was stored, without a final period.
+ * @param noun - what the names in `following` stand for.
  */
-export function followedReply(data: object, decided: string, following: Following): Reply {
+export function followedReply(data: object, decided: string, following: Following, noun = "instance"): Reply {
   const { followed, behind } = following;
-  const all = countText(followed.length + behind.length, "instance");
+  const all = countText(followed.length + behind.length, noun);
   const reply = { data: { ...data, following }, hasStates: true };
   if (behind.length === 0) {
     const who = followed.length === 0 ? "no instance is running" : `${followed.length} of ${all} followed`;

@@ -23,17 +23,15 @@ import {
 import { commandLine, shellQuoted, type Variables } from "@dister/model";
 import { shellCommand, startTree } from "@dister/supervisor/processes";
 import { isDisterError } from "@dister/types";
-import { readValue } from "../kv/value.ts";
 import { clientName } from "../session/connection.ts";
 import type { Session } from "../session/session.ts";
 import { EXIT } from "../terminal/exit-code.ts";
-import { CommandError, usageError } from "../terminal/failure.ts";
+import { CommandError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
 import { type Reply, warn } from "../terminal/output.ts";
-import { printable } from "../terminal/table.ts";
+import { plainLine } from "../terminal/table.ts";
 import { changeLines, DRY_RUN, followedReply, shownVersion } from "./change-text.ts";
 import { RolloutDisplay } from "./display.ts";
-import { plainLine } from "./failure-text.ts";
 import { probationStartLines, termsText } from "./probation-text.ts";
 import { replyAfterProbation } from "./probation-wait.ts";
 import { outcomeText, planText, verdictText } from "./rollout-text.ts";
@@ -50,6 +48,8 @@ export interface DecisionFlags {
 /** The options of all commands that make a version with a rollout. */
 export interface ChangeFlags extends DecisionFlags, RolloutSettings {
   readonly force?: boolean;
+  readonly skipReleaseCommand?: boolean;
+  readonly rerunReleaseCommand?: boolean;
   readonly verify?: string | undefined;
   readonly wait?: boolean;
   /** A purge follows the change, and ends its probation. */
@@ -144,6 +144,11 @@ export async function runChange(
     ...watch.options,
     ...pickSettings(ROLLOUT_SETTINGS, flags),
     force: flags.force,
+    releaseCommand: flags.skipReleaseCommand
+      ? ("skip" as const)
+      : flags.rerunReleaseCommand
+        ? ("rerun" as const)
+        : undefined,
     verify: flags.verify === undefined ? undefined : runVerify,
     onWait,
     onFollowing,
@@ -205,21 +210,17 @@ function replyTo({ status, plan, rollout, following }: DeployResult, { wait = fa
   if (following === undefined) {
     const way =
       version === (plan.before ?? NO_VERSION) ? "Nothing would change." : "The version would be stored untried.";
-    return { data: { ...data, stages }, text: `${stages.length > 0 ? planText(plan) : way}\n${DRY_RUN}` };
+    const job = plan.runsReleaseCommand ? "The release command would run.\n" : "";
+    return { data: { ...data, stages }, text: `${job}${stages.length > 0 ? planText(plan) : way}\n${DRY_RUN}` };
   }
   const decided =
     status === "unchanged"
       ? `unchanged: ${service} already has this as ${name}`
       : `stored ${name} of ${service} without trying it`;
-  return followedReply(data, decided, following);
-}
-
-export async function readText(file: string, io: Io): Promise<string> {
-  const value = await readValue(file, io);
-  if (typeof value === "string" && value.trim() !== "") return value;
-  // Refuse an empty file, because it usually comes from a failed step of a pipeline.
-  const problem = typeof value === "string" ? "is empty" : "does not contain text";
-  throw usageError(printable(`${file === "-" ? "standard input" : file} ${problem}`));
+  const reply = followedReply(data, decided, following);
+  const isPending = plan.runsReleaseCommand && stages.length === 0 && following.followed.length === 0;
+  const pending = `\nIts release command runs on the first machine that starts, as with "${commandLine("run --install", service)}".`;
+  return isPending ? { ...reply, text: reply.text + pending } : reply;
 }
 
 /** Runs the command of `--verify` once. Its output is shown only if it fails, because it runs every few seconds. */

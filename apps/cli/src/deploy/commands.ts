@@ -1,22 +1,18 @@
 // The commands that change an application, or show it.
 
-import {
-  applicationProblem,
-  PROCESS_SETTINGS,
-  PROCESS_TYPE,
-  ROLLOUT_SETTINGS,
-  readSetting,
-} from "@dister/deploy/browser";
+import { PROCESS_SETTINGS, PROCESS_TYPE, ROLLOUT_SETTINGS, readSetting } from "@dister/deploy/browser";
 import { variableProblem } from "@dister/model";
-import { Argument, type Command, InvalidArgumentError, Option } from "commander";
+import { type Command, InvalidArgumentError, Option } from "commander";
 import { SHOW_VALUES } from "../kv/hidden.ts";
 import { readInteger, readNonEmpty, readPath, repeatable } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
 import { type ChangeFlags, type DecisionFlags, repeatedCommand, runChange, showDecided } from "./change.ts";
+import { type DestroyRequest, destroy } from "./destroy.ts";
 import { abortRollout, acceptVersion, showHistory, showRollout } from "./history.ts";
 import { processTable } from "./process-table.ts";
 import { type ReconcileFlags, type RollbackFlags, reconcile, rollBack, rollBackLocally, scale } from "./rollback.ts";
+import { forService, readService, serviceAndRest, serviceOf, startsWithAssignment } from "./service-argument.ts";
 import { addSettings } from "./setting-options.ts";
 
 export type Edit = readonly [name: string, value: string | undefined];
@@ -24,48 +20,67 @@ export type Edit = readonly [name: string, value: string | undefined];
 export function addDeploy(program: Command, session: Session): void {
   changing(program.command("deploy"))
     .description("Roll out a release with the settings of dister.yaml, and undo it automatically if it fails")
-    .argument("<release>", "The name of the code, such as a Git tag; the processes get it as RELEASE", readNonEmpty)
+    .argument("[release]", "The name of the code, which the processes get as RELEASE (default: the present Git commit)")
     .argument("[variable...]", "NAME=VALUE to set together with the release")
-    .option(
-      "--file <file>",
-      "The settings; - for standard input (default: dister.yaml, or else the stored ones)",
-      readNonEmpty,
+    .addHelpText(
+      "after",
+      examples("dister deploy", "dister deploy shop v18", "dister deploy shop v19 SEARCH=on -m 'new search'"),
     )
-    .addHelpText("after", examples("dister deploy shop v18", "dister deploy shop v19 SEARCH=on -m 'new search'"))
-    .action(async (service: string, release: string, words: string[], flags: ChangeFlags & { file?: string }) => {
-      const variables = editsOf(words.map(readAssignment));
-      const { readDeployFile } = await import("./deploy-file.ts");
-      const file = await readDeployFile(service, flags.file, session.io);
-      const change = { service, release, variables, settings: file?.settings };
-      // The value of a variable can be a secret.
-      const command = words.length > 0 ? undefined : repeatedCommand(["deploy", service, release], flags);
-      await showDecided(session, (client) =>
-        runChange(client, change, { verify: file?.verify, ...flags, command }, session),
-      );
-    });
+    .action(
+      async (
+        named: string | undefined,
+        given: string | undefined,
+        words: string[],
+        flags: ChangeFlags & { file?: string },
+      ) => {
+        const variables = editsOf(words.map(readAssignment));
+        const project = await session.project();
+        const { readDeployFile } = await import("./deploy-file.ts");
+        const checked = named === undefined ? undefined : await serviceOf(named, session);
+        if (given === undefined && checked !== undefined && checked !== project?.service && !project?.distrust)
+          throw new InvalidArgumentError(
+            `name both the service and the release: dister deploy ${project?.service ?? "SERVICE"} RELEASE`,
+          );
+        const file = readDeployFile(project, checked, session.io);
+        const service = await serviceOf(checked, session);
+        const release = given ?? (await (await import("./git-commit.ts")).presentCommit(project!.path, session.io));
+        const change = { service, release, variables, settings: file?.settings };
+        // The value of a variable can be a secret.
+        const command = words.length > 0 ? undefined : repeatedCommand(["deploy", service, release], flags);
+        await showDecided(session, (client) =>
+          runChange(client, change, { verify: file?.verify, ...flags, command }, session),
+        );
+      },
+    );
+}
+
+/** Returns the action of a command whose only argument is its service. */
+export function withService<Flags>(session: Session, act: (service: string, flags: Flags) => Promise<void>) {
+  return async (given: string | undefined, flags: Flags): Promise<void> => act(await serviceOf(given, session), flags);
 }
 
 /** Adds `rollback`, `history`, `scale`, `restart`, and `ps`. */
 export function addDailyCommands(program: Command, session: Session): void {
   addRollback(program, session);
-  program
-    .command("history")
+  forService(program.command("history"))
     .description("List the versions of a service, and the changes that were undone")
-    .addArgument(serviceArgument())
     .addHelpText("after", examples("dister history shop"))
-    .action((service: string) => session.read(({ client }) => showHistory(client, service)));
+    .action(withService(session, (service) => session.read(({ client }) => showHistory(client, service))));
   deciding(program.command("scale"))
     .description("Set how many processes run on each machine, without replacing any")
-    .argument("<count...>", "TYPE=COUNT, or TYPE=default for the count in dister.yaml")
+    .argument("[count...]", "TYPE=COUNT, or TYPE=default for the count in dister.yaml")
     .addHelpText("after", examples("dister scale shop web=4", "dister scale shop web=default mailer=0"))
-    .action((service: string, words: string[], flags: DecisionFlags) => {
+    .action(async (first: string | undefined, rest: string[], flags: DecisionFlags) => {
+      const [service, words] = await serviceAndRest([first, ...rest], session, startsWithAssignment);
+      if (words.length === 0) throw new InvalidArgumentError("add TYPE=COUNT, such as web=4");
       const counts = editsOf(words.map(readCount));
       return showDecided(session, (client) => scale(client, { ...flags, service, counts }, session));
     });
   changing(program.command("restart"))
     .description("Replace all processes of a service with a rollout")
     .addHelpText("after", examples("dister restart shop --soak 10s"))
-    .action((service: string, flags: ChangeFlags) => {
+    .action(async (given: string | undefined, flags: ChangeFlags) => {
+      const service = await serviceOf(given, session);
       const command = repeatedCommand(["restart", service], flags);
       return showDecided(session, (client) =>
         runChange(client, { service, isRestart: true }, { ...flags, command }, session),
@@ -75,6 +90,7 @@ export function addDailyCommands(program: Command, session: Session): void {
     .command("ps")
     .description("List the processes that dister run keeps alive, on all machines")
     .argument("[service]", "Default: all services that the token can read", readService)
+    .option("--file <file>", "The file with the hosts (default: dister.yaml)", readNonEmpty)
     .addHelpText("after", examples("dister ps", "dister ps shop --json"))
     .action((service: string | undefined) => session.read(({ client }) => processTable(client, service)));
 }
@@ -85,15 +101,15 @@ function addRollback(program: Command, session: Session): void {
     .description("Undo the last change at once, or return to an earlier release")
     .argument("[release]", "Restore this release with its settings, and keep today's variables", readNonEmpty)
     .option("--to <number>", "Restore all of the version with this number in dister history", readNumber)
-    .option("--local", "Return only this machine to a version that it has saved; needs no cluster")
+    .option("--local", "Return this machine, or all hosts, to a saved version; needs no cluster")
     .option("--state-dir <folder>", "With --local: the --state-dir of dister run; repeatable", repeatable(readPath))
     .option(...SHOW_VALUES)
     .addHelpText(
       "after",
       examples("dister rollback shop", "dister rollback shop v17", "dister rollback shop --to 12 --dry-run"),
     )
-    .action(async (service: string, release: string | undefined, flags: RollbackFlags) => {
-      const request = { ...flags, service, release };
+    .action(async (given: string | undefined, release: string | undefined, flags: RollbackFlags) => {
+      const request = { ...flags, service: await serviceOf(given, session), release };
       if (release !== undefined && flags.to !== undefined)
         throw new InvalidArgumentError("give a release or --to, but not both");
       if (flags.stateDir !== undefined && !flags.local) throw new InvalidArgumentError("--state-dir requires --local");
@@ -102,58 +118,53 @@ function addRollback(program: Command, session: Session): void {
     });
 }
 
-/** Adds `rollout` and `reconcile`. */
+/** Adds `rollout`, `reconcile`, and `destroy`. */
 export function addRareCommands(program: Command, session: Session): void {
   const rollout = program
     .command("rollout")
     .description("Show or abort the rollout of a service, or end its probation");
-  rollout
-    .command("status")
+  forService(rollout.command("status"))
     .description("Show the latest rollout of a service, its probation, and what each instance runs")
-    .addArgument(serviceArgument())
     .addHelpText("after", examples("dister rollout status shop"))
-    .action((service: string) => session.read(({ client }) => showRollout(client, service)));
-  rollout
-    .command("abort")
+    .action(withService(session, (service) => session.read(({ client }) => showRollout(client, service))));
+  forService(rollout.command("abort"))
     .description("Abort the rollout of a service; the instances return to the stored version")
-    .addArgument(serviceArgument())
     .addHelpText("after", examples("dister rollout abort shop"))
-    .action((service: string) => session.write(({ client }) => abortRollout(client, service, session.io)));
-  rollout
-    .command("accept")
+    .action(
+      withService(session, (service) => session.write(({ client }) => abortRollout(client, service, session.io))),
+    );
+  forService(rollout.command("accept"))
     .description("End the probation and stop the old processes at once, or dismiss an alarm or a rejection")
-    .addArgument(serviceArgument())
     .addHelpText("after", examples("dister rollout accept shop"))
-    .action((service: string) => session.write(({ client }) => acceptVersion(client, service, session.io)));
+    .action(
+      withService(session, (service) => session.write(({ client }) => acceptVersion(client, service, session.io))),
+    );
   deciding(program.command("reconcile"))
     .description("Show how the machines differ from the cluster after a restore or a local rollback, and decide")
     .option("--take <machine>", "Make the version of this machine the current one", readNonEmpty)
     .addOption(new Option("--take-cluster", "Make all machines run the cluster's version").conflicts("take"))
     .option(...SHOW_VALUES)
     .addHelpText("after", examples("dister reconcile shop", "dister reconcile shop --take vm1"))
-    .action((service: string, flags: ReconcileFlags) =>
-      showDecided(session, (client) => reconcile(client, { ...flags, service }, session)),
+    .action(
+      withService(session, (service, flags: ReconcileFlags) =>
+        showDecided(session, (client) => reconcile(client, { ...flags, service }, session)),
+      ),
     );
-}
-
-/**
- * Returns the argument for the name of a service. Without its check, if the user forgot the service, the first `NAME=VALUE` would
- * take its place.
- */
-export function serviceArgument(): Argument {
-  return new Argument("<service>").argParser(readService);
-}
-
-export function readService(name: string): string {
-  const problem = applicationProblem(name);
-  if (problem === undefined) return name;
-  throw new InvalidArgumentError(`Expected the name of a service: ${problem}.`);
+  forService(program.command("destroy"))
+    .description("Remove an application for good: its units, versions, variables, instances, and tokens")
+    .option("--dry-run", "Only list what would go")
+    .option("-y, --yes", "Do not ask")
+    .addHelpText("after", examples("dister destroy shop --dry-run"))
+    .action(
+      withService(session, (service, flags: Omit<DestroyRequest, "service">) =>
+        session.write(({ client }) => destroy(client, { ...flags, service }, session)),
+      ),
+    );
 }
 
 /** Adds the first argument and the options of a command that stores a decision. */
 export function deciding(command: Command): Command {
-  return command
-    .addArgument(serviceArgument())
+  return forService(command)
     .option("-m, --message <text>", "Reason for the change", readNonEmpty)
     .option("--dry-run", "Only print what would happen");
 }
@@ -161,7 +172,14 @@ export function deciding(command: Command): Command {
 /** Adds the first argument and the options of a command that makes a version with a rollout. */
 export function changing(command: Command): Command {
   deciding(command)
-    .option("--force", "Store the version at once: no canary, no old process afterwards, and no probation")
+    .option("--force", "Store the version untried: no canary, no old process afterwards, and no probation")
+    .option("--skip-release-command", "Do not run the release command")
+    .addOption(
+      new Option(
+        "--rerun-release-command",
+        "Run the release command although the outcome of the last one is unknown",
+      ).conflicts("skipReleaseCommand"),
+    )
     .option("--wait", "Stay until the probation has ended, and fail after a rejection or an alarm")
     .option(...SHOW_VALUES)
     .option("--verify <command>", "Shell command that must succeed during and after each soak", readNonEmpty);

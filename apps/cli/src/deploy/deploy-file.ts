@@ -1,58 +1,44 @@
-// Finds and reads the dister.yaml of a deploy. Commands load this module on demand, because the parser is large.
+// Reads the settings of a deploy from its dister.yaml. Commands load this module on demand, because the parser is large.
 
 import { existsSync } from "node:fs";
 import { type DeployFile, parseDeployFile } from "@dister/deploy/file";
 import { isDisterError } from "@dister/types";
-import { pathProblem } from "@dister/types/system";
-import { installedUnits, isRoot } from "../setup/installed-units.ts";
+import type { Project } from "../session/session.ts";
+import { isRoot } from "../setup/installed-units.ts";
 import { usageError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
 import { printable } from "../terminal/table.ts";
-import { readText } from "./change.ts";
-
-const DEFAULT_FILE = "dister.yaml";
+import { DEFAULT_FILE, fileName, writerProblem } from "./project.ts";
 
 /**
- * Returns the named file, or else dister.yaml of the working folder, or undefined if there is none.
- * @throws CommandError if the file is wrong, or belongs to another service.
+ * Returns undefined if there is no file.
+ * @throws CommandError if the file is wrong, belongs to another service, or must not be used by root.
  */
-export async function readDeployFile(
-  service: string,
-  named: string | undefined,
+export function readDeployFile(
+  project: Project | undefined,
+  service: string | undefined,
   io: Io,
-): Promise<DeployFile | undefined> {
-  if (named === undefined && !existsSync(DEFAULT_FILE)) {
+): DeployFile | undefined {
+  if (project === undefined) {
     if (!existsSync("dister.yml")) return undefined;
     throw usageError(`dister.yml would be ignored. Rename it to ${DEFAULT_FILE}, or name it with --file`);
   }
-  const path = named ?? DEFAULT_FILE;
-  const name = path === "-" ? "standard input" : path;
-  const text = await readText(path, io);
+  const { path, text, distrust } = project;
+  const refusal = (what: string, problem: string) =>
+    usageError(printable(`root does not ${what}, because ${problem}. If you trust the file, add: --file - < ${path}`));
+  if (distrust !== undefined) throw refusal(`deploy ${path} unasked`, distrust);
   let file: DeployFile;
   try {
-    file = parseDeployFile(text, name);
+    file = parseDeployFile(text, fileName(path));
   } catch (error) {
     throw isDisterError(error) ? usageError(printable(error.message)) : error;
   }
-  if (path !== "-" && isRoot()) assertRootMayUse(path, { isNamed: named !== undefined, file }, io);
-  if (file.service === service) return file;
+  const problem = file.verify !== undefined && path !== "-" && isRoot() ? writerProblem(path, io) : undefined;
+  if (problem !== undefined) throw refusal(`run the verify command of ${path}`, problem);
+  if (file.service === (service ?? file.service)) return file;
   throw usageError(
-    printable(`${name} is for the service ${file.service}, and not for ${service}. Name another file with --file`),
+    printable(
+      `${fileName(path)} is for the service ${file.service}, and not for ${service}. Name another file with --file`,
+    ),
   );
-}
-
-/**
- * Refuses a file that others than root and the caller of sudo can change, in two cases: its `verify` would run as root, or nobody
- * has named the file, and the program of an installed service may have planted it.
- */
-function assertRootMayUse(path: string, { isNamed, file }: { isNamed: boolean; file: DeployFile }, { env }: Io): void {
-  const hasCommand = file.verify !== undefined;
-  if (!hasCommand && (isNamed || installedUnits().length === 0)) return;
-  const caller = { uid: Number(env["SUDO_UID"] ?? 0), gid: Number(env["SUDO_GID"] ?? 0) };
-  const problem = pathProblem(path, { caller, mustExist: true });
-  if (problem === undefined) return;
-  const refusal = hasCommand
-    ? `root does not run the verify command of ${path}`
-    : `root does not deploy ${path} unasked`;
-  throw usageError(printable(`${refusal}, because ${problem}. If you trust the file, add: --file - < ${path}`));
 }

@@ -3,6 +3,7 @@ import { type Application, type Following, probationSummary } from "@dister/depl
 import { colored } from "../terminal/colors.ts";
 import { hintLines } from "../terminal/hint-lines.ts";
 import type { Io, TextOutput } from "../terminal/io.ts";
+import { JobLines } from "../terminal/job-lines.ts";
 import { printable } from "../terminal/table.ts";
 import { alarmText, probationLine } from "./probation-text.ts";
 import { type StageRow, stageRows } from "./rollout-text.ts";
@@ -26,6 +27,7 @@ export class RolloutDisplay {
   /** The progress lines that are currently on the terminal, and that the next redraw replaces. */
   #block: readonly string[] = [];
   #stageLines: readonly string[] = [];
+  readonly #jobLines = new JobLines();
 
   constructor(io: Pick<Io, "env" | "stderr">, output: TextOutput) {
     this.#io = io;
@@ -39,6 +41,7 @@ export class RolloutDisplay {
   show(progress: RolloutProgress): void {
     for (const { name, report } of progress.instances)
       if (report?.trial && report.hint) this.note(hintLines(name, report.hint));
+    if (progress.job !== undefined) this.#printAbove(this.#output, this.#jobLines.next(progress.job));
     const rows = stageRows(progress);
     this.#stageLines = blockOf(rows, progress);
     if (this.#canDraw) this.#draw(this.#stageLines);
@@ -79,11 +82,14 @@ export class RolloutDisplay {
    * once.
    */
   note(lines: readonly string[]): void {
-    const text = lines.map((line) => `${printable(line)}\n`).join("");
-    if (!this.#isNew(text)) return;
+    if (this.#isNew(lines.join("\n"))) this.#printAbove(this.#io.stderr, lines.map(printable));
+  }
+
+  #printAbove(output: TextOutput, lines: readonly string[]): void {
+    if (lines.length === 0) return;
     const block = this.#block;
     this.#draw([]);
-    this.#io.stderr.write(text);
+    output.write(`${lines.join("\n")}\n`);
     this.#draw(block);
   }
 

@@ -1,14 +1,15 @@
 // The commands that show or change the variables of a service.
 
+import { existsSync } from "node:fs";
 import { variableProblem } from "@dister/model";
 import { type Command, InvalidArgumentError } from "commander";
 import { SHOW_VALUES } from "../kv/hidden.ts";
-import { accumulating, filled } from "../session/arguments.ts";
+import { accumulating } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
 import { readSecretInput } from "../terminal/secret-input.ts";
 import { showDecided } from "./change.ts";
-import { changing, type Edit, editsOf, readAssignment, serviceArgument } from "./commands.ts";
+import { changing, type Edit, editsOf, readAssignment, withService } from "./commands.ts";
 import {
   type EnvRequest,
   getVariable,
@@ -18,7 +19,7 @@ import {
   resealVariables,
   setVariables,
 } from "./environment.ts";
-import { execute } from "./exec.ts";
+import { forService, serviceAndRest, startsWithAssignment } from "./service-argument.ts";
 
 type Flags = Omit<EnvRequest, "service">;
 
@@ -28,37 +29,40 @@ export function addEnv(program: Command, session: Session): void {
   const env = program.command("env").description("Show and change the variables of a service");
   addReads(env, session);
   addChanges(env, session);
-  env
-    .command("purge")
+  forService(env.command("purge"))
     .description("Erase the variables of all earlier versions, in the cluster and on the machines")
-    .addArgument(serviceArgument())
     .option("--dry-run", "Only print which rollbacks would be lost")
     .addHelpText("after", examples("dister env purge shop --dry-run"))
-    .action((service: string, flags: Flags) =>
-      showDecided(session, (client) => purgeVariables(client, { ...flags, service }, session)),
+    .action(
+      withService(session, (service, flags: Flags) =>
+        showDecided(session, (client) => purgeVariables(client, { ...flags, service }, session)),
+      ),
     );
 }
 
 function addReads(env: Command, session: Session): void {
-  const reading = (name: string): Command => env.command(name).addArgument(serviceArgument());
-  reading("ls")
+  forService(env.command("ls"))
     .description("List the names of the variables")
     .option(...SHOW_VALUES)
     .addHelpText("after", examples("dister env ls shop"))
-    .action((service: string, flags: Flags) => session.read(({ client }) => listVariables(client, service, flags)));
-  reading("get")
-    .description("Print the value of a variable")
-    .addArgument(filled("<name>"))
-    .addHelpText("after", examples("dister env get shop DATABASE_URL"))
-    .action((service: string, name: string) => session.read(({ client }) => getVariable(client, service, name)));
-  reading("exec")
-    .description("Run a command here with the variables, such as a migration; under root, as the user of the service")
-    .argument("<command...>", "The command and its arguments, after --")
-    .option("--pass-token", "Pass the dister token on to the command")
-    .addHelpText("after", examples("dister env exec shop -- npm run migrate"))
-    .action((service: string, command: string[], flags: { passToken?: boolean }) =>
-      session.run(({ client }) => execute(client, { ...flags, service, command }, session.io)),
+    .action(
+      withService(session, (service, flags: Flags) =>
+        session.read(({ client }) => listVariables(client, service, flags)),
+      ),
     );
+  forService(env.command("get"))
+    .description("Print the value of a variable")
+    .argument("[name]")
+    .addHelpText("after", examples("dister env get shop DATABASE_URL"))
+    .action(async (first: string | undefined, second: string | undefined) => {
+      const [service, [name]] = await serviceAndRest([first, second], session, isAlone);
+      if (!name) throw new InvalidArgumentError("add the name of a variable");
+      await session.read(({ client }) => getVariable(client, service, name));
+    });
+}
+
+function isAlone(words: readonly string[]): boolean {
+  return words.length === 1;
 }
 
 function addChanges(env: Command, session: Session): void {
@@ -79,7 +83,8 @@ function addChanges(env: Command, session: Session): void {
       "after",
       examples("dister env set shop POOL_SIZE=40 'GREETING=good morning'", "dister env set shop --secret DB_PASSWORD"),
     )
-    .action(async (service: string, words: string[], flags: Flags) => {
+    .action(async (first: string | undefined, rest: string[], flags: Flags) => {
+      const [service, words] = await serviceAndRest([first, ...rest], session, startsWithAssignment);
       const edits = words.map(readAssignment);
       const [name, second] = secretNames(flags);
       if (second !== undefined)
@@ -91,9 +96,11 @@ function addChanges(env: Command, session: Session): void {
   changing(env.command("unset"))
     .option(...PURGE)
     .description("Remove variables with a rollout")
-    .argument("<name...>")
+    .argument("[name...]")
     .addHelpText("after", examples("dister env unset shop DEBUG"))
-    .action((service: string, names: string[], flags: Flags) => {
+    .action(async (first: string | undefined, rest: string[], flags: Flags) => {
+      const [service, names] = await serviceAndRest([first, ...rest], session, isAlone);
+      if (names.length === 0) throw new InvalidArgumentError("add the names of the variables");
       const [problem] = names.flatMap((name) => variableProblem(name) ?? []);
       if (problem !== undefined) throw new InvalidArgumentError(problem);
       const removals = names.map((name): Edit => [name, undefined]);
@@ -102,7 +109,7 @@ function addChanges(env: Command, session: Session): void {
   changing(env.command("import"))
     .option(...PURGE)
     .description("Set the variables from a file with a rollout; the release stays as it is")
-    .argument("[file]", "Dotenv text or a JSON object, or - for standard input", "-")
+    .argument("[file]", "Dotenv text or a JSON object (default: standard input)")
     .option("--prune", "Remove the variables that are not in the file")
     .option(
       "--secret <names>",
@@ -116,15 +123,20 @@ function addChanges(env: Command, session: Session): void {
         "dister env import shop .env --prune --dry-run",
       ),
     )
-    .action((service: string, file: string, flags: Flags) => {
+    .action(async (first: string | undefined, second: string | undefined, flags: Flags) => {
+      const isFile = (words: readonly string[]): boolean =>
+        isAlone(words) && (words[0] === "-" || (words[0]!.includes(".") && existsSync(words[0]!)));
+      const [service, [file = "-"]] = await serviceAndRest([first, second], session, isFile);
       const request = { ...flags, service, file, secret: secretNames(flags) };
       return showDecided(session, (client) => importVariables(client, request, session));
     });
   changing(env.command("reseal"))
     .description("Seal the sealed values again with the current key, after dister keypair rotate")
     .addHelpText("after", examples("dister env reseal shop"))
-    .action((service: string, flags: Flags) =>
-      showDecided(session, (client) => resealVariables(client, { ...flags, service }, session)),
+    .action(
+      withService(session, (service, flags: Flags) =>
+        showDecided(session, (client) => resealVariables(client, { ...flags, service }, session)),
+      ),
     );
 }
 

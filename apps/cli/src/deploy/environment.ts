@@ -4,6 +4,7 @@ import type { Client } from "@dister/client";
 import { NO_VERSION, purge, readApplication, type Settings, type Version, versionText } from "@dister/deploy/browser";
 import {
   countText,
+  disputedLines,
   isSealed,
   parseEnvironment,
   parseSealed,
@@ -12,13 +13,17 @@ import {
   type Variables,
 } from "@dister/model";
 import { keyFolders, openVariables } from "@dister/secrets";
+import { COPIES_REMAIN } from "../kv/purge.ts";
 import type { Session } from "../session/session.ts";
+import { ask, notConfirmed } from "../terminal/confirm.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError, refused, usageError } from "../terminal/failure.ts";
 import { type Reply, warn } from "../terminal/output.ts";
 import { printable, simpleTable } from "../terminal/table.ts";
-import { authorOf, type ChangeFlags, readText, runChange } from "./change.ts";
+import { authorOf, type ChangeFlags, runChange } from "./change.ts";
 import { DRY_RUN } from "./change-text.ts";
+import { likelySecrets, loaderAdvice } from "./dotenv-advice.ts";
+import { fileName, readText } from "./project.ts";
 
 /** The options of the commands that change variables. */
 export interface EnvRequest extends ChangeFlags {
@@ -68,8 +73,14 @@ export async function importVariables(
   request: EnvRequest & { readonly file: string; readonly prune?: boolean },
   session: Session,
 ): Promise<Reply> {
-  const { variables: all, problem } = parseEnvironment(await readText(request.file, session.io));
+  const text = await readText(request.file, session.io);
+  const { variables: all, problem } = parseEnvironment(text);
   if (problem !== undefined) throw usageError(printable(`${request.file}: ${problem}`));
+  const disputed = disputedLines(text).map((line) => `  ${line}`);
+  if (disputed.length > 0) {
+    const title = `The loaders of Node.js, PHP, Ruby, and Python read these lines of ${fileName(request.file)} in different ways:`;
+    throw usageError([title, ...disputed, ...loaderAdvice(request.file, request.service)].map(printable).join("\n"));
+  }
   const { [RELEASE_VARIABLE]: inFile, ...variables } = all;
   const current = (await readApplication(client, request.service)).head?.current ?? NO_VERSION;
   if (current.release !== undefined && (inFile ?? current.release) !== current.release) {
@@ -80,7 +91,32 @@ export async function importVariables(
   const release = current.release ? undefined : inFile;
   // With settings, a release is accepted for a service that the cluster does not know yet.
   const settings = current === NO_VERSION && release !== undefined ? NO_VERSION.settings : undefined;
-  return await setVariables(client, { ...request, variables, release, settings }, session);
+  const isExposed = (name: string): boolean =>
+    !request.secret?.includes(name) && !isSealed(variables[name]!) && !isSealed(current.variables[name] ?? "");
+  const accepted = await offerSealing(client, request, likelySecrets(variables).filter(isExposed), session);
+  const secret = [...(request.secret ?? []), ...accepted];
+  return await setVariables(client, { ...request, variables, secret, release, settings }, session);
+}
+
+/** Returns the names that the user wants sealed. If it cannot ask, it prints a warning. */
+async function offerSealing(
+  client: Client,
+  { service, file, dryRun }: EnvRequest & { readonly file: string },
+  names: readonly string[],
+  { io }: Session,
+): Promise<readonly string[]> {
+  if (names.length === 0) return [];
+  const { publishedKeys } = await import("@dister/deploy");
+  const hasKey = (await publishedKeys(client, service)).keyIds.length > 0;
+  const fact = `${names.join(", ")} ${names.length === 1 ? "looks like a password" : "look like passwords"}`;
+  if (hasKey && io.stdin.isTTY && file !== "-" && !dryRun) {
+    const answer = await ask(`${fact}. Seal, so that only the machines of ${service} can read that? [Y/n]`, io);
+    if (answer === undefined) throw notConfirmed();
+    return /^no?$/.test(answer) ? [] : names;
+  }
+  const first = hasKey ? "" : `run "dister keypair create ${service}" on a machine of the service, and `;
+  warn(io, `${fact}. To keep that out of the cluster and its backups, ${first}add --secret ${names.join(",")}`);
+  return [];
 }
 
 /** Opens the values that are sealed for old keys, and rolls them out sealed for the current key. */
@@ -111,7 +147,7 @@ export async function purgeVariables(
   const lost = await purge(client, service, { author: authorOf(io), dryRun, onPlan });
   const text = dryRun
     ? DRY_RUN
-    : `erased the variables of ${countText(lost.length, "earlier version")}; each machine erases its copies when it sees that`;
+    : `erased the variables of ${countText(lost.length, "earlier version")}; each machine erases its copies when it sees that\n${COPIES_REMAIN}`;
   return { data: { erased: lost.map(({ number }) => number) }, text };
 }
 
@@ -132,15 +168,19 @@ export async function getVariable(client: Client, service: string, name: string)
   const variables = await readVariables(client, service);
   if (!Object.hasOwn(variables, name)) throw notFound(`${service} has no variable ${name}`);
   if (!isSealed(variables[name]!)) return { data: variables[name], text: variables[name]! };
-  throw refused(`${name} is sealed. Where the private key is, run: dister env exec ${service} -- printenv ${name}`);
+  throw refused(`${name} is sealed. To see it, run: dister exec ${service} -- printenv ${name}`);
 }
 
-/** Returns the variables that `dister run` gives the program, with the sealed values still sealed. */
-export async function readVariables(client: Client, service: string): Promise<Variables> {
+export async function readCurrent(client: Client, service: string): Promise<Version> {
   const { head, instances } = await readApplication(client, service);
   // An unknown name is an error, so that a command such as a migration cannot run without its variables after a typo.
   if (head === undefined && instances.length === 0) throw notFound(`${service} has no stored version. Check the name`);
-  const { variables, release } = head?.current ?? NO_VERSION;
+  return head?.current ?? NO_VERSION;
+}
+
+/** Returns the variables that `dister run` gives the program, with the sealed values still sealed. */
+async function readVariables(client: Client, service: string): Promise<Variables> {
+  const { variables, release } = await readCurrent(client, service);
   return sortedVariables(new Map(Object.entries({ ...variables, ...(release && { [RELEASE_VARIABLE]: release }) })));
 }
 

@@ -1,8 +1,7 @@
 // The texts that help a person to act on a failure: the last output of the version, and how to deploy it all the same.
 
-import { stripVTControlCharacters } from "node:util";
 import { expectAdvice, type Retry, type RolloutFailure } from "@dister/deploy/browser";
-import { printable } from "../terminal/table.ts";
+import { plainLine, printable } from "../terminal/table.ts";
 
 /** Says how to deploy a version that its visitors have spoken against. Returns no lines for any other failure. */
 export function retryLines(failure: RolloutFailure, retry: Retry): string[] {
@@ -16,9 +15,4 @@ export function retryLines(failure: RolloutFailure, retry: Retry): string[] {
 export function lastOutputLines({ output = [] }: RolloutFailure): string[] {
   if (output.length === 0) return [];
   return ["The last output of the new version:", ...output.map((line) => printable(`  | ${plainLine(line)}`)), ""];
-}
-
-/** Removes colors and tabs from a line of a program's output, because they would be printed as escape codes. */
-export function plainLine(line: string): string {
-  return stripVTControlCharacters(line).replaceAll("\t", "    ");
 }

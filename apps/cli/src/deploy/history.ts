@@ -67,7 +67,15 @@ function probationData(application: deploy.Application): object | undefined {
   const { elapsedMs, requests, alarms } = probation;
   const traffic = deploy.probationSummary(application);
   const version = shownVersion(head!.current);
-  return { status: "running", version, mode: head!.probation!.mode, elapsedMs, requests, alarms, traffic };
+  return {
+    status: "running",
+    version,
+    mode: deploy.probationMode(head!.probation!, probation),
+    elapsedMs,
+    requests,
+    alarms,
+    traffic,
+  };
 }
 
 function changeCell({ kind, restores, changes }: deploy.HistoryEntry): string {

@@ -6,6 +6,7 @@ import {
   changesBetween,
   PROBATION,
   type ProbationTerms,
+  probationMode,
   probationSummary,
   type Retry,
   type RolloutFailure,
@@ -24,13 +25,17 @@ const EFFECTS: Readonly<Record<ProbationTerms["mode"], string>> = {
   off: "nothing judges the version once it is stored",
 };
 
+const COMPATIBLE = 'If the old code can run beside its changes, write "probation: undo" into dister.yaml';
 const LENGTH = `at least ${durationText(PROBATION.minMs)} and ${numberText(PROBATION.requests)} requests, and at most ${durationText(PROBATION.maxMs)}`;
 
 /** Says which probation follows a change. */
 export function termsText({ probation, stages }: Plan): string {
+  const isTried = stages.some(({ step }) => step === "switch");
   if (probation === undefined)
-    return `probation: none, because ${stages.length === 0 ? "the version is stored untried" : "the rollout has no canaries"}`;
-  const { mode, reason } = probation;
+    return `probation: none, because ${isTried ? "the rollout has no canaries" : "the version is stored untried"}`;
+  const { mode, reason, isFormerFinal } = probation;
+  if (isFormerFinal)
+    return `probation: undo, and warn once the old processes have stopped, because a release command runs. ${COMPATIBLE}`;
   return `probation: ${mode}${reason === undefined ? "" : `, because ${reason}`} (${EFFECTS[mode]})`;
 }
 
@@ -46,6 +51,7 @@ export function probationStartLines(
     : `"${commandLine("rollout status", service)}" shows the probation, and --wait makes a command stay until its end.`;
   return [
     printable(`${versionText(version)} is on probation: ${EFFECTS[probation.mode]}.`),
+    ...(probation.isFormerFinal ? [`Once the old processes have stopped, ${EFFECTS.warn}.`] : []),
     `That lasts for ${LENGTH}.`,
     ...(traffic ? coverageLines(traffic) : []),
     next,
@@ -57,7 +63,7 @@ export function probationStartLines(
 export function probationLine(application: Application): string | undefined {
   const { service, head, probation } = application;
   if (probation === undefined) return undefined;
-  const { mode } = head!.probation!;
+  const mode = probationMode(head!.probation!, probation);
   const subject = `${versionText(head!.current)} of ${service}`;
   if (mode === "off") return printable(`${subject} is not judged, and old processes stay for the pages that are open`);
   // The record is written only once a minute, so the reports can be ahead of it.
@@ -88,7 +94,7 @@ export function probationText(application: Application, retry?: Retry): string |
   const { head, probation, verdict } = application;
   if (verdict !== undefined) return verdictLines(application, retry).join("\n");
   if (probation === undefined) return undefined;
-  const { mode } = head!.probation!;
+  const mode = probationMode(head!.probation!, probation);
   if (mode === "off") return probationLine(application);
   const traffic = probationSummary(application);
   const effect = probation.isFormerBroken

@@ -4,13 +4,15 @@ import { basename } from "node:path";
 import type { Client } from "@dister/client";
 import {
   type Application,
+  jobText,
   type ProcessReport,
   problemsOf,
   type RunningInstance,
+  releaseJobOf,
   scaledCount,
   type Totals,
 } from "@dister/deploy/browser";
-import { commandLine, durationText, numberText } from "@dister/model";
+import { bytesText, commandLine, durationText, numberText } from "@dister/model";
 import { DisterError } from "@dister/types";
 import { readAllLocally, readLocally } from "../service/applications.ts";
 import type { Reply } from "../terminal/output.ts";
@@ -32,6 +34,7 @@ const COLUMNS: readonly Column[] = [
   { title: "Version" },
   { title: "State" },
   { title: "Age", align: "right" },
+  { title: "Memory", align: "right" },
   { title: "Restarts", align: "right" },
   { title: "Last end" },
 ];
@@ -94,6 +97,7 @@ export async function processTable(client: Client, name: string | undefined): Pr
       ...applications.flatMap((application) => probationLine(application) ?? []),
       ...applications.flatMap(({ service, instances }) => addressWarnings(service, instances)),
       ...applications.flatMap(scaleLines),
+      ...applications.flatMap(jobLines),
       ...applications.flatMap(problemsOf).map(({ title, advice }) => `${title}. ${advice}`),
       ...(metadata.stale ? [outage] : []),
     ],
@@ -122,6 +126,7 @@ function processCells({
   role,
   state,
   startedAt,
+  memoryBytes,
   restarts,
   lastEnd,
 }: ProcessReport) {
@@ -135,6 +140,7 @@ function processCells({
     version === "#0" ? undefined : version,
     role ? `${state} (${role})` : state,
     startedAt && ageText(startedAt),
+    memoryBytes && bytesText(memoryBytes),
     restarts,
     end,
   ];
@@ -150,6 +156,11 @@ function noteLines({ service, type, id, processes, overrides }: InstanceProcesse
       ? [`${service} (${type}) on ${id} takes these settings from its command line: ${overrides.join(", ")}`]
       : []),
   ];
+}
+
+function jobLines(application: Application): string[] {
+  const job = releaseJobOf(application);
+  return job?.status === "pending" || job?.status === "running" ? [`${application.service}: ${jobText(job)}`] : [];
 }
 
 function scaleLines({ service, counts }: Application): string[] {

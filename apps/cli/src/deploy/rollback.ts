@@ -1,5 +1,6 @@
 // The commands that store a decision first, and then report who has followed: `rollback`, `scale`, and `reconcile`.
 
+import { userInfo } from "node:os";
 import { resolve } from "node:path";
 import type { Client } from "@dister/client";
 import * as deploy from "@dister/deploy/browser";
@@ -13,13 +14,14 @@ import {
 import { commandLine, shellQuoted } from "@dister/model";
 import { stateFolder } from "../files/state-folder.ts";
 import type { Session } from "../session/session.ts";
-import { isRoot, runAsUserOf, unitsOf } from "../setup/installed-units.ts";
-import { type Installation, unitPaths } from "../setup/run-unit.ts";
+import { isRoot, repeatAsUserOf, stateFolderOf, unitsOf } from "../setup/installed-units.ts";
+import { repeatWithSudo } from "../ssh/sudo.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { type Reply, warn } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
 import { type DecisionFlags, showChanges, watching } from "./change.ts";
 import { changeLines, DRY_RUN, followedReply, shownVersion } from "./change-text.ts";
+import { rollBackHosts } from "./rollback-everywhere.ts";
 
 export interface RollbackFlags extends DecisionFlags, Pick<Destination, "to"> {
   readonly local?: boolean;
@@ -30,9 +32,6 @@ export interface ReconcileFlags extends DecisionFlags {
   readonly take?: string;
   readonly takeCluster?: boolean;
 }
-
-/** Is set once root has become the user of the units. Without it, units of root would start the command again and again. */
-const AS_USER = "DISTER_AS_USER";
 
 type RollbackRequest = RollbackFlags & Destination & { readonly service: string };
 
@@ -46,14 +45,23 @@ export async function rollBack(client: Client, request: RollbackRequest, session
 
 /** Root leaves this to the user of the installed units, because that user controls the saved versions and their folders. */
 export async function rollBackLocally(request: RollbackRequest, session: Session): Promise<void> {
-  const units = isRoot() && !session.io.env[AS_USER] ? unitsOf(request.service) : [];
-  const foldersOf = (own: readonly Installation[]) =>
-    request.stateDir?.map((folder) => resolve(folder)) ?? [
-      ...new Set(own.map((unit) => unit.stateDir ?? unitPaths(unit).state)),
-    ];
-  if (units.length === 0) return await session.local(() => rollBackOwnStates(request, session));
   const { service, release, to, message, dryRun, showValues } = request;
-  const { stdout, stderr, env } = session.io;
+  const { io } = session;
+  const hosts = await session.hosts();
+  if (hosts.length > 0) return await session.local(() => rollBackHosts(hosts, request, io));
+  const units = unitsOf(service);
+  const foldersOf = (user: string): readonly string[] =>
+    request.stateDir?.map((folder) => resolve(folder)) ?? [
+      ...new Set(units.filter((unit) => unit.user === user).map(stateFolderOf)),
+    ];
+  const users = [...new Set(units.map(({ user }) => user))];
+  const self = users.length === 0 ? "" : userInfo().username;
+  const rollBackOwn = async (): Promise<number> => {
+    const stateDir = foldersOf(self);
+    const reply = await rollBackOwnStates(stateDir.length > 0 ? { ...request, stateDir } : request, session);
+    session.show(reply);
+    return reply.exitCode ?? EXIT.done;
+  };
   const options = [
     ...(to === undefined ? [] : [`--to=${to}`]),
     ...(message === undefined ? [] : [`--message=${message}`]),
@@ -61,24 +69,19 @@ export async function rollBackLocally(request: RollbackRequest, session: Session
     ...(showValues ? ["--show-values"] : []),
     ...(session.json ? ["--json"] : []),
   ];
-  const streams = { stdout, stderr, env, onSignal: session.io.onSignal.bind(session.io) };
-  await session.run(async () => {
+  const rollBackAs = (user: string): Promise<number> => {
+    const folders = foldersOf(user).map((folder) => `--state-dir=${folder}`);
+    const args = ["rollback", "--local", ...options, ...folders, "--", service, ...(release ? [release] : [])];
+    // SUDO_USER names the author of the rollback.
+    const job = { args, env: { SUDO_USER: io.env["SUDO_USER"] ?? "root" } };
+    return repeatAsUserOf(units.find((unit) => unit.user === user)!, job, io);
+  };
+  await session.stream(async () => {
+    const isOwn = users.length === 0 || (!isRoot() && (users.includes(self) || request.stateDir !== undefined));
+    if (isOwn) return await rollBackOwn();
+    if (!isRoot()) return await repeatWithSudo(users.length === 1 ? users[0]! : "root", session);
     let exitCode: number = EXIT.done;
-    for (const user of new Set(units.map((unit) => unit.user))) {
-      const own = units.filter((unit) => unit.user === user);
-      const words = [...options, ...foldersOf(own).map((folder) => `--state-dir=${folder}`), "--", service];
-      const command = [
-        process.execPath,
-        process.argv[1]!,
-        "rollback",
-        "--local",
-        ...words,
-        ...(release ? [release] : []),
-      ];
-      // SUDO_USER names the author of the rollback.
-      const job = { command, env: { [AS_USER]: "1", SUDO_USER: env["SUDO_USER"] ?? "root" } };
-      exitCode = (await runAsUserOf(own[0]!, job, streams)) || exitCode;
-    }
+    for (const user of users) exitCode = (await (user === self ? rollBackOwn() : rollBackAs(user))) || exitCode;
     return exitCode;
   });
 }

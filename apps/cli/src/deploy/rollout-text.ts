@@ -50,8 +50,9 @@ export function stageRows(progress: RolloutProgress): StageRow[] {
   return stages.map((stage, at): StageRow => {
     const title = stageTitle(stage);
     if (stage.instances === undefined) return { title, state: "", detail: "" };
-    if (stage.instances.length === 0) return { title, state: "skipped", detail: "it adds no instance" };
-    const detail = countText(stage.instances.length, "instance");
+    if (stage.instances.length === 0 && stage.step !== "release")
+      return { title, state: "skipped", detail: "it adds no instance" };
+    const detail = stage.step === "release" ? stage.instances.join() : countText(stage.instances.length, "instance");
     if (at < currentStage(rollout) || status === "done") return { title, state: "passed", detail };
     return status === "running" ? { title, ...runningState(progress, stage) } : { title, state: status, detail };
   });
@@ -62,6 +63,10 @@ function runningState(
   { step, instances: names = [] }: Stage,
 ): Omit<StageRow, "title"> {
   const { runId, phase, soakMs, traffic } = rollout;
+  if (step === "release")
+    return names.length === 0
+      ? { state: "", detail: "" }
+      : { state: "running", detail: printable(names.join()), logged: printable(` on ${names.join()}`) };
   const added = countText(names.length, "instance");
   const soaked = `${Math.floor(soakedMs / 1_000)}s`;
   if (phase === "verifying") return { state: phase, detail: added };
@@ -88,7 +93,7 @@ function runningState(
 }
 
 function stageTitle({ step, size }: Stage): string {
-  return step === "fetch" ? step : `${step} (${size})`;
+  return step === "fetch" || step === "release" ? step : `${step} (${size})`;
 }
 
 /** Says in one line how a rollout has ended, or where it is. */
@@ -99,6 +104,8 @@ export function verdictText(service: string, rollout: Rollout): string {
   const word = failure?.isDoubt ? "not deployed" : status;
   if (status !== "done") return [word, failure?.instance, failure?.reason].filter(Boolean).join(": ");
   const switched = new Set(stages.flatMap(({ step, instances = [] }) => (step === "switch" ? instances : [])));
+  if (stage?.step === "release")
+    return `done: ${service} has stored ${versionText(rollout)} untried, after its release command`;
   const took = durationText(Date.parse(updatedAt) - Date.parse(startedAt));
   return `done: ${service} runs ${versionText(rollout)} on ${countText(switched.size, "instance")} (took ${took})`;
 }
@@ -121,8 +128,9 @@ export function outcomeText(
   const effect = `${doubt}No version was stored.${kind === "restart" ? link : ""}`;
   const unconfirmed = `the change may still run on ${returning.join(", ")}. An instance returns to the stored version once it reaches the cluster; check with "dister ps ${service}"`;
   const isOpen = status === "done" || status === "running";
+  const hasFailedUnvisited = failure !== undefined && traffic?.new.requests === 0 && traffic.old.requests === 0;
   const lines = [
-    ...(traffic
+    ...(traffic && !hasFailedUnvisited
       ? [
           ...totalsLines(traffic),
           ...(isOpen ? suspicionLines(traffic) : []),
@@ -130,20 +138,36 @@ export function outcomeText(
           "",
         ]
       : []),
-    ...(failure ? lastOutputLines(failure) : []),
+    // The command of the rollout has already printed the output of the release command.
+    ...(failure && !(following && isReleasing(rollout)) ? lastOutputLines(failure) : []),
     verdictText(service, rollout),
-    ...(isOpen ? [] : [effect]),
+    ...(isOpen ? [] : [effect, ...jobLines(rollout)]),
     ...(failure ? retryLines(failure, retry) : []),
     ...[...warnings, ...(returning.length > 0 ? [unconfirmed] : [])].map((warning) => `warning: ${warning}`),
   ];
   return lines.map(printable).join("\n");
 }
 
+function isReleasing(rollout: Rollout): boolean {
+  return rollout.stages[currentStage(rollout)]?.step === "release";
+}
+
+/** Says what the release command of a rollout that was not stored can have done. */
+function jobLines(rollout: Rollout): string[] {
+  if (!rollout.stages.some(({ step, instances }) => step === "release" && instances !== undefined)) return [];
+  const changed = "The release command may have changed the database.";
+  const goesOn = 'If it has started, it goes on to its end; "dister ps" shows it.';
+  return isReleasing(rollout) && rollout.status !== "failed" ? [changed, goesOn] : [changed];
+}
+
 export function planText({ stages, soakMs }: Plan): string {
   const rows = stages.map((stage) => {
     const { instances = [] } = stage;
     const more = instances.length > IDS_SHOWN ? [`${instances.length - IDS_SHOWN} more`] : [];
-    return [stageTitle(stage), [...instances.slice(0, IDS_SHOWN), ...more].join(", ")];
+    return [
+      stageTitle(stage),
+      stage.step === "release" ? "one of them" : [...instances.slice(0, IDS_SHOWN), ...more].join(", "),
+    ];
   });
   return `${simpleTable(["STAGE", "ADDS"], rows)}\nThe soaks take ${formatDuration(soakMs)} in all.`;
 }

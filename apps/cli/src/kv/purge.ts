@@ -9,13 +9,19 @@ import { printable } from "../terminal/table.ts";
 
 export const PURGE = ["--purge", "Then erase all earlier versions, so that no rollback can return to them"] as const;
 
+export const COPIES_REMAIN =
+  "Copies remain in backups, and for a while in the files of the servers. If a password has leaked, change it.";
+
 /** Erases the earlier versions of keys. */
 export async function purgeKeys(client: Client, keys: readonly string[], write: WriteOptions = {}) {
   const data = await client.kv.purge(keys, write);
-  const erased = `erased ${countText(data.changed, "earlier version")} of ${printable(keys.join(", "))}`;
+  const erased = `erased ${countText(data.changed, "earlier version")} of ${printable(keys.join(", "))} from the history`;
   return {
     data,
-    text: data.changed === 0 ? erased : `${erased}; a rollback to an erased version is no longer possible`,
+    text:
+      data.changed === 0
+        ? erased
+        : `${erased}; a rollback to an erased version is no longer possible\n${COPIES_REMAIN}`,
   };
 }
 

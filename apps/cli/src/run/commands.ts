@@ -2,7 +2,7 @@ import { isIP } from "node:net";
 import { PROCESS_SETTINGS, PROCESS_TYPE, PROCESS_TYPE_RULE, RELEASE_SETTINGS } from "@dister/deploy/browser";
 import { LIMITS, SERVICE_NAME } from "@dister/types";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { readService } from "../deploy/commands.ts";
+import { readService } from "../deploy/service-argument.ts";
 import { addSettings } from "../deploy/setting-options.ts";
 import {
   accumulating,
@@ -17,8 +17,9 @@ import { clientName } from "../session/connection.ts";
 import { examples } from "../session/help.ts";
 import type { CallDefaults, Session } from "../session/session.ts";
 import { addInstallOptions } from "../setup/install-options.ts";
-import { assertNotInPlaceOfUser } from "../setup/installed-units.ts";
+import { assertNotInPlaceOfUser, isRoot } from "../setup/installed-units.ts";
 import { instanceId, type Listen, OWN_ADDRESS, type RunOptions, runRequest } from "../setup/run-request.ts";
+import { repeatWithSudo } from "../ssh/sudo.ts";
 
 const WEIGHT_MAX = 1_000_000;
 
@@ -49,6 +50,8 @@ export function addRun(program: Command, session: Session): void {
       ),
     )
     .action(async (service: string, command: string[], options: RunOptions) => {
+      if (options.uninstall && session.isFromSsh && !isRoot())
+        return session.stream(() => repeatWithSudo("root", session));
       if (options.uninstall) return installer.uninstall({ ...options, service, instance: instanceId(options.name) });
       const request = runRequest(service, command, options);
       if (options.install) return installer.install(request);
@@ -108,7 +111,7 @@ function addInstanceOptions(run: Command): void {
 /** Returns the options for a client that keeps retrying through outages, and logs each problem at most once a minute. */
 function lasting(service: string): CallDefaults {
   const name = clientName(`run:${service}`);
-  return { client: { transport: "websocket", retries: undefined, onError: undefined, name } };
+  return { client: { transport: "websocket", retries: undefined, onError: undefined, name }, isDirect: true };
 }
 
 /**
@@ -137,7 +140,7 @@ function readRanges(text: string, before: readonly string[] = []): string[] {
   throw new InvalidArgumentError("Expected IP addresses or ranges, such as 10.0.0.5,10.1.0.0/16.");
 }
 
-function readTypes(text: string): string[] {
+export function readTypes(text: string): string[] {
   const types = [...new Set(readList(text))];
   if (types.every((type) => PROCESS_TYPE.test(type))) return types;
   throw new InvalidArgumentError(`Expected a process type: ${PROCESS_TYPE_RULE}.`);

@@ -32,6 +32,7 @@ import type { Io } from "../terminal/io.ts";
 import { printable } from "../terminal/table.ts";
 import { openAddress } from "./address.ts";
 import { heldPort, type SystemdPort } from "./held-port.ts";
+import { journalSinks } from "./journal-sinks.ts";
 import { startWatchdog } from "./watchdog.ts";
 
 const PASSED_SIGNALS: readonly NodeJS.Signals[] = ["SIGHUP", "SIGQUIT", "SIGUSR1", "SIGUSR2"];
@@ -83,7 +84,8 @@ export async function supervise(given: RunRequest, { client, urls }: Connection,
   const log = (line: string): void => sinks[1](Buffer.from(`dister: ${printable(line)}\n`));
   const options = launcherOptions(request, io);
   const key = instanceKey(request, urls);
-  const launcher = new SystemLauncher({ ...options, sinks, family: key }, log);
+  const sinksFor = journalSinks(serviceOfProcess(request.service, request.type), sinks, io.env);
+  const launcher = new SystemLauncher({ ...options, sinksFor, family: key }, log);
   if (process.pid === 1) log(FIRST_PROCESS);
   const ending = new AbortController();
   // This timer keeps Node.js running while there is no process and no port. Neither the client nor a signal handler would.
@@ -128,7 +130,7 @@ async function runInstance(
   const { client, keeper, launcher, startId, held, open, signal, log } = lasting;
   const { service, type, overrides, protocol, instance: id, installed, weight } = request;
   const ended = once(signal, "abort").then(() => undefined);
-  const parts = { client, keeper, held, signal, log, isHealthy: () => isHealthy(open) };
+  const parts = { client, keeper, held, signal, log, isHealthy: () => isHealthy(open) && !open.instance?.isOutOfUse };
   const address = await openAddress(request, parts).catch((error: unknown) => {
     if (!signal.aborted) throw error;
   });
@@ -269,7 +271,7 @@ function watchFirstStart(
   };
   const launcher: Launcher = {
     fetch: (proposal, signal) => inner.fetch(proposal, signal),
-    run: (command, proposal, variables) => inner.run(command, proposal, variables),
+    run: (task) => inner.run(task),
     resolveFolder(proposal) {
       try {
         return inner.resolveFolder(proposal);

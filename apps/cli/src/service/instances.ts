@@ -1,10 +1,12 @@
 import type { Client, ModeResult, WriteOptions } from "@dister/client";
-import { formatDuration } from "@dister/model";
+import type { RunningInstance } from "@dister/deploy/browser";
+import { formatDuration, serviceOfProcess } from "@dister/model";
 import type { InstanceMode } from "@dister/types";
 import { writtenAddress } from "@dister/types";
 import { EXIT } from "../terminal/exit-code.ts";
 import { done, type Reply, removed } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
+import { withArrivals } from "./arriving-requests.ts";
 import { servicesIn } from "./services.ts";
 
 /** Registers the instances of a file; other instances of these services remain. */
@@ -45,11 +47,11 @@ export interface SetModeRequest {
 export async function setMode(client: Client, request: SetModeRequest, options: WriteOptions): Promise<Reply> {
   const { name, id, mode, waitMs, minWaitMs } = request;
   const result = await client.services.setMode({ name, id, mode }, { ...options, waitMs, minWaitMs });
-  return propagatedReply(
-    `${id} of ${name} ${result.changed === 0 ? "was already" : "is"} ${MODE_WORDS[mode]}`,
-    result,
-    waitMs,
-  );
+  const fact = `${id} of ${name} ${result.changed === 0 ? "was already" : "is"} ${MODE_WORDS[mode]}`;
+  const reply = propagatedReply(fact, result, waitMs);
+  const isDrained = (one: RunningInstance, service: string) =>
+    one.id === id && serviceOfProcess(service, one.type) === name;
+  return mode === "active" ? reply : await withArrivals(reply, client, { isDrained, waitMs });
 }
 
 /**

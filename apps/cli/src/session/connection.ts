@@ -1,4 +1,4 @@
-import { accessSync, constants, existsSync } from "node:fs";
+import { accessSync, constants, existsSync, readFileSync } from "node:fs";
 import http from "node:http";
 import https from "node:https";
 import { hostname } from "node:os";
@@ -7,6 +7,8 @@ import { localNodeKeyPath } from "@dister/model";
 import { DEFAULT_PORTS, isDisterError, LIMITS } from "@dister/types";
 import { lightFetch } from "@dister/types/system";
 import { InvalidArgumentError } from "commander";
+import type { Tunnel } from "../ssh/tunnel.ts";
+import { usageError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
 import { splitList } from "./arguments.ts";
 
@@ -14,6 +16,8 @@ import { splitList } from "./arguments.ts";
 export interface GlobalOptions {
   readonly json?: boolean;
   readonly api?: readonly string[];
+  readonly ssh?: readonly string[];
+  readonly fromSsh?: boolean;
   readonly timeout?: number;
   readonly requestId?: string;
 }
@@ -23,10 +27,13 @@ export interface Connection {
   readonly client: Client;
   readonly urls: readonly string[];
   readonly write: WriteOptions;
+  /** Present if the client goes through SSH. */
+  readonly tunnel?: Tunnel | undefined;
 }
 
-const LOCAL_URL = `http://127.0.0.1:${DEFAULT_PORTS.api}`;
-const ROOT_TOKEN_PATH = "/etc/dister/root.token";
+export const LOCAL_URL = `http://127.0.0.1:${DEFAULT_PORTS.api}`;
+/** Where `dister init` and `dister join` save the token of root on a server. */
+const ROOT_TOKEN_PATHS = ["/etc/dister/root.token", "/etc/dister/server.token"];
 const TOKEN_VARIABLE = /^DISTER_TOKEN(?:_FILE)?$/;
 /**
  * Matches the environment variables that contain credentials of dister. That includes a node's secrets, such as `DISTER_SECRET`,
@@ -53,33 +60,58 @@ export function apiUrls(options: GlobalOptions, io: Io): readonly string[] {
 }
 
 export function connect(
-  options: GlobalOptions & Pick<Io, "env"> & { readonly warn?: ((message: string) => void) | undefined },
+  options: GlobalOptions &
+    Pick<Io, "env"> &
+    Pick<Connection, "tunnel"> & { readonly warn?: ((message: string) => void) | undefined },
   urls: readonly string[],
   overrides: ClientOptions = {},
 ): Connection {
-  const { timeout: timeoutMs, requestId, env, warn } = options;
+  const { timeout: timeoutMs, requestId, env, warn, tunnel } = options;
   const onError = (error: Error) => isDisterError(error) && "fallback" in error.details && warn?.(error.message);
   // Use HTTP, because most commands make one call, for which a WebSocket is slower. `onError` prints only notices of a fallback,
   // because commands report outages themselves.
   const defaults = { transport: "http", retries: ROUNDS * urls.length - 1, onError } as const;
-  const fetch = lightFetch((url, request) => (url.startsWith("https:") ? https : http).request(url, request));
-  const platform = { env: withRootToken(env, urls), fetch, ...(warn && { warn }) };
+  const fetch = lightFetch((url, request) =>
+    (url.startsWith("https:") ? https : http).request(url, { ...request, agent: tunnel }),
+  );
+  // The relay verifies its node, so no file of this machine applies at the other end of a tunnel.
+  const tunneled = tunnel && {
+    env: { DISTER_TOKEN: tunnel.token },
+    socketAgent: tunnel,
+    localTrustFile: () => undefined,
+  };
+  const platform = { env: withRootToken(env, urls), fetch, ...(warn && { warn }), ...tunneled };
   const client = connectClient({ urls, timeoutMs, ...defaults, ...overrides }, platform);
-  return { client, urls, write: requestId === undefined ? {} : { requestId } };
+  return { client, urls, tunnel, write: requestId === undefined ? {} : { requestId } };
+}
+
+/** Returns the token with which this user would call these addresses, or an empty text. */
+export function ownToken(env: Io["env"], urls: readonly string[]): string {
+  const { DISTER_TOKEN_FILE: path, DISTER_TOKEN: token = "" } = withRootToken(env, urls);
+  try {
+    return path ? readFileSync(path, "utf8").trim() : token;
+  } catch (error) {
+    throw usageError(`cannot read DISTER_TOKEN_FILE, ${path}: ${(error as NodeJS.ErrnoException).code}`);
+  }
 }
 
 /**
- * Adds the root token that `dister init` has saved on this machine, unless the user has set a token variable, even an empty one.
+ * Adds the token that root has on a server, unless the user has set a token variable, even an empty one.
  * The token is used only if this user can read it, and only for the installed node, which the client verifies by its key.
  */
 function withRootToken(env: Io["env"], urls: readonly string[]): Io["env"] {
   const isSet = Object.entries(env).some(([name, value]) => TOKEN_VARIABLE.test(name) && value !== undefined);
   if (isSet || urls.join() !== LOCAL_URL || !existsSync(localNodeKeyPath(DEFAULT_PORTS.api))) return env;
+  const path = ROOT_TOKEN_PATHS.find(isReadable);
+  return path === undefined ? env : { ...env, DISTER_TOKEN_FILE: path };
+}
+
+function isReadable(path: string): boolean {
   try {
-    accessSync(ROOT_TOKEN_PATH, constants.R_OK);
-    return { ...env, DISTER_TOKEN_FILE: ROOT_TOKEN_PATH };
+    accessSync(path, constants.R_OK);
+    return true;
   } catch {
-    return env;
+    return false;
   }
 }
 

@@ -1,4 +1,4 @@
-import type { ClientOptions, Watched } from "@dister/client";
+import type { Client, ClientOptions, Watched } from "@dister/client";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
 import type { Connection } from "./connection.ts";
@@ -8,6 +8,8 @@ export interface CallDefaults {
   /** Time limit of a call in milliseconds, unless `--timeout` sets it. */
   readonly timeout?: number;
   readonly client?: ClientOptions;
+  /** If true, the command never goes through SSH. */
+  readonly isDirect?: boolean;
 }
 
 /** The options of `dister up`. */
@@ -32,6 +34,16 @@ export interface Session {
   readonly argv: readonly string[];
   /** True with `--json`. */
   readonly json: boolean;
+  /** True if another dister has started this one through SSH. */
+  readonly isFromSsh: boolean;
+  /** Returns the dister.yaml of the command, if it has one. */
+  project(): Promise<Project | undefined>;
+  /** Returns the hosts that the command is to reach by SSH. Without any, it uses this machine, or `--api`. */
+  hosts(): Promise<readonly string[]>;
+  /** Returns the result of some calls, and closes their client. */
+  call<T>(work: (client: Client) => Promise<T>): Promise<T>;
+  /** Like `run`, for a command that needs no client. */
+  stream(work: () => Promise<number>): Promise<void>;
   /** Runs a read and prints the result. */
   read(work: (connection: Connection) => Promise<Reply>): Promise<void>;
   /** Runs a write and prints the result. */
@@ -49,4 +61,15 @@ export interface Session {
   /** Returns the path of the script of `disterd`. */
   daemonScript(): string;
   show(reply: Reply): void;
+}
+
+/** The dister.yaml beside which a command runs. */
+export interface Project {
+  /** The path of the file, or `-` for standard input. */
+  readonly path: string;
+  readonly text: string;
+  readonly service: string | undefined;
+  readonly hosts: readonly string[];
+  /** Why root must not use this file unasked. It then has neither a service nor hosts. */
+  readonly distrust?: string | undefined;
 }

@@ -4,11 +4,12 @@
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { closeSync, readdirSync, readFileSync } from "node:fs";
+import { closeSync, fchownSync, readdirSync, readFileSync } from "node:fs";
 import { Socket } from "node:net";
 import { createInterface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
 import { pipeline } from "node:stream/promises";
+import { shellQuoted } from "@dister/model";
 import { codeOfSignal, StartError, startTree } from "@dister/supervisor/processes";
 import { type Input, type Io, type Output, PASSED_SIGNALS } from "../terminal/io.ts";
 import { printable } from "../terminal/table.ts";
@@ -25,8 +26,8 @@ export interface UserCommand {
   readonly command: readonly string[];
   /** The command gets these variables, and `HOME`, `USER`, `LOGNAME`, and `PATH` unless they are among them. */
   readonly env?: Readonly<Record<string, string>>;
-  /** The working folder. The command runs in `/` without one, and if the user cannot enter the folder. */
-  readonly cwd?: string;
+  /** True if the standard streams of the helper are a terminal that was made for the command. */
+  readonly hasTerminal?: boolean;
 }
 
 export interface UserStreams extends Pick<Io, "stdout" | "stderr" | "outputLost"> {
@@ -83,6 +84,37 @@ export async function runAsUser(job: UserCommand, streams: UserStreams): Promise
   }
 }
 
+/**
+ * Like {@link runAsUser}, for a person at a terminal. `script` of util-linux makes a second terminal for the command, and copies
+ * between the two. So the user can neither type into root's terminal, nor read from it later. Returns undefined without `script`.
+ */
+export async function runOnTerminal(
+  job: UserCommand,
+  io: Pick<Io, "onSignal" | "stderr">,
+): Promise<number | undefined> {
+  const line = `exec ${[process.execPath, process.argv[1]!, HELPER_ARGUMENT].map(shellQuoted).join(" ")}`;
+  const copier = spawn("script", ["--quiet", "--return", "--command", line, "/dev/null"], {
+    env: { PATH: DEFAULT_PATH, SHELL: "/bin/sh" },
+    cwd: "/",
+    stdio: ["inherit", "inherit", "inherit", "pipe"],
+  });
+  if (copier.pid === undefined) {
+    await once(copier, "error");
+    io.stderr.write("warning: the command gets no terminal, because the program script of util-linux is missing\n");
+    return undefined;
+  }
+  const channel = copier.stdio[CHANNEL] as Socket;
+  const endListening = io.onSignal(() => copier.kill(), PASSED_SIGNALS);
+  try {
+    channel.on("error", () => {}).write(`${JSON.stringify({ ...job, hasTerminal: true })}\n`);
+    const [code, endingSignal] = await once(copier, "exit");
+    return (code as number | null) ?? codeOfSignal(endingSignal);
+  } finally {
+    endListening();
+    channel.destroy();
+  }
+}
+
 /** The main function of the helper that {@link runAsUser} starts. Returns the exit code. */
 export async function becomeUser(): Promise<number> {
   closeInheritedDescriptors();
@@ -92,6 +124,8 @@ export async function becomeUser(): Promise<number> {
   const [line] = await once(lines, "line");
   const job = JSON.parse(line) as UserCommand;
   const { name, uid, gid } = job.account;
+  // Programs such as tmux and gpg open their terminal again by its name.
+  if (job.hasTerminal) fchownSync(0, uid, -1);
   // Called by root, these functions set the real, the effective, and the saved id, so there is no way back.
   (process as unknown as { initgroups(user: string, group: number): void }).initgroups(name, gid);
   process.setgid!(gid);
@@ -107,22 +141,18 @@ export async function becomeUser(): Promise<number> {
   }
 }
 
-async function runCommand({ account, command, env, cwd = "/" }: UserCommand, abandoned: Promise<unknown>) {
+async function runCommand({ account, command, env, hasTerminal }: UserCommand, abandoned: Promise<unknown>) {
   const { name, home } = account;
-  try {
-    process.chdir(cwd);
-  } catch {
-    process.stderr.write(`note: the command runs in /, because the user ${name} cannot enter ${cwd}\n`);
-  }
   const variables = { HOME: home, USER: name, LOGNAME: name, PATH: DEFAULT_PATH, ...env };
-  const starting = startTree(command, { env: variables, stdin: "inherit", output: "capture", graceMs: GRACE_MS });
+  const output = hasTerminal ? {} : ({ output: "capture" } as const);
+  const starting = startTree(command, { env: variables, stdin: "inherit", ...output, graceMs: GRACE_MS });
   const pass = (signal: NodeJS.Signals): void => void starting.then((tree) => tree.signal(signal)).catch(() => {});
   for (const signal of PASSED_SIGNALS) process.on(signal, pass);
   const tree = await starting;
   const targets: Writable[] = [process.stdout, process.stderr];
-  const copies = tree.outputs.map((output, at) => {
-    (output as Socket).ref();
-    return pipeline(output, targets[at]!, { end: false }).catch(() => {});
+  const copies = tree.outputs.map((stream, at) => {
+    (stream as Socket).ref();
+    return pipeline(stream, targets[at]!, { end: false }).catch(() => {});
   });
   await Promise.race([tree.exited, abandoned]);
   const code = await tree.stop();

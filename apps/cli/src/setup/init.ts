@@ -6,6 +6,7 @@ import {
   createKey,
   fingerprintOf,
   type JoinToken,
+  newNodeToken,
   parseJoinToken,
   useInvitation,
 } from "@dister/certificates";
@@ -86,7 +87,7 @@ async function writeSecrets(machine: Machine, group: string): Promise<void> {
   const randomSecret = (): string => randomBytes(32).toString("base64url");
   const secrets = (await machine.ensure(paths.secret, randomSecret)).split("\n").flatMap((line) => line.trim() || []);
   await machine.ensure(paths.clientSecret, randomSecret);
-  await machine.ensure(paths.nodeToken, () => newTokenSecret(systemRng));
+  await machine.ensure(paths.nodeToken, newNodeToken);
   const root = await machine.ensure(paths.rootToken, () => newTokenSecret(systemRng));
   if (tokenIdOf(root) === undefined) throw setupError(`${paths.rootToken} does not contain a token: remove that file`);
   await machine.write(paths.firstToken, `${tokenIdOf(root)} ${hash("sha256", root)}`);

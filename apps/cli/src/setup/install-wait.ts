@@ -2,10 +2,11 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@dister/client";
-import { readApplication } from "@dister/deploy/browser";
+import { awaitsJob, isOutage, jobText, readApplication, releaseJobOf } from "@dister/deploy/browser";
 import { serviceOfProcess, WEB } from "@dister/model";
 import type { StartHint } from "@dister/supervisor/reports";
 import { hintLines, outputLines } from "../terminal/hint-lines.ts";
+import { JobLines } from "../terminal/job-lines.ts";
 import { printable } from "../terminal/table.ts";
 import { isInUnit } from "./linux-process.ts";
 import { setupError } from "./machine.ts";
@@ -39,7 +40,37 @@ interface WaitParts {
 const STEADY_MS = 2_000;
 /** The installation stops waiting once the program, or `dister run` itself, has been restarted this many times. */
 const RESTARTS_MAX = 2;
+/** For how long no machine may be known to run a release command that is awaited. */
+const SILENT_MS = 45_000;
 const POLL_MS = 250;
+
+/**
+ * Shows the release command for which the current version waits, wherever it runs.
+ * @throws DisterError `DISTER_ERR_CONFIG` unless it succeeds.
+ */
+export async function waitForRelease(service: string, { client, limitMs, report }: WaitParts): Promise<void> {
+  const lines = new JobLines();
+  const startMs = performance.now();
+  let shown = "";
+  for (let knownMs = startMs; ; await sleep(POLL_MS)) {
+    const application = await readApplication(client, service).catch((error: unknown) =>
+      isOutage(error) ? undefined : Promise.reject(error),
+    );
+    const job = application && releaseJobOf(application);
+    const text = job === undefined ? "the release command has not run" : jobText(job);
+    for (const line of job === undefined ? [] : lines.next(job)) report(line);
+    if (job !== undefined && job.status !== "unknown" && text !== shown) report(printable(text));
+    shown = text;
+    if (application?.isHeld === false) return;
+    const nowMs = performance.now();
+    if (job?.status === "running") knownMs = nowMs;
+    const mayGoOn = application === undefined || job?.status === "unknown" || awaitsJob(application);
+    if (mayGoOn && nowMs - knownMs < SILENT_MS && nowMs - startMs < limitMs) continue;
+    const help =
+      "The database may have changed. The units stay installed. Mend the cause, and then deploy, or repeat this command";
+    throw setupError(`${printable(`${service} does not start, because ${text}`)}.\n${help}`);
+  }
+}
 
 /** @throws DisterError `DISTER_ERR_CONFIG` with the reason why the instance is not healthy. */
 export async function waitForUnit(

@@ -2,7 +2,15 @@
 
 import { isIP } from "node:net";
 import { dirname, resolve } from "node:path";
-import { deploy, readApplication, type Settings, timeLimitsOf, type Version } from "@dister/deploy";
+import {
+  DEFAULT_RELEASE_TIMEOUT_MS,
+  deploy,
+  readApplication,
+  retryReleaseCommand,
+  type Settings,
+  timeLimitsOf,
+  type Version,
+} from "@dister/deploy";
 import { commandLine, durationText, isLoopback, serviceOfProcess, WEB } from "@dister/model";
 import { keyFiles, SYSTEM_KEY_FOLDER } from "@dister/secrets";
 import { isDisterError } from "@dister/types";
@@ -13,7 +21,8 @@ import type { Reply } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
 import type { Account } from "./as-user.ts";
 import { fixedPart, type InstallPlan, planInstall } from "./install-plan.ts";
-import { waitForUnit } from "./install-wait.ts";
+import { waitForRelease, waitForUnit } from "./install-wait.ts";
+import { lastingPath } from "./lasting-path.ts";
 import { assertUsable, currentFolder } from "./linux-process.ts";
 import { listenFailure, setupError } from "./machine.ts";
 import { fixedAddresses, LOOPBACK, OWN_ADDRESS, type RunRequest } from "./run-request.ts";
@@ -155,7 +164,7 @@ async function storeSettings(tokens: TokenSources, service: string, settings: Se
     if (!isDenied(error)) throw error;
     throw setupError(
       `${service} has no stored settings, and the token of this machine may not store them; no unit was written.\n` +
-        "First run this command on the machine that has the root token, or deploy a dister.yaml.",
+        "First run this command on a server, or deploy a dister.yaml.",
     );
   }
 }
@@ -238,8 +247,9 @@ function unitOf(type: string, { request, plan, account, heldHosts }: Checked, io
     ...(stateDir ? [`--state-dir=${stateDir}`] : []),
     "--installed",
   ];
+  const node = lastingPath("node", process.execPath, io);
   // sudo replaces the PATH, which can then lack the folder of `node` and `npm`.
-  const folders = new Set([...(io.env["PATH"]?.split(":") ?? []), dirname(process.execPath)]);
+  const folders = new Set([...(io.env["PATH"]?.split(":") ?? []), dirname(node)]);
   const insecure = io.env["DISTER_INSECURE"];
   return {
     service,
@@ -251,7 +261,7 @@ function unitOf(type: string, { request, plan, account, heldHosts }: Checked, io
     caFile: absolute(io.env["DISTER_CA_FILE"]),
     baseDir,
     stateDir,
-    command: [process.execPath, process.argv[1]!, "run", service, ...options],
+    command: [node, process.argv[1]!, "run", service, ...options],
     environment: { PATH: [...folders].join(":"), ...(insecure && { DISTER_INSECURE: insecure }) },
     port: isListener ? listen?.port : undefined,
     heldHosts: isListener ? heldHosts : undefined,
@@ -269,10 +279,15 @@ async function awaitUnits(
     machine.report(`warning: ${limit}. To give ${type} more time, set TimeoutStopSec with systemctl edit`);
   }
   const { stageTimeoutMs, fetchTimeoutMs } = timeLimitsOf(settings, {});
-  const limitMs = REGISTER_MS + stageTimeoutMs + (settings.fetch === undefined ? 0 : fetchTimeoutMs);
-  machine.report(`waiting up to ${durationText(limitMs)} for ${instance} to pass its checks`);
   await using client = tokens.connect(secret);
+  // The units have their keys by now, the lack of which may have failed the last attempt.
+  if (await retryReleaseCommand(client, service)) machine.report("trying the release command again");
+  const { isHeld } = await readApplication(client, service);
+  const releaseMs = isHeld ? (settings.releaseTimeout ?? DEFAULT_RELEASE_TIMEOUT_MS) : 0;
+  const limitMs = REGISTER_MS + stageTimeoutMs + releaseMs + (settings.fetch === undefined ? 0 : fetchTimeoutMs);
+  machine.report(`waiting up to ${durationText(limitMs)} for ${instance} to pass its checks`);
   const parts = { client, system, limitMs, report: (line: string) => machine.report(line) };
+  if (isHeld) await waitForRelease(service, parts);
   const results = await Promise.allSettled(units.map((unit) => waitForUnit(unit, parts)));
   const failures = results.flatMap((result) => (result.status === "rejected" ? (result.reason as Error).message : []));
   if (failures.length > 0) throw setupError(failures.join("\n"));
@@ -281,7 +296,7 @@ async function awaitUnits(
   const lines = units.map((unit, at) => {
     const state = states[at] === "passing" ? "is passing" : "has no process to run yet";
     const name = serviceOfProcess(service, unit.process!);
-    return `${name} ${state} on ${instance}, as the user ${account.name}. Its log: journalctl -u ${unitName(unit)}`;
+    return `${name} ${state} on ${instance}, as the user ${account.name}. Its log: ${commandLine("logs", service)}`;
   });
   if (!states.includes("passing")) lines.push(`Deploy it with: ${commandLine("deploy", service)} RELEASE`);
   const files = units.map((unit) => `${unitName(unit)}.service`);

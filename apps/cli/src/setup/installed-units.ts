@@ -4,9 +4,10 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { onDisk } from "@dister/types/system";
 import { exists, readText } from "../files/files.ts";
-import { refused } from "../terminal/failure.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { CommandError, refused } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
-import { runAsUser, type UserCommand, type UserStreams } from "./as-user.ts";
+import { runAsUser, runOnTerminal } from "./as-user.ts";
 import { type Installation, readInstallation, UNIT_FOLDER, unitPaths } from "./run-unit.ts";
 import { System } from "./system.ts";
 
@@ -43,18 +44,42 @@ export function assertNotInPlaceOfUser(service: string): void {
   );
 }
 
-/** Runs a command as the user of a unit, with the unit's `PATH`, and returns its exit code. This process must be root's. */
-export async function runAsUserOf(
+export function notInstalled(service: string, types?: readonly string[]): CommandError {
+  const subject = types === undefined ? service : `the process type ${types.join(" or ")} of ${service}`;
+  const message = `${subject} is not installed on this machine. To reach other machines, add --ssh, or hosts to dister.yaml`;
+  return new CommandError("DISTER_ERR_SERVICE_NOT_FOUND", message, EXIT.notFound);
+}
+
+export function stateFolderOf(unit: Installation): string {
+  return unit.stateDir ?? unitPaths(unit).state;
+}
+
+/**
+ * Runs dister as the user of a unit, with the unit's `PATH`, and returns its exit code. This process must be root's.
+ * @param job.isInteractive - if true, it gets the input of this process, and a terminal of its own if this process has one.
+ */
+export async function repeatAsUserOf(
   unit: Installation,
-  job: Omit<UserCommand, "account">,
-  io: UserStreams & Pick<Io, "env">,
+  job: {
+    readonly args: readonly string[];
+    readonly env: Readonly<Record<string, string>>;
+    readonly isInteractive?: boolean;
+  },
+  io: Io,
 ): Promise<number> {
   const account = await new System(io.env).account(unit.user);
   if (account === undefined) throw refused(`the user ${unit.user} of ${unit.service} no longer exists`);
-  const path = unit.environment?.["PATH"];
-  const language = io.env["LANG"];
-  const env = { ...(path && { PATH: path }), ...(language && { LANG: language }), ...job.env };
-  return await runAsUser({ ...job, account, env }, io);
+  const passed = { PATH: unit.environment?.["PATH"], LANG: io.env["LANG"], TERM: io.env["TERM"] };
+  const env = {
+    ...Object.fromEntries(Object.entries(passed).filter((pair): pair is [string, string] => Boolean(pair[1]))),
+    ...job.env,
+  };
+  const command = { account, env, command: [process.execPath, process.argv[1]!, ...job.args] };
+  const { stdout, stderr, outputLost } = io;
+  const streams = { stdout, stderr, ...(outputLost && { outputLost }), onSignal: io.onSignal.bind(io) };
+  if (!job.isInteractive) return await runAsUser(command, streams);
+  const exitCode = io.stdin.isTTY && stdout.isTTY ? await runOnTerminal(command, io) : undefined;
+  return exitCode ?? (await runAsUser(command, { ...streams, stdin: io.stdin }));
 }
 
 /** Returns the variables with which a unit reaches its cluster. They contain the token of the unit, and never that of root. */

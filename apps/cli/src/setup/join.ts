@@ -3,13 +3,14 @@ import {
   fetchAuthority,
   fingerprintOf,
   type JoinToken,
+  newNodeToken,
   parseJoinToken,
   requestCertificate,
   saveCredentials,
   useInvitation,
 } from "@dister/certificates";
-import { DisterError, isDisterError, newTokenSecret, type RoleName, tokenIdOf } from "@dister/types";
-import { systemRng } from "@dister/types/system";
+import { DisterError, isDisterError, ROLE, type RoleName, tokenIdOf } from "@dister/types";
+import { TWO_SERVERS } from "../cluster/cluster.ts";
 import { exists, readText } from "../files/files.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
@@ -32,7 +33,7 @@ export const JOINED_MIN_NODE = 3;
 export async function join(options: JoinOptions, io: Io, script: string): Promise<Reply> {
   const token = parseJoinToken(options.token);
   const { config, paths } = new Machine(options, io);
-  const nodeToken = exists(paths.nodeToken) ? readText(paths.nodeToken).trim() : newTokenSecret(systemRng);
+  const nodeToken = exists(paths.nodeToken) ? readText(paths.nodeToken).trim() : newNodeToken();
   // End a generated name with a part of the node's token id, and not with the host name, which machines from one image can share.
   // The token id stays the same when a join is repeated.
   const generated = token.prefix && (config?.Name ?? token.prefix + tokenIdOf(nodeToken)?.slice(-8).toLowerCase());
@@ -53,9 +54,21 @@ export async function join(options: JoinOptions, io: Io, script: string): Promis
     );
   await service.start();
   if (!(await hasValidToken(machine, service))) throw setupError(`${name} was removed from its cluster\n${startOver}`);
+  if (role === "server" && !exists(paths.rootToken)) await makeAdministrator(machine, service);
   const variables = machine.clientVariables.join(" ");
   if (variables !== "") machine.report(`programs that use this node need: export ${variables}`);
   return { data: { name, role, url: `https://${machine.api}` }, text: `${name} has joined as a ${role}` };
+}
+
+/** Gives root a token with all rights, so that the cluster can be managed while its first server is dead. */
+async function makeAdministrator(machine: Machine, service: Service): Promise<void> {
+  const { serverToken, nodeToken } = machine.paths;
+  await using node = service.connect(readText(nodeToken).trim());
+  const { secret } = await node.tokens.forServer();
+  await machine.write(serverToken, secret);
+  await using admin = service.connect(secret);
+  const servers = (await admin.nodes.list()).filter(({ role }) => role === ROLE.server);
+  if (servers.length === 2) machine.report(`warning: ${TWO_SERVERS}`);
 }
 
 /** Returns true if the cluster accepts the token that this machine's node has stored. */

@@ -74,7 +74,7 @@ export class RunService {
     this.machine = new Machine({ basePort: DEFAULT_PORTS.raft }, io);
     this.earlier = readEarlier(name);
 
-    const { ca, rootToken } = this.machine.paths;
+    const { ca, rootToken, serverToken } = this.machine.paths;
     // Use `machine.api` only if the CA file exists, which shows that `init` or `join` set up the node. `machine.api` throws for a
     // configuration that was written by hand.
     const localUrl = exists(ca) ? `http://${this.machine.api}` : undefined;
@@ -87,7 +87,9 @@ export class RunService {
     this.tokens = {
       given: tokenFile ? readText(tokenFile).trim() : io.env["DISTER_TOKEN"] || undefined,
       // Use the root token only for the local node, because any other address may belong to another cluster.
-      root: this.urls.every((url) => url.replace(/^https:/, "http:") === localUrl) ? readSecret(rootToken) : undefined,
+      root: this.urls.every((url) => url.replace(/^https:/, "http:") === localUrl)
+        ? (readSecret(rootToken) ?? readSecret(serverToken))
+        : undefined,
       stored: withSecret(stored, readSecret(this.#tokenPath)),
       connect: (token) => connect({ ...globals, env: io.env }, this.urls, { token }).client,
     };

@@ -18,7 +18,7 @@ export interface UnitToken {
 export interface TokenSources {
   /** The token that the user has passed with `--stdin`, `DISTER_TOKEN_FILE`, or `DISTER_TOKEN`. */
   readonly given?: string | undefined;
-  /** The token with all rights that `dister init` wrote. */
+  /** The token with all rights that root has on a server. */
   readonly root?: string | undefined;
   /** The token that an earlier `--install` stored for the same systemd unit. */
   readonly stored?: UnitToken | undefined;
@@ -85,7 +85,7 @@ function selfIfValid(client: Client) {
 
 export function noToken(problem: string, { service }: { readonly service: string }): CommandError {
   const lines = [
-    `${problem}; nothing was changed. Create a token on the machine that has the root token:`,
+    `${problem}; nothing was changed. Create a token as root on a server:`,
     `  dister token create NAME --run ${service}`,
     "Add --with-keys if the service has sealed values. Then repeat this command with --stdin, and paste the line.",
   ];

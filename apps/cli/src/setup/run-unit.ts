@@ -89,6 +89,11 @@ export function unitPaths(name: UnitName) {
   };
 }
 
+/** Returns where the user of a running unit finds its copy of a credential. */
+export function credentialPath(name: UnitName, variable: string): string {
+  return `/run/credentials/${unitName(name)}.service/${variable}`;
+}
+
 /**
  * Reads what `--install` has recorded in the text of a systemd unit. Returns undefined for a unit that `--install` did not write.
  */
@@ -114,7 +119,7 @@ export function runUnitText(installation: Installation & { readonly command: rea
     ...Object.entries(environment).map(([variable, value]) => `Environment=${quoted(`${variable}=${value}`)}`),
     ...Object.entries(credentials).flatMap(([variable, path]) => [
       `LoadCredential=${variable}:${literal(path)}`,
-      `Environment=${variable}=/run/credentials/${name}.service/${variable}`,
+      `Environment=${variable}=${credentialPath(installation, variable)}`,
     ]),
     ...(port !== undefined && port < 1_024 ? ["AmbientCapabilities=CAP_NET_BIND_SERVICE"] : []),
   ];

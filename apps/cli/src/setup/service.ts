@@ -6,6 +6,7 @@ import { onDisk } from "@dister/types/system";
 import { exists } from "../files/files.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Account } from "./as-user.ts";
+import { lastingPath } from "./lasting-path.ts";
 import { processesWith } from "./linux-process.ts";
 import { type Machine, setupError } from "./machine.ts";
 import { hasSystemd, System } from "./system.ts";
@@ -63,7 +64,9 @@ export class Service {
    */
   async start(): Promise<void> {
     const machine = this.#machine;
-    const command = [process.execPath, ...DAEMON_SETTINGS.nodeFlags, this.#script, "--cfg", machine.paths.config];
+    const node = lastingPath("node", process.execPath, this.#system);
+    const script = lastingPath("disterd", this.#script, this.#system);
+    const command = [node, ...DAEMON_SETTINGS.nodeFlags, script, "--cfg", machine.paths.config];
     await machine.publishNodeKey();
     if (machine.isSystem && exists("/etc/systemd/system") && !exists(UNIT_PATH)) {
       const version = this.#hasSystemd ? await this.#system.systemdVersion() : undefined;

@@ -14,7 +14,7 @@ export const EXIT = Object.freeze({
   unknown: 5,
   /** `status`: the cluster has no leader, or the node is not ready for another reason. */
   noLeader: 6,
-  /** `service drain`: done, but not acknowledged by all nodes and callers in time. */
+  /** A drain is done, but was not acknowledged by all nodes and callers in time, or requests still arrive. */
   notPropagated: 7,
   /** A condition is false: nothing was written, or `txn` ran its `else` list. Or another owner holds the lock. */
   conflict: 8,
@@ -29,7 +29,7 @@ export const EXIT = Object.freeze({
   rolloutAborted: 11,
   /** `migrate`: some keys were refused. All other keys were copied, unless `--dry-run` was given. */
   incomplete: 12,
-  /** `status`: the node is ready, but reports a problem, such as a second cluster. `reconcile`: a machine disagrees. `--wait`: an alarm. */
+  /** `status`: the node is ready, but there is a problem, such as a dead member. `reconcile`: a machine disagrees. `--wait`: an alarm. */
   problem: 13,
   /** `rollback`, `scale`, `reconcile`, `--force`: the decision is stored, but an instance has not followed it. */
   notFollowed: 14,

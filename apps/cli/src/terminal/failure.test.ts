@@ -30,8 +30,9 @@ it.each([
   new DisterError("DISTER_ERR_TOKEN", { got: "none", isAnonymous: true }),
   new DisterError("DISTER_ERR_TOKEN", { got: "none from another machine", isAnonymous: true }),
   new DisterError("DISTER_ERR_DENIED", { caller: "the role anonymous", need: "the right observe", isAnonymous: true }),
-])("a command without a token is told where the root token is after: $message", (error) => {
-  expect(textOf(error)).toMatch(/\nSet DISTER_TOKEN_FILE .* \/etc\/dister\/root\.token on the first server/);
+])("a command without a token is told to use sudo, and nothing of a header, after: $message", (error) => {
+  expect(textOf(error)).toMatch(/\nOn a server, repeat the command with sudo. Elsewhere, set DISTER_TOKEN_FILE/);
+  expect(textOf(error)).not.toContain("header");
 });
 
 it("a command with a wrong token is told only where its token comes from", () => {

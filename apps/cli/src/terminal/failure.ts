@@ -1,7 +1,8 @@
+import { existsSync } from "node:fs";
 import { ReplyError } from "@dister/client";
-import { isEnvironment, isLoopback } from "@dister/model";
+import { isEnvironment, isLoopback, localNodeKeyPath } from "@dister/model";
 import { StartError } from "@dister/supervisor/processes";
-import { DisterError, type ErrorCode, isDisterError } from "@dister/types";
+import { DEFAULT_PORTS, DisterError, type ErrorCode, isDisterError } from "@dister/types";
 import { CommanderError } from "commander";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { printable } from "./table.ts";
@@ -64,7 +65,10 @@ export function describeError(error: unknown, request: RequestContext): Failure 
   const isUnknown = error.effect === "unknown" && error.code !== "DISTER_ERR_PEER_UNREACHABLE";
   const exitCode = request.change && isUnknown ? EXIT.unknown : exitCodeFor(error);
   const hint = hintText(error, request);
-  return { message: error.message, code: error.code, exitCode, text: `ERROR: ${error.message}${hint}` };
+  // The server's own text is for callers of the API, and speaks of a header.
+  const message =
+    hint === NO_TOKEN_HINT && error.code === "DISTER_ERR_TOKEN" ? "this cluster needs a token" : error.message;
+  return { message, code: error.code, exitCode, text: `ERROR: ${message}${hint}` };
 }
 
 /**
@@ -83,8 +87,8 @@ export function withoutValues(failure: Failure, argv: readonly string[]): Failur
 const CA_HINT =
   "\nSet DISTER_CA_FILE to a copy of the cluster's CA file. Every node has it in /var/lib/dister/certificates/ca.pem.";
 const NO_TOKEN_HINT =
-  "\nSet DISTER_TOKEN_FILE or DISTER_TOKEN. dister init saved the root token in /etc/dister/root.token on the first server;" +
-  '\nthere, "dister token create" creates more tokens.';
+  "\nOn a server, repeat the command with sudo. Elsewhere, set DISTER_TOKEN_FILE or DISTER_TOKEN." +
+  '\n"sudo dister token create" on a server makes a token.';
 /** The errors that a command gets from a cluster without a majority. */
 const NO_MAJORITY: readonly ErrorCode[] = [
   "DISTER_ERR_NO_LEADER",
@@ -94,7 +98,7 @@ const NO_MAJORITY: readonly ErrorCode[] = [
 ];
 const OF_APPLICATIONS = ["deploy", "env", "rollback", "history", "scale", "restart", "ps", "rollout", "reconcile"];
 const LOCAL_HINT =
-  '\nThe cluster may have no majority; check with "dister status". To roll back without it, run "dister rollback SERVICE --local" on each machine.';
+  '\nThe cluster may have no majority; check with "dister status". To roll back without it, run "dister rollback SERVICE --local" on each machine, or once with hosts in dister.yaml.';
 /** The codes with which Node.js rejects a certificate whose CA it does not know. */
 const UNKNOWN_CA = /^(?:UNABLE_TO_VERIFY_LEAF_SIGNATURE|UNABLE_TO_GET_ISSUER_CERT|SELF_SIGNED_CERT_IN_CHAIN)/;
 
@@ -140,7 +144,11 @@ function unreachableFailure(error: DisterError, urls: readonly string[]): Failur
   }
   const message = `connect to ${local ? "local " : ""}dister api failed`;
   const cause = `no answer from ${urls.join(", ")}: ${String(error.details["reason"])}`;
-  const hint = local ? '\nRun "dister up" to start a cluster on this machine, or use --api for another node.' : "";
+  const isInstalled = existsSync(localNodeKeyPath(DEFAULT_PORTS.api));
+  const start = isInstalled
+    ? 'Look at the node with "systemctl status disterd"'
+    : 'Run "dister up" to start a cluster on this machine';
+  const hint = local ? `\n${start}, or use --api for another node.` : "";
   return { message, code: error.code, exitCode: EXIT.unreachable, text: `ERROR: ${message}\n${cause}${hint}` };
 }
 

@@ -1,3 +1,5 @@
+import { stripVTControlCharacters } from "node:util";
+
 /** A column of a text table. */
 export interface Column {
   readonly title: string;
@@ -27,9 +29,12 @@ export function formatTable(columns: readonly Column[], rows: readonly (readonly
     .join("\n");
 }
 
-/** Escapes control characters as in JSON, so that the text stays on its line and cannot control the terminal. */
+/**
+ * Escapes control characters as in JSON, so that the text stays on its line and cannot control the terminal. It also escapes the
+ * start of `##[…]` and `##vso[…]`, which pipelines take for a command anywhere in a line.
+ */
 export function printable(text: string): string {
-  return text.replace(/[\p{Cc}\p{Bidi_Control}]/gu, (control) => {
+  return text.replace(/[\p{Cc}\p{Bidi_Control}]|#(?=#(?:vso|teamcity)?\[)/gu, (control) => {
     const written = JSON.stringify(control).slice(1, -1);
     // JSON leaves some control characters unescaped, so write those as `\uXXXX`.
     return written === control ? `\\u${control.charCodeAt(0).toString(16).padStart(4, "0")}` : written;
@@ -56,4 +61,9 @@ export function simpleTable(titles: readonly string[], rows: readonly (readonly 
     titles.map((title) => ({ title })),
     rows.map((row) => row.map((cell) => String(cell ?? "") || "-")),
   );
+}
+
+/** Removes colors and tabs from a line of a program's output, because they would be printed as escape codes. */
+export function plainLine(line: string): string {
+  return stripVTControlCharacters(line).replaceAll("\t", "    ");
 }

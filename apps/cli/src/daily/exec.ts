@@ -1,0 +1,198 @@
+// `dister exec`. Only the user of the service reads the saved versions and opens the sealed values, and never root in its place.
+
+import { readFileSync } from "node:fs";
+import { hostname, userInfo } from "node:os";
+import { claimPeriod, isOutage, type Version, versionText } from "@dister/deploy/browser";
+import { proposalOf, readSavedVersion, type SavedVersion } from "@dister/deploy/instance";
+import { formatDuration, type Variables, WEB } from "@dister/model";
+import { keyFolders, openVariables } from "@dister/secrets";
+import { SystemLauncher } from "@dister/supervisor";
+import { type ProcessTree, startTree } from "@dister/supervisor/processes";
+import { readCurrent } from "../deploy/environment.ts";
+import { stateFolder } from "../files/state-folder.ts";
+import { connect, inheritedVariables } from "../session/connection.ts";
+import type { Session } from "../session/session.ts";
+import {
+  clusterVariables,
+  type InstalledUnit,
+  isRoot,
+  notInstalled,
+  repeatAsUserOf,
+  stateFolderOf,
+  unitsOf,
+} from "../setup/installed-units.ts";
+import { credentialPath } from "../setup/run-unit.ts";
+import { askRemote, attachRemote, failureLine, type HostFailure, noHost } from "../ssh/ssh.ts";
+import { repeatWithSudo } from "../ssh/sudo.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { refused } from "../terminal/failure.ts";
+import { type Io, PASSED_SIGNALS } from "../terminal/io.ts";
+import { warn } from "../terminal/output.ts";
+import { printable } from "../terminal/table.ts";
+
+export interface ExecFlags {
+  /** The length of a period in milliseconds. */
+  readonly once?: number;
+  readonly passToken?: boolean;
+  readonly dryRun?: boolean;
+}
+
+export interface ExecRequest extends ExecFlags {
+  readonly service: string;
+  readonly command: readonly string[];
+}
+
+/** Where a command runs. */
+interface Place {
+  readonly version: Version;
+  /** Undefined for the present folder. */
+  readonly folder: string | undefined;
+  /** The variables of this machine. Those of the version go on top. */
+  readonly env: Io["env"];
+  /** Runs a call with the client through which this user reaches the cluster. */
+  readonly ask: Session["call"];
+}
+
+/** Milliseconds between SIGTERM and SIGKILL for the command if this process is killed. */
+const GRACE_MS = 5_000;
+
+/** Returns the exit code of the command. Processes that it leaves behind are stopped. */
+export async function execute(request: ExecRequest, session: Session): Promise<number> {
+  const { service } = request;
+  const hosts = await session.hosts();
+  if (hosts.length > 0) return await executeOnHost(hosts, request, session);
+  const units = unitsOf(service).sort((a, b) => Number(b.process === WEB) - Number(a.process === WEB));
+  const [unit] = units;
+  if (unit === undefined && session.isFromSsh) throw notInstalled(service);
+  if (unit === undefined && isRoot()) {
+    throw refused(
+      `${service} is not installed on this machine, and root does not use variables that a deploy can change. Run this command as another user`,
+    );
+  }
+  if (unit === undefined) return await executeAt(await callersPlace(service, session), request, session);
+  if (unit.user === userInfo().username) return await executeAt(await installedPlace(units, session), request, session);
+  if (request.dryRun && !isRoot() && session.isFromSsh) return EXIT.done;
+  if (!isRoot()) return await repeatWithSudo(unit.user, session);
+  const job = { args: [...(session.json ? ["--json"] : []), ...wordsOf(request)], env: clusterVariables(unit) };
+  return await repeatAsUserOf(unit, { ...job, isInteractive: true }, session.io);
+}
+
+function wordsOf({ service, command, once, passToken, dryRun }: ExecRequest): string[] {
+  const options = [once && `--once=${formatDuration(once)}`, passToken && "--pass-token", dryRun && "--dry-run"];
+  return ["exec", ...options.filter((option) => typeof option === "string"), service, "--", ...command];
+}
+
+/** A broken connection looks like a host that does not answer. So the host is chosen first, and the command never starts twice. */
+async function executeOnHost(hosts: readonly string[], request: ExecRequest, { io }: Session): Promise<number> {
+  const failures: HostFailure[] = [];
+  for (const host of hosts) {
+    const probe = hosts.length > 1 ? await askRemote(host, ["exec", "--dry-run", request.service], io) : undefined;
+    if (probe !== undefined && probe.exitCode !== EXIT.done) {
+      failures.push(probe);
+      continue;
+    }
+    for (const failure of failures) if (failure.exitCode !== EXIT.notFound) warn(io, failureLine(failure));
+    if (io.stderr.isTTY) io.stderr.write(`using ${host}\n`);
+    return await attachRemote(host, wordsOf(request), io);
+  }
+  throw noHost(failures);
+}
+
+/** The saved version goes first, because it is what this machine runs, and needs no cluster. */
+async function installedPlace(units: readonly InstalledUnit[], { io }: Session): Promise<Place> {
+  const unit = units[0]!;
+  const { service, baseDir = "/", process: type = WEB } = unit;
+  const token = io.env["DISTER_TOKEN"] ?? units.map(readCredential).find(Boolean) ?? "";
+  const env = {
+    ...io.env,
+    ...unit.environment,
+    ...clusterVariables({ ...unit, token: undefined }),
+    DISTER_TOKEN: token,
+  };
+  const ask: Place["ask"] = async (work) => {
+    await using client = connect({ env }, unit.urls).client;
+    return await work(client);
+  };
+  const saved = readSavedVersion(service, units.map(stateFolderOf));
+  const version = saved?.version ?? (await ask((client) => readCurrent(client, service)));
+  const launcher = new SystemLauncher({ env, folder: baseDir, isConfined: true, owner: service }, () => {});
+  try {
+    const proposal = proposalOf(version, { type: saved?.type ?? type, overrides: {} });
+    return { version, folder: saved?.folder ?? launcher.resolveFolder(proposal), env, ask };
+  } catch (error) {
+    throw refused(`${versionText(version)} of ${service} is not on this machine: ${(error as Error).message}`);
+  }
+}
+
+/** systemd gives the user of a running unit a copy of its token. */
+function readCredential(unit: InstalledUnit): string | undefined {
+  try {
+    return readFileSync(credentialPath(unit, "DISTER_TOKEN_FILE"), "utf8").trim();
+  } catch {
+    return undefined;
+  }
+}
+
+/** The cluster goes first, because a `dister run` that was started by hand may have ended long ago. */
+async function callersPlace(service: string, session: Session): Promise<Place> {
+  const { io } = session;
+  const saved = readSavedVersion(service, [stateFolder(io.env)]);
+  const version = await session
+    .call((client) => readCurrent(client, service))
+    .catch((error: unknown) => (saved !== undefined && isOutage(error) ? useSaved(saved, io) : Promise.reject(error)));
+  const folder = saved?.version.runId === version.runId ? saved.folder : undefined;
+  return { version, folder, env: io.env, ask: (work) => session.call(work) };
+}
+
+function useSaved({ version }: SavedVersion, io: Io): Version {
+  warn(
+    io,
+    `the cluster does not answer, so the command gets the variables of ${versionText(version)}, which is saved here`,
+  );
+  return version;
+}
+
+async function executeAt(
+  { version, folder, env, ask }: Place,
+  request: ExecRequest,
+  session: Session,
+): Promise<number> {
+  const { service, command, once: periodMs } = request;
+  const { io } = session;
+  const { variables: stored } = proposalOf(version, { type: WEB, overrides: {} });
+  const variables = await openVariables(service, stored, { folders: keyFolders(env) });
+  if (request.dryRun) {
+    const data = { service, user: userInfo().username, folder: folder ?? process.cwd(), version: version.number };
+    const text = `The command would run as ${data.user} in ${data.folder}, with the variables of ${versionText(version)}.`;
+    session.show({ data, text: printable(text) });
+    return EXIT.done;
+  }
+  // The period is claimed last, so that a machine which cannot run the command leaves it to the others.
+  if (periodMs !== undefined) {
+    const claim = { service, command, periodMs, atMs: performance.timeOrigin, machine: hostname() };
+    const other = await ask((client) => claimPeriod(client, claim));
+    // cron sends any output by mail.
+    if (other !== undefined && io.stderr.isTTY)
+      io.stderr.write(`${printable(other)} has run the command in this period\n`);
+    if (other !== undefined) return EXIT.done;
+  }
+  const inherited = Object.fromEntries(inheritedVariables(env, request));
+  return await runCommand(command, { folder, env: { ...inherited, ...(folder && { PWD: folder }), ...variables } }, io);
+}
+
+async function runCommand(
+  command: readonly string[],
+  { folder, env }: { readonly folder: string | undefined; readonly env: Io["env"] | Variables },
+  io: Io,
+): Promise<number> {
+  let tree: ProcessTree | undefined;
+  // The listener comes first, so that no signal ends this process while the command already runs.
+  const endListening = io.onSignal((signal) => tree?.signal(signal), PASSED_SIGNALS);
+  try {
+    tree = await startTree(command, { env, ...(folder && { cwd: folder }), stdin: "inherit", graceMs: GRACE_MS });
+    await tree.exited;
+    return await tree.stop();
+  } finally {
+    endListening();
+  }
+}

@@ -1,0 +1,117 @@
+// `dister destroy`: removes an application from its machines and from the cluster, after it has listed what goes.
+
+import type { Client } from "@dister/client";
+import { namesText, readWithLists, versionText } from "@dister/deploy/browser";
+import { commandLine, countText, deployKeys, publicKeyKey, serviceOfProcess } from "@dister/model";
+import { DisterError } from "@dister/types";
+import { deployRule, runRule } from "../access/run-rules.ts";
+import type { Session } from "../session/session.ts";
+import { isRoot, unitsOf } from "../setup/installed-units.ts";
+import { askRemote, failureLine } from "../ssh/ssh.ts";
+import { confirm } from "../terminal/confirm.ts";
+import { EXIT } from "../terminal/exit-code.ts";
+import { refused, usageError } from "../terminal/failure.ts";
+import { type Reply, warn } from "../terminal/output.ts";
+import { printable } from "../terminal/table.ts";
+import { DRY_RUN } from "./change-text.ts";
+
+export interface DestroyRequest {
+  readonly service: string;
+  readonly yes?: boolean;
+  readonly dryRun?: boolean;
+}
+
+/** Can be repeated after any failure. The cluster forgets the application only once nothing runs it any more. */
+export async function destroy(
+  client: Client,
+  { service, yes, dryRun }: DestroyRequest,
+  session: Session,
+): Promise<Reply> {
+  const { io, json } = session;
+  const hosts = await session.hosts();
+  const { lines, data } = await inventory(client, service);
+  if (lines.length === 0) throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name: service });
+  const isLocal = hosts.length === 0 && unitsOf(service).length > 0;
+  const places = isLocal ? ["this machine"] : hosts;
+  const units = places.length > 0 ? [`its units and saved versions on ${places.join(", ")}`] : [];
+  const list = [
+    `These parts of ${service} go for good:`,
+    ...[...units, ...lines].map((line) => `  ${line}`),
+    "Its folders with their releases and uploads, its user, and its private keys stay on the machines.",
+  ];
+  io[json ? "stderr" : "stdout"].write(`${list.map(printable).join("\n")}\n`);
+  if (dryRun) return { data, text: DRY_RUN };
+  if (isLocal && !isRoot())
+    throw refused("nothing was removed, because the units need root. Repeat the command with sudo");
+  if (!yes && !io.stdin.isTTY) throw usageError("nothing was removed. Without a terminal, add --yes");
+  if (!yes) await confirm(`Destroy ${service}?`, io);
+
+  await uninstallEverywhere(service, hosts, session);
+  const { instances } = await readWithLists(client, service);
+  const running = instances.filter(({ state }) => state !== "absent");
+  if (running.length > 0) {
+    const command = commandLine("run --uninstall", service);
+    throw refused(
+      `${service} still runs on ${namesText(running)}, so the cluster keeps it. Run "sudo ${command}" there, or add --ssh, and repeat this command`,
+    );
+  }
+  await forget(client, service);
+  const left = instances.map(
+    ({ name }) => `warning: if ${name} comes back, it starts its saved version. Uninstall it there`,
+  );
+  return { data, text: [`${service} is removed`, ...left].map(printable).join("\n") };
+}
+
+async function inventory(client: Client, service: string) {
+  const [{ head, versions, instances, others }, tokens, publicKey] = await Promise.all([
+    readWithLists(client, service),
+    tokensOf(client, service),
+    client.kv.record(publicKeyKey(service)),
+  ]);
+  const variables = Object.keys(head?.current.variables ?? {});
+  const names = [...instances.map(({ name }) => name), ...others];
+  const lines = [
+    head && `${countText(versions.length, "version")}, up to ${versionText(head.current)}`,
+    variables.length > 0 && `the variables ${variables.join(", ")}`,
+    names.length > 0 && `the instances ${names.join(", ")}`,
+    tokens.length > 0 && `the tokens ${tokens.map(({ name }) => name).join(", ")}`,
+    publicKey && "its public key",
+  ].filter((line) => typeof line === "string");
+  return {
+    lines,
+    data: { service, versions: versions.length, variables, instances: names, tokens: tokens.map(({ id }) => id) },
+  };
+}
+
+/** Returns the tokens that are good for nothing else than this application. */
+async function tokensOf(client: Client, service: string) {
+  const own: readonly string[] = [runRule(service), deployRule(service)];
+  const tokens = await client.tokens.list();
+  return tokens.filter(
+    ({ rules, roles }) => roles.length === 0 && rules.length > 0 && rules.every((rule) => own.includes(rule)),
+  );
+}
+
+async function uninstallEverywhere(service: string, hosts: readonly string[], { io }: Session): Promise<void> {
+  const results = await Promise.all(hosts.map((host) => askRemote(host, ["run", "--uninstall", service], io)));
+  for (const result of results)
+    if (result.exitCode !== EXIT.done) warn(io, `not uninstalled on ${failureLine(result)}`);
+  if (hosts.length > 0) return;
+  const units = unitsOf(service);
+  const { uninstall } = await import("../setup/install.ts");
+  for (const name of new Set(units.map((unit) => unit.name)))
+    await uninstall({ service, name, instance: units.find((unit) => unit.name === name)!.instance }, {}, io);
+}
+
+/** The tokens go first, so that no machine can register again, and no pipeline can deploy. */
+async function forget(client: Client, service: string): Promise<void> {
+  for (const { id } of await tokensOf(client, service)) await client.tokens.revoke([id]);
+  const otherTypes = await client.services.list({ prefix: serviceOfProcess(service, "") });
+  await client.services.remove([service, ...otherTypes.map(({ name }) => name)]);
+  await client.txn({
+    then: [
+      { op: "deletePrefix", prefix: deployKeys(service).all },
+      { op: "delete", key: publicKeyKey(service) },
+    ],
+  });
+}

@@ -1,0 +1,56 @@
+import { readProject } from "./deploy/project.ts";
+import { apiUrls, type Connection, connect, type GlobalOptions, LOCAL_URL, ownToken } from "./session/connection.ts";
+import type { CallDefaults, Project } from "./session/session.ts";
+import type { Tunnel } from "./ssh/tunnel.ts";
+import type { Io } from "./terminal/io.ts";
+
+/** How one command reaches its cluster: at the address of a node, or through SSH. */
+export class Reach {
+  /** The value of `--file`. */
+  file: string | undefined;
+  /** The addresses or hosts of the latest connection, for error messages. */
+  tried: readonly string[] = [];
+  readonly #io: Io;
+  readonly #globals: () => GlobalOptions;
+  #project: Promise<Project | undefined> | undefined;
+
+  constructor(io: Io, globals: () => GlobalOptions) {
+    this.#io = io;
+    this.#globals = globals;
+  }
+
+  /** Reads the file only once, because it may be standard input. */
+  async project(): Promise<Project | undefined> {
+    if (this.#globals().fromSsh) return undefined;
+    this.#project ??= readProject(this.file, this.#io);
+    return await this.#project;
+  }
+
+  async hosts(): Promise<readonly string[]> {
+    const { ssh, api } = this.#globals();
+    if (ssh !== undefined) return ssh;
+    if (api !== undefined || this.#io.env["DISTER_URL"]) return [];
+    return (await this.project())?.hosts ?? [];
+  }
+
+  /** Returns the result of some work with a connection, and closes that. */
+  async connected<T>(work: (connection: Connection) => Promise<T>, defaults: CallDefaults = {}): Promise<T> {
+    const { timeout, client, isDirect } = defaults;
+    const io = this.#io;
+    const warn = (message: string): void => void io.stderr.write(`dister: ${message}\n`);
+    const hosts = isDirect ? [] : await this.hosts();
+    const urls = hosts.length > 0 ? [LOCAL_URL] : apiUrls(this.#globals(), io);
+    this.tried = hosts.length > 0 ? hosts : urls;
+    const tunnel = hosts.length > 0 ? await openTunnel(hosts, io) : undefined;
+    using _tunnel = { [Symbol.dispose]: () => tunnel?.destroy() };
+    const options = { ...(timeout && { timeout }), ...this.#globals(), env: io.env, warn, tunnel };
+    const connection = connect(options, urls, client);
+    await using _client = connection.client;
+    return await work(connection);
+  }
+}
+
+async function openTunnel(hosts: readonly string[], io: Io): Promise<Tunnel> {
+  const ssh = await import("./ssh/tunnel.ts");
+  return await ssh.Tunnel.open(hosts, ownToken(io.env, []), io);
+}

@@ -1,0 +1,119 @@
+// Runs dister on another machine, through the `ssh` of this system. The user's configuration, keys, and known hosts apply.
+
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import type { Readable, Writable } from "node:stream";
+import { text } from "node:stream/consumers";
+import { shellQuoted } from "@dister/model";
+import { codeOfSignal } from "@dister/supervisor/processes";
+import { EXIT } from "../terminal/exit-code.ts";
+import { CommandError } from "../terminal/failure.ts";
+import { type Io, PASSED_SIGNALS } from "../terminal/io.ts";
+import { printable } from "../terminal/table.ts";
+
+/** The option with which dister is started on a host. It then uses no further host, and may use sudo. */
+export const FROM_SSH = "--from-ssh";
+/** A dead host is given up within 10 s, and one that dies later within 15 s. */
+const LIMITS = ["ConnectTimeout=10", "ServerAliveInterval=5", "ServerAliveCountMax=3"];
+const NO_SUCH_COMMAND = 127;
+const ERROR_CHARS_MAX = 2_000;
+
+/** A dister on a host whose input and output this process handles. */
+export interface Remote {
+  readonly stdin: Writable;
+  readonly stdout: Readable;
+  /** Resolves with its exit code, and with the last of its errors or those of `ssh`. Never rejects. */
+  readonly ended: Promise<{ readonly exitCode: number; readonly error: string }>;
+  stop(): void;
+}
+
+/** A host that could not be used. */
+export interface HostFailure {
+  readonly host: string;
+  readonly exitCode: number;
+  readonly error: string;
+}
+
+export function startRemote(host: string, args: readonly string[], { env }: Pick<Io, "env">): Remote {
+  const child = spawn("ssh", sshArguments(host, args, false), { env });
+  let errors = "";
+  child.stderr.setEncoding("utf8").on("data", (part: string) => (errors = (errors + part).slice(-ERROR_CHARS_MAX)));
+  child.stdin.on("error", () => {});
+  const ended = exitCodeOf(child).then(
+    (exitCode) => ({ exitCode, error: errorText(exitCode, errors) }),
+    ({ message }: Error) => ({ exitCode: EXIT.unreachable, error: `cannot start ssh on this machine: ${message}` }),
+  );
+  return { stdin: child.stdin, stdout: child.stdout, ended, stop: () => void child.kill() };
+}
+
+/** Runs dister with `--json` on a host. Returns the document that it has printed, or else why there is none. */
+export async function askRemote<Data>(
+  host: string,
+  args: readonly string[],
+  io: Pick<Io, "env">,
+): Promise<HostFailure & { readonly data?: Data | undefined }> {
+  const remote = startRemote(host, ["--json", ...args], io);
+  remote.stdin.end();
+  const [output, { exitCode, error }] = await Promise.all([text(remote.stdout), remote.ended]);
+  const { data, message } = output.split("\n").map(documentOf).findLast(Boolean) ?? {};
+  return { host, exitCode, data: data as Data | undefined, error: typeof message === "string" ? message : error };
+}
+
+/** Runs dister on a host with the input and output of this process, and returns its exit code. */
+export async function attachRemote(host: string, args: readonly string[], io: Io): Promise<number> {
+  const hasTerminal = io.stdin.isTTY === true && io.stdout.isTTY === true;
+  const child = spawn("ssh", sshArguments(host, args, hasTerminal), { env: io.env, stdio: "inherit" });
+  return await awaitChild(child, io).catch(({ message }: Error) => {
+    throw noHost([{ host, exitCode: EXIT.unreachable, error: `cannot start ssh on this machine: ${message}` }]);
+  });
+}
+
+/** Passes signals on to a process until it ends, and returns its exit code. Rejects if it could not be started. */
+export async function awaitChild(child: ChildProcess, io: Pick<Io, "onSignal">): Promise<number> {
+  const endListening = io.onSignal((signal) => child.kill(signal), PASSED_SIGNALS);
+  return await exitCodeOf(child).finally(endListening);
+}
+
+/** Returns the object in a line of output. The start-up files of a shell can print other lines. */
+export function documentOf(line: string): Record<string, unknown> | undefined {
+  try {
+    return line.startsWith("{") ? (JSON.parse(line) as Record<string, unknown>) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+export function failureLine({ host, error }: HostFailure): string {
+  return printable(`${host}: ${error}`);
+}
+
+export function noHost(failures: readonly HostFailure[]): CommandError {
+  const help = "To use a node directly, without SSH, add --api.";
+  const message = ["ERROR: no host could be used", ...failures.map(failureLine), help].join("\n");
+  const own = [EXIT.denied, EXIT.notFound].find((code) => failures.every(({ exitCode }) => exitCode === code));
+  return new CommandError("DISTER_ERR_PEER_UNREACHABLE", message, own ?? EXIT.unreachable);
+}
+
+function sshArguments(host: string, args: readonly string[], hasTerminal: boolean): string[] {
+  const [, name = host, port] = /^(.*):(\d+)$/.exec(host) ?? [];
+  return [
+    ...(hasTerminal ? ["-t", "-o", "LogLevel=ERROR"] : ["-T"]),
+    ...LIMITS.flatMap((limit) => ["-o", limit]),
+    ...(port === undefined ? [] : ["-p", port]),
+    "--",
+    name.replace(/[[\]]/g, ""),
+    ["dister", FROM_SSH, ...args].map(shellQuoted).join(" "),
+  ];
+}
+
+async function exitCodeOf(child: ChildProcess): Promise<number> {
+  const [code, signal] = await once(child, "close");
+  return (code as number | null) ?? codeOfSignal(signal);
+}
+
+function errorText(exitCode: number, errors: string): string {
+  if (exitCode === NO_SUCH_COMMAND) return "dister is not installed there, or is not in the PATH of this user";
+  if (errors.includes(`'${FROM_SSH}'`)) return "its dister is too old for SSH. Upgrade it";
+  const lines = errors.split(/[\r\n]+/).filter((line) => line.trim() !== "");
+  return lines.slice(-2).join(" ") || `ssh has ended with the code ${exitCode}`;
+}

@@ -1,0 +1,123 @@
+// The commands of daily work, beside a dister.yaml with hosts. A script stands in for `ssh`, and runs its command on this machine.
+// tools/release/test/year.deep.test.ts has a real sshd, sudo, and the journal.
+
+import { execFileSync } from "node:child_process";
+import { chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { Child, eventually, until, WITHOUT_ROOT } from "@dister/testing/system";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { ask, MAIN, supervisedServices } from "./supervised.ts";
+
+const { node, folder, program, startRun, startService, instancesOf, currentOf, settled, store } =
+  await supervisedServices();
+const bin = join(folder, "bin");
+const CALLS = join(folder, "ssh-calls");
+const SCRIPTS = {
+  dister: `exec ${process.execPath} ${MAIN} "$@"`,
+  ssh: `while [ "$1" != -- ]; do shift; done
+echo "$$ $2 $3" >> ${CALLS}
+[ "$2" = dead ] && echo "ssh: connect to host dead port 22: Connection refused" >&2 && exit 255
+echo "Welcome to $2"
+cd /; DISTER_URL=${node.url} exec sh -c "exec $3"`,
+};
+mkdirSync(bin);
+for (const [name, text] of Object.entries(SCRIPTS))
+  writeFileSync(join(bin, name), `#!/bin/sh\n${text}`, { mode: 0o755 });
+chmodSync(folder, 0o755);
+
+/** Creates a Git repository with a dister.yaml, and returns a function that starts a shell script in it. */
+function checkout(service: string, ...lines: string[]) {
+  const cwd = join(folder, `checkout-of-${service}`);
+  mkdirSync(cwd);
+  const web = { command: program, check: "/up" };
+  const text = [`service: ${service}`, `processes: ${JSON.stringify({ web })}`, ...lines].join("\n");
+  writeFileSync(join(cwd, "dister.yaml"), text);
+  execFileSync("git", ["init", "-q"], { cwd });
+  const env = { PATH: `${bin}:${process.env["PATH"]}`, HOME: cwd };
+  return (script: string): Child => {
+    const child = new Child(["sh", "-ec", script], { cwd, env });
+    onTestFinished(async () => void (await child.signal("SIGKILL")));
+    return child;
+  };
+}
+
+const COMMIT = "git add -A; git -c user.name=A -c user.email=a@example.invalid commit -q --allow-empty -m work";
+
+describe("through SSH", () => {
+  test("a command uses the first host that answers, and no value is in the command line of ssh", async () => {
+    const sh = checkout("first", "hosts: [dead, one]");
+    const { code, stdout, stderr } = await sh("echo DB=hidden-value | dister env import; dister env get DB").ended;
+    expect([code, stdout]).toEqual([0, expect.stringMatching(/\nhidden-value\n$/)]);
+    expect(stderr).toMatch(/^warning: dead: .*Connection refused\nusing one\n/);
+    expect(readFileSync(CALLS, "utf8")).not.toContain("hidden-value");
+  });
+
+  test("a command names each host if none answers, and a host cannot be an option of ssh", async () => {
+    const sh = checkout("nowhere", "hosts: [dead]");
+    expect(await sh("dister ps").ended).toMatchObject({ code: 3, stderr: expect.stringContaining("\ndead: ssh:") });
+    for (const host of ["-oProxyCommand=id", "a@-b", "a;id", "$(id)"])
+      expect((await sh(`dister ps --ssh='${host}'`).ended).code, host).toBe(2);
+  });
+
+  test("a bare deploy runs the release command of the present commit, and outlasts the loss of its host", async () => {
+    const gate = join(folder, "gate");
+    const migrate = `echo migrating $RELEASE; until [ -e ${gate} ]; do sleep 0.1; done`;
+    const sh = checkout("bare", "hosts: [lost, spare]", `release-command: ${JSON.stringify(migrate)}`, "soak: 0");
+    const { port } = await startService("bare", 1);
+    const commit = (await sh(`${COMMIT}; git rev-parse --short=12 HEAD`).ended).stdout.trim();
+    const deploy = sh("exec dister deploy");
+    await deploy.prints(new RegExp(`release \\| migrating ${commit}`));
+    process.kill(Number(/^(\d+) lost /m.exec(readFileSync(CALLS, "utf8"))![1]), "SIGKILL");
+    writeFileSync(gate, "");
+    expect((await deploy.ended).code, deploy.output).toBe(0);
+    expect((await ask(port)).env["RELEASE"]).toBe(commit);
+  });
+
+  test("the console is served until a signal", async () => {
+    const command = checkout("viewed", "hosts: [one]")("exec dister console --no-open");
+    const [url = ""] = await command.prints(/http:\S+\//);
+    expect((await fetch(`${url}health/live`)).status).toBe(200);
+    expect((await command.signal("SIGINT")).code).toBe(0);
+    await expect(fetch(`${url}health/live`)).rejects.toThrow("fetch failed");
+  });
+});
+
+test("exec --once runs a command on one of several machines, and another command too", async () => {
+  await store("cron", "NAME=a");
+  const exec = (word: string) =>
+    new Child([...WITHOUT_ROOT, process.execPath, MAIN, "exec", "cron", "--once", "30d", "--", "echo", word], {
+      env: { DISTER_URL: node.url },
+    }).ended;
+  const ends = await Promise.all(["report", "report", "report", "cleanup"].map(exec));
+  expect(ends.map(({ code }) => code)).toEqual([0, 0, 0, 0]);
+  expect(ends.map(({ stdout }) => stdout).join("")).toBe("report\ncleanup\n");
+});
+
+test("a drain fails the health path, and says whether requests still arrive", async () => {
+  const { port, id } = await startService("drained", 1);
+  const sh = checkout("drained");
+  const drain = () => sh(`exec dister service drain drained ${id} --wait 4s --min-wait 0 --api ${node.url}`);
+  const ignored = drain();
+  await until(async () => (await ask(port)) && ignored.hasEnded);
+  expect([(await ignored.ended).code, ignored.output]).toEqual([
+    7,
+    expect.stringMatching(/drained on \S+ got \d+ req/),
+  ]);
+  expect((await fetch(`http://127.0.0.1:${port}/.dister/health`)).status).toBe(503);
+  expect(await drain().ended).toMatchObject({ code: 0, stdout: expect.stringContaining("No request has arrived") });
+});
+
+test("destroy lists what goes, refuses while the application runs, and leaves its neighbor alone", async () => {
+  await Promise.all([store("old", "NAME=a"), store("old-db", "NAME=b")]);
+  const run = startRun("old");
+  await settled("old", 1, "#1");
+  const sh = checkout("old");
+  const destroy = (options: string) => sh(`dister destroy ${options} --api ${node.url}`).ended;
+  expect(await destroy("")).toMatchObject({ code: 2, stdout: expect.stringMatching(/1 version.*variables NAME/s) });
+  expect(await destroy("--yes")).toMatchObject({ code: 1, stderr: expect.stringContaining("still runs on") });
+  await run.stop();
+  await eventually(async () => expect(await instancesOf("old")).toEqual([]));
+  expect((await destroy("--yes")).code).toBe(0);
+  expect([await currentOf("old"), (await currentOf("old-db"))?.number]).toEqual([undefined, 1]);
+  expect((await destroy("--yes")).code).toBe(4);
+});

@@ -5,6 +5,12 @@ import { signal } from "@preact/signals";
 import { missingRight } from "../model/rights.ts";
 
 const TOKEN_ITEM = "dister-token";
+// `dister console` passes a token in the part of the address that is never sent. It must not stay in the browser's history.
+const passed = /^#token=([\w-]+)$/.exec(location.hash)?.[1];
+if (passed !== undefined) {
+  sessionStorage.setItem(TOKEN_ITEM, passed);
+  history.replaceState(null, "", location.pathname);
+}
 let token = sessionStorage.getItem(TOKEN_ITEM) ?? "";
 
 export const CLIENT_NAME = "console";

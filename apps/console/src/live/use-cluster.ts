@@ -1,3 +1,5 @@
+import { useMemo } from "preact/hooks";
+import { withStarts } from "../model/applications.ts";
 import { findProblems } from "../model/problems.ts";
 import { latestRollout } from "../model/rollouts.ts";
 import type { Status } from "../model/status.ts";
@@ -19,8 +21,10 @@ const MEASURING_PAGES = ["members", "usage"];
  */
 export function useCluster() {
   const canObserve = !denied("observe");
-  const services = useServices();
-  const applications = useApplications(services.data);
+  const listed = useServices();
+  const applications = useApplications(listed.data);
+  const data = useMemo(() => listed.data && withStarts(listed.data, applications), [listed.data, applications]);
+  const services = { ...listed, data };
   const rollouts = applications.flatMap((application) => latestRollout(application) ?? []);
   const status = useRead(
     async (): Promise<Status | undefined> => (canObserve ? client.status() : undefined),

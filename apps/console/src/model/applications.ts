@@ -9,9 +9,11 @@ import {
   type Lists,
   namesText,
   type RunningInstance,
+  type Totals,
   versionText,
 } from "@dister/deploy/browser";
 import { countText, processOfService } from "@dister/model";
+import type { ShownService } from "./services.ts";
 
 export interface WatchedApplication extends Application, Lists {
   /** False until the records have arrived, and if they are not watched. The instances then have no reports. */
@@ -26,6 +28,31 @@ export function applicationNames(services: readonly Service[], opened: string): 
   const supervised = services.filter(({ instances }) => instances.some(isSupervised)).map(({ name }) => name);
   const names = new Set([opened, ...supervised].map((name) => processOfService(name).application));
   return [...names].filter((name) => applicationProblem(name) === undefined);
+}
+
+/** Whether an instance is out of use only because it has not started yet: nothing has failed there so far. */
+export function isStarting({ state, report }: RunningInstance): boolean {
+  if (state !== "critical" || report === undefined || report.isHealthy || report.problems.length > 0) return false;
+  const hasFailed = report.processes.some((one) => one.state === "failing" || one.lastEnd !== undefined);
+  return !hasFailed && report.hint === undefined;
+}
+
+/** Marks the instances that are starting, which the registry lists as critical. */
+export function withStarts(services: readonly Service[], applications: readonly Application[]): ShownService[] {
+  return services.map((service) => {
+    const { application: name, type } = processOfService(service.name);
+    const own = applications.find((one) => one.service === name)?.instances ?? [];
+    const ids = own.filter((one) => one.type === type && isStarting(one)).map(({ id }) => id);
+    if (ids.length === 0) return service;
+    return { ...service, instances: service.instances.map((one) => ({ ...one, isStarting: ids.includes(one.id) })) };
+  });
+}
+
+/** Returns the requests and errors of all instances in the last five minutes. Undefined if no program speaks HTTP. */
+export function latelyOf({ instances }: Application): Totals | undefined {
+  const all = instances.flatMap(({ report }) => report?.traffic?.lately ?? []);
+  const sum = (name: keyof Totals): number => all.reduce((total, one) => total + one[name], 0);
+  return all.length === 0 ? undefined : { requests: sum("requests"), errors: sum("errors") };
 }
 
 /** Returns a short label for what an instance runs, such as `canary` or `v18 (#12)`; undefined if that is unknown. */

@@ -33,6 +33,8 @@ export function latestRollout({ service, rollouts }: WatchedApplication): Servic
 
 export function rolloutTitle({ kind, release }: Pick<Rollout, "kind" | "release">): string {
   if (kind === "restart") return "Restart";
+  if (kind === "rollback") return "Rollback";
+  if (kind === "reconcile") return "Reconciliation";
   if (kind === "env") return "Change of variables";
   return release === undefined ? "Deploy" : `Deploy of ${release}`;
 }

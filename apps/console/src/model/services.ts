@@ -2,7 +2,28 @@ import type { Instance, Service } from "@dister/client";
 import { instanceAddress, isInUse, writtenAddress } from "@dister/types";
 
 /** The states of instances, most urgent first. */
-export const STATES = ["critical", "absent", "warning", "unknown", "draining", "maintenance", "passing"] as const;
+export const STATES = [
+  "critical",
+  "absent",
+  "warning",
+  "unknown",
+  "starting",
+  "draining",
+  "maintenance",
+  "passing",
+] as const;
+
+export interface ShownInstance extends Instance {
+  readonly isStarting?: boolean;
+}
+
+export interface ShownService extends Service {
+  readonly instances: readonly ShownInstance[];
+}
+
+export function stateOf({ state, isStarting }: ShownInstance): (typeof STATES)[number] {
+  return isStarting ? "starting" : state;
+}
 
 export interface Filter {
   readonly search?: string | undefined;
@@ -12,13 +33,13 @@ export interface Filter {
 
 /** Counts the instances in each state, most urgent state first. States without instances are left out. */
 export function stateCounts(instances: readonly Instance[]) {
-  const counts = STATES.map((state) => ({ state, count: instances.filter((one) => one.state === state).length }));
+  const counts = STATES.map((state) => ({ state, count: instances.filter((one) => stateOf(one) === state).length }));
   return counts.filter(({ count }) => count > 0);
 }
 
-/** Returns true if a service has instances, but a caller cannot choose any of them. */
-export function isDown({ instances }: Service): boolean {
-  return instances.length > 0 && !instances.some((one) => isInUse(one) && one.weight !== 0);
+/** Returns true if a service has instances, but a caller cannot choose any of them, and none is about to be ready. */
+export function isDown({ instances }: ShownService): boolean {
+  return instances.length > 0 && !instances.some((one) => one.isStarting || (isInUse(one) && one.weight !== 0));
 }
 
 /**
@@ -42,7 +63,7 @@ export function tagsOf(instances: readonly Instance[]): string[] {
 /** Returns the matching instances, most urgent first. */
 export function filterInstances({ name, instances }: Service, { search, state, tag }: Filter): Instance[] {
   return instances
-    .filter((one) => (!state || one.state === state) && (!tag || one.tags?.includes(tag)))
+    .filter((one) => (!state || stateOf(one) === state) && (!tag || one.tags?.includes(tag)))
     .filter((one) => !search || contains([name, one.id, addressOf(one), ...(one.tags ?? [])].join(" "), search))
     .sort((a, b) => rankOf(a) - rankOf(b));
 }
@@ -64,7 +85,7 @@ export function filterServices(services: readonly Service[], filter: Filter): Se
 }
 
 function rankOf(instance: Instance | undefined): number {
-  return instance === undefined ? STATES.length : STATES.indexOf(instance.state);
+  return instance === undefined ? STATES.length : STATES.indexOf(stateOf(instance));
 }
 
 function contains(text: string, search = ""): boolean {

@@ -4,7 +4,7 @@ import { isInUse } from "@dister/types";
 import { removeInstance, toggleDrain } from "../actions/services.ts";
 import type { InstanceEvent } from "../model/events.ts";
 import { visible } from "../model/format.ts";
-import { addressOf } from "../model/services.ts";
+import { addressOf, stateOf } from "../model/services.ts";
 import type { Status } from "../model/status.ts";
 import { ActionButton } from "../parts/action-dialog.tsx";
 import { Ago, Badge, Tags } from "../parts/labels.tsx";
@@ -23,7 +23,7 @@ interface InstanceProps {
 }
 
 export function InstanceCard({ service, instance, results, status, events }: InstanceProps) {
-  const { id, state, since, tags } = instance;
+  const { id, since, tags } = instance;
   const meta = Object.entries(instance.meta ?? {});
   const changes = events
     .filter((event) => event.id === id)
@@ -38,7 +38,7 @@ export function InstanceCard({ service, instance, results, status, events }: Ins
     </>
   );
   return (
-    <Card title={id} note={<Badge state={state} />} tools={tools}>
+    <Card title={id} note={<Badge state={stateOf(instance)} />} tools={tools}>
       {checks.map((check) => (
         <div key={check.id} class="part stack">
           <h3>

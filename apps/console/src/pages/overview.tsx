@@ -10,12 +10,13 @@ import { roleOf } from "../model/status.ts";
 import { Badge, MemberState } from "../parts/labels.tsx";
 import { Card, Loaded, Page } from "../parts/layout.tsx";
 import { Timeline } from "../parts/timeline.tsx";
+import { Applications } from "./applications.tsx";
 import { RolloutLines } from "./rollout.tsx";
 
 const PROBLEMS_MAX = 12;
 const EVENTS_MAX = 20;
 
-export function OverviewPage({ problems, rollouts, services, status }: Cluster) {
+export function OverviewPage({ applications, problems, rollouts, services, status }: Cluster) {
   const events = useEvents(serviceTargets(services.data));
   const timeline = clusterTimeline(events, rollouts, status.data?.leaders ?? []).slice(0, EVENTS_MAX);
   const members = status.data?.members;
@@ -33,6 +34,7 @@ export function OverviewPage({ problems, rollouts, services, status }: Cluster) 
   };
   return (
     <Page title="Overview" note={summary.filter(Boolean).join(" · ")}>
+      <Applications applications={applications} />
       <Card title="Needs attention" note={isLimited && "within the rights of your token"}>
         <Loaded from={found}>
           {() => (

@@ -3,6 +3,7 @@ import {
   PROBATION,
   type Probation,
   type ProbationTerms,
+  probationMode,
   probationSummary,
   type RolloutFailure,
   versionText,
@@ -44,7 +45,9 @@ function Running({ application, probation }: { application: WatchedApplication; 
     >
       <div class="part stack rollout">
         <p>
-          {isFormerBroken ? `The version before it no longer works. ${EFFECTS.warn}` : EFFECTS[terms!.mode]}{" "}
+          {isFormerBroken
+            ? `The version before it no longer works. ${EFFECTS.warn}`
+            : EFFECTS[probationMode(terms!, probation)]}{" "}
           {isJudged && (
             <span class="muted">
               Judged for {age} and {countText(requests, "request")}. It takes at least {durationText(PROBATION.minMs)}{" "}

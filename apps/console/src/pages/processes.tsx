@@ -1,6 +1,7 @@
 import { type ProcessReport, problemsOf, type RunningInstance } from "@dister/deploy/browser";
+import { bytesText } from "@dister/model";
 import { applicationDenial } from "../live/use-applications.ts";
-import type { WatchedApplication } from "../model/applications.ts";
+import { isStarting, type WatchedApplication } from "../model/applications.ts";
 import { visible } from "../model/format.ts";
 import { Ago, Badge } from "../parts/labels.tsx";
 import { Card, Loaded, Notice } from "../parts/layout.tsx";
@@ -58,7 +59,11 @@ export function Processes({ application }: { application: WatchedApplication }) 
 
 function ProcessTable({ rows }: { rows: readonly Row[] }) {
   const stateOf = ({ instance, process }: Row) =>
-    process ? <Badge state={TONES[process.state]} text={process.state} /> : <Badge state={instance.state} />;
+    process ? (
+      <Badge state={TONES[process.state]} text={process.state} />
+    ) : (
+      <Badge state={isStarting(instance) ? "starting" : instance.state} />
+    );
   const releaseOf = ({ process }: Row) =>
     process?.release && <span title={visible(process.release)}>{visible(process.release)}</span>;
   const versionOf = ({ process }: Row) => (
@@ -88,6 +93,7 @@ function ProcessTable({ rows }: { rows: readonly Row[] }) {
         ["Version", versionOf, "narrow"],
         ["State", stateOf, "versions"],
         ["Started", ({ process }) => <Ago time={process?.startedAt} />, "versions optional"],
+        ["Memory", ({ process }) => process?.memoryBytes && bytesText(process.memoryBytes), "narrow optional"],
         ["Restarts", ({ process }) => process?.restarts, "tally"],
         ["Last failure", reasonOf, "wrapped optional"],
       ]}

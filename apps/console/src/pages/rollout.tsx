@@ -29,7 +29,13 @@ import { Evidence, Retry, Suspicions } from "./traffic.tsx";
 
 /** The maximum number of instances that are listed for one stage. */
 const INSTANCES_SHOWN_MAX = 8;
-const STEP_TITLES = { fetch: "Fetch", start: "Start", compare: "Compare", switch: "Switch" };
+const STEP_TITLES = {
+  fetch: "Fetch",
+  release: "Release command",
+  start: "Start",
+  compare: "Compare",
+  switch: "Switch",
+};
 const OTHERS_TITLES: Partial<Record<RolloutStatus, string>> = { running: "Not chosen yet", done: "In no stage" };
 
 /** Shows a line for each rollout that is running, or that has recently ended without success. */
@@ -118,10 +124,11 @@ function Outcome({ rollout, returningCount }: { rollout: Rollout; returningCount
   const instances =
     returningCount === 0 ? "no listed instance runs it" : `still returning: ${countText(returningCount, "instance")}`;
   const doubt = rollout.failure?.isDoubt ? "The version was not shown to be harmful, but neither to be safe. " : "";
+  const hasReleased = stages.some((one) => one.step === "release" && one.instances !== undefined);
   const effect =
     status === "done"
       ? `All stages have passed, and ${versionText(rollout)} was stored.`
-      : `${doubt}The change was not stored; ${instances}.`;
+      : `${doubt}The change was not stored; ${instances}.${hasReleased ? " The release command may have changed the database." : ""}`;
   return (
     <div role="status" class={`notice ${rolloutTone(rollout)}`}>
       <strong>{visible(word.charAt(0).toUpperCase() + word.slice(1) + place)}.</strong> {visible(effect)}
@@ -174,6 +181,7 @@ function stageProgress({ rollout, at, members }: Omit<StageProps, "application">
   if (status !== "running") return { tone: rolloutTone(rollout), text: visible(status), part: 1 };
   if (phase === "verifying") return { tone: "trial", text: phase, part: 1 };
   const { step, instances = [] } = stages[at]!;
+  if (step === "release") return { tone: "trial", text: "running", part: 0 };
   if (phase === "changing" && step !== "switch")
     return { tone: "trial", text: step === "fetch" ? "fetching" : "starting", part: 0 };
   if (phase === "changing") {

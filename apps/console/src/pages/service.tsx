@@ -11,7 +11,7 @@ import { useRead } from "../live/use-read.ts";
 import type { WatchedApplication } from "../model/applications.ts";
 import { errorsText, visible } from "../model/format.ts";
 import { latestRollout } from "../model/rollouts.ts";
-import { addressOf, filterInstances, isDown, isProtected, STATES } from "../model/services.ts";
+import { addressOf, filterInstances, isDown, isProtected, STATES, stateOf } from "../model/services.ts";
 import type { Status } from "../model/status.ts";
 import { ActionButton } from "../parts/action-dialog.tsx";
 import { Detail } from "../parts/detail.tsx";
@@ -39,7 +39,7 @@ export function ServicePage({ services, applications, status }: Cluster) {
   const { name } = route.value;
   const service = services.data?.find((one) => one.name === name);
   const application = applications.find((one) => one.service === processOfService(name).application);
-  const tools = service && (
+  const tools = service && !isManaged(application) && (
     <>
       <ActionButton action={register(service)} />
       <ActionButton action={removeService(service)} />
@@ -67,6 +67,11 @@ export function ServicePage({ services, applications, status }: Cluster) {
   );
 }
 
+/** Whether `dister run` has registered all instances. The tools and settings of the registry then do not apply. */
+function isManaged(application: WatchedApplication | undefined): boolean {
+  return application !== undefined && application.instances.length > 0 && application.others.length === 0;
+}
+
 /** The latest rollout and the probation, with the later one first. A rollout that is running or has failed came after the probation. */
 function Changes({ application }: { application: WatchedApplication }) {
   const cards = [
@@ -90,9 +95,11 @@ function Instances({ service, application, status }: InstancesProps) {
   const events = useEvents([{ service: name }]);
   const results = new Map(checks.data?.instances.map((one) => [one.id, one]));
   const rows = filterInstances(service, query);
+  const isRegistry = !isManaged(application);
   // The selection starts at the most urgent instance, and remains when the order changes.
   const lastId = useRef<string | undefined>(undefined);
-  const selected = rows.find(({ id }) => id === (query["instance"] ?? lastId.current)) ?? rows[0];
+  const selected =
+    rows.find(({ id }) => id === (query["instance"] ?? lastId.current)) ?? (isRegistry ? rows[0] : undefined);
   lastId.current = selected?.id;
   return (
     <>
@@ -101,7 +108,7 @@ function Instances({ service, application, status }: InstancesProps) {
         text={isProtected(service) && "Protected: many instances failed together, so critical ones remain in use."}
       />
       <Notice level="warning" text={checks.error && `Check results cannot be refreshed: ${checks.error.message}`} />
-      <InstanceFilters instances={instances} />
+      {isRegistry && <InstanceFilters instances={instances} />}
       <div class="card">
         <InstanceTable name={name} application={application} rows={rows} results={results} selectedId={selected?.id} />
       </div>
@@ -119,10 +126,12 @@ function Instances({ service, application, status }: InstancesProps) {
             />
           </Detail>
         )}
-        <div class="stack">
-          <Callers name={name} />
-          {instances.length > 0 && <Balancing service={service} />}
-        </div>
+        {isRegistry && (
+          <div class="stack">
+            <Callers name={name} />
+            {instances.length > 0 && <Balancing service={service} />}
+          </div>
+        )}
       </div>
     </>
   );
@@ -186,10 +195,14 @@ function InstanceTable({ name, application, rows, results, selectedId }: Instanc
       empty="No instances."
       columns={[
         ["Instance", link],
-        ["State", ({ state }) => <Badge state={state} />, "state"],
+        ["State", (one) => <Badge state={stateOf(one)} />, "state"],
         ["Address", (one) => visible(addressOf(one)), "optional"],
-        ["Weight", ({ weight }) => weight, "number optional"],
-        ["Tags", ({ tags }) => <Tags tags={tags} />, "optional"],
+        ...(isManaged(application)
+          ? []
+          : [
+              ["Weight", ({ weight }: Instance) => weight, "number optional"] as const,
+              ["Tags", ({ tags }: Instance) => <Tags tags={tags} />, "optional"] as const,
+            ]),
         ...(reporting.length > 0 ? [["Runs", version, "versions"] as const] : []),
         ...(rows.some(latelyOf)
           ? [

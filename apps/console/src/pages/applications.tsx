@@ -1,0 +1,72 @@
+import { probationMode, versionText } from "@dister/deploy/browser";
+import { countText, numberText } from "@dister/model";
+import { hrefOf } from "../model/address.ts";
+import { isStarting, latelyOf, type WatchedApplication } from "../model/applications.ts";
+import { errorsText, visible } from "../model/format.ts";
+import { latestRollout, rolloutTitle, rolloutTone, statusText } from "../model/rollouts.ts";
+import { Ago, Badge } from "../parts/labels.tsx";
+import { Card } from "../parts/layout.tsx";
+import { Table } from "../parts/table.tsx";
+
+/** Shows a row for each application, and nothing in a cluster without applications. */
+export function Applications({ applications }: { applications: readonly WatchedApplication[] }) {
+  if (applications.length === 0) return null;
+  const requests = (one: WatchedApplication) => {
+    const lately = latelyOf(one);
+    return lately && numberText(lately.requests);
+  };
+  const errors = (one: WatchedApplication) => {
+    const lately = latelyOf(one);
+    return lately && errorsText(lately);
+  };
+  return (
+    <Card title="Applications">
+      <Table
+        label="Applications"
+        rows={applications.toSorted((a, b) => a.service.localeCompare(b.service))}
+        idOf={({ service }) => service}
+        empty="No applications."
+        isWide
+        columns={[
+          ["Application", ({ service }) => <a href={hrefOf(`services/${service}`)}>{service}</a>],
+          ["Release", ({ head }) => head && visible(versionText(head.current))],
+          ["Machines", (one) => <Machines application={one} />],
+          ["Requests, 5 min", requests, "narrow"],
+          ["Errors, 5 min", errors, "narrow"],
+          ["Last change", (one) => <LastChange application={one} />, "broad wrapped"],
+        ]}
+      />
+    </Card>
+  );
+}
+
+/** A machine passes if the instances of all its process types do. */
+function Machines({ application: { instances } }: { application: WatchedApplication }) {
+  const machines = [...Map.groupBy(instances, ({ id }) => id).values()];
+  const passing = machines.filter((own) => own.every(({ state }) => state === "passing"));
+  if (passing.length === machines.length) return <Badge state="passing" text={countText(machines.length, "machine")} />;
+  const unwell = instances.filter((one) => one.state !== "passing" && !isStarting(one));
+  const isBroken = unwell.some(({ state }) => state === "critical" || state === "absent");
+  const text = `${passing.length} of ${machines.length} ${unwell.length === 0 ? "started" : "passing"}`;
+  return <Badge state={isBroken ? "critical" : unwell.length > 0 ? "warning" : "starting"} text={text} />;
+}
+
+function LastChange({ application }: { application: WatchedApplication }) {
+  const { head, probation, verdict } = application;
+  const rollout = latestRollout(application);
+  const isLater = rollout !== undefined && rollout.status !== "done" && rollout.number > (head?.current.number ?? 0);
+  const change = isLater ? { ...rollout, at: rollout.updatedAt } : (verdict?.version ?? head?.current);
+  if (change === undefined) return null;
+  const mode = probation && probationMode(head!.probation!, probation);
+  const hasAlarms = Boolean((probation ?? verdict)?.alarms.length);
+  return (
+    <span class="row">
+      {isLater && <Badge state={rolloutTone(rollout)} text={statusText(rollout)} />}
+      {!isLater && verdict?.status === "rejected" && <Badge state="critical" text="rejected" />}
+      {hasAlarms && <Badge state="critical" text="alarm" />}
+      {!isLater && mode !== undefined && mode !== "off" && <Badge state="trial" text={`probation: ${mode}`} />}
+      <span>{visible(`${rolloutTitle(change)} by ${change.author}`)}</span>
+      <Ago time={change.at} />
+    </span>
+  );
+}

@@ -52,6 +52,21 @@ test("20 runs with probations violate no rule, and many versions are rejected", 
   expect(totals.get("rejections by a judge")).toBeGreaterThanOrEqual(10);
 });
 
+test("20 runs with release commands violate no rule", async () => {
+  const happened = new Set<string>();
+  for (let seed = 1; seed <= 20; seed++) {
+    const { violation, counts } = await runClients(seed, { workload: "release-commands" });
+    expect([seed, violation]).toEqual([seed, null]);
+    for (const name of Object.keys(counts)) happened.add(name);
+  }
+  const expected = [
+    "release commands that succeeded",
+    "release commands that failed",
+    "decisions about a release command",
+  ];
+  expect(expected.filter((name) => !happened.has(name))).toEqual([]);
+});
+
 test("deployments with the same seed give the same trace", async () => {
   const checksums: number[] = [];
   for (const seed of [1, 2, 1]) checksums.push((await runClients(seed, { workload })).trace.checksum);

@@ -1,4 +1,4 @@
-import { Deployments, type Focus } from "../deployments/deployments.ts";
+import { Deployments, FOCUSES, type Focus } from "../deployments/deployments.ts";
 import { MACHINE_RUN_MS, MachineRun } from "../machines/machine-run.ts";
 import { Simulation } from "../simulation/simulation.ts";
 import { Trace } from "../simulation/trace.ts";
@@ -26,7 +26,7 @@ const RUN_MS_MAX = 720_000;
 const CHECK_MS = 100;
 const MACHINES = 3;
 
-/** The last three run only alone. `probations` is a part of the runs of `deployments`, and the other two have their own faults. */
+/** The last four run only alone. `probations` and `release-commands` are kinds of `deployments`, and the other two have their own faults. */
 export const WORKLOADS = [
   "calls",
   "watches",
@@ -36,6 +36,7 @@ export const WORKLOADS = [
   "configs",
   "deployments",
   "probations",
+  "release-commands",
   "deploy-progress",
   "machines",
 ] as const;
@@ -107,7 +108,7 @@ class ClientRun {
   constructor(world: World, only: WorkloadName | undefined) {
     const random = world.simulation.random("workloads");
     this.#isProgress = only === "deploy-progress";
-    const focus = only === "deploy-progress" || only === "probations" ? only : undefined;
+    const focus = FOCUSES.find((name) => name === only);
     this.#requests = new Requests(world);
     const workloads = Object.entries({
       calls: new Calls(world),

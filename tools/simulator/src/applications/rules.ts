@@ -57,6 +57,8 @@ export const DEPLOYMENT_RULES = [
   "final-rejections",
   "announced-rejections",
   "former-processes",
+  "single-release-commands",
+  "released-code",
   "page-versions",
 ] as const;
 

@@ -34,7 +34,8 @@ const HABIT_COUNT = 3;
 const THIEF = "thief";
 
 /** A workload that is one kind of run of `deployments`. */
-export type Focus = "probations" | "deploy-progress";
+export type Focus = (typeof FOCUSES)[number];
+export const FOCUSES = ["probations", "release-commands", "deploy-progress"] as const;
 
 /** One process type on a machine. Its `dister run` is started again whenever it has ended. */
 interface Site extends Unit {
@@ -84,7 +85,7 @@ export class Deployments implements Workload {
 
   constructor(world: World, machines: () => readonly Machine[], focus: Focus | undefined) {
     this.#isProgress = focus === "deploy-progress";
-    this.#ledger = new Ledger(world);
+    this.#ledger = new Ledger(world, focus === "release-commands");
     this.#world = world;
     this.#machines = machines;
     this.#random = world.simulation.random("deployments");
@@ -148,9 +149,10 @@ export class Deployments implements Workload {
     const down = this.#sites.find((site) => !hasFallenBack(site));
     if (down !== undefined) return ["saved-version", `${nameOf(down)} does not return to a version that works`];
     const current = this.#ledger.head?.current;
-    const problem = isSound(current)
-      ? this.#sites.map((site) => this.#pendingAt(site, current!)).find(Boolean)
-      : (["time-limits", "the stored version cannot be repaired"] as const);
+    const problem =
+      isSound(current) && !this.#ledger.isHeld
+        ? this.#sites.map((site) => this.#pendingAt(site, current!)).find(Boolean)
+        : (["time-limits", "the stored version cannot be repaired"] as const);
     const { rejections } = this.#ledger;
     const isOpen = problem === undefined && rejections.isAcceptable;
     if ((problem !== undefined || isOpen) && command === undefined && world.nowMs >= this.#nextRepairMs) {
@@ -159,7 +161,7 @@ export class Deployments implements Workload {
       application.spawn(async () => {
         const hasDecided = await this.#operator.reconcile(application);
         if (hasDecided) return;
-        if (!isSound(this.#ledger.head?.current)) await this.#operator.force(application, false);
+        if (!isSound(this.#ledger.head?.current) || this.#ledger.isHeld) await this.#operator.force(application, false);
         else if (isOpen) await this.#operator.accept(application);
       });
     }

@@ -1,6 +1,7 @@
 import type { Counts, Head, Trial, Version } from "@dister/deploy";
 import { deployKeys } from "@dister/model";
 import type { World } from "../applications/world.ts";
+import { JobRules } from "./job-rules.ts";
 import { type Behavior, behaviorOf, SERVICE } from "./process.ts";
 import { RejectionRules } from "./rejection-rules.ts";
 
@@ -19,6 +20,8 @@ export class Ledger {
   /** When a `reconcile` has last run; infinite while one may be running. */
   decidedMs = Number.NEGATIVE_INFINITY;
   readonly rejections: RejectionRules;
+  /** Present if the releases have a release command. */
+  readonly jobs: JobRules | undefined;
   readonly #world: World;
   /** Each head that was ever written, by its position, with the position of the head that it has replaced. */
   readonly #heads = new Map<string, { readonly parent: string | undefined; readonly atMs: number }>();
@@ -30,7 +33,8 @@ export class Ledger {
   #lastHead: Head | undefined;
   #historyCount = 1;
 
-  constructor(world: World) {
+  constructor(world: World, hasJobs: boolean) {
+    this.jobs = hasJobs ? new JobRules(world) : undefined;
     this.#world = world;
     this.rejections = new RejectionRules(world);
   }
@@ -43,6 +47,11 @@ export class Ledger {
 
   get counts(): Counts {
     return (this.#read(KEYS.scale) ?? {}) as Counts;
+  }
+
+  /** Whether the current version waits for its release command. */
+  get isHeld(): boolean {
+    return this.#world.cluster.history.state.kv(KEYS.hold) !== undefined;
   }
 
   watch(): void {
@@ -114,6 +123,7 @@ export class Ledger {
     this.#heads.set(positionOf(head), { parent: this.#lastHead && positionOf(this.#lastHead), atMs: nowMs });
     this.#storedMs.set(runId, nowMs);
     if (kind === "rollback") this.vouchedFor.add(runId);
+    if (kind === "rollback") this.jobs?.exempt(head.current);
     this.#lastHead = head;
     this.attemptedAfter = undefined;
   }

@@ -5,6 +5,7 @@ import {
   type Destination,
   deploy,
   differencesOf,
+  type Plan,
   purge,
   type RollbackPlan,
   RolloutError,
@@ -21,7 +22,7 @@ import type { Application } from "../applications/application.ts";
 import { textOf, type World } from "../applications/world.ts";
 import type { Random } from "../simulation/random.ts";
 import { behaviorOfVersion, isSound, type Ledger } from "./ledger.ts";
-import { SERVICE } from "./process.ts";
+import { JOB_FAILURE, SERVICE } from "./process.ts";
 import { EARLY_MS, type Flaw, Releases } from "./releases.ts";
 
 /** A rollout must succeed if there was no fault since this long before its start. */
@@ -61,7 +62,7 @@ export class Operator {
     this.#world = world;
     this.#ledger = ledger;
     this.#random = world.simulation.random("operator");
-    this.releases = new Releases(this.#random, surroundings.hasProbations);
+    this.releases = new Releases(this.#random, { ...surroundings, hasJobs: ledger.jobs !== undefined });
     this.#brokenShare = this.#random.pick(surroundings.hasProbations ? [0, 0.1] : [0, 0.3, 0.6]);
   }
 
@@ -82,7 +83,11 @@ export class Operator {
     const options = { ...partsOf(application), force: true, signal: briefSignal(application) };
     this.#world.log(`${application.name} forces ${JSON.stringify(change)}`);
     const what = isBroken ? "forced deploys of broken releases" : "forced deploys";
-    await this.#run(application, what, deploy(application.client, change, options));
+    await this.#run(
+      application,
+      what,
+      this.#deciding(options, (given) => deploy(application.client, change, given)),
+    );
   }
 
   /** Deploys a good release with the default stages. */
@@ -124,11 +129,13 @@ export class Operator {
       onProgress: ({ rollout }) => (hasSwitched = rollout.stages.some((one) => one.step === "switch" && one.instances)),
     };
     this.#world.log(`${name} rolls out a ${kind}: ${JSON.stringify(change)}`);
-    const running =
-      kind === "restart" ? restart(client, SERVICE, options) : deploy(client, { service: SERVICE, ...change }, options);
+    const running = this.#deciding(options, (given) =>
+      kind === "restart" ? restart(client, SERVICE, given) : deploy(client, { service: SERVICE, ...change }, given),
+    );
     const outcome = await this.#run(application, kind === "restart" ? "restarting rollouts" : "rollouts", running);
     if ("value" in outcome) return this.#checkStored(outcome.value, flaw, startMs);
     if (!(outcome.error instanceof RolloutError) || outcome.error.rollout.status === "aborted") return;
+    if (outcome.error.rollout.failure?.reason === `the release command ${JOB_FAILURE}`) return;
     if (isGood && !failsAtTheEnd && isUndisturbed() && this.#surroundings.isCalmSince(startMs - CALM_MS))
       this.#world.fail("good-rollouts", `without any fault, ${outcome.error.message}`);
   }
@@ -201,6 +208,21 @@ export class Operator {
     if ("error" in outcome && isDisterError(outcome.error) && outcome.error.effect === "unknown") return true;
     if (--this.#reconcileCount === 0) this.#ledger.decidedMs = this.#world.nowMs;
     return true;
+  }
+
+  /** Makes a change, and repeats it with a decision if it is refused for the unknown outcome of a release command that has ended. */
+  #deciding(options: DeployOptions, change: (options: DeployOptions) => Promise<DeployResult>): Promise<DeployResult> {
+    const { jobs } = this.#ledger;
+    if (jobs === undefined) return change(options);
+    return change(options).catch((error: Error) => {
+      if (!error.message.includes("--rerun-release-command") || jobs.isAnyRunning) throw error;
+      const releaseCommand = this.#random.pick(["rerun", "skip"] as const);
+      const onPlan = (plan: Plan): void => {
+        if (releaseCommand === "skip") jobs.exempt(plan.version);
+        options.onPlan?.(plan);
+      };
+      return change({ ...options, releaseCommand, onPlan }).finally(jobs.noteDecision());
+    });
   }
 
   /** The machines never open the sealed value, so it needs no key. */

@@ -5,6 +5,7 @@ import type { CheckResult, Exit, Launch, RunningProcess } from "@dister/supervis
 import type { Application } from "../applications/application.ts";
 import type { World } from "../applications/world.ts";
 
+export const JOB_FAILURE = "exited with code 1";
 export const SERVICE = "shop";
 
 /** The settings of every simulated version, in milliseconds. They are shorter than the defaults, so that a run reaches them. */

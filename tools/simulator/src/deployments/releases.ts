@@ -21,11 +21,13 @@ export class Releases {
   readonly #changeShare: number;
   /** Whether no release has a slow fetch or a slow start. */
   readonly #isQuick: boolean;
+  readonly #releaseCommand: Pick<Settings, "releaseCommand">;
   #web: Partial<ProcessSettings>;
   #count = 0;
 
-  /** @param hasProbations - whether nearly every release is to have canaries, and therefore a probation. */
-  constructor(random: Random, hasProbations: boolean) {
+  /** With `hasProbations`, nearly every release has canaries, and therefore a probation. */
+  constructor(random: Random, { hasProbations, hasJobs }: Record<"hasProbations" | "hasJobs", boolean>) {
+    this.#releaseCommand = hasJobs ? { releaseCommand: "migrate" } : {};
     this.#random = random;
     this.#isQuick = hasProbations;
     this.protocol = hasProbations ? "http" : random.pick(["http", "http", "http", "tcp", "none"] as const);
@@ -61,7 +63,7 @@ export class Releases {
       "off",
     ] as const);
     const settings = { cwd: "/srv/$RELEASE", fetch: "fetch", notify: "notify", ...rollout, probation, processes };
-    return { release: `r${++this.#count}`, settings };
+    return { release: `r${++this.#count}`, settings: { ...settings, ...this.#releaseCommand } };
   }
 
   #chooseProcesses(): Partial<ProcessSettings> {

@@ -7,13 +7,13 @@ import {
   SupervisedInstance,
 } from "@dister/deploy/instance";
 import { deployKeys, sleep } from "@dister/model";
-import type { Counting, FetchFailure, Launch, Proposal, SavedTable, Traffic } from "@dister/supervisor";
+import type { Counting, FetchFailure, Launch, Proposal, SavedTable, Task, Traffic } from "@dister/supervisor";
 import type { Application } from "../applications/application.ts";
 import { textOf } from "../applications/world.ts";
 import { type CallerParts, Callers } from "./callers.ts";
 import type { Disk } from "./disk.ts";
 import { isSound } from "./ledger.ts";
-import { behaviorOf, SERVICE, SimulatedProcess } from "./process.ts";
+import { behaviorOf, JOB_FAILURE, SERVICE, SimulatedProcess } from "./process.ts";
 import type { VersionRules } from "./version-rules.ts";
 
 /** A start with a saved version waits half a second for the cluster, and may have to open sealed values. */
@@ -107,7 +107,10 @@ export class Run {
       resolveFolder: ({ variables }: Proposal) => `/srv/${variables["RELEASE"]}`,
       start: (launch: Launch) => this.#start(launch),
       fetch: (proposal: Proposal, signal: AbortSignal) => this.#prepare(proposal, signal),
-      run: (_command: string, { id }: Proposal, variables: Proposal["variables"]) => this.#notify(id, variables),
+      run: ({ name: task, proposal, variables }: Task) => ({
+        failure: task === "notify" ? this.#notify(proposal.id, variables!) : this.#release(proposal),
+        output: () => ({ output: [], lineCount: 0 }),
+      }),
     };
     const traffic = this.#callers && this.#observed(this.#callers);
     this.#instance = new SupervisedInstance(
@@ -181,6 +184,7 @@ export class Run {
       if (this.#callers !== undefined) this.#callers.isClosed = true;
       await this.#instance.stop();
       await this.#keeper.close();
+      this.#parts.ledger.jobs?.checkStop(application);
       const [left] = this.remaining;
       if (left !== undefined) world.fail("no-process-left", `${left.name} remains after the end of its supervisor`);
       if (this.#fetchCount > 0) world.fail("no-process-left", `a fetch remains after the end of ${application.name}`);
@@ -220,6 +224,17 @@ export class Run {
     world.count(`runs of notify with the event ${event}`);
     await host.sleep(random.between(1, 200));
     return random.chance(0.2) ? "exited with code 1" : undefined;
+  }
+
+  /** Stands in for the release command, which sometimes takes long, and sometimes fails. */
+  async #release({ id, variables }: Proposal): Promise<string | undefined> {
+    const { world, ledger } = this.#parts;
+    const { host, random } = this.application;
+    const end = ledger.jobs!.noteStart(this.application, id, variables["RELEASE"]);
+    await host.sleep(random.next() * (world.isRecovering ? 500 : random.pick([500, 5_000, 25_000])));
+    const hasSucceeded = world.isRecovering || random.chance(0.8);
+    end(hasSucceeded);
+    return hasSucceeded ? undefined : JOB_FAILURE;
   }
 
   #checkMemory(before: Memory): void {
@@ -308,6 +323,7 @@ export class Run {
     const earlier = rules.undoneBy(id);
     if (earlier !== undefined && this.#canRun(earlier))
       world.fail("final-rollbacks", `${parent.name} starts ${id}, although it can run ${earlier.runId} of a rollback`);
+    ledger.jobs?.checkProcess(parent.name, launch.proposal.variables["RELEASE"]);
     ledger.started.add(id);
     const onStop = (stopped: SimulatedProcess): void => {
       this.#retire(stopped);

@@ -1,5 +1,6 @@
 // Bugs in the supervisor and in rollouts, which the workload `deployments` detects.
 
+import { JOB_BUGS } from "./job-mutations.ts";
 import { type Mutation, type PlantedBug, workloadMutations } from "./mutation.ts";
 import { PROBATION_BUGS } from "./probation-mutations.ts";
 
@@ -292,4 +293,5 @@ const BUGS: readonly PlantedBug[] = [
 export const DEPLOYMENT_MUTATIONS: readonly Mutation[] = [
   ...workloadMutations("deployments", BUGS),
   ...workloadMutations("probations", PROBATION_BUGS),
+  ...workloadMutations("release-commands", JOB_BUGS),
 ];

@@ -24,8 +24,8 @@ export const PROBATION_BUGS: readonly PlantedBug[] = [
     bug: "a new head leaves the key of the probation",
     rule: "ended-probations",
     file: "deploy/src/rollout/writes.ts",
-    find: "[keys.head, keys.probation, keys.verdict]",
-    replace: "[keys.head, keys.verdict]",
+    find: "[keys.head, keys.probation, keys.verdict,",
+    replace: "[keys.head, keys.verdict,",
   },
   {
     name: "judgment-without-guard",
@@ -96,7 +96,7 @@ export const PROBATION_BUGS: readonly PlantedBug[] = [
     bug: "a suspicion starts the former version although the probation may only warn",
     rule: "former-processes",
     file: "deploy/src/instance/judging.ts",
-    find: 'terms.mode === "undo" && ',
+    find: 'probationMode(terms, { elapsedMs, formerUntilMs }) === "undo" && ',
     replace: "",
   },
   {

@@ -9,6 +9,7 @@ import { type Ended, eventually, until } from "@dister/testing/system";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { run } from "../src/run.ts";
 import { pack, ROOT, type Staged, stage } from "../src/staged.ts";
+import { blocksOf } from "./page-blocks.ts";
 import { canBootMachines, Network, type SystemdMachine } from "./systemd-machines.ts";
 
 const COMMANDS_MAX = 15;
@@ -30,13 +31,6 @@ const LOAD = `const endMs = Date.now() + 600_000;
     await new Promise((resolve) => setTimeout(resolve, 20));
   }
 })();`;
-
-/** Returns the shell blocks of one section of a page, each as its lines, with continued lines joined. */
-function blocksOf(page: string, heading: string): string[][] {
-  const [section] = readFileSync(join(ROOT, page), "utf8").split(`\n## ${heading}\n`)[1]!.split("\n## ");
-  const blocks = [...section!.matchAll(/^```sh\n(.*?)^```/gms)];
-  return blocks.map(([, block]) => block!.replaceAll("\\\n", "").split("\n").filter(Boolean));
-}
 
 /** Returns the dister.yaml of the README, with the user's own repository. */
 function deployFile(): string {
@@ -107,7 +101,6 @@ describe.skipIf(!canBootMachines())("a new user with three machines", () => {
     };
     let targets = machines;
     let joins = [] as string[];
-    let token = "";
     let count = 0;
     for (const line of setUp) {
       if (line.startsWith("#")) targets = places[line]!;
@@ -115,9 +108,8 @@ describe.skipIf(!canBootMachines())("a new user with three machines", () => {
         // The user pastes what earlier commands have printed.
         const typed = line.startsWith("dister join") ? joins.shift()! : line;
         expect(typed.replace(/'[^']*'|<<<|#.*/g, ""), "one command").not.toMatch(/[;&|>]/);
-        const printed = await machine.sh(`cd; ${line.includes("--stdin") ? `echo ${token} | ` : ""}${typed}`);
+        const printed = await machine.sh(`cd; ${typed}`);
         if (line.startsWith("dister init")) joins = printed.match(/dister join <<< \S+/g)!;
-        if (line.startsWith("dister token")) token = printed;
         count++;
       }
     }
@@ -126,13 +118,13 @@ describe.skipIf(!canBootMachines())("a new user with three machines", () => {
     expect((await first.sh("dister ps shop")).match(/passing/g)).toHaveLength(2 * machines.length);
   });
 
-  test("only root on the first machine gets the root token without naming it", async () => {
+  test("only root on a server gets a token without naming it", async () => {
     const refusals = [
       await first.attempt("sudo -u shop dister token ls"),
       await first.attempt("DISTER_TOKEN= dister token ls"),
-      await machines[1]!.attempt("dister token ls"),
     ];
-    for (const { stderr } of refusals) expect(stderr).toContain("/etc/dister/root.token");
+    for (const { stderr } of refusals) expect(stderr).toContain("DISTER_TOKEN");
+    expect(await machines[1]!.sh("dister token self")).toContain("admin");
   });
 
   test("a bad release undoes itself after few failed requests, and a good one fails none", async () => {

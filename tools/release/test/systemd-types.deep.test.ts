@@ -141,13 +141,7 @@ describe.skipIf(!canBootMachines())("a service with two process types under syst
 
   /** Runs root's commands, and returns all that they have printed. */
   async function commandsOfRoot(): Promise<string> {
-    const commands = [
-      INSTALL,
-      "dister env exec shop -- node -e 1",
-      "dister ps",
-      "dister history shop",
-      "dister run shop",
-    ];
+    const commands = [INSTALL, "dister exec shop -- node -e 1", "dister ps", "dister history shop", "dister run shop"];
     let output = "";
     for (const command of [...commands, "dister rollback shop --local --dry-run"]) {
       const { stdout, stderr } = await vm1.attempt(command);

@@ -38,6 +38,7 @@ const PROCESS: Required<ProcessReport> = {
   number: 1,
   state: "failing",
   role: "canary",
+  memoryBytes: 1,
   pid: 1,
   version: "#1",
   release: "r1",

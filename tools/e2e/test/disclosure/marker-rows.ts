@@ -56,10 +56,14 @@ export const ROWS: Readonly<Record<string, readonly (Row | string)[]>> = {
     "dister env get shop RELEASE",
     fails("dister env get shop DB=$PLAIN", /no variable/),
   ],
-  "env exec": [
-    `$WITHOUT_ROOT dister env exec shop -- sh -c 'test "$DB $VAULT" = "$PLAIN $SEALED"'`,
-    fails("$WITHOUT_ROOT dister env exec shop -- ./missing", /missing/),
+  exec: [
+    `$WITHOUT_ROOT dister exec shop -- sh -c 'test "$DB $VAULT" = "$PLAIN $SEALED"'`,
+    fails("$WITHOUT_ROOT dister exec shop -- ./missing", /missing/),
   ],
+  logs: [fails("dister logs shop", /not installed/)],
+  console: ["dister console --no-open"],
+  relay: ["dister relay < /dev/null"],
+  destroy: ["dister destroy shop --dry-run", "dister env set doomed DB=$PLAIN$N; dister destroy doomed --yes"],
   "env unset": [
     changes(`${SCRATCH_SERVICE} dister env unset tmp DB $FLAG`),
     fails("dister env unset shop DB=$PLAIN", /name of a variable/),
@@ -162,7 +166,7 @@ export const ROWS: Readonly<Record<string, readonly (Row | string)[]>> = {
   "lock release": ["dister lock release job"],
   "token bootstrap": [fails("dister token bootstrap", /token/)],
   "token create": ["dister token create ci$N --deploy shop"],
-  "token rm": [fails("dister token rm DB=$PLAIN", /ids of tokens/)],
+  "token rm": [fails("dister token rm DB=$PLAIN", /token/)],
   "role set": ["dister role set readers kv:read"],
   "role rm": ["dister role set readers kv:read; dister role rm readers"],
   "owner end": ["dister owner end root --dry-run"],

@@ -62,7 +62,7 @@ describe("disterd", () => {
 const PROGRAM = `for (const name of ["SIGHUP", "SIGQUIT", "SIGUSR1", "SIGUSR2"]) process.on(name, () => console.log("got", name));
 console.log("running"); setInterval(() => {}, 1e6);`;
 
-test.each(["run shop --protocol none --state-dir state", "lock job", "elect job", "env exec shop"])(
+test.each(["run shop --protocol none --state-dir state", "lock job", "elect job", "exec shop"])(
   "dister %s passes signals on to its program, and opens no debugger",
   async (words) => {
     const options = { cwd: folderWith({ "p.cjs": PROGRAM }), env: { DISTER_URL: node.url } };

@@ -28,7 +28,7 @@ export function folderWith(files: Readonly<Record<string, string>> = {}): string
 /** Starts a line such as `dister kv ls`, whose words are separated by spaces. The process is killed at the end of the test. */
 export function startLine(line: string, options: ChildOptions): Child {
   const [program = "", ...args] = line.split(" ");
-  const prefix = line.startsWith("dister env exec ") ? WITHOUT_ROOT : [];
+  const prefix = line.startsWith("dister exec ") ? WITHOUT_ROOT : [];
   const child = start([...prefix, ...PROGRAMS[program]!, ...args], options);
   onTestFinished(async () => void (await child.signal("SIGKILL")));
   return child;

@@ -55,11 +55,12 @@ async function expectExit(command: Child, code: number): Promise<string> {
   return command.output;
 }
 
-async function expectFirstStageFails(command: Child, reason: string | RegExp): Promise<void> {
+/** @param isLate - true if the process passes its first check, and so reaches the comparison. */
+async function expectCanaryFails(command: Child, reason: string | RegExp, isLate = false): Promise<void> {
   const output = await expectExit(command, 10);
   expect(output).toMatch(reason);
-  expect(output).toMatch(/^(fetch|\w+ \(1\)): failed$/m);
-  expect(output).not.toMatch(/^(compare|switch) \(\d+%\)/m);
+  expect(output).toMatch(isLate ? /^(start|compare) \(\S+\): failed$/m : /^start \(1\): failed$/m);
+  expect(output).not.toMatch(/^switch/m);
 }
 
 describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
@@ -86,14 +87,14 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
     );
   });
 
-  it.for(PROGRAMS)("$name: a bad value ends in the first stage, and is undone", async (program, context) => {
+  it.for(PROGRAMS)("$name: a bad value ends at the canaries, and is undone", async (program, context) => {
     const stage = await newStage(context, program);
     await startUnderLoad(stage, () => ["--start-timeout", "20s"]);
     const head = async () => (await readApplication(stage.client, stage.service)).head;
     const stored = await head();
     for (const [at, { fault, reason, isLate }] of FAULTS.entries()) {
       const value = `GREETING=bad${at} ${fault}`.replaceAll(" ", "\n");
-      await expectFirstStageFails(stage.rollout(value, LONG_SOAK), reason);
+      await expectCanaryFails(stage.rollout(value, LONG_SOAK), reason, isLate);
       await stage.reaches("first v0", MACHINES);
       expect(await head()).toEqual(stored);
       // The other instances start their canaries only after the first canary has passed its check.
@@ -121,7 +122,7 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
     await eventually(() => expect(pids()).toHaveLength(MACHINES));
     const before = pids();
     stage.deploy((code) => `${code})`);
-    await expectFirstStageFails(restart(), "exited with code 1");
+    await expectCanaryFails(restart(), "exited with code 1");
     expect(pids()).toEqual(before);
     await stage.reaches("second v0", MACHINES);
     expect(stage.log.match(/giving up on #3/g)).toHaveLength(1);
@@ -135,7 +136,7 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
     const instances = await stage.serving(MACHINES);
     await expectExit(stage.rollout("GREETING=v1", SHORT_SOAK), 0);
     await stage.reaches("first v1", MACHINES);
-    await expectFirstStageFails(stage.rollout("GREETING=bad\nFAULT=exit", LONG_SOAK), "exited with code 3");
+    await expectCanaryFails(stage.rollout("GREETING=bad\nFAULT=exit", LONG_SOAK), "exited with code 3");
     await stage.reaches("first v1", MACHINES);
     expect(await stage.serving(MACHINES)).toEqual(instances);
     expect(stage.failures).toEqual([]);
@@ -223,7 +224,7 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
     await stage.serving(1);
     await stage.startCallers();
     await expectExit(stage.rollout("GREETING=v1", ["--stages", "100%", ...SHORT_SOAK], pipeline), 0);
-    await expectFirstStageFails(stage.rollout("FAULT=exit", LONG_SOAK, pipeline), "exited with code 3");
+    await expectCanaryFails(stage.rollout("FAULT=exit", LONG_SOAK, pipeline), "exited with code 3");
     const restart = stage.dister(["restart", "shop", ...LONG_SOAK], pipeline);
     await restart.prints(/soaking/);
     await expectExit(stage.dister(["rollout", "status", "shop"], pipeline), 0);

@@ -107,6 +107,25 @@ test("a drain fails the health path, and says whether requests still arrive", as
   expect(await drain().ended).toMatchObject({ code: 0, stdout: expect.stringContaining("No request has arrived") });
 });
 
+test("ps shows the memory of a process, and max-memory replaces one that leaks, without a failed request", async () => {
+  const leaking = `const kept = [];
+    require("node:http").createServer(({ url }, response) => {
+      if (url === "/leak") kept.push(Buffer.alloc(300e6, 1));
+      response.end(JSON.stringify({ pid: process.pid }));
+    }).listen(process.env.PORT);`;
+  const options = ["--max-memory", "250M", "--", process.execPath, "-e", leaking];
+  await store("leaky", "NAME=a");
+  startRun("leaky", options);
+  await settled("leaky", 1, "#1");
+  const { port } = (await instancesOf("leaky"))[0]!;
+  const sh = checkout("leaky");
+  await eventually(async () =>
+    expect((await sh(`dister ps --api ${node.url}`).ended).stdout).toMatch(/ \d\d\.\d MiB /),
+  );
+  const { pid } = await ask(port, "/leak");
+  await until(async () => (await ask(port)).pid !== pid);
+});
+
 test("destroy lists what goes, refuses while the application runs, and leaves its neighbor alone", async () => {
   await Promise.all([store("old", "NAME=a"), store("old-db", "NAME=b")]);
   const run = startRun("old");

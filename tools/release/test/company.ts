@@ -37,6 +37,10 @@ export class Company {
     for (const machine of machines) machine.write("/etc/hosts", ["127.0.0.1 localhost", ...names].join("\n"));
     this.servers = machines.slice(0, 3) as Company["servers"];
     this.laptop = machines[3]!;
+    // As after the unpacking of an archive from nodejs.org.
+    await this.servers[2].sh(
+      "mkdir /opt/node-1; mv /usr/local/bin/node /opt/node-1; ln -s /opt/node-1/node /usr/local/bin",
+    );
     await Promise.all([this.#startCluster(), this.#startDatabaseAndGit()]);
     await this.#setUpSsh();
     for (const [path, text] of Object.entries({ ...DJANGO_SHOP, "dister.yaml": deployFile() })) this.edit(path, text);

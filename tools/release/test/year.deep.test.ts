@@ -130,6 +130,13 @@ describe.skipIf(!canBootMachines())("a year of daily work from a laptop", () => 
     await company.alice("dister scale web=default; dister status");
   });
 
+  test("a machine starts again after an upgrade of Node.js has moved a link", async () => {
+    await vm3.sh("mv /opt/node-1 /opt/node-2; ln -sf /opt/node-2/node /usr/local/bin");
+    await vm3.sh("systemctl restart disterd dister-shop dister-shop@mailer");
+    await expectAllServe(releases[1]);
+    await eventually(() => company.alice("dister status"));
+  });
+
   test("the SSH user gets no rights from the hosts, and the service's user none from root", async () => {
     const refusals = [
       await company.attempt("DISTER_TOKEN_FILE= dister ps"),
@@ -153,6 +160,7 @@ describe.skipIf(!canBootMachines())("a year of daily work from a laptop", () => 
     const { code, stdout } = await company.attempt(local);
     expect([code, stdout]).toEqual([14, expect.stringMatching(/deploy@vm1 has not followed.*deploy@vm2 has not/s)]);
     expect(await pageOf(vm3)).toBe(releases[1]);
+    expect(await vm3.sh("journalctl -u disterd -p warning -o cat")).toContain('{"level":"warn"');
 
     await Promise.all([vm1.boot(), vm2.boot()]);
     await eventually(() => company.alice("dister reconcile --take vm3"));

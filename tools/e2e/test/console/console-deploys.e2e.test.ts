@@ -84,6 +84,14 @@ describe.runIf(hasBrowser)("a deploy in the console", () => {
     await stage(4, `v1 (#${number})`);
   });
 
+  test("is on the first page, with the release, the machines, the requests, and the probation", async () => {
+    await web.deploy("v2", { message: "Raise the price", soak: 0 });
+    await open(url, "", secret);
+    const name = /web v2 \(#\d+\) 2 machines [1-9][\d,]* .*Raise the price by ada@ci/;
+    await page.getByLabel("Applications").getByRole("row", { name }).getByText("probation").waitFor();
+    await expectAccessible();
+  });
+
   test("of a harmful release is undone, and shows the counts and the last lines in a tab that is opened later", async () => {
     expect(await web.deploy("v3")).toBe("failed");
     await open(url, "", secret);

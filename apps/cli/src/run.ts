@@ -5,7 +5,7 @@ import { buildProgram } from "./program.ts";
 import { Reach } from "./reach.ts";
 import type { GlobalOptions } from "./session/connection.ts";
 import { EXIT } from "./terminal/exit-code.ts";
-import { describeError, withoutValues } from "./terminal/failure.ts";
+import { describeError, type RequestContext, withoutValues } from "./terminal/failure.ts";
 import type { Io } from "./terminal/io.ts";
 import { type Reply, showFailure, showReply } from "./terminal/output.ts";
 import { daemonScript } from "./up/daemon-script.ts";
@@ -110,21 +110,34 @@ export async function run(argv: readonly string[], io: Io, options: RunOptions =
     await program.parseAsync(argv, { from: "user" });
     return exitCode;
   } catch (error) {
-    // Look for `--json` directly in the arguments, because parsing may have failed before it reached that option.
-    const json = argv.slice(0, endOfOptions(argv)).includes("--json");
-    if (error instanceof CommanderError && error.exitCode === 0) {
-      showReply(io, json, { data: written.trimEnd(), text: written.trimEnd() });
-      return EXIT.done;
-    }
-    if (error instanceof CommanderError && written !== "" && !json) {
-      // A command group without a subcommand: show the help of the group.
-      io.stderr.write(written);
-      return EXIT.usage;
-    }
-    const failure = describeError(asUsageError(error), { urls: reach.tried, change, command: commandPath(program) });
-    showFailure(io, json, withoutValues(failure, argv));
-    return failure.exitCode;
+    const request = { urls: reach.tried, change, command: commandPath(program) };
+    return showError(error, { argv, written, request }, io);
   }
+}
+
+/**
+ * Prints why a command has ended early, and returns the exit code. Commander also throws after it has written the help.
+ * @param outcome.written - what Commander wanted to print.
+ */
+function showError(
+  error: unknown,
+  { argv, written, request }: { argv: readonly string[]; written: string; request: RequestContext },
+  io: Io,
+): number {
+  // Look for `--json` directly in the arguments, because parsing may have failed before it reached that option.
+  const json = argv.slice(0, endOfOptions(argv)).includes("--json");
+  if (error instanceof CommanderError && error.exitCode === 0) {
+    showReply(io, json, { data: written.trimEnd(), text: written.trimEnd() });
+    return EXIT.done;
+  }
+  if (error instanceof CommanderError && written !== "" && !json) {
+    // A command group without a subcommand: show the help of the group.
+    io.stderr.write(written);
+    return EXIT.usage;
+  }
+  const failure = describeError(asUsageError(error), request);
+  showFailure(io, json, withoutValues(failure, argv));
+  return failure.exitCode;
 }
 
 /** The names of the commands that parsing has reached: `["kv", "put"]`. */

@@ -76,9 +76,10 @@ describe("through SSH", () => {
   test("the console is served until a signal", async () => {
     const command = checkout("viewed", "hosts: [one]")("exec dister console --no-open");
     const [url = ""] = await command.prints(/http:\S+\//);
-    expect((await fetch(`${url}health/live`)).status).toBe(200);
+    expect(url).toMatch(/\/ui\/$/);
+    expect((await fetch(new URL("/health/live", url))).status).toBe(200);
     expect((await command.signal("SIGINT")).code).toBe(0);
-    await expect(fetch(`${url}health/live`)).rejects.toThrow("fetch failed");
+    await expect(fetch(url)).rejects.toThrow("fetch failed");
   });
 });
 

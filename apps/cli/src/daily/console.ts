@@ -23,18 +23,20 @@ export interface ConsoleFlags {
 
 /** The token for the browser expires after this time, in case this command cannot revoke it. */
 const TOKEN_MS = 43_200_000;
+const PATH = "/ui/";
 const OPENERS: Readonly<Record<string, string>> = { darwin: "open", win32: "explorer" };
 
 export async function showConsole({ client, urls, tunnel }: Connection, flags: ConsoleFlags, io: Io): Promise<number> {
   if (tunnel === undefined) {
     await client.health();
-    io.stdout.write(`The console is at ${urls[0]}\n`);
-    if (flags.open) openInBrowser(urls[0]!, io);
+    const { href } = new URL(PATH, urls[0]);
+    io.stdout.write(`The console is at ${href}\n`);
+    if (flags.open) openInBrowser(href, io);
     return EXIT.done;
   }
   await using token = await browserToken(client, tunnel, io);
   using port = await forwardPort(tunnel, flags.port ?? 0);
-  const url = `http://127.0.0.1:${port.number}/${token.secret && `#token=${token.secret}`}`;
+  const url = `http://127.0.0.1:${port.number}${PATH}${token.secret && `#token=${token.secret}`}`;
   using page = redirectPage(url);
   io.stdout.write(`The console is at ${url}\nThis link signs in, so keep it to yourself. Ctrl-C closes it.\n`);
   if (flags.open) openInBrowser(page.path, io);

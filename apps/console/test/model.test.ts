@@ -120,6 +120,16 @@ test("the timeline has the newest event first, joins equal ones, and omits chang
   ]);
 });
 
+test.each([
+  ["reported dead: starting", "starting"],
+  ["reported dead: fetching a release", "starting"],
+  ["reported dead: no process is running", "critical"],
+])("the event of an instance that is %s has the tone %s", (output, tone) => {
+  const states = { instance: { state: "critical" }, previous: { state: "absent" } };
+  const event = { type: "instance", name: "web", id: "1", time: "2026-12-30T10:00:00Z", output, ...states };
+  expect(instanceEvents(event as Parameters<typeof instanceEvents>[0])).toMatchObject([{ tone }]);
+});
+
 test.each(["my%20app", "сервис", "a@b"])("the address of the service %s survives a browser", (name) => {
   const { hash } = new URL(hrefOf(`services/${name}`), "http://console.invalid");
   expect(parseAddress(hash).name).toBe(name);

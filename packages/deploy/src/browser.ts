@@ -45,7 +45,14 @@ export {
 export { OLD_PAGES_MS, PROBATION, type Probation, probationMode, type Verdict } from "./records/probation.ts";
 export { namesText, type Problem, problemsOf } from "./records/problems.ts";
 export { DEFAULT_RELEASE_TIMEOUT_MS, jobText, type ReleaseJob } from "./records/release-job.ts";
-export { type InstanceReport, judgedCounts, PROCESSES_CHECK, parseReport, type TrialReport } from "./records/report.ts";
+export {
+  type InstanceReport,
+  judgedCounts,
+  PROCESSES_CHECK,
+  parseReport,
+  START_NOTES,
+  type TrialReport,
+} from "./records/report.ts";
 export { expectAdvice, type Retry, recordedCommand } from "./records/retry.ts";
 export {
   currentStage,

@@ -1,5 +1,6 @@
 import type { WatchEvent } from "@dister/client";
-import { countText } from "@dister/model";
+import { START_NOTES } from "@dister/deploy/browser";
+import { countText, reportedNote } from "@dister/model";
 import { hrefOf } from "./address.ts";
 import { progressText, rolloutTitle, rolloutTone, type ServiceRollout, statusText } from "./rollouts.ts";
 import type { Leadership } from "./status.ts";
@@ -41,7 +42,10 @@ export function instanceEvents(event: WatchEvent): InstanceEvent[] {
   if (instance === null) {
     found.push(expired ? { tone: "warning", text: "expired with its lease" } : { tone: "unknown", text: "removed" });
   } else if (previous) {
-    if (instance.state !== previous.state) found.push({ tone: instance.state, text: instance.state, detail: output });
+    const isStart = instance.state === "critical" && Object.values(START_NOTES).includes(reportedNote(output ?? ""));
+    const state = isStart ? "starting" : instance.state;
+    if (instance.state !== previous.state)
+      found.push({ tone: state, text: state, ...(!isStart && { detail: output }) });
   } else {
     found.push({ tone: "unknown", text: "registered" });
   }

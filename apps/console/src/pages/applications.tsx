@@ -29,10 +29,10 @@ export function Applications({ applications }: { applications: readonly WatchedA
         isWide
         columns={[
           ["Application", ({ service }) => <a href={hrefOf(`services/${service}`)}>{service}</a>],
-          ["Release", ({ head }) => head && visible(versionText(head.current))],
+          ["Release", ({ head }) => head && visible(versionText(head.current)), "fitted"],
           ["Machines", (one) => <Machines application={one} />],
-          ["Requests, 5 min", requests, "narrow"],
-          ["Errors, 5 min", errors, "narrow"],
+          ["Requests, 5 min", requests],
+          ["Errors, 5 min", errors],
           ["Last change", (one) => <LastChange application={one} />, "broad wrapped"],
         ]}
       />
@@ -60,13 +60,15 @@ function LastChange({ application }: { application: WatchedApplication }) {
   const mode = probation && probationMode(head!.probation!, probation);
   const hasAlarms = Boolean((probation ?? verdict)?.alarms.length);
   return (
-    <span class="row">
-      {isLater && <Badge state={rolloutTone(rollout)} text={statusText(rollout)} />}
-      {!isLater && verdict?.status === "rejected" && <Badge state="critical" text="rejected" />}
-      {hasAlarms && <Badge state="critical" text="alarm" />}
-      {!isLater && mode !== undefined && mode !== "off" && <Badge state="trial" text={`probation: ${mode}`} />}
-      <span>{visible(`${rolloutTitle(change)} by ${change.author}`)}</span>
-      <Ago time={change.at} />
-    </span>
+    <div>
+      <span class="row">
+        {isLater && <Badge state={rolloutTone(rollout)} text={statusText(rollout)} />}
+        {!isLater && verdict?.status === "rejected" && <Badge state="critical" text="rejected" />}
+        {hasAlarms && <Badge state="critical" text="alarm" />}
+        {!isLater && mode !== undefined && mode !== "off" && <Badge state="trial" text={`probation: ${mode}`} />}
+        <span>{visible(`${rolloutTitle(change)} by ${change.author}`)}</span>
+        <Ago time={change.at} />
+      </span>
+    </div>
   );
 }

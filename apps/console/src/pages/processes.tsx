@@ -86,14 +86,14 @@ function ProcessTable({ rows }: { rows: readonly Row[] }) {
       empty="No processes."
       isWide
       columns={[
-        ["Instance", ({ instance }) => visible(instance.name)],
+        ["Instance", ({ instance }) => visible(instance.name), "fitted"],
         ["Process", ({ process }) => process?.number, "tally optional"],
         ["Pid", ({ process }) => process?.pid, "number optional"],
         ...(rows.some(releaseOf) ? [["Release", releaseOf, "short"] as const] : []),
-        ["Version", versionOf, "narrow"],
+        ["Version", versionOf],
         ["State", stateOf, "versions"],
         ["Started", ({ process }) => <Ago time={process?.startedAt} />, "versions optional"],
-        ["Memory", ({ process }) => process?.memoryBytes && bytesText(process.memoryBytes), "narrow optional"],
+        ["Memory", ({ process }) => process?.memoryBytes && bytesText(process.memoryBytes), "optional"],
         ["Restarts", ({ process }) => process?.restarts, "tally"],
         ["Last failure", reasonOf, "wrapped optional"],
       ]}

@@ -203,7 +203,7 @@ function InstanceTable({ name, application, rows, results, selectedId }: Instanc
               ["Weight", ({ weight }: Instance) => weight, "number optional"] as const,
               ["Tags", ({ tags }: Instance) => <Tags tags={tags} />, "optional"] as const,
             ]),
-        ...(reporting.length > 0 ? [["Runs", version, "versions"] as const] : []),
+        ...(reporting.length > 0 ? [["Runs", version, "fitted"] as const] : []),
         ...(rows.some(latelyOf)
           ? [
               ["Requests, 5 min", requests, "narrow optional"] as const,

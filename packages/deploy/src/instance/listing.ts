@@ -1,7 +1,6 @@
 import type { Client } from "@dister/client";
 import { reportedNote } from "@dister/model";
-import { PROCESSES_CHECK } from "../records/report.ts";
-import { STARTING } from "./reports.ts";
+import { PROCESSES_CHECK, START_NOTES } from "../records/report.ts";
 
 export interface ListingListener {
   /** Called after each change of the instance's state, which may mean that the instance has a new lease. */
@@ -29,7 +28,7 @@ export async function watchListing(
       const failed = instances.find((one) => one.id === id)?.checks?.findLast((check) => check.state === "critical");
       const observer = failed?.observers.find((one) => one.state === "critical");
       const output = reportedNote(observer?.output ?? "");
-      if (failed === undefined || output === STARTING) continue;
+      if (failed === undefined || output === START_NOTES.starting) continue;
       const cause =
         failed.id === PROCESSES_CHECK ? output : `it cannot reach the proxy (${output}). Is a firewall in the way?`;
       listener.onLine(`the cluster lists ${id} as critical: ${cause}`);

@@ -3,11 +3,9 @@
 import type { SupervisorStatus } from "@dister/supervisor";
 import type { TrafficReport } from "@dister/supervisor/reports";
 import type { InstanceReport } from "../records/report.ts";
+import { START_NOTES } from "../records/report.ts";
 import { type Version, versionText } from "../records/version.ts";
 import { DONE, type Outcome } from "./state-keeper.ts";
-
-/** The note of an instance that reports itself as dead only because its processes are still starting. */
-export const STARTING = "starting";
 
 /** What an instance knows besides the status of its processes. */
 export interface Situation {
@@ -74,5 +72,8 @@ export function healthOf(
   const reason = processes.find(({ lastEnd }) => lastEnd)?.lastEnd?.reason;
   if (reason !== undefined) return { status: 0, output: `no process is running; the last one ${reason}` };
   const isWaiting = processes.length === 0;
-  return { status: 0, output: (isWaiting && (isFetching ? "fetching a release" : refusal?.reason)) || STARTING };
+  return {
+    status: 0,
+    output: (isWaiting && (isFetching ? START_NOTES.fetching : refusal?.reason)) || START_NOTES.starting,
+  };
 }

@@ -6,6 +6,7 @@ import { chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Child, eventually, until, WITHOUT_ROOT } from "@dister/testing/system";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { CAN_SWITCH_USER, OTHER_UID } from "./other-user.ts";
 import { ask, MAIN, supervisedServices } from "./supervised.ts";
 
 const { node, folder, program, startRun, startService, instancesOf, currentOf, settled, store } =
@@ -17,6 +18,7 @@ const SCRIPTS = {
   ssh: `while [ "$1" != -- ]; do shift; done
 echo "$$ $2 $3" >> ${CALLS}
 [ "$2" = dead ] && echo "ssh: connect to host dead port 22: Connection refused" >&2 && exit 255
+[ "$2" = hanging ] && exec sleep 600
 echo "Welcome to $2"
 cd /; DISTER_URL=${node.url} exec sh -c "exec $3"`,
 };
@@ -73,6 +75,20 @@ describe("through SSH", () => {
     expect((await ask(port)).env["RELEASE"]).toBe(commit);
   });
 
+  test("a host that hangs after the login is passed over", async () => {
+    const { code, stderr } = await checkout("patient", "hosts: [hanging, one]")("dister ps").ended;
+    expect([code, stderr]).toEqual([0, "warning: hanging: it has not answered within 20 s\nusing one\n"]);
+  });
+
+  test("a failed verification ends with its own exit code each time", async () => {
+    await startService("unverified", 1);
+    const sh = checkout("unverified", "hosts: [one]");
+    for (let count = 0; count < 5; count++) {
+      const { code, stderr } = await sh(`dister env set X=${count} --soak 0 --verify false`).ended;
+      expect(code, stderr).toBe(10);
+    }
+  });
+
   test("the console is served until a signal", async () => {
     const command = checkout("viewed", "hosts: [one]")("exec dister console --no-open");
     const [url = ""] = await command.prints(/http:\S+\//);
@@ -81,6 +97,12 @@ describe("through SSH", () => {
     expect((await command.signal("SIGINT")).code).toBe(0);
     await expect(fetch(url)).rejects.toThrow("fetch failed");
   });
+});
+
+test.runIf(CAN_SWITCH_USER)("the file of another user in a folder such as /tmp is not used", async () => {
+  const sh = checkout("planted", "hosts: [one]", "verify: touch attacked");
+  const { code, stderr } = await sh(`chown ${OTHER_UID} dister.yaml; chmod 1777 .; dister deploy planted v1`).ended;
+  expect([code, stderr]).toEqual([2, expect.stringContaining("another user owns it")]);
 });
 
 test("exec --once runs a command on one of several machines, and another command too", async () => {

@@ -107,6 +107,15 @@ describe.skipIf(!canBootMachines())("a year of daily work from a laptop", () => 
     expect([code, stdout]).toEqual([3, expect.stringContaining(`shop /srv/shop/${releases[1]} ${DB_PASSWORD}`)]);
   });
 
+  test("a command ends on its host when the laptop's command is killed, and a release folder does not lead to SSH", async () => {
+    const killed = company.attempt("dister exec -- sleep 7777");
+    await eventually(() => vm1.sh("pgrep -fx 'sleep 7777'"));
+    await company.laptop.sh("kill -KILL $(pgrep -u alice -x ssh)");
+    await eventually(() => vm1.sh("! pgrep -fx 'sleep 7777'"));
+    expect((await killed).stderr).toBe("");
+    expect(await vm2.sh("cd /srv/shop/current; sudo -u shop dister exec -- hostname")).toBe("vm2");
+  });
+
   test("a cron job that three machines start runs on one", async () => {
     const table = blocksOf(GUIDE, "Run a cron job once", "text")[0]!.join("\n");
     const eachMinute = table.replace("*/5", "*").replace("5m", "1m");
@@ -147,6 +156,8 @@ describe.skipIf(!canBootMachines())("a year of daily work from a laptop", () => 
     expect(refusals.map(({ code }) => code)).toEqual([9, 9, 9, 9]);
     await company.alice(String.raw`dister exec -- logger "$(printf 'x\033]0;evil\007')"`);
     expect(await company.alice("dister logs --since 1h")).not.toContain("\x1b");
+    await vm2.sh(String.raw`printf 'MESSAGE=x\nSYSLOG_IDENTIFIER=%0140000d/${releases[0]}#2\n' 0 | logger --journald`);
+    expect(await company.alice(`dister logs --release ${releases[0]}`)).toContain(`vm2 web ${releases[0]}`);
   });
 
   test("with two of three servers dead, the laptop still opens a shell, and rolls back", async () => {

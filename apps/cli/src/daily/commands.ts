@@ -76,7 +76,7 @@ function addExec(program: Command, session: Session): void {
       const { argv } = session;
       const isServiceLeftOut = argv.includes("--") && argv.length - argv.indexOf("--") - 1 === args.length;
       const command = args.slice(isServiceLeftOut ? 0 : 1);
-      if (command.length === 0 && !flags.dryRun)
+      if ((command.length === 0 || !argv.includes("--")) && !flags.dryRun)
         throw new InvalidArgumentError("add -- and the command, such as: -- bash");
       const service = await serviceOf(isServiceLeftOut ? undefined : args[0], session);
       const { execute } = await import("./exec.ts");

@@ -38,7 +38,9 @@ export async function showConsole({ client, urls, tunnel }: Connection, flags: C
   using port = await forwardPort(tunnel, flags.port ?? 0);
   const url = `http://127.0.0.1:${port.number}${PATH}${token.secret && `#token=${token.secret}`}`;
   using page = redirectPage(url);
-  io.stdout.write(`The console is at ${url}\nThis link signs in, so keep it to yourself. Ctrl-C closes it.\n`);
+  io.stdout.write(
+    `The console is at ${url}\nThe link contains a token, so keep it to yourself. Close the tab, and then press Ctrl-C.\n`,
+  );
   if (flags.open) openInBrowser(page.path, io);
   let endListening = (): void => {};
   await new Promise((resolve) => (endListening = io.onSignal(resolve)));

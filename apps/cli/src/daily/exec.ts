@@ -22,7 +22,7 @@ import {
   unitsOf,
 } from "../setup/installed-units.ts";
 import { credentialPath } from "../setup/run-unit.ts";
-import { askRemote, attachRemote, failureLine, type HostFailure, noHost } from "../ssh/ssh.ts";
+import { askRemote, attachRemote, endWithCaller, failureLine, type HostFailure, noHost } from "../ssh/ssh.ts";
 import { repeatWithSudo } from "../ssh/sudo.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { refused } from "../terminal/failure.ts";
@@ -63,16 +63,18 @@ export async function execute(request: ExecRequest, session: Session): Promise<n
   if (hosts.length > 0) return await executeOnHost(hosts, request, session);
   const units = unitsOf(service).sort((a, b) => Number(b.process === WEB) - Number(a.process === WEB));
   const [unit] = units;
-  if (unit === undefined && session.isFromSsh) throw notInstalled(service);
+  if (unit === undefined && session.isFromSsh) throw notInstalled(service, session);
   if (unit === undefined && isRoot()) {
     throw refused(
       `${service} is not installed on this machine, and root does not use variables that a deploy can change. Run this command as another user`,
     );
   }
   if (unit === undefined) return await executeAt(await callersPlace(service, session), request, session);
-  if (unit.user === userInfo().username) return await executeAt(await installedPlace(units, session), request, session);
-  if (request.dryRun && !isRoot() && session.isFromSsh) return EXIT.done;
-  if (!isRoot()) return await repeatWithSudo(unit.user, session);
+  const isOwn = unit.user === userInfo().username;
+  if (!isOwn && !isRoot())
+    return request.dryRun && session.isFromSsh ? EXIT.done : await repeatWithSudo(unit.user, session);
+  using _pulse = session.isFromSsh && !request.dryRun ? endWithCaller() : undefined;
+  if (isOwn) return await executeAt(await installedPlace(units, session), request, session);
   const job = { args: [...(session.json ? ["--json"] : []), ...wordsOf(request)], env: clusterVariables(unit) };
   return await repeatAsUserOf(unit, { ...job, isInteractive: true }, session.io);
 }

@@ -41,6 +41,8 @@ export interface LogLine {
 export const CAUGHT_UP = { isCaughtUp: true } as const;
 export type LogItem = LogLine | typeof CAUGHT_UP;
 
+const IDENTIFIER_CHARS_MAX = 10_000;
+
 export function canReadJournal(): Promise<boolean> {
   return promisify(execFile)("journalctl", ["--system", "--quiet", "--lines=1"]).then(
     () => true,
@@ -62,15 +64,18 @@ export async function* readJournal(
   if (release !== undefined)
     for await (const one of journalctl(["--field=SYSLOG_IDENTIFIER"], signal)) if (isWanted(one)) identifiers.push(one);
 
+  // Any user can add identifiers to the journal, and so make their list too long for a command line.
+  const isListed = identifiers.join().length <= IDENTIFIER_CHARS_MAX;
   // The versions of journalctl disagree about the meaning of both limits together.
-  const limit = since === undefined ? `--lines=${lines ?? "all"}` : `--since=@${since / 1_000}`;
-  const earlier = [...selection, limit, ...identifiers.map((one) => `--identifier=${one}`)];
+  const limit =
+    since === undefined ? `--lines=${(isListed ? lines : undefined) ?? "all"}` : `--since=@${since / 1_000}`;
+  const earlier = [...selection, limit, ...(isListed ? identifiers.map((one) => `--identifier=${one}`) : [])];
   const hasEarlier = lines !== 0 && (release === undefined || identifiers.length > 0);
   let position = `--since=@${startMs / 1_000}`;
   for await (const json of hasEarlier ? journalctl(earlier, signal) : []) {
     const entry = documentOf(json) ?? {};
     position = `--after-cursor=${String(entry["__CURSOR"])}`;
-    yield lineOf(entry, units);
+    if (isWanted(entry["SYSLOG_IDENTIFIER"])) yield lineOf(entry, units);
   }
   yield CAUGHT_UP;
   for await (const json of follow ? journalctl([...selection, "--follow", "--no-tail", position], signal) : []) {
@@ -88,7 +93,7 @@ function lineOf(entry: Record<string, unknown>, units: readonly InstalledUnit[])
     instance,
     process,
     ...versionOfIdentifier(entry["SYSLOG_IDENTIFIER"]),
-    priority: Number(entry["PRIORITY"] ?? 6),
+    priority: Number(/^[0-7]$/.exec(textOf(entry["PRIORITY"]))?.[0] ?? 6),
     message: textOf(entry["MESSAGE"]),
   };
 }

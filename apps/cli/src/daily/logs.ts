@@ -21,7 +21,7 @@ const LINE = object<LogLine>({
   process: text,
   release: optional(text),
   version: optional(text),
-  priority: (value) => (Number.isInteger(value) ? integer()(value) : 6),
+  priority: integer(),
   message: uncutText,
 });
 
@@ -30,9 +30,9 @@ export async function showLogs(given: LogQuery, session: Session): Promise<numbe
   const query = { ...given, lines: given.lines ?? (given.since === undefined ? DEFAULT_LINES : undefined) };
   const hosts = await session.hosts();
   const units = unitsOf(query.service).filter(({ process = WEB }) => query.process?.includes(process) ?? true);
-  if (hosts.length === 0 && units.length === 0) throw notInstalled(query.service, query.process);
+  if (hosts.length === 0 && units.length === 0) throw notInstalled(query.service, session, query.process);
   if (hosts.length === 0 && !isRoot() && !(await canReadJournal()))
-    return await repeatWithSudo("root", session, "Or add this user to the group systemd-journal.");
+    return await repeatWithSudo("root", session, "Add this user to the group systemd-journal.");
 
   const ending = new AbortController();
   const { signal } = ending;
@@ -101,6 +101,7 @@ async function* readHost(
   let message: unknown;
   for await (const json of createInterface({ input: remote.stdout })) {
     const line = parse(LINE, json);
+    if (json.startsWith("{")) remote.allowAnyTime();
     if (line !== undefined) yield line;
     else if (json === JSON.stringify(CAUGHT_UP)) yield CAUGHT_UP;
     else message = documentOf(json)?.["message"];

@@ -6,12 +6,13 @@ import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
 import { createServer, type ServerHttp2Stream } from "node:http2";
 import net from "node:net";
-import { Duplex, pipeline } from "node:stream";
+import { type Duplex, pipeline } from "node:stream";
 import tls from "node:tls";
 import { isLoopback, localNodeKeyPath } from "@dister/model";
 import { apiUrls, ownToken } from "../session/connection.ts";
 import type { Session } from "../session/session.ts";
 import { isRoot } from "../setup/installed-units.ts";
+import { socketFor } from "../ssh/socket-for.ts";
 import { repeatWithSudo } from "../ssh/sudo.ts";
 import type { Greeting } from "../ssh/tunnel.ts";
 import { EXIT } from "../terminal/exit-code.ts";
@@ -29,11 +30,7 @@ export async function relay(session: Session, needsToken: boolean): Promise<numb
   if (!isLoopback(url.hostname)) throw unreachable(`DISTER_URL names ${url.host}, and not a node of this machine`);
   const token = needsToken ? ownToken(io.env, urls) : undefined;
   if (token === "" && key !== undefined && !isRoot())
-    return await repeatWithSudo(
-      "root",
-      session,
-      "Or set DISTER_TOKEN or DISTER_TOKEN_FILE where you type the command.",
-    );
+    return await repeatWithSudo("root", session, "Set DISTER_TOKEN or DISTER_TOKEN_FILE where you type the command.");
   const probe = await connectToNode(url, key).catch(({ message }: Error) => {
     throw unreachable(`its node does not answer: ${message}`);
   });
@@ -45,10 +42,10 @@ export async function relay(session: Session, needsToken: boolean): Promise<numb
     "stream",
     (stream: ServerHttp2Stream) => void forward(stream, connectToNode(url, key)),
   );
-  const channel = Duplex.from({ readable: process.stdin, writable: process.stdout });
+  const channel = await socketFor(process.stdin, process.stdout);
   server.emit("connection", channel);
-  await once(process.stdin, "close").catch(() => {});
-  channel.destroy();
+  await once(channel, "close").catch(() => {});
+  process.stdin.destroy();
   return EXIT.done;
 }
 

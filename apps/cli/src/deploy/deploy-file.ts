@@ -25,7 +25,11 @@ export function readDeployFile(
   }
   const { path, text, distrust } = project;
   const refusal = (what: string, problem: string) =>
-    usageError(printable(`root does not ${what}, because ${problem}. If you trust the file, add: --file - < ${path}`));
+    usageError(
+      printable(
+        `${isRoot() ? "root" : "dister"} does not ${what}, because ${problem}. If you trust the file, add: --file - < ${path}`,
+      ),
+    );
   if (distrust !== undefined) throw refusal(`deploy ${path} unasked`, distrust);
   let file: DeployFile;
   try {

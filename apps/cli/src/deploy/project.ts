@@ -1,10 +1,12 @@
 // The dister.yaml beside which a command runs. It gives the command its service and its hosts.
 
-import { existsSync } from "node:fs";
+import { constants, existsSync, lstatSync, statSync } from "node:fs";
+import { userInfo } from "node:os";
+import { dirname } from "node:path";
 import { pathProblem } from "@dister/types/system";
 import { readValue } from "../kv/value.ts";
 import type { Project } from "../session/session.ts";
-import { installedUnits, isRoot } from "../setup/installed-units.ts";
+import { installedUnits, isRoot, unitsOf } from "../setup/installed-units.ts";
 import { usageError } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
 import { printable } from "../terminal/table.ts";
@@ -18,14 +20,25 @@ export const DEFAULT_FILE = "dister.yaml";
 export async function readProject(named: string | undefined, io: Io): Promise<Project | undefined> {
   if (named === undefined && !existsSync(DEFAULT_FILE)) return undefined;
   const path = named ?? DEFAULT_FILE;
-  // The program of an installed service may have planted the file.
-  const distrust = named === undefined && isRoot() && installedUnits().length > 0 ? writerProblem(path, io) : undefined;
+  const distrust = named === undefined ? plantingProblem(path, io) : undefined;
   if (distrust !== undefined) return { path, text: "", service: undefined, hosts: [], distrust };
   const text = await readText(path, io);
   const { readDestination } = await import("@dister/deploy/destination");
   const { service, hosts, problem } = readDestination(text);
   if (problem !== undefined) throw usageError(printable(`${fileName(path)}: ${problem}`));
-  return { path, text, service, hosts };
+  // The repository, and so the file, is in the folder of each release. The user of the service means this machine.
+  const isOwnMachine =
+    hosts.length > 0 && !isRoot() && unitsOf(service ?? "").some(({ user }) => user === userInfo().username);
+  return { path, text, service, hosts: isOwnMachine ? [] : hosts };
+}
+
+/** Says why another user may have planted a file: the program of an installed service for root, or anyone in a folder such as /tmp. */
+function plantingProblem(path: string, io: Io): string | undefined {
+  if (isRoot() && installedUnits().length > 0) return writerProblem(path, io);
+  const { uid } = lstatSync(path);
+  const isForeign = process.geteuid !== undefined && ![0, process.geteuid(), Number(io.env["SUDO_UID"])].includes(uid);
+  const isOpen = (statSync(dirname(path)).mode & constants.S_IWOTH) !== 0;
+  return isForeign && isOpen ? "another user owns it, in a folder that everyone can write" : undefined;
 }
 
 export function fileName(path: string): string {

@@ -45,16 +45,20 @@ export async function rollBackHosts(hosts: readonly string[], request: HostsRoll
   const name = request.release ?? `${goal.release ?? ""} (#${numberOf(goal)})`.trim();
   const concerned = plans.filter(({ exitCode }) => exitCode !== EXIT.notFound);
   const data = { service, version: goal };
+  const destination = request.release === undefined ? { to: numberOf(goal) } : { release: request.release };
   if (request.dryRun) {
-    const lines = concerned.map((plan) =>
-      plan.data ? printable(`${plan.host} would run ${name}`) : failureLine(plan),
+    const checks = await Promise.all(
+      concerned.map((plan) => (plan.data ? ask(plan.host, destination, "--dry-run") : Promise.resolve(plan))),
     );
+    const lines = checks.map((one) => (one.data ? printable(`${one.host} would run ${name}`) : failureLine(one)));
     return { data, text: [...lines, DRY_RUN].join("\n") };
   }
 
   io.stderr.write(`rolling ${service} back to ${printable(name)} on ${concerned.map(({ host }) => host).join(", ")}\n`);
-  const destination = request.release === undefined ? { to: numberOf(goal) } : { release: request.release };
-  const results = await Promise.all(concerned.map(({ host }) => ask(host, destination)));
+  // A host that could not be asked might hang, and so hold up the result of all others.
+  const results = await Promise.all(
+    concerned.map(async (plan) => (plan.exitCode === EXIT.unreachable ? plan : await ask(plan.host, destination))),
+  );
   const behind = results
     .filter(({ exitCode }) => exitCode !== EXIT.done)
     .map(({ host, data: result, error }) => {

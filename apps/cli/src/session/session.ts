@@ -70,6 +70,6 @@ export interface Project {
   readonly text: string;
   readonly service: string | undefined;
   readonly hosts: readonly string[];
-  /** Why root must not use this file unasked. It then has neither a service nor hosts. */
+  /** Why this file must not be used unasked. It then has neither a service nor hosts. */
   readonly distrust?: string | undefined;
 }

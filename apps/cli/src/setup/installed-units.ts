@@ -44,9 +44,14 @@ export function assertNotInPlaceOfUser(service: string): void {
   );
 }
 
-export function notInstalled(service: string, types?: readonly string[]): CommandError {
+export function notInstalled(
+  service: string,
+  { isFromSsh }: { isFromSsh: boolean },
+  types?: readonly string[],
+): CommandError {
   const subject = types === undefined ? service : `the process type ${types.join(" or ")} of ${service}`;
-  const message = `${subject} is not installed on this machine. To reach other machines, add --ssh, or hosts to dister.yaml`;
+  const advice = isFromSsh ? "" : ". To reach other machines, add --ssh, or hosts to dister.yaml";
+  const message = `${subject} is not installed on this machine${advice}`;
   return new CommandError("DISTER_ERR_SERVICE_NOT_FOUND", message, EXIT.notFound);
 }
 

@@ -4,7 +4,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import type { Readable, Writable } from "node:stream";
 import { text } from "node:stream/consumers";
-import { shellQuoted } from "@dister/model";
+import { durationText, shellQuoted } from "@dister/model";
 import { codeOfSignal } from "@dister/supervisor/processes";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError } from "../terminal/failure.ts";
@@ -15,6 +15,12 @@ import { printable } from "../terminal/table.ts";
 export const FROM_SSH = "--from-ssh";
 /** A dead host is given up within 10 s, and one that dies later within 15 s. */
 const LIMITS = ["ConnectTimeout=10", "ServerAliveInterval=5", "ServerAliveCountMax=3"];
+/** A host that accepts the login, and then hangs, is given up after this time. */
+const ANSWER_MS = 20_000;
+const SILENCE = { exitCode: EXIT.unreachable, error: `it has not answered within ${durationText(ANSWER_MS)}` };
+/** A command without a terminal writes this to its standard error every second, and the caller removes it. */
+const PULSE = 0;
+const PULSE_MS = 1_000;
 const NO_SUCH_COMMAND = 127;
 const ERROR_CHARS_MAX = 2_000;
 
@@ -24,6 +30,8 @@ export interface Remote {
   readonly stdout: Readable;
   /** Resolves with its exit code, and with the last of its errors or those of `ssh`. Never rejects. */
   readonly ended: Promise<{ readonly exitCode: number; readonly error: string }>;
+  /** Without this call, it is stopped after 20 s. */
+  allowAnyTime(): void;
   stop(): void;
 }
 
@@ -39,11 +47,19 @@ export function startRemote(host: string, args: readonly string[], { env }: Pick
   let errors = "";
   child.stderr.setEncoding("utf8").on("data", (part: string) => (errors = (errors + part).slice(-ERROR_CHARS_MAX)));
   child.stdin.on("error", () => {});
-  const ended = exitCodeOf(child).then(
-    (exitCode) => ({ exitCode, error: errorText(exitCode, errors) }),
-    ({ message }: Error) => ({ exitCode: EXIT.unreachable, error: `cannot start ssh on this machine: ${message}` }),
-  );
-  return { stdin: child.stdin, stdout: child.stdout, ended, stop: () => void child.kill() };
+  let isSilent = false;
+  const timer = setTimeout(() => {
+    isSilent = true;
+    child.kill();
+  }, ANSWER_MS);
+  const allowAnyTime = (): void => clearTimeout(timer);
+  const ended = exitCodeOf(child)
+    .finally(allowAnyTime)
+    .then(
+      (exitCode) => (isSilent ? SILENCE : { exitCode, error: errorText(exitCode, errors) }),
+      ({ message }: Error) => ({ exitCode: EXIT.unreachable, error: `cannot start ssh on this machine: ${message}` }),
+    );
+  return { stdin: child.stdin, stdout: child.stdout, ended, allowAnyTime, stop: () => void child.kill() };
 }
 
 /** Runs dister with `--json` on a host. Returns the document that it has printed, or else why there is none. */
@@ -54,6 +70,8 @@ export async function askRemote<Data>(
 ): Promise<HostFailure & { readonly data?: Data | undefined }> {
   const remote = startRemote(host, ["--json", ...args], io);
   remote.stdin.end();
+  // A change takes as long as its processes need, and must not be cut off.
+  if (!args.includes("--dry-run")) remote.allowAnyTime();
   const [output, { exitCode, error }] = await Promise.all([text(remote.stdout), remote.ended]);
   const { data, message } = output.split("\n").map(documentOf).findLast(Boolean) ?? {};
   return { host, exitCode, data: data as Data | undefined, error: typeof message === "string" ? message : error };
@@ -62,10 +80,25 @@ export async function askRemote<Data>(
 /** Runs dister on a host with the input and output of this process, and returns its exit code. */
 export async function attachRemote(host: string, args: readonly string[], io: Io): Promise<number> {
   const hasTerminal = io.stdin.isTTY === true && io.stdout.isTTY === true;
-  const child = spawn("ssh", sshArguments(host, args, hasTerminal), { env: io.env, stdio: "inherit" });
+  const child = spawn("ssh", sshArguments(host, args, hasTerminal), {
+    env: io.env,
+    stdio: ["inherit", "inherit", hasTerminal ? "inherit" : "pipe"],
+  });
+  child.stderr?.on("data", (bytes: Buffer) => io.stderr.write(bytes.filter((byte) => byte !== PULSE)));
   return await awaitChild(child, io).catch(({ message }: Error) => {
     throw noHost([{ host, exitCode: EXIT.unreachable, error: `cannot start ssh on this machine: ${message}` }]);
   });
+}
+
+/**
+ * For the other end of {@link attachRemote}: sends SIGTERM to this process when its caller has gone. Without a terminal, sshd sends no
+ * signal then, and the input may have ended long before. Only a write notices it.
+ */
+export function endWithCaller(): Disposable | undefined {
+  if (process.stderr.isTTY) return undefined;
+  const timer = setInterval(() => process.stderr.write(Uint8Array.of(PULSE)), PULSE_MS);
+  process.stderr.once("error", () => process.kill(process.pid, "SIGTERM"));
+  return { [Symbol.dispose]: () => clearInterval(timer) };
 }
 
 /** Passes signals on to a process until it ends, and returns its exit code. Rejects if it could not be started. */

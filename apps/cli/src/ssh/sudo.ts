@@ -17,9 +17,14 @@ export async function repeatWithSudo(
   { argv, io, isFromSsh }: { readonly argv: readonly string[]; readonly io: Io; readonly isFromSsh: boolean },
   alternative = "",
 ): Promise<number> {
-  const denied = (message: string) =>
-    new CommandError("DISTER_ERR_DENIED", `${message} ${alternative}`.trim(), EXIT.denied);
-  if (!isFromSsh) throw denied(`this command needs the rights of ${user}. Repeat it with sudo.`);
+  const denied = (...sentences: string[]) =>
+    new CommandError("DISTER_ERR_DENIED", sentences.filter(Boolean).join(" "), EXIT.denied);
+  if (!isFromSsh)
+    throw denied(
+      `this command needs the rights of ${user}.`,
+      alternative,
+      `${alternative ? "Or repeat" : "Repeat"} it with sudo.`,
+    );
   const script = process.argv[1]!;
   const words = [...(isatty(0) ? [] : ["-n"]), "-u", user, "--", script];
   // The exit code of sudo does not say whether sudo or the command has failed.
@@ -27,7 +32,9 @@ export async function repeatWithSudo(
     await promisify(execFile)("sudo", [...words, "--version"], { cwd: "/" }).catch(() => {
       const { username } = userInfo();
       const rule = `${username} ALL=(${user}) NOPASSWD: ${script}`;
-      throw denied(`${username} may not run dister as ${user} without a password. Add "${rule}" to sudoers.`);
+      const effect = user === "root" ? `, which makes ${username} root of that machine` : "";
+      const advice = `${alternative ? "Or add" : "Add"} "${rule}" to sudoers${effect}.`;
+      throw denied(`${username} may not run dister as ${user} without a password.`, alternative, advice);
     });
   }
   return await awaitChild(spawn("sudo", [...words, ...argv], { cwd: "/", stdio: "inherit" }), io);

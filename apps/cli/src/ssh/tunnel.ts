@@ -1,10 +1,11 @@
-// Reaches the node of a host through one `ssh`, at whose other end `dister relay` runs. No port is opened on either machine.
+// Reaches the node of a host through one `ssh`, at whose other end `dister relay` runs. No port stays open on either machine.
 
 import { once } from "node:events";
 import { Agent, type ClientRequestArgs } from "node:http";
 import { type ClientHttp2Session, connect } from "node:http2";
-import { Duplex, type Readable } from "node:stream";
+import type { Duplex, Readable } from "node:stream";
 import type { Io } from "../terminal/io.ts";
+import { socketFor } from "./socket-for.ts";
 import { documentOf, failureLine, type HostFailure, noHost, type Remote, startRemote } from "./ssh.ts";
 
 /** The line with which a relay says that its node answers. */
@@ -17,7 +18,6 @@ export interface Greeting {
 interface Link {
   readonly host: string;
   readonly session: ClientHttp2Session;
-  end(): void;
 }
 
 /** The most output of a host's shell that may come before the greeting. */
@@ -64,7 +64,7 @@ export class Tunnel extends Agent {
       const [{ ":status": status }] = await Promise.race([once(stream, "response"), closed]);
       // The HTTP client and `ws` expect these methods of a socket. The `ssh` keeps this process alive.
       if (status === 200) return Object.assign(stream, { ref() {}, unref() {}, setNoDelay() {}, setKeepAlive() {} });
-      link.end();
+      link.session.destroy();
       throw new Error(`the node of ${link.host} does not answer`);
     } catch (error) {
       throw Object.assign(new Error((error as Error).message), { syscall: "connect" });
@@ -97,27 +97,26 @@ export class Tunnel extends Agent {
         failures.push({ host, ...(await remote.ended) });
         continue;
       }
+      remote.allowAnyTime();
       this.token ||= greeting.token ?? "";
       for (const failure of failures) stderr.write(`warning: ${failureLine(failure)}\n`);
       if (stderr.isTTY || failures.length > 0) stderr.write(`using ${host}\n`);
-      return this.#linkTo(host, remote);
+      return await this.#linkTo(host, remote);
     }
     throw noHost(failures);
   }
 
-  #linkTo(host: string, remote: Remote): Link {
-    const channel = Duplex.from({ readable: remote.stdout, writable: remote.stdin });
+  async #linkTo(host: string, remote: Remote): Promise<Link> {
+    const channel = await socketFor(remote.stdout, remote.stdin);
     const session = connect("http://node", { createConnection: () => channel });
-    // `session.destroy()` would write once more, and Node.js crashes if that meets a write which has not finished.
-    const end = (): void => void channel.destroy();
-    void remote.ended.then(end);
+    void remote.ended.then(() => session.destroy());
     session.on("error", () => {});
     session.once("close", () => {
       remote.stop();
       this.#link = undefined;
       this.#hosts = [...this.#hosts.filter((other) => other !== host), host];
     });
-    return { host, session, end };
+    return { host, session };
   }
 }
 

@@ -53,7 +53,7 @@ export async function init(options: InitOptions, io: Io, script: string): Promis
     throw setupError(`the node is running, but ${rootToken} does not exist\n${help}`);
   }
   await using admin = service.connect(readText(rootToken).trim());
-  if (!(await hasValidToken(machine, service))) await joinItself(admin, machine, service);
+  if (!(await hasValidToken(machine.paths.nodeToken, service))) await joinItself(admin, machine, service);
   const invitations = [];
   for (const role of ["server", "server", "client"] as const) invitations.push(await admin.nodes.invite({ role }));
   const [second, third, client] = invitations.map(({ token }) => `  ${joinLine(token)}`);

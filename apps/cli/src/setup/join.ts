@@ -53,7 +53,8 @@ export async function join(options: JoinOptions, io: Io, script: string): Promis
       `this machine already has a node, and its CA is not the one that the token names; nothing was changed\n${startOver}`,
     );
   await service.start();
-  if (!(await hasValidToken(machine, service))) throw setupError(`${name} was removed from its cluster\n${startOver}`);
+  if (!(await hasValidToken(paths.nodeToken, service)))
+    throw setupError(`${name} was removed from its cluster\n${startOver}`);
   if (role === "server" && !exists(paths.rootToken)) await makeAdministrator(machine, service);
   const variables = machine.clientVariables.join(" ");
   if (variables !== "") machine.report(`programs that use this node need: export ${variables}`);
@@ -63,17 +64,23 @@ export async function join(options: JoinOptions, io: Io, script: string): Promis
 /** Gives root a token with all rights, so that the cluster can be managed while its first server is dead. */
 async function makeAdministrator(machine: Machine, service: Service): Promise<void> {
   const { serverToken, nodeToken } = machine.paths;
+  if (exists(serverToken) && (await hasValidToken(serverToken, service))) return;
   await using node = service.connect(readText(nodeToken).trim());
-  const { secret } = await node.tokens.forServer();
+  // The cluster keeps the role with which the node has first joined, whatever a repeated command asks for.
+  const created = await node.tokens
+    .forServer()
+    .catch((error: unknown) => (isDisterError(error, "DISTER_ERR_DENIED") ? undefined : Promise.reject(error)));
+  if (created === undefined) return;
+  const { secret } = created;
   await machine.write(serverToken, secret);
   await using admin = service.connect(secret);
   const servers = (await admin.nodes.list()).filter(({ role }) => role === ROLE.server);
   if (servers.length === 2) machine.report(`warning: ${TWO_SERVERS}`);
 }
 
-/** Returns true if the cluster accepts the token that this machine's node has stored. */
-export async function hasValidToken({ paths }: Machine, service: Service): Promise<boolean> {
-  await using client = service.connect(readText(paths.nodeToken).trim());
+/** Returns true if the cluster accepts the token in a file. */
+export async function hasValidToken(path: string, service: Service): Promise<boolean> {
+  await using client = service.connect(readText(path).trim());
   const self = await client.tokens.self().catch((error: unknown) => {
     if (!isDisterError(error, "DISTER_ERR_TOKEN")) throw error;
   });

@@ -60,7 +60,7 @@ describe.concurrent("a release", () => {
       expect(await served("shop")).toBe(join(folder, "shop", release));
     }
     expect(await settled("shop", 1, "#3")).toMatchObject([{ release: "r3" }]);
-    await until(() => readdirSync(join(folder, "shop")).join() === ".dister,r2,r3");
+    await until(() => readdirSync(join(folder, "shop")).join() === ".dister,current,r2,r3");
   });
 
   test("that fails halfway through its fetch, or crashes, is undone with its last lines", async ({ expect }) => {

@@ -95,7 +95,7 @@ describe.concurrent("rollout", () => {
   test("works with certificates of 70 kB, and refuses a malformed file even in a dry run", async ({ expect }) => {
     const { port } = await startService("large", 1);
     const pem = `${"A".repeat(63)}\n`.repeat(1_100);
-    expect(await rollOut("large", `NAME=b\nPEM="${pem}"`).ended).toBe(0);
+    expect(await rollOut("large", JSON.stringify({ NAME: "b", PEM: pem })).ended).toBe(0);
     expect((await ask(port)).env["PEM"]).toBe(pem);
     const malformed = rollOut("large", 'NAME="b', "--dry-run");
     expect([await malformed.ended, malformed.err]).toEqual([2, expect.stringContaining("line 1")]);

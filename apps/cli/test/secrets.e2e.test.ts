@@ -154,7 +154,10 @@ test("exec opens sealed values, and env get and env ls do not", async () => {
 test("an import seals the chosen names, and a sealed variable stays sealed without --secret", async () => {
   const { succeed } = await withPassword("file");
   for (const options of [["--secret", "API"], ["--prune"]]) {
-    await succeed(["env", "import", "file", ...options], `DB=${SECOND}\nAPI="two\nlines"\nCOLOR=red\n`);
+    await succeed(
+      ["env", "import", "file", ...options],
+      JSON.stringify({ DB: SECOND, API: "two\nlines", COLOR: "red" }),
+    );
     expect(Object.values(await stored("file")).map(isSealed)).toEqual([true, false, true]);
   }
   await succeed(["env", "set", "file", "DB=third"]);

@@ -98,8 +98,9 @@ function Instances({ service, application, status }: InstancesProps) {
   const isRegistry = !isManaged(application);
   // The selection starts at the most urgent instance, and remains when the order changes.
   const lastId = useRef<string | undefined>(undefined);
-  const selected =
-    rows.find(({ id }) => id === (query["instance"] ?? lastId.current)) ?? (isRegistry ? rows[0] : undefined);
+  // The page of an application opens the card of an instance unasked only if something is wrong with it.
+  const usual = isRegistry ? rows[0] : rows.find((one) => !["passing", "starting"].includes(stateOf(one)));
+  const selected = rows.find(({ id }) => id === (query["instance"] ?? lastId.current)) ?? usual;
   lastId.current = selected?.id;
   return (
     <>

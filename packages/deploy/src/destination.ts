@@ -16,7 +16,7 @@ export function readDestination(text: string): FileDestination {
   const given = document.get("service");
   const service = typeof given === "string" ? given : undefined;
   const node = document.get("hosts", true);
-  if (node === undefined && !/^\s*hosts\s*:/m.test(text)) return { service, hosts: [] };
+  if (node === undefined && !/^ *hosts *:/m.test(text)) return { service, hosts: [] };
   const hosts = (isSeq(node) ? node.items : [node]).map((item) => (isScalar(item) ? item.value : undefined));
   const isValid = hosts.length > 0 && hosts.every(isSshHost);
   return isValid ? { service, hosts: [...new Set(hosts)] } : { service, hosts: [], problem: HOSTS_RULE };

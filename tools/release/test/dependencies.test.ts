@@ -24,8 +24,8 @@ const INDIRECT: Record<string, string[]> = {
 /** Development dependencies that a package needs although it does not import them. */
 const USED_WITHOUT_IMPORT: Record<string, string[]> = {
   "@dister/release": ["tsup"],
-  // The peer dependency of @openfeature/server-sdk, and the server of a program in test/programs/apps.
-  "@dister/e2e": ["@openfeature/core", "socket.io"],
+  // The peer dependency of @openfeature/server-sdk, the server of a program in test/programs/apps, and a loader that a test runs.
+  "@dister/e2e": ["@openfeature/core", "socket.io", "dotenv"],
   "@dister/examples": ["@openfeature/core"],
 };
 

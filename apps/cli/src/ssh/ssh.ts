@@ -72,8 +72,8 @@ export async function askRemote<Data>(
   remote.stdin.end();
   // A change takes as long as its processes need, and must not be cut off.
   if (!args.includes("--dry-run")) remote.allowAnyTime();
-  const [output, { exitCode, error }] = await Promise.all([text(remote.stdout), remote.ended]);
-  const { data, message } = output.split("\n").map(documentOf).findLast(Boolean) ?? {};
+  const [jsonLines, { exitCode, error }] = await Promise.all([text(remote.stdout), remote.ended]);
+  const { data, message } = jsonLines.split("\n").map(documentOf).findLast(Boolean) ?? {};
   return { host, exitCode, data: data as Data | undefined, error: typeof message === "string" ? message : error };
 }
 

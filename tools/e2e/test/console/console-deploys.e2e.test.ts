@@ -73,11 +73,8 @@ describe.runIf(hasBrowser)("a deploy in the console", () => {
     expect([(await figures("New"))[1], (await figures("Old"))[1]]).toEqual([0, 0]);
     await route(/POST \/checkout works 0 of/);
     await expectAccessible();
-    await page
-      .getByLabel("Callers")
-      .getByRole("row", { name: /ada@ci.*calls/ })
-      .waitFor();
-    expect(await page.getByLabel("Callers").textContent()).not.toContain("console");
+    // What concerns only the registry is left out.
+    expect(await page.getByLabel("Callers").count()).toBe(0);
     expect(await act("Abort")).toBe("dister rollout abort web");
     expect(await ended).toBe("aborted");
     await see("Aborted in stage 4 of 5");
@@ -85,9 +82,9 @@ describe.runIf(hasBrowser)("a deploy in the console", () => {
   });
 
   test("is on the first page, with the release, the machines, the requests, and the probation", async () => {
-    await web.deploy("v2", { message: "Raise the price", soak: 0 });
+    await web.deploy("v2", { soak: 6_000, stages: ["100%"] });
     await open(url, "", secret);
-    const name = /web v2 \(#\d+\) 2 machines [1-9][\d,]* .*Raise the price by ada@ci/;
+    const name = /web v2 \(#\d+\) 2 machines [1-9][\d,]* .*Deploy of v2 by ada@ci/;
     await page.getByLabel("Applications").getByRole("row", { name }).getByText("probation").waitFor();
     await expectAccessible();
   });
@@ -172,6 +169,7 @@ describe.runIf(hasBrowser)("a deploy in the console", () => {
     for (const release of ["v2", "v1"]) await web.deploy(release, { soak: 0 });
     await open(url, "#/services", token.secret);
     await follow("web");
+    await page.getByLabel("Instances", { exact: true }).getByRole("link").first().click();
     await see("Last changes");
     await see(showsVersions ? "Runs on 2 of 2 instances" : "Needs the right kv:read for @deploy/web/");
     expect(await page.getByRole("heading", { name: "Deploy of v1" }).count()).toBe(Number(showsVersions));

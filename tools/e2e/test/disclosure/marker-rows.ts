@@ -88,7 +88,7 @@ export const ROWS: Readonly<Record<string, readonly (Row | string)[]>> = {
   "keypair purge": ["dister keypair purge shop"],
   "env set": [
     changes("dister env set shop DB=$PLAIN$N --dry-run $FLAG"),
-    fails("dister env set DB=$PLAIN A=1", /name of a service/),
+    fails("dister env set DB=$PLAIN A=1", /name the service/),
     fails("dister env set shop DB= $PLAIN", /NAME=VALUE/),
     fails("dister env set shop --secret VAULT=$SEALED", /--secret|name/),
     fails("dister env set shop CRASH=$N --soak 0", /cannot log in with \[DB\] and \[VAULT\]/),

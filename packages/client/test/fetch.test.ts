@@ -143,7 +143,7 @@ test("fetch does not blame an instance for an invalid request", async () => {
 });
 
 test("a redirect to the name of the service goes to the same instance, and a loop ends", async () => {
-  const { fetch, received } = await scene({ raw: "", status: 302, location: "http://orders/login" }, OK);
+  const { fetch, received } = await scene({ raw: "", status: 302, location: "http://orders/login" });
   await expect(fetch(URL_OF_ITEM)).rejects.toThrow("too many redirects");
   expect(received[0]!.slice(0, 2)).toMatchObject([{ url: "/items/7?full=1" }, { url: "/login" }]);
 });

@@ -1,5 +1,6 @@
 // `rollbackLocally` and the state files, on a real disk. The test plays the part of `dister run`.
 
+import { AsyncLocalStorage } from "node:async_hooks";
 import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -194,13 +195,26 @@ test.for<[string, number, boolean, Outcome, string]>([
   keeper.update({ outcome });
   await keeper.close();
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
-  onTestFinished(() => void vi.useRealTimers());
+  // Other test files share this process, and can still set timers. So only the timers of the rollback are counted.
+  const inRollback = new AsyncLocalStorage<true>();
+  let sleepCount = 0;
+  const fakeTimeout = globalThis.setTimeout;
+  const spy = vi.spyOn(globalThis, "setTimeout").mockImplementation((callback, ms) => {
+    if (inRollback.getStore()) sleepCount++;
+    return fakeTimeout(callback, ms);
+  });
+  onTestFinished(() => {
+    spy.mockRestore();
+    vi.useRealTimers();
+  });
   const onStored = () => isTaken && rmSync(join(folder, "shop.rollback"));
   let result: RollbackResult | undefined;
-  void rollbackLocally("shop", { folders: [folder], onStored }).then((ended) => (result = ended));
+  const rollback = inRollback.run(true, () => rollbackLocally("shop", { folders: [folder], onStored }));
+  void rollback.then((ended) => (result = ended));
   const afterLook = async (laterMs: number) => {
+    const countBefore = sleepCount;
     vi.advanceTimersByTime(laterMs);
-    while (result === undefined && vi.getTimerCount() === 0) await new Promise((resolve) => setImmediate(resolve));
+    while (result === undefined && sleepCount === countBefore) await new Promise((resolve) => setImmediate(resolve));
     return result?.following?.behind;
   };
   await afterLook(0);

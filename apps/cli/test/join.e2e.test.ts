@@ -96,7 +96,8 @@ describe("a join fails with", () => {
   test("a token that was stolen and used, whose thief can be found and removed", async () => {
     const token = await site.invite(one, "--role", "client");
     const thief = site.add("thief");
-    expect((await thief.setUp("join", token)).code).toBe(0);
+    const { code, err } = await thief.setUp("join", token);
+    expect(code, err).toBe(0);
     await expectRefusal("has expired, was revoked, or was already used", token);
     expect((await site.admin(one, "token", "ls")).out).toContain("node:thief");
     await certificateFor(thief);

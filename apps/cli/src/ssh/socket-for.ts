@@ -22,7 +22,8 @@ export async function socketFor(input: Readable, output: Writable): Promise<Sock
         continue;
       }
       pipeline(input, other, () => other.destroySoon());
-      pipeline(other, output, () => other.destroySoon());
+      // `pipeline` would fail the output if the caller closes first.
+      other.pipe(output.on("error", () => other.destroy()));
       break;
     }
     return own.on("error", () => {});

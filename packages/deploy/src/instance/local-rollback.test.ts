@@ -199,12 +199,14 @@ test.for<[string, number, boolean, Outcome, string]>([
   const inRollback = new AsyncLocalStorage<true>();
   let sleepCount = 0;
   const fakeTimeout = globalThis.setTimeout;
-  const spy = vi.spyOn(globalThis, "setTimeout").mockImplementation((callback, ms) => {
+  // This is no spy, because a later `restoreAllMocks` would put the fake timer back.
+  const counting = (callback: () => void, ms?: number) => {
     if (inRollback.getStore()) sleepCount++;
     return fakeTimeout(callback, ms);
-  });
+  };
+  globalThis.setTimeout = Object.assign(counting, fakeTimeout);
   onTestFinished(() => {
-    spy.mockRestore();
+    globalThis.setTimeout = fakeTimeout;
     vi.useRealTimers();
   });
   const onStored = () => isTaken && rmSync(join(folder, "shop.rollback"));

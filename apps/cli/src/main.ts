@@ -3,6 +3,7 @@ import { basename, relative } from "node:path";
 import { keepDebuggerClosed } from "@dister/types/system";
 import { run } from "./run.ts";
 import { becomeUser, HELPER_ARGUMENT } from "./setup/as-user.ts";
+import { FROM_SSH, startPulse } from "./ssh/ssh.ts";
 import { EXIT } from "./terminal/exit-code.ts";
 import { ENDING_SIGNALS, type Io } from "./terminal/io.ts";
 
@@ -61,4 +62,5 @@ keepDebuggerClosed();
 process.on("SIGUSR2", () => {});
 
 const argv = process.argv.slice(2);
+if (argv[0] === FROM_SSH) startPulse();
 void (argv[0] === HELPER_ARGUMENT ? becomeUser() : run(argv, io)).then((code) => (process.exitCode = code));

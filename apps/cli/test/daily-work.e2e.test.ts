@@ -6,6 +6,7 @@ import { chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Child, eventually, until, WITHOUT_ROOT } from "@dister/testing/system";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { askRemote } from "../src/ssh/ssh.ts";
 import { CAN_SWITCH_USER, OTHER_UID } from "./other-user.ts";
 import { ask, MAIN, supervisedServices } from "./supervised.ts";
 
@@ -19,6 +20,11 @@ const SCRIPTS = {
 echo "$$ $2 $3" >> ${CALLS}
 [ "$2" = dead ] && echo "ssh: connect to host dead port 22: Connection refused" >&2 && exit 255
 [ "$2" = hanging ] && exec sleep 600
+case "$2 $3" in
+  saved*--dry-run*) echo "{\\"data\\":{\\"version\\":{\\"number\\":\${2##*-}}}}"; exit ;;
+  saved-hanging*) exec sleep 600 ;;
+  saved*) exit 0 ;;
+esac
 echo "Welcome to $2"
 cd /; DISTER_URL=${node.url} exec sh -c "exec $3"`,
 };
@@ -78,6 +84,38 @@ describe("through SSH", () => {
   test("a host that hangs after the login is passed over", async () => {
     const { code, stderr } = await checkout("patient", "hosts: [hanging, one]")("dister ps").ended;
     expect([code, stderr]).toEqual([0, "warning: hanging: it has not answered within 20 s\nusing one\n"]);
+  });
+
+  test("a local rollback takes the latest proposal, unless more hosts propose another one", async () => {
+    const late = await checkout("late", "hosts: [saved-a-3, saved-b-4]")("dister rollback --local").ended;
+    expect([late.code, late.stdout]).toEqual([0, expect.stringContaining("late is back at (#4)")]);
+    const lied = await checkout("lied", "hosts: [saved-a-4, saved-b-4, saved-c-9]")("dister rollback --local").ended;
+    expect([lied.code, lied.stderr]).toEqual([
+      1,
+      expect.stringMatching(/saved-b-4: dister rollback lied --local --to 4/),
+    ]);
+    expect(readFileSync(CALLS, "utf8")).not.toMatch(/--to.* lied/);
+  });
+
+  test("a change gives up a host that falls silent, but waits for a slow one", async () => {
+    const { id } = await startService("slow", 1);
+    // A drain stands for any command that prints nothing for a while.
+    const args = ["service", "drain", "slow", id, "--wait", "40s", "--min-wait", "25s"];
+    const [slow, silent] = await Promise.all([
+      askRemote("one", args, { env: { PATH: `${bin}:${process.env["PATH"]}` } }),
+      checkout("silent", "hosts: [saved-a-4, saved-hanging-4]")("dister rollback --local").ended,
+    ]);
+    expect(slow.exitCode, slow.error).toBe(0);
+    expect([silent.code, silent.stdout]).toEqual([
+      14,
+      expect.stringMatching(/saved-hanging-4.*not answered within 20 s/),
+    ]);
+  });
+
+  test("a release without its service gets the right command", async () => {
+    const sh = checkout("worded", "hosts: [one]");
+    for (const verb of ["deploy", "rollback"])
+      expect((await sh(`dister ${verb} v7`).ended).stderr).toContain(`dister ${verb} worded v7`);
   });
 
   test("a failed verification ends with its own exit code each time", async () => {

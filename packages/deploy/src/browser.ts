@@ -59,6 +59,7 @@ export {
   type Rollout,
   type RolloutFailure,
   type RolloutStatus,
+  releaseWarning,
   type Stage,
   type Trial,
 } from "./records/rollout.ts";

@@ -90,6 +90,7 @@ describe.skipIf(!canBootMachines())("a year of daily work from a laptop", () => 
     expect((await company.alice(ofMailer)).match(/^\S+ \S+ vm\d mailer /gm)).toHaveLength(20);
     const ofFirst = (await company.alice(`dister logs --release ${releases[0]}`)).split("\n");
     expect(new Set(ofFirst.map((line) => line.split(" ")[4]))).toEqual(new Set([releases[0]]));
+    expect((await company.attempt("dister logs --release v0")).stderr).toContain("no line is from the release v0");
 
     const following = company.attempt(`${follow} --lines 0 | grep -m 2 'vm2 web.*a visitor'`);
     let hasEnded = false;
@@ -209,7 +210,11 @@ describe.skipIf(!canBootMachines())("a year of daily work from a laptop", () => 
   test("with sudo on the hosts, one command removes the application from all of them", async () => {
     for (const machine of company.servers) machine.write("/etc/sudoers.d/deploy", "deploy ALL=(ALL) NOPASSWD: ALL");
     const [list, destroy] = linesOf("Remove an application");
-    expect(await company.alice(`DISTER_TOKEN_FILE= ${list}`)).toMatch(/versions.*DB_PASSWORD.*run:shop@vm3/s);
+    await vm1.sh("dister token create bob --deploy shop observe");
+    expect(await company.alice(`DISTER_TOKEN_FILE= ${list}`)).toMatch(
+      /versions.*DB_PASSWORD.*run:shop@vm3.*token bob stays/s,
+    );
+    await vm1.sh("dister token rm bob");
     await expectAllServe(releases[4]);
     expect(await company.alice(`DISTER_TOKEN_FILE= ${destroy} --yes`)).toMatch(/shop is removed$/);
     for (const machine of company.servers)

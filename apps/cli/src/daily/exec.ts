@@ -73,7 +73,7 @@ export async function execute(request: ExecRequest, session: Session): Promise<n
   const isOwn = unit.user === userInfo().username;
   if (!isOwn && !isRoot())
     return request.dryRun && session.isFromSsh ? EXIT.done : await repeatWithSudo(unit.user, session);
-  using _pulse = session.isFromSsh && !request.dryRun ? endWithCaller() : undefined;
+  if (session.isFromSsh) endWithCaller();
   if (isOwn) return await executeAt(await installedPlace(units, session), request, session);
   const job = { args: [...(session.json ? ["--json"] : []), ...wordsOf(request)], env: clusterVariables(unit) };
   return await repeatAsUserOf(unit, { ...job, isInteractive: true }, session.io);

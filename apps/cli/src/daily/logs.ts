@@ -45,14 +45,20 @@ export async function showLogs(given: LogQuery, session: Session): Promise<numbe
     if (failure.exitCode !== EXIT.notFound && !isLast) warn(io, `lines are missing from ${failureLine(failure)}`);
   };
   const sources = hosts.map((host) => readHost(host, query, { io, signal, onFailure }));
+  let lineCount = 0;
+  const print = (item: LogItem): void => {
+    if (!("isCaughtUp" in item)) lineCount++;
+    printItem(item, session);
+  };
   try {
-    const print = (item: LogItem): void => printItem(item, session);
     await mergeLogs(hosts.length > 0 ? sources : [readJournal(units, query, signal)], query.lines, print);
   } finally {
     ending.abort();
     if (session.isFromSsh) process.stdin.destroy();
   }
   if (failures.length > 0 && failures.length === hosts.length) throw noHost(failures);
+  if (lineCount === 0 && query.release !== undefined && !session.json)
+    warn(io, printable(`no line is from the release ${query.release}. "dister history" lists the releases`));
   return failures.every(({ exitCode }) => exitCode === EXIT.notFound) ? EXIT.done : EXIT.unreachable;
 }
 

@@ -7,6 +7,7 @@ import { SHOW_VALUES } from "../kv/hidden.ts";
 import { readInteger, readNonEmpty, readPath, repeatable } from "../session/arguments.ts";
 import { examples } from "../session/help.ts";
 import type { Session } from "../session/session.ts";
+import { warn } from "../terminal/output.ts";
 import { type ChangeFlags, type DecisionFlags, repeatedCommand, runChange, showDecided } from "./change.ts";
 import { type DestroyRequest, destroy } from "./destroy.ts";
 import { abortRollout, acceptVersion, showHistory, showRollout } from "./history.ts";
@@ -39,7 +40,7 @@ export function addDeploy(program: Command, session: Session): void {
         const checked = named === undefined ? undefined : await serviceOf(named, session);
         if (given === undefined && checked !== undefined && checked !== project?.service && !project?.distrust)
           throw new InvalidArgumentError(
-            `name both the service and the release: dister deploy ${project?.service ?? "SERVICE"} RELEASE`,
+            `name both the service and the release: dister deploy ${project?.service ? `${project.service} ${checked}` : "SERVICE RELEASE"}`,
           );
         const file = readDeployFile(project, checked, session.io);
         const service = await serviceOf(checked, session);
@@ -113,8 +114,15 @@ function addRollback(program: Command, session: Session): void {
       if (release !== undefined && flags.to !== undefined)
         throw new InvalidArgumentError("give a release or --to, but not both");
       if (flags.stateDir !== undefined && !flags.local) throw new InvalidArgumentError("--state-dir requires --local");
-      if (flags.local) await rollBackLocally(request, session);
-      else await showDecided(session, (client) => rollBack(client, request, session));
+      try {
+        if (flags.local) await rollBackLocally(request, session);
+        else await showDecided(session, (client) => rollBack(client, request, session));
+      } catch (error) {
+        const own = (await session.project().catch(() => undefined))?.service;
+        if (own !== undefined && own !== request.service && release === undefined)
+          warn(session.io, `${given} was taken for a service. For a release, run: dister rollback ${own} ${given}`);
+        throw error;
+      }
     });
 }
 

@@ -29,7 +29,7 @@ export async function destroy(
 ): Promise<Reply> {
   const { io, json } = session;
   const hosts = await session.hosts();
-  const { lines, data } = await inventory(client, service);
+  const { lines, keptTokens, data } = await inventory(client, service);
   if (lines.length === 0) throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name: service });
   const isLocal = hosts.length === 0 && unitsOf(service).length > 0;
   const places = isLocal ? ["this machine"] : hosts;
@@ -38,6 +38,9 @@ export async function destroy(
     `These parts of ${service} go for good:`,
     ...[...units, ...lines].map((line) => `  ${line}`),
     "Its folders with their releases and uploads, its user, and its private keys stay on the machines.",
+    ...keptTokens.map(
+      ({ id, name }) => `The token ${name} stays, because it has further rights: dister token rm ${id}`,
+    ),
   ];
   io[json ? "stderr" : "stdout"].write(`${list.map(printable).join("\n")}\n`);
   if (dryRun) return { data, text: DRY_RUN };
@@ -63,7 +66,7 @@ export async function destroy(
 }
 
 async function inventory(client: Client, service: string) {
-  const [{ head, versions, instances, others }, tokens, publicKey] = await Promise.all([
+  const [{ head, versions, instances, others }, { tokens, keptTokens }, publicKey] = await Promise.all([
     readWithLists(client, service),
     tokensOf(client, service),
     client.kv.record(publicKeyKey(service)),
@@ -79,17 +82,17 @@ async function inventory(client: Client, service: string) {
   ].filter((line) => typeof line === "string");
   return {
     lines,
+    keptTokens,
     data: { service, versions: versions.length, variables, instances: names, tokens: tokens.map(({ id }) => id) },
   };
 }
 
-/** Returns the tokens that are good for nothing else than this application. */
+/** Returns the tokens that are good for nothing else than this application, and those that have further rights. */
 async function tokensOf(client: Client, service: string) {
-  const own: readonly string[] = [runRule(service), deployRule(service)];
-  const tokens = await client.tokens.list();
-  return tokens.filter(
-    ({ rules, roles }) => roles.length === 0 && rules.length > 0 && rules.every((rule) => own.includes(rule)),
-  );
+  const isOwn = (rule: string): boolean => rule === runRule(service) || rule === deployRule(service);
+  const related = (await client.tokens.list()).filter(({ rules }) => rules.some(isOwn));
+  const tokens = related.filter(({ rules, roles }) => roles.length === 0 && rules.every(isOwn));
+  return { tokens, keptTokens: related.filter((token) => !tokens.includes(token)) };
 }
 
 async function uninstallEverywhere(service: string, hosts: readonly string[], { io }: Session): Promise<void> {
@@ -105,7 +108,7 @@ async function uninstallEverywhere(service: string, hosts: readonly string[], { 
 
 /** The tokens go first, so that no machine can register again, and no pipeline can deploy. */
 async function forget(client: Client, service: string): Promise<void> {
-  for (const { id } of await tokensOf(client, service)) await client.tokens.revoke([id]);
+  for (const { id } of (await tokensOf(client, service)).tokens) await client.tokens.revoke([id]);
   const otherTypes = await client.services.list({ prefix: serviceOfProcess(service, "") });
   await client.services.remove([service, ...otherTypes.map(({ name }) => name)]);
   await client.txn({

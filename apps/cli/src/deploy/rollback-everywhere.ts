@@ -4,15 +4,17 @@ import type { Destination, Following } from "@dister/deploy/browser";
 import { commandLine } from "@dister/model";
 import { askRemote, failureLine, noHost } from "../ssh/ssh.ts";
 import { EXIT } from "../terminal/exit-code.ts";
+import { refused } from "../terminal/failure.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
 import { DRY_RUN, followedReply } from "./change-text.ts";
 
-export interface HostsRollback extends Destination {
+export interface LocalRollback extends Destination {
   readonly service: string;
   readonly message?: string | undefined;
   readonly dryRun?: boolean | undefined;
+  readonly showValues?: boolean | undefined;
   readonly stateDir?: readonly string[] | undefined;
 }
 
@@ -22,42 +24,55 @@ interface Result {
   readonly following?: Following;
 }
 
+/** The version to which a host would go back by itself. */
+interface Proposal {
+  readonly host: string;
+  readonly version: Result["version"];
+}
+
+/** Returns the arguments with which another dister process makes a local rollback. */
+export function localRollbackWords(request: LocalRollback): string[] {
+  const { service, release, to, message, dryRun, showValues, stateDir = [] } = request;
+  const options = [
+    ...(to === undefined ? [] : [`--to=${to}`]),
+    ...(message === undefined ? [] : [`--message=${message}`]),
+    ...(dryRun ? ["--dry-run"] : []),
+    ...(showValues ? ["--show-values"] : []),
+    ...stateDir.map((folder) => `--state-dir=${folder}`),
+  ];
+  return ["rollback", "--local", ...options, "--", service, ...(release ? [release] : [])];
+}
+
 /** Takes all hosts that run a service to the same version. */
-export async function rollBackHosts(hosts: readonly string[], request: HostsRollback, io: Io): Promise<Reply> {
-  const { service, message, stateDir = [] } = request;
-  const ask = (host: string, { release, to }: Destination, ...further: string[]) => {
-    const options = [
-      ...(to === undefined ? [] : [`--to=${to}`]),
-      ...(message === undefined ? [] : [`--message=${message}`]),
-      ...stateDir.map((folder) => `--state-dir=${folder}`),
-    ];
-    return askRemote<Result>(
-      host,
-      ["rollback", "--local", ...options, ...further, "--", service, ...(release ? [release] : [])],
-      io,
-    );
-  };
-  const plans = await Promise.all(hosts.map((host) => ask(host, request, "--dry-run")));
-  const versions = plans.flatMap(({ data }) => data?.version ?? []);
-  if (versions.length === 0) throw noHost(plans);
-  // A host that has missed the last deploy would go back too far, so the host that knows the most decides.
-  const goal = versions.reduce((best, one) => (numberOf(one) > numberOf(best) ? one : best));
-  const name = request.release ?? `${goal.release ?? ""} (#${numberOf(goal)})`.trim();
+export async function rollBackHosts(hosts: readonly string[], request: LocalRollback, io: Io): Promise<Reply> {
+  const { service } = request;
+  const ask = (host: string, { release, to }: Destination, { dryRun = false } = {}) =>
+    askRemote<Result>(host, localRollbackWords({ ...request, release, to, dryRun }), io);
+  const plans = await Promise.all(hosts.map((host) => ask(host, request, { dryRun: true })));
+  const proposals = plans.flatMap(({ host, data }) => (data?.version ? { host, version: data.version } : []));
+  if (proposals.length === 0) throw noHost(plans);
+  const goal = chooseGoal(proposals, request);
+  const name = request.release ?? nameOf(goal);
   const concerned = plans.filter(({ exitCode }) => exitCode !== EXIT.notFound);
   const data = { service, version: goal };
   const destination = request.release === undefined ? { to: numberOf(goal) } : { release: request.release };
   if (request.dryRun) {
     const checks = await Promise.all(
-      concerned.map((plan) => (plan.data ? ask(plan.host, destination, "--dry-run") : Promise.resolve(plan))),
+      concerned.map((plan) => (plan.data ? ask(plan.host, destination, { dryRun: true }) : Promise.resolve(plan))),
     );
     const lines = checks.map((one) => (one.data ? printable(`${one.host} would run ${name}`) : failureLine(one)));
     return { data, text: [...lines, DRY_RUN].join("\n") };
   }
 
   io.stderr.write(`rolling ${service} back to ${printable(name)} on ${concerned.map(({ host }) => host).join(", ")}\n`);
-  // A host that could not be asked might hang, and so hold up the result of all others.
+  const rollBack = async (host: string) => {
+    const result = await ask(host, destination);
+    if (result.exitCode === EXIT.done) io.stderr.write(`${printable(host)} has followed\n`);
+    return result;
+  };
+  // A host that could not be asked would only delay the result of all others.
   const results = await Promise.all(
-    concerned.map(async (plan) => (plan.exitCode === EXIT.unreachable ? plan : await ask(plan.host, destination))),
+    concerned.map(async (plan) => (plan.exitCode === EXIT.unreachable ? plan : await rollBack(plan.host))),
   );
   const behind = results
     .filter(({ exitCode }) => exitCode !== EXIT.done)
@@ -68,6 +83,26 @@ export async function rollBackHosts(hosts: readonly string[], request: HostsRoll
   const followed = results.filter(({ exitCode }) => exitCode === EXIT.done).map(({ host }) => host);
   const reply = followedReply(data, `${service} is back at ${name}`, { followed, waiting: [], behind }, "host");
   return { ...reply, text: `${reply.text}\nWhen the cluster is back, run "${commandLine("reconcile", service)}".` };
+}
+
+/**
+ * A host that has missed the last deploy would go back too far, so the latest proposal wins. But one host must not outvote the
+ * others, because the program that it runs can write its saved versions.
+ * @throws CommandError if more hosts propose another version.
+ */
+function chooseGoal(proposals: readonly Proposal[], { service, release }: LocalRollback): Result["version"] {
+  const groups = [...Map.groupBy(proposals, ({ version }) => numberOf(version))].sort(([a], [b]) => b - a);
+  const [, latest] = groups[0]!;
+  if (release !== undefined || groups.every(([, group]) => group.length <= latest.length)) return latest[0]!.version;
+  const choices = groups.map(([number, group]) => {
+    const command = `${commandLine("rollback", service)} --local --to ${number}`;
+    return printable(`  ${nameOf(group[0]!.version)}, says ${group.map(({ host }) => host).join(", ")}: ${command}`);
+  });
+  throw refused(["nothing was changed, because the hosts disagree about the way back. Choose:", ...choices].join("\n"));
+}
+
+function nameOf(version: Result["version"]): string {
+  return `${version.release ?? ""} (#${numberOf(version)})`.trim();
 }
 
 function numberOf({ number, restores }: Result["version"]): number {

@@ -21,7 +21,7 @@ import { type Reply, warn } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
 import { type DecisionFlags, showChanges, watching } from "./change.ts";
 import { changeLines, DRY_RUN, followedReply, shownVersion } from "./change-text.ts";
-import { rollBackHosts } from "./rollback-everywhere.ts";
+import { localRollbackWords, rollBackHosts } from "./rollback-everywhere.ts";
 
 export interface RollbackFlags extends DecisionFlags, Pick<Destination, "to"> {
   readonly local?: boolean;
@@ -45,7 +45,7 @@ export async function rollBack(client: Client, request: RollbackRequest, session
 
 /** Root leaves this to the user of the installed units, because that user controls the saved versions and their folders. */
 export async function rollBackLocally(request: RollbackRequest, session: Session): Promise<void> {
-  const { service, release, to, message, dryRun, showValues } = request;
+  const { service } = request;
   const { io } = session;
   const hosts = await session.hosts();
   if (hosts.length > 0) return await session.local(() => rollBackHosts(hosts, request, io));
@@ -62,16 +62,11 @@ export async function rollBackLocally(request: RollbackRequest, session: Session
     session.show(reply);
     return reply.exitCode ?? EXIT.done;
   };
-  const options = [
-    ...(to === undefined ? [] : [`--to=${to}`]),
-    ...(message === undefined ? [] : [`--message=${message}`]),
-    ...(dryRun ? ["--dry-run"] : []),
-    ...(showValues ? ["--show-values"] : []),
-    ...(session.json ? ["--json"] : []),
-  ];
   const rollBackAs = (user: string): Promise<number> => {
-    const folders = foldersOf(user).map((folder) => `--state-dir=${folder}`);
-    const args = ["rollback", "--local", ...options, ...folders, "--", service, ...(release ? [release] : [])];
+    const args = [
+      ...(session.json ? ["--json"] : []),
+      ...localRollbackWords({ ...request, stateDir: foldersOf(user) }),
+    ];
     // SUDO_USER names the author of the rollback.
     const job = { args, env: { SUDO_USER: io.env["SUDO_USER"] ?? "root" } };
     return repeatAsUserOf(units.find((unit) => unit.user === user)!, job, io);

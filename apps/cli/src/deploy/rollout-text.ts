@@ -11,6 +11,7 @@ import {
   type Retry,
   type Rollout,
   recordedCommand,
+  releaseWarning,
   type Stage,
   type Summary,
   summaryOf,
@@ -154,8 +155,8 @@ function isReleasing(rollout: Rollout): boolean {
 
 /** Says what the release command of a rollout that was not stored can have done. */
 function jobLines(rollout: Rollout): string[] {
-  if (!rollout.stages.some(({ step, instances }) => step === "release" && instances !== undefined)) return [];
-  const changed = "The release command may have changed the database.";
+  const changed = releaseWarning(rollout);
+  if (changed === undefined) return [];
   const goesOn = 'If it has started, it goes on to its end; "dister ps" shows it.';
   return isReleasing(rollout) && rollout.status !== "failed" ? [changed, goesOn] : [changed];
 }

@@ -16,20 +16,18 @@ export function forService(command: Command): Command {
     );
 }
 
+/** The error does not quote the name, because it may be a mistaken `NAME=PASSWORD`. */
 export function readService(name: string): string {
   const problem = applicationProblem(name);
   if (problem === undefined) return name;
-  throw new InvalidArgumentError(`Expected the name of a service: ${problem}.`);
+  throw new InvalidArgumentError(problem);
 }
 
 /** Returns the service that a command names, or else that of its file. */
 export async function serviceOf(given: string | undefined, session: Session): Promise<string> {
   const name = given ?? (await session.project())?.service;
   if (name === undefined) throw new InvalidArgumentError("name the service, or run this beside its dister.yaml");
-  // The error does not quote the name, because it may be a mistaken `NAME=PASSWORD`.
-  const problem = applicationProblem(name);
-  if (problem === undefined) return name;
-  throw new InvalidArgumentError(problem);
+  return readService(name);
 }
 
 /**

@@ -18,7 +18,7 @@ const LIMITS = ["ConnectTimeout=10", "ServerAliveInterval=5", "ServerAliveCountM
 /** A host that accepts the login, and then hangs, is given up after this time. */
 const ANSWER_MS = 20_000;
 const SILENCE = { exitCode: EXIT.unreachable, error: `it has not answered within ${durationText(ANSWER_MS)}` };
-/** A command without a terminal writes this to its standard error every second, and the caller removes it. */
+/** Without a terminal, dister on a host writes this to its standard error every second, and the caller removes it. */
 const PULSE = 0;
 const PULSE_MS = 1_000;
 const NO_SUCH_COMMAND = 127;
@@ -30,8 +30,10 @@ export interface Remote {
   readonly stdout: Readable;
   /** Resolves with its exit code, and with the last of its errors or those of `ssh`. Never rejects. */
   readonly ended: Promise<{ readonly exitCode: number; readonly error: string }>;
-  /** Without this call, it is stopped after 20 s. */
+  /** Without one of these two calls, it is stopped after 20 s. */
   allowAnyTime(): void;
+  /** Stops it only after 20 s without a sign of life. Output that is not read holds up these signs too. */
+  allowWhileAlive(): void;
   stop(): void;
 }
 
@@ -44,22 +46,32 @@ export interface HostFailure {
 
 export function startRemote(host: string, args: readonly string[], { env }: Pick<Io, "env">): Remote {
   const child = spawn("ssh", sshArguments(host, args, false), { env });
-  let errors = "";
-  child.stderr.setEncoding("utf8").on("data", (part: string) => (errors = (errors + part).slice(-ERROR_CHARS_MAX)));
   child.stdin.on("error", () => {});
+  let errors = "";
   let isSilent = false;
   const timer = setTimeout(() => {
     isSilent = true;
     child.kill();
   }, ANSWER_MS);
+  child.stderr.setEncoding("utf8").on("data", (part: string) => {
+    errors = (errors + part.replaceAll(String.fromCharCode(PULSE), "")).slice(-ERROR_CHARS_MAX);
+  });
   const allowAnyTime = (): void => clearTimeout(timer);
+  const allowWhileAlive = (): void => void child.stderr.on("data", () => timer.refresh());
   const ended = exitCodeOf(child)
     .finally(allowAnyTime)
     .then(
       (exitCode) => (isSilent ? SILENCE : { exitCode, error: errorText(exitCode, errors) }),
       ({ message }: Error) => ({ exitCode: EXIT.unreachable, error: `cannot start ssh on this machine: ${message}` }),
     );
-  return { stdin: child.stdin, stdout: child.stdout, ended, allowAnyTime, stop: () => void child.kill() };
+  return {
+    stdin: child.stdin,
+    stdout: child.stdout,
+    ended,
+    allowAnyTime,
+    allowWhileAlive,
+    stop: () => void child.kill(),
+  };
 }
 
 /** Runs dister with `--json` on a host. Returns the document that it has printed, or else why there is none. */
@@ -71,7 +83,7 @@ export async function askRemote<Data>(
   const remote = startRemote(host, ["--json", ...args], io);
   remote.stdin.end();
   // A change takes as long as its processes need, and must not be cut off.
-  if (!args.includes("--dry-run")) remote.allowAnyTime();
+  if (!args.includes("--dry-run")) remote.allowWhileAlive();
   const [jsonLines, { exitCode, error }] = await Promise.all([text(remote.stdout), remote.ended]);
   const { data, message } = jsonLines.split("\n").map(documentOf).findLast(Boolean) ?? {};
   return { host, exitCode, data: data as Data | undefined, error: typeof message === "string" ? message : error };
@@ -90,15 +102,17 @@ export async function attachRemote(host: string, args: readonly string[], io: Io
   });
 }
 
+/** For dister on a host: shows its caller that it is alive, for as long as this process runs. */
+export function startPulse(): void {
+  if (!process.stderr.isTTY) setInterval(() => process.stderr.write(Uint8Array.of(PULSE)), PULSE_MS).unref();
+}
+
 /**
  * For the other end of {@link attachRemote}: sends SIGTERM to this process when its caller has gone. Without a terminal, sshd sends no
- * signal then, and the input may have ended long before. Only a write notices it.
+ * signal then, and the input may have ended long before. Only the pulse notices it.
  */
-export function endWithCaller(): Disposable | undefined {
-  if (process.stderr.isTTY) return undefined;
-  const timer = setInterval(() => process.stderr.write(Uint8Array.of(PULSE)), PULSE_MS);
+export function endWithCaller(): void {
   process.stderr.once("error", () => process.kill(process.pid, "SIGTERM"));
-  return { [Symbol.dispose]: () => clearInterval(timer) };
 }
 
 /** Passes signals on to a process until it ends, and returns its exit code. Rejects if it could not be started. */

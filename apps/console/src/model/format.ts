@@ -9,7 +9,18 @@ export function visible(text: string): string {
 }
 
 /** Returns a text such as `12 (3.5%)`. */
-export function errorsText({ errors, requests }: { readonly errors: number; readonly requests: number }): string {
+export function errorsText(lately: Lately | undefined): string | undefined {
+  if (lately === undefined) return undefined;
+  const { errors, requests } = lately;
   if (errors === 0) return "0";
   return `${numberText(errors)} (${Number(((100 * errors) / Math.max(errors, requests)).toPrecision(3))}%)`;
+}
+
+export function requestsText(lately: Lately | undefined): string | undefined {
+  return lately && numberText(lately.requests);
+}
+
+interface Lately {
+  readonly errors: number;
+  readonly requests: number;
 }

@@ -1,8 +1,8 @@
 import { probationMode, versionText } from "@dister/deploy/browser";
-import { countText, numberText } from "@dister/model";
+import { countText } from "@dister/model";
 import { hrefOf } from "../model/address.ts";
 import { isStarting, latelyOf, type WatchedApplication } from "../model/applications.ts";
-import { errorsText, visible } from "../model/format.ts";
+import { errorsText, requestsText, visible } from "../model/format.ts";
 import { latestRollout, rolloutTitle, rolloutTone, statusText } from "../model/rollouts.ts";
 import { Ago, Badge } from "../parts/labels.tsx";
 import { Card } from "../parts/layout.tsx";
@@ -11,14 +11,6 @@ import { Table } from "../parts/table.tsx";
 /** Shows a row for each application, and nothing in a cluster without applications. */
 export function Applications({ applications }: { applications: readonly WatchedApplication[] }) {
   if (applications.length === 0) return null;
-  const requests = (one: WatchedApplication) => {
-    const lately = latelyOf(one);
-    return lately && numberText(lately.requests);
-  };
-  const errors = (one: WatchedApplication) => {
-    const lately = latelyOf(one);
-    return lately && errorsText(lately);
-  };
   return (
     <Card title="Applications">
       <Table
@@ -31,8 +23,8 @@ export function Applications({ applications }: { applications: readonly WatchedA
           ["Application", ({ service }) => <a href={hrefOf(`services/${service}`)}>{service}</a>],
           ["Release", ({ head }) => head && visible(versionText(head.current)), "fitted"],
           ["Machines", (one) => <Machines application={one} />],
-          ["Requests, 5 min", requests],
-          ["Errors, 5 min", errors],
+          ["Requests, 5 min", (one) => requestsText(latelyOf(one))],
+          ["Errors, 5 min", (one) => errorsText(latelyOf(one))],
           ["Last change", (one) => <LastChange application={one} />, "broad wrapped"],
         ]}
       />

@@ -3,6 +3,7 @@ import {
   type Rollout,
   type RolloutStatus,
   type RunningInstance,
+  releaseWarning,
   versionText,
 } from "@dister/deploy/browser";
 import { countText, durationText, numberText, serviceOfProcess } from "@dister/model";
@@ -124,11 +125,10 @@ function Outcome({ rollout, returningCount }: { rollout: Rollout; returningCount
   const instances =
     returningCount === 0 ? "no listed instance runs it" : `still returning: ${countText(returningCount, "instance")}`;
   const doubt = rollout.failure?.isDoubt ? "The version was not shown to be harmful, but neither to be safe. " : "";
-  const hasReleased = stages.some((one) => one.step === "release" && one.instances !== undefined);
   const effect =
     status === "done"
       ? `All stages have passed, and ${versionText(rollout)} was stored.`
-      : `${doubt}The change was not stored; ${instances}.${hasReleased ? " The release command may have changed the database." : ""}`;
+      : `${doubt}The change was not stored; ${instances}. ${releaseWarning(rollout) ?? ""}`.trimEnd();
   return (
     <div role="status" class={`notice ${rolloutTone(rollout)}`}>
       <strong>{visible(word.charAt(0).toUpperCase() + word.slice(1) + place)}.</strong> {visible(effect)}

@@ -9,7 +9,7 @@ import type { Cluster } from "../live/use-cluster.ts";
 import { useEvents } from "../live/use-events.ts";
 import { useRead } from "../live/use-read.ts";
 import type { WatchedApplication } from "../model/applications.ts";
-import { errorsText, visible } from "../model/format.ts";
+import { errorsText, requestsText, visible } from "../model/format.ts";
 import { latestRollout } from "../model/rollouts.ts";
 import { addressOf, filterInstances, isDown, isProtected, STATES, stateOf } from "../model/services.ts";
 import type { Status } from "../model/status.ts";
@@ -179,14 +179,6 @@ function InstanceTable({ name, application, rows, results, selectedId }: Instanc
     return application && instance && <Version application={application} instance={instance} />;
   };
   const latelyOf = ({ id }: Instance) => reportingById.get(id)?.report?.traffic?.lately;
-  const requests = (one: Instance) => {
-    const lately = latelyOf(one);
-    return lately && numberText(lately.requests);
-  };
-  const errors = (one: Instance) => {
-    const lately = latelyOf(one);
-    return lately && errorsText(lately);
-  };
   const reason = ({ id }: Instance): string => failingOutput(results.get(id));
   return (
     <Table
@@ -207,8 +199,8 @@ function InstanceTable({ name, application, rows, results, selectedId }: Instanc
         ...(reporting.length > 0 ? [["Runs", version, "fitted"] as const] : []),
         ...(rows.some(latelyOf)
           ? [
-              ["Requests, 5 min", requests, "narrow optional"] as const,
-              ["Errors, 5 min", errors, "narrow optional"] as const,
+              ["Requests, 5 min", (one: Instance) => requestsText(latelyOf(one)), "narrow optional"] as const,
+              ["Errors, 5 min", (one: Instance) => errorsText(latelyOf(one)), "narrow optional"] as const,
             ]
           : []),
         ...(rows.some(reason)

@@ -156,6 +156,12 @@ export function currentStage({ stages }: Pick<Rollout, "stages">): number {
   return stages.findLastIndex(({ instances }) => instances !== undefined);
 }
 
+/** Returns the warning for a rollout that was not stored, if its release command may have started. */
+export function releaseWarning({ stages }: Pick<Rollout, "stages">): string | undefined {
+  const hasBegun = stages.some(({ step, instances }) => step === "release" && instances !== undefined);
+  return hasBegun ? "The release command may have changed the database." : undefined;
+}
+
 /** Returns a rollout as it is shown once its trial is gone although its record says `running`. */
 export function interrupted(rollout: Rollout): Rollout {
   const reason = "the command that ran the rollout died, or lost its connection to the cluster";

@@ -98,7 +98,8 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
       await stage.reaches("first v0", MACHINES);
       expect(await head()).toEqual(stored);
       // The other instances start their canaries only after the first canary has passed its check.
-      expect(stage.log.match(new RegExp(`starting with bad${at}`, "gm"))).toHaveLength(isLate ? MACHINES : 1);
+      const started = stage.runs.filter(({ output }) => output.includes(`starting with bad${at}`));
+      expect(started).toHaveLength(isLate ? MACHINES : 1);
       for (const { name, failures } of stage.loads) {
         const times = failures.splice(0).map(({ atMs }) => atMs);
         const harmMs = Math.round((times.at(-1) ?? 0) - (times[0] ?? 0));
@@ -136,7 +137,9 @@ describe.skipIf(!canRun)("unchanged programs", { concurrent: true }, () => {
     const instances = await stage.serving(MACHINES);
     await expectExit(stage.rollout("GREETING=v1", SHORT_SOAK), 0);
     await stage.reaches("first v1", MACHINES);
-    await expectCanaryFails(stage.rollout("GREETING=bad\nFAULT=exit", LONG_SOAK), "exited with code 3");
+    // A program with a fixed port gets no canary, so the first instance that switches finds the crash.
+    const output = await expectExit(stage.rollout("GREETING=bad\nFAULT=exit", LONG_SOAK), 10);
+    expect(output).toMatch(/^switch \(1\): failed$.*exited with code 3/ms);
     await stage.reaches("first v1", MACHINES);
     expect(await stage.serving(MACHINES)).toEqual(instances);
     expect(stage.failures).toEqual([]);

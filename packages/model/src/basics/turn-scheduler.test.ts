@@ -24,6 +24,24 @@ describe("the scheduler", () => {
     expect(Math.max(...perTurn)).toBe(4);
   });
 
+  it("leaves many turns to input after a slice that was far too long, but for no longer than that slice", async () => {
+    const turnsUntilSecondTask = async (turnMs: number): Promise<number> => {
+      const clock = new ManualClock();
+      const scheduler = new TurnScheduler(clock);
+      let isDone = false;
+      void scheduler.next().then(() => clock.advance(104));
+      void scheduler.next().then(() => (isDone = true));
+      let turns = 0;
+      for (await setImmediate(); !isDone; await setImmediate()) {
+        clock.advance(turnMs);
+        turns++;
+      }
+      return turns;
+    };
+    expect(await turnsUntilSecondTask(0)).toBe(65);
+    expect(await turnsUntilSecondTask(50)).toBeLessThanOrEqual(4);
+  });
+
   it("lets the owners take turns, so that one with many tasks delays another by one slice", async () => {
     const scheduler = new TurnScheduler(new ManualClock());
     const done: string[] = [];

@@ -7,6 +7,11 @@ import type { Clock, Scheduler } from "@dister/types";
 const BUDGET_MS = 4;
 /** Tasks that can continue in one turn. */
 const TASKS_MAX = 64;
+/**
+ * After a turn that has overrun its budget by at least `overrunMsMin`, up to `turnsMax` turns handle only input. Node.js accepts one
+ * connection in each turn, so each new connection would otherwise wait for one long slice for every connection before it.
+ */
+const REST = { overrunMsMin: 8, turnsMax: 64 };
 
 /** The {@link Scheduler} of a process. */
 export class TurnScheduler implements Scheduler {
@@ -20,6 +25,8 @@ export class TurnScheduler implements Scheduler {
    */
   #endMs: number | undefined;
   #isScheduled = false;
+  /** Present during a rest, which never takes longer than the overrun that has caused it. */
+  #rest: { turnsLeft: number; readonly endMs: number } | undefined;
 
   /**
    * @param defer - schedules a function to run after this turn's I/O. The promise callbacks that it triggers must run before the
@@ -49,6 +56,7 @@ export class TurnScheduler implements Scheduler {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
     this.#defer(() => this.#startTurn());
+    if (this.#rest !== undefined) return;
     // Defer one callback for each further task. Each task runs its slice before the next callback checks the budget.
     for (let task = 1; task < Math.min(this.#waitingCount, TASKS_MAX); task++) {
       this.#defer(() => {
@@ -59,12 +67,26 @@ export class TurnScheduler implements Scheduler {
 
   #startTurn(): void {
     this.#isScheduled = false;
+    if (this.#rests()) {
+      this.#endMs = this.#clock.nowMs();
+      return this.#schedule();
+    }
     this.#endMs = undefined;
     const first = this.#take();
     if (first === undefined) return;
     this.#endMs = this.#clock.nowMs() + BUDGET_MS;
     this.#schedule();
     first();
+  }
+
+  /** Decides whether the turn that begins belongs to a rest. */
+  #rests(): boolean {
+    const nowMs = this.#clock.nowMs();
+    const overrunMs = nowMs - (this.#endMs ?? nowMs);
+    if (this.#rest === undefined && overrunMs >= REST.overrunMsMin)
+      this.#rest = { turnsLeft: REST.turnsMax, endMs: nowMs + overrunMs };
+    if (this.#rest !== undefined && (this.#rest.turnsLeft-- === 0 || nowMs >= this.#rest.endMs)) this.#rest = undefined;
+    return this.#rest !== undefined;
   }
 
   #take(): (() => void) | undefined {

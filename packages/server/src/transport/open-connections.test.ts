@@ -3,7 +3,7 @@ import { createServer, type RequestListener } from "node:http";
 import { type AddressInfo, connect, type Socket } from "node:net";
 import { TurnScheduler } from "@dister/model";
 import { ManualClock } from "@dister/testing";
-import { LIMITS } from "@dister/types";
+import { LIMITS, type Scheduler } from "@dister/types";
 import { afterEach, expect, it } from "vitest";
 import { Accounts } from "../dispatch/accounts.ts";
 import { OpenConnections } from "./open-connections.ts";
@@ -14,11 +14,11 @@ afterEach(() => {
 });
 
 /** Starts a server with a file descriptor limit. */
-async function serve(listener: RequestListener, openFilesMax?: number) {
+async function serve(listener: RequestListener, openFilesMax?: number, scheduler?: Scheduler) {
   const clock = new ManualClock();
   const connections = new OpenConnections({
     accounts: new Accounts(clock, { openFilesMax }),
-    scheduler: new TurnScheduler(clock),
+    scheduler: scheduler ?? new TurnScheduler(clock),
   });
   const server = connections.attach(createServer(connections.serialize(listener)));
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
@@ -51,6 +51,17 @@ it("pipelined HTTP requests are handled one at a time and in order", async () =>
   }
   expect(got).toMatch(/so far \/first\..*last\.$/s);
   expect(paths).toEqual(["/first", "/second"]);
+});
+
+it("a liveness probe is answered while all other requests wait for their turn", async () => {
+  const busy = { isBusy: true, next: () => new Promise<void>(() => {}) };
+  const paths: string[] = [];
+  const { open } = await serve(({ url }, response) => response.end(String(paths.push(url!))), undefined, busy);
+  (await open()).write(get("/balance"));
+  const probe = await open();
+  probe.write(get("/health/live"));
+  await once(probe, "data");
+  expect(paths).toEqual(["/health/live"]);
 });
 
 it("an HTTP connection with too many pipelined requests is closed", async () => {

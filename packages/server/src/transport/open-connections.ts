@@ -9,6 +9,8 @@ const DISCARD_MS = 5_000;
 const DISCARD_CHECK_MS = 50;
 /** Estimated memory of a pipelined request that is waiting. Node.js has already read its head and the start of its body. */
 const PIPELINED_BYTES = 96 * 1024;
+/** A request for this path does not wait for its turn, because it costs nothing, and a busy node must not look dead. */
+const LIVENESS_PATH = "/health/live";
 
 interface OpenConnection extends Connection {
   readonly socket: Socket;
@@ -120,7 +122,8 @@ export class OpenConnections {
       if (request.complete) this.#next(connection);
       else this.#discardRest(connection, request);
     });
-    this.inTurn(socket, () => socket.destroyed || listener(request, response));
+    if (request.url === LIVENESS_PATH) listener(request, response);
+    else this.inTurn(socket, () => socket.destroyed || listener(request, response));
   }
 
   #next(connection: OpenConnection): void {

@@ -4,7 +4,8 @@
  *
  * Duties:
  * 1. All slices of one turn of the event loop have one budget, however many tasks there are.
- * 2. The owners of waiting tasks take turns, each with its tasks in order. At least one task continues in each turn.
+ * 2. The owners of waiting tasks take turns, each with its tasks in order. At least one task continues in each turn, apart
+ *    from a short rest after a slice that was far too long.
  */
 export interface Scheduler {
   /**

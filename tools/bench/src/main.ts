@@ -15,6 +15,7 @@ const BENCHMARKS = [
   { name: "times", file: "tools/bench/src/times.ts", measures: "a start, a restart, and a failover" },
   { name: "growth", file: "tools/bench/src/growth.ts", measures: "a change in a small and in a large service" },
   { name: "stalls", file: "tools/bench/src/stalls.ts", measures: "how long large requests delay others" },
+  { name: "liveness", file: "tools/bench/src/liveness.ts", measures: "the liveness probe of a busy node" },
   { name: "fleet", file: "tools/bench/src/fleet.ts", measures: "10,000 instances and their subscribers" },
   { name: "agents", file: "tools/bench/src/agents.ts", measures: "an idle agent, and servers with 200 agents" },
   { name: "disk-use", file: "apps/daemon/bench/disk-use.ts", measures: "the disk of a node under endless writes" },
@@ -26,6 +27,8 @@ const BENCHMARKS = [
     file: "tools/bench/src/serving.ts",
     measures: "requests through nginx and dister run, beside PM2",
   },
+  { name: "deploys", file: "tools/bench/src/deploys.ts", measures: "a deploy with 10, 100, and 300 instances" },
+  { name: "rollback", file: "tools/bench/src/rollback.ts", measures: "a rollback beside a start of the program" },
   { name: "releases", file: "tools/bench/src/releases/main.ts", measures: "which good and bad releases are undone" },
   { name: "redmine", file: "tools/bench/src/redmine/main.ts", measures: "the same for releases of a real Redmine" },
 ];

@@ -1,7 +1,7 @@
 // Harmful and harmless releases of an API with one caller, whose health check always passes, behind nginx. The tests print what they have seen.
 
 import { once } from "node:events";
-import { existsSync, readFileSync, symlinkSync } from "node:fs";
+import { symlinkSync } from "node:fs";
 import { request } from "node:http";
 import { join } from "node:path";
 import { text as textOf } from "node:stream/consumers";
@@ -56,12 +56,6 @@ async function failuresDuring(url: string, work: () => Promise<unknown>): Promis
   }, 1_000 / PER_SECOND);
   await work().finally(() => clearInterval(timer));
   return (await Promise.all(results)).flat();
-}
-
-/** Returns for how many milliseconds since its boot some process of this machine has waited for a CPU; 0 if that is unknown. */
-function cpuWaitMs(): number {
-  const path = "/proc/pressure/cpu";
-  return existsSync(path) ? Number(/^some .*total=(\d+)/.exec(readFileSync(path, "utf8"))![1]) / 1_000 : 0;
 }
 
 async function startShop({ instanceCount, options, runCount }: Setup, context: TestContext) {
@@ -152,18 +146,8 @@ describe.skipIf(!isInstalled("nginx")).concurrent("at 50 requests a second", () 
       await shop.deploy(0, "none");
       expect(await shop.release()).toMatch(/^r\d$/);
       const deployed = await shop.rollout();
-      shop.site.write("start-times");
-      const beginMs = performance.now();
-      const earlierWaitMs = cpuWaitMs();
       await shop.rollBack();
-      const tookMs = performance.now() - beginMs;
-      const startMs = Math.max(...shop.site.lines("start-times").map(Number));
-      process.stdout.write(
-        `rollback with ${setup.name}: ${tookMs.toFixed(0)} ms, of which the start took ${startMs.toFixed(0)} ms\n`,
-      );
-      // Other tests run beside this one, so time without a free CPU does not count.
-      expect(tookMs - (cpuWaitMs() - earlierWaitMs)).toBeLessThanOrEqual(startMs + 5_000);
-      // On a busy machine, that limit alone would not notice a rollout.
+      // A rollback is no rollout. `pnpm bench rollback` measures its time.
       expect(await shop.rollout()).toEqual(deployed);
       expect(await shop.release()).toBe("first");
     });

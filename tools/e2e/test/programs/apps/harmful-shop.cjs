@@ -1,5 +1,5 @@
 // An Express program whose health check always passes. The variable HARM says what happens to its other requests.
-const { appendFileSync, existsSync } = require("node:fs");
+const { existsSync } = require("node:fs");
 const express = require("express");
 
 const { HARM, RELEASE, PORT, HOST } = process.env;
@@ -16,4 +16,4 @@ app.all("/order", express.text(), (_request, response) => {
   if (Math.random() < rate) throw new Error("the table orders is missing");
   response.send("ok");
 });
-app.listen(PORT, HOST, () => appendFileSync("../../start-times", `${process.uptime() * 1_000}\n`));
+app.listen(PORT, HOST);

@@ -4,6 +4,7 @@ import { existsSync, readFileSync } from "node:fs";
 interface LogLine {
   readonly level: string;
   readonly msg: string;
+  readonly time?: string;
   readonly self?: boolean;
   readonly term?: number;
   readonly error?: { readonly message?: string };
@@ -24,8 +25,14 @@ const ALARM = /invariant|assert|unhandled|DISTER_ERR_INTERNAL/i;
 
 const CAUSE_CHARS_MAX = 200;
 
-/** Reads the current logs. */
-export function readNodeLogs(nodes: readonly { readonly name: string; readonly logPath: string }[]): LogFindings {
+/**
+ * Reads the current logs.
+ * @param sinceMs - earlier elections are left out. A restore makes a new cluster, which can use the terms of the old one again.
+ */
+export function readNodeLogs(
+  nodes: readonly { readonly name: string; readonly logPath: string }[],
+  sinceMs = 0,
+): LogFindings {
   const leaders = new Map<number, Set<string>>();
   const alarms: string[] = [];
   const errors = new Map<string, number>();
@@ -38,6 +45,7 @@ export function readNodeLogs(nodes: readonly { readonly name: string; readonly l
       const cause = line.error?.message === undefined ? "" : `: ${line.error.message.slice(0, CAUSE_CHARS_MAX)}`;
       if (line.level === "error") errors.set(line.msg + cause, (errors.get(line.msg + cause) ?? 0) + 1);
       if (line.msg !== "leader elected" || line.self !== true || line.term === undefined) continue;
+      if (new Date(line.time ?? sinceMs).getTime() < sinceMs) continue;
       leaders.set(line.term, (leaders.get(line.term) ?? new Set()).add(name));
     }
   }

@@ -90,7 +90,8 @@ export class Machine {
     this.#start("instances", [join(import.meta.dirname, "instances.ts"), ...names]);
     for (const { name } of this.services.filter(({ kind }) => kind === "run")) {
       const program = `http.createServer((_, response) => response.end("${name}")).listen(process.env.PORT)`;
-      this.#start(name, [CLI, "run", name, "--name", instanceName, "--", process.execPath, "-e", program]);
+      const options = ["--name", instanceName, "--listen", "cluster"];
+      this.#start(name, [CLI, "run", name, ...options, "--", process.execPath, "-e", program]);
     }
   }
 

@@ -88,6 +88,15 @@ test.each<[string, Partial<Evidence>, string?]>([
     { programs: [...gap("free", "a/1", [10, 20]), ...life("free", "a/2.3", "old", [0])] },
     "own logs",
   ],
+  [
+    "a gap in which an old and a new process of another seat serve",
+    { programs: [...gap("free", "a/1", [10, 20]), ...gap("free", "a/2", [30, 5])] },
+  ],
+  [
+    "a gap whose stand-in ends too early",
+    { programs: [...gap("free", "a/1", [10, 20]), ...gap("free", "a/2", [15, 5])] },
+    "own logs",
+  ],
   ["a drain with free ports", { programs: life("free", "a.1", "old", [0]), instances: drained }, "by a watch"],
   ["one fixed port after the other", { programs: [...gap("fixed", "a", [10, 20]), ...gap("fixed", "b", [21, 25])] }],
   ["two fixed ports at once", { programs: overlap }, "more than one stage"],

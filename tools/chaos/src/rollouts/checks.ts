@@ -29,8 +29,8 @@ export function rolloutViolations(evidence: Evidence): string[] {
     ...harmViolations(evidence),
     ...leftoverViolations(evidence),
     ...folderViolations(evidence),
-    ...boundViolations(evidence, "by their own logs", processChanges(evidence)),
-    ...boundViolations(evidence, "by a watch", instanceChanges(evidence)),
+    ...boundViolations(evidence, "by their own logs", processGaps(evidence)),
+    ...boundViolations(evidence, "by a watch", findGaps(instanceChanges(evidence))),
     ...exitViolations(evidence),
     ...rollbackViolations(evidence),
   ];
@@ -49,8 +49,8 @@ function folderViolations({ programs }: Evidence): string[] {
 }
 
 /** Free ports allow no gap, and fixed ports one at a time, because each of their stages adds one instance. */
-function boundViolations(evidence: Evidence, source: string, changes: readonly Change[]): string[] {
-  const gaps = findGaps(changes).filter((gap) => !isExcused(evidence, gap));
+function boundViolations(evidence: Evidence, source: string, found: readonly Gap[]): string[] {
+  const gaps = found.filter((gap) => !isExcused(evidence, gap));
   const text = ({ last, fromMs, toMs }: Gap) => `${last.id} from ${fromMs} to ${toMs}`;
   return gaps.flatMap((gap, at) => {
     if (CANARY_SERVICES.includes(gap.last.service)) return [`a gap with free ports, ${source}: ${text(gap)}`];
@@ -59,10 +59,17 @@ function boundViolations(evidence: Evidence, source: string, changes: readonly C
   });
 }
 
-/** Returns the changes of the seats of `dister run`, by the logs of their processes. */
-function processChanges({ programs }: Evidence): Change[] {
+/** Returns the gaps of the seats of `dister run`, by the logs of their processes. */
+function processGaps({ programs }: Evidence): Gap[] {
   const starts = new Map(programs.filter(({ type }) => type === "value").map((event) => [event.id, event]));
-  return programs.map(({ id, type, atMs }) => ({ place: seatName(id), id, type, atMs, start: starts.get(id)! }));
+  const changes = programs.map(({ id, type, atMs }) => ({
+    place: seatName(id),
+    id,
+    type,
+    atMs,
+    start: starts.get(id)!,
+  }));
+  return findGaps(changes).filter((gap) => !hasStandIn(programs, gap));
 }
 
 /** Returns the changes of the instances, each with the last process that its member had started by then. */
@@ -91,6 +98,19 @@ function findGaps(changes: readonly Change[]): Gap[] {
     }
   }
   return gaps;
+}
+
+/** Whether an old process of another seat serves in place of this one, so that its member has one process for each seat all the time. */
+function hasStandIn(programs: readonly ProgramEvent[], { last, fromMs, toMs }: Gap): boolean {
+  const own = programs.filter(({ member }) => member === last.member);
+  const seatCount = new Set(own.map(({ id }) => seatName(id))).size;
+  const serving = new Set<string>();
+  for (const { id, type, atMs } of own.toSorted((a, b) => a.atMs - b.atMs)) {
+    if (type === "serving") serving.add(id);
+    if (type === "ending" && serving.delete(id) && atMs >= fromMs && atMs < toMs && serving.size < seatCount)
+      return false;
+  }
+  return toMs !== Number.POSITIVE_INFINITY;
 }
 
 function isExcused({ outages, stored, instances }: Evidence, { last, fromMs, toMs }: Gap): boolean {

@@ -96,6 +96,8 @@ async function test(parts: Parts, options: RolloutRunOptions): Promise<string[]>
     return `${change} for ${service}, ${code === null ? "killed" : `code ${code}`}`;
   });
   options.onLine(`rollouts:${countsText(outcomes)}`);
+  violations.push(...logViolations(readNodeLogs(cluster.nodes)));
+  const checkedMs = Date.now();
   if (options.progress) violations.push(...progressViolations(evidence));
   else if (violations.length === 0) {
     const scene = await restoreAndDecide(parts, backup, new Chance(options.seed).fork("restore"));
@@ -108,7 +110,7 @@ async function test(parts: Parts, options: RolloutRunOptions): Promise<string[]>
     ...violations,
     ...fleet.violations,
     ...cluster.unexpectedExits.map((exit) => `unexpected exit: ${JSON.stringify(exit)}`),
-    ...logViolations(readNodeLogs(cluster.nodes)),
+    ...logViolations(readNodeLogs(cluster.nodes, checkedMs)),
   ];
 }
 

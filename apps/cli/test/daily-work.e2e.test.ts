@@ -197,6 +197,11 @@ test("destroy lists what goes, refuses while the application runs, and leaves it
   expect(await destroy("--yes")).toMatchObject({ code: 1, stderr: expect.stringContaining("still runs on") });
   await run.stop();
   await eventually(async () => expect(await instancesOf("old")).toEqual([]));
+  // The token of a machine can write more of these keys than one transaction can delete.
+  for (const part of ["a", "b"]) {
+    const keys = Array.from({ length: 6_000 }, (_, at) => [`@deploy/old/once/${part}${at}`, "x"]);
+    await node.client.kv.set(Object.fromEntries(keys));
+  }
   expect((await destroy("--yes")).code).toBe(0);
   expect([await currentOf("old"), (await currentOf("old-db"))?.number]).toEqual([undefined, 1]);
   expect((await destroy("--yes")).code).toBe(4);

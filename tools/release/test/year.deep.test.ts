@@ -214,7 +214,9 @@ describe.skipIf(!canBootMachines())("a year of daily work from a laptop", () => 
     expect(await company.alice(`DISTER_TOKEN_FILE= ${list}`)).toMatch(
       /versions.*DB_PASSWORD.*run:shop@vm3.*token bob stays/s,
     );
-    await vm1.sh("dister token rm bob");
+    const weak = await vm1.sh("dister token rm bob >&2; dister token create weak admin --deploy shop");
+    expect((await company.attempt(`DISTER_TOKEN_FILE= DISTER_TOKEN=${weak} ${destroy} --yes`)).code).toBe(9);
+    expect((await vm1.attempt("dister token rm weak; dister destroy shop --yes")).stderr).toContain("still runs on");
     await expectAllServe(releases[4]);
     expect(await company.alice(`DISTER_TOKEN_FILE= ${destroy} --yes`)).toMatch(/shop is removed$/);
     for (const machine of company.servers)

@@ -172,7 +172,10 @@ async function executeAt(
   // The period is claimed last, so that a machine which cannot run the command leaves it to the others.
   if (periodMs !== undefined) {
     const claim = { service, command, periodMs, atMs: performance.timeOrigin, machine: hostname() };
-    const other = await ask((client) => claimPeriod(client, claim));
+    const other = await ask((client) => claimPeriod(client, claim)).catch((error: unknown) => {
+      warn(io, "the command was not run, because this machine could not claim the period in the cluster");
+      throw error;
+    });
     // cron sends any output by mail.
     if (other !== undefined && io.stderr.isTTY)
       io.stderr.write(`${printable(other)} has run the command in this period\n`);

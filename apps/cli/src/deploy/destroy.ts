@@ -1,16 +1,18 @@
 // `dister destroy`: removes an application from its machines and from the cluster, after it has listed what goes.
 
 import type { Client } from "@dister/client";
-import { namesText, readWithLists, versionText } from "@dister/deploy/browser";
+import { namesText, type RunningInstance, readWithLists, versionText } from "@dister/deploy/browser";
 import { commandLine, countText, deployKeys, publicKeyKey, serviceOfProcess } from "@dister/model";
 import { DisterError } from "@dister/types";
 import { deployRule, runRule } from "../access/run-rules.ts";
+import { deletePrefix } from "../kv/delete-prefix.ts";
 import type { Session } from "../session/session.ts";
 import { isRoot, unitsOf } from "../setup/installed-units.ts";
 import { askRemote, failureLine } from "../ssh/ssh.ts";
 import { confirm } from "../terminal/confirm.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { refused, usageError } from "../terminal/failure.ts";
+import type { Io } from "../terminal/io.ts";
 import { type Reply, warn } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";
 import { DRY_RUN } from "./change-text.ts";
@@ -29,9 +31,9 @@ export async function destroy(
 ): Promise<Reply> {
   const { io, json } = session;
   const hosts = await session.hosts();
-  const { lines, keptTokens, data } = await inventory(client, service);
-  if (lines.length === 0) throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name: service });
+  const { lines, keptTokens, data, listed } = await inventory(client, service);
   const isLocal = hosts.length === 0 && unitsOf(service).length > 0;
+  if (lines.length === 0 && !isLocal) throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name: service });
   const places = isLocal ? ["this machine"] : hosts;
   const units = places.length > 0 ? [`its units and saved versions on ${places.join(", ")}`] : [];
   const list = [
@@ -47,22 +49,49 @@ export async function destroy(
   if (isLocal && !isRoot())
     throw refused("nothing was removed, because the units need root. Repeat the command with sudo");
   if (!yes && !io.stdin.isTTY) throw usageError("nothing was removed. Without a terminal, add --yes");
+  const isOwn = ({ id }: RunningInstance): boolean => unitsOf(service).some(({ instance }) => instance === id);
+  if (hosts.length === 0)
+    assertStopped(
+      service,
+      listed.filter((one) => !isOwn(one)),
+    );
+  await assertRights(client, service);
   if (!yes) await confirm(`Destroy ${service}?`, io);
 
   await uninstallEverywhere(service, hosts, session);
   const { instances } = await readWithLists(client, service);
-  const running = instances.filter(({ state }) => state !== "absent");
-  if (running.length > 0) {
-    const command = commandLine("run --uninstall", service);
-    throw refused(
-      `${service} still runs on ${namesText(running)}, so the cluster keeps it. Run "sudo ${command}" there, or add --ssh, and repeat this command`,
-    );
-  }
-  await forget(client, service);
+  assertStopped(service, instances);
+  await forget(client, service, io);
   const left = instances.map(
     ({ name }) => `warning: if ${name} comes back, it starts its saved version. Uninstall it there`,
   );
   return { data, text: [`${service} is removed`, ...left].map(printable).join("\n") };
+}
+
+function assertStopped(service: string, instances: readonly RunningInstance[]): void {
+  const running = instances.filter(({ state }) => state !== "absent");
+  if (running.length === 0) return;
+  const command = commandLine("run --uninstall", service);
+  throw refused(
+    `${service} still runs on ${namesText(running)}, so the cluster keeps it. Run "sudo ${command}" there, or add --ssh, and repeat this command`,
+  );
+}
+
+/** Makes two writes that change nothing, so that a missing right shows before anything is removed. */
+async function assertRights(client: Client, service: string): Promise<void> {
+  const { all } = deployKeys(service);
+  await client.txn({
+    compare: [
+      { key: all, modifyIndex: 0 },
+      { key: all, modifyIndex: 1 },
+    ],
+    then: [
+      { op: "deletePrefix", prefix: all },
+      { op: "delete", key: publicKeyKey(service) },
+    ],
+  });
+  // No process type has an empty name.
+  await client.services.remove([serviceOfProcess(service, "")]);
 }
 
 async function inventory(client: Client, service: string) {
@@ -83,6 +112,7 @@ async function inventory(client: Client, service: string) {
   return {
     lines,
     keptTokens,
+    listed: instances,
     data: { service, versions: versions.length, variables, instances: names, tokens: tokens.map(({ id }) => id) },
   };
 }
@@ -106,15 +136,14 @@ async function uninstallEverywhere(service: string, hosts: readonly string[], { 
     await uninstall({ service, name, instance: units.find((unit) => unit.name === name)!.instance }, {}, io);
 }
 
-/** The tokens go first, so that no machine can register again, and no pipeline can deploy. */
-async function forget(client: Client, service: string): Promise<void> {
+/**
+ * The tokens go first, so that no machine can register again, and no pipeline can deploy. The instances go last, so that a repeated
+ * command still warns of absent machines.
+ */
+async function forget(client: Client, service: string, io: Io): Promise<void> {
   for (const { id } of (await tokensOf(client, service)).tokens) await client.tokens.revoke([id]);
+  await deletePrefix(client, { prefix: deployKeys(service).all, yes: true }, io);
+  await client.txn({ then: [{ op: "delete", key: publicKeyKey(service) }] });
   const otherTypes = await client.services.list({ prefix: serviceOfProcess(service, "") });
   await client.services.remove([service, ...otherTypes.map(({ name }) => name)]);
-  await client.txn({
-    then: [
-      { op: "deletePrefix", prefix: deployKeys(service).all },
-      { op: "delete", key: publicKeyKey(service) },
-    ],
-  });
 }

@@ -60,14 +60,17 @@ export async function rollBackHosts(hosts: readonly string[], request: LocalRoll
     const checks = await Promise.all(
       concerned.map((plan) => (plan.data ? ask(plan.host, destination, { dryRun: true }) : Promise.resolve(plan))),
     );
-    const lines = checks.map((one) => (one.data ? printable(`${one.host} would run ${name}`) : failureLine(one)));
+    const lines = checks.map((one) =>
+      one.data ? printable(`${one.host} would run ${nameOf(one.data.version)}`) : failureLine(one),
+    );
     return { data, text: [...lines, DRY_RUN].join("\n") };
   }
 
   io.stderr.write(`rolling ${service} back to ${printable(name)} on ${concerned.map(({ host }) => host).join(", ")}\n`);
   const rollBack = async (host: string) => {
     const result = await ask(host, destination);
-    if (result.exitCode === EXIT.done) io.stderr.write(`${printable(host)} has followed\n`);
+    if (result.exitCode === EXIT.done)
+      io.stderr.write(`${printable(`${host} runs ${result.data ? nameOf(result.data.version) : name}`)}\n`);
     return result;
   };
   // A host that could not be asked would only delay the result of all others.
@@ -91,11 +94,13 @@ export async function rollBackHosts(hosts: readonly string[], request: LocalRoll
  * @throws CommandError if more hosts propose another version.
  */
 function chooseGoal(proposals: readonly Proposal[], { service, release }: LocalRollback): Result["version"] {
-  const groups = [...Map.groupBy(proposals, ({ version }) => numberOf(version))].sort(([a], [b]) => b - a);
-  const [, latest] = groups[0]!;
-  if (release !== undefined || groups.every(([, group]) => group.length <= latest.length)) return latest[0]!.version;
-  const choices = groups.map(([number, group]) => {
-    const command = `${commandLine("rollback", service)} --local --to ${number}`;
+  const groups = [...Map.groupBy(proposals, ({ version }) => nameOf(version)).values()];
+  const numberIn = ([first]: Proposal[]): number => numberOf(first!.version);
+  groups.sort((a, b) => numberIn(b) - numberIn(a) || b.length - a.length);
+  const latest = groups[0]!;
+  if (release !== undefined || groups.every((group) => group.length <= latest.length)) return latest[0]!.version;
+  const choices = groups.map((group) => {
+    const command = `${commandLine("rollback", service)} --local --to ${numberIn(group)}`;
     return printable(`  ${nameOf(group[0]!.version)}, says ${group.map(({ host }) => host).join(", ")}: ${command}`);
   });
   throw refused(["nothing was changed, because the hosts disagree about the way back. Choose:", ...choices].join("\n"));

@@ -1,8 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { brotliCompressSync, constants, gzipSync } from "node:zlib";
-import { library, licensesOf } from "@dister/build";
+import { library, writeLicenses } from "@dister/build";
 import { defineConfig, type Options } from "tsup";
 
 /** Brotli quality 9. The highest quality, 11, would make every `npm start` much slower. */
@@ -48,7 +47,7 @@ export function page(outDir: string): Options {
     ],
     async onSuccess() {
       for (const path of outputs) compress(path);
-      writeFileSync(join(outDir, "LICENSES.txt"), licensesOf(inputs));
+      writeLicenses(outDir, inputs);
     },
   };
 }

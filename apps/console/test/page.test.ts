@@ -27,7 +27,7 @@ describe("the built page", () => {
   test("has five files, each with two compressed copies", () => {
     const names = [...AT_START, "editor.js"];
     const copies = names.flatMap((name) => [name, `${name}.br`, `${name}.gz`]);
-    expect(readdirSync(page.folder).toSorted()).toEqual([...copies, "LICENSES.txt"].toSorted());
+    expect(readdirSync(page.folder).toSorted()).toEqual([...copies, "LICENSES.txt", "sbom.cdx.json"].toSorted());
     for (const name of names) {
       expect(gunzipSync(bytesOf(`${name}.gz`)).toString(), name).toBe(read(name));
       expect(brotliDecompressSync(bytesOf(`${name}.br`)).toString(), name).toBe(read(name));

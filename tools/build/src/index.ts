@@ -1,4 +1,4 @@
 export { library } from "./library.ts";
-export { licensesOf } from "./licenses.ts";
+export { writeLicenses } from "./licenses.ts";
 export { programs, ROOT } from "./programs.ts";
 export { rebuildCli, rebuildDaemon } from "./rebuild.ts";

@@ -1,14 +1,54 @@
-import { readdirSync, readFileSync } from "node:fs";
+// What a bundle contains of other people's code, as a list for tools and as license texts.
+
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-/** Returns the name, the version, and the license text of each npm package to which one of the files belongs. */
-export function licensesOf(files: readonly string[]): string {
-  const folders = files.flatMap((file) => /^.*node_modules[\\/](@[^\\/]+[\\/])?[^\\/]+/.exec(file)?.[0] ?? []);
-  const notices = [...new Set(folders)].map((folder) => {
-    const { name, version, license } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
-    const texts = readdirSync(folder).filter((file) => /^(licen[cs]e|notice)/i.test(file));
-    return [`${name} ${version} (${license})`, ...texts.map((file) => readFileSync(join(folder, file), "utf8"))];
-  });
-  const sections = notices.map((parts) => parts.join("\n\n")).sort();
-  return ["The files in this folder contain the following packages.", ...sections].join(`\n\n${"-".repeat(80)}\n`);
+/** An npm package in a bundle, as a component of CycloneDX 1.6. */
+interface Component {
+  readonly type: "library";
+  readonly name: string;
+  readonly version: string;
+  readonly purl: string;
+  readonly licenses: readonly { readonly expression: string }[];
+}
+
+/** The name of the list, in the format CycloneDX. */
+export const SBOM_FILE = "sbom.cdx.json";
+
+/**
+ * Writes `LICENSES.txt` and the list for the npm packages to which some files belong.
+ * @param contained - the list of another bundle that is copied into this folder.
+ */
+export function writeLicenses(outDir: string, files: readonly string[], contained?: string): void {
+  const found = files.flatMap((file) => /^.*node_modules[\\/](@[^\\/]+[\\/])?[^\\/]+/.exec(file)?.[0] ?? []);
+  const folders = [...new Set(found)];
+  const notices = folders.map(noticeOf).sort();
+  const title = "The files in this folder contain the following packages.";
+  writeFileSync(join(outDir, "LICENSES.txt"), [title, ...notices].join(`\n\n${"-".repeat(80)}\n`));
+
+  const others: Component[] = contained === undefined ? [] : readJson(contained).components;
+  const byPurl = new Map([...folders.map(componentOf), ...others].map((component) => [component.purl, component]));
+  const components = [...byPurl.keys()].sort().map((purl) => byPurl.get(purl));
+  const sbom = { bomFormat: "CycloneDX", specVersion: "1.6", version: 1, components };
+  writeFileSync(join(outDir, SBOM_FILE), JSON.stringify(sbom, undefined, 2));
+}
+
+function componentOf(folder: string): Component {
+  const { name, version, license } = readJson(join(folder, "package.json"));
+  const purl = `pkg:npm/${name.replace("@", "%40")}@${version}`;
+  return { type: "library", name, version, purl, licenses: [{ expression: license }] };
+}
+
+function noticeOf(folder: string): string {
+  const { name, version, license } = readJson(join(folder, "package.json"));
+  const read = (pattern: RegExp): string[] =>
+    readdirSync(folder).flatMap((file) => (pattern.test(file) ? readFileSync(join(folder, file), "utf8") : []));
+  const texts = read(/^(licen[cs]e|notice)/i);
+  // A few packages have their license only at the end of their README.
+  const fromReadme = () => read(/^readme/i).flatMap((text) => /^#+ *licen[cs]e.*/ims.exec(text)?.[0] ?? []);
+  return [`${name} ${version} (${license})`, ...(texts.length > 0 ? texts : fromReadme())].join("\n\n");
+}
+
+function readJson(path: string) {
+  return JSON.parse(readFileSync(path, "utf8"));
 }

@@ -4,12 +4,12 @@
 // `import` still saves time and memory, because a bundle runs a module only when that module is first imported.
 // The format is CommonJS, because an ES module that imports `node:http` also makes Node.js load its `fetch`.
 
-import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join, resolve } from "node:path";
 import type { Plugin } from "esbuild";
 import type { Options } from "tsup";
-import { licensesOf } from "./licenses.ts";
+import { SBOM_FILE, writeLicenses } from "./licenses.ts";
 
 /** The root of this repository. */
 export const ROOT: string = join(import.meta.dirname, "../../..");
@@ -45,7 +45,7 @@ export interface Sources {
 
 /**
  * Returns the options with which tsup writes `NAME.cjs` for each program, together with its parts, the files that it reads, and
- * `LICENSES.txt`. The output folder must lie beside a `package.json`, from which a program takes its version.
+ * its licenses. The output folder must lie beside a `package.json`, from which a program takes its version.
  */
 export function programs(names: readonly Program[], sources: Sources = {}): Options {
   const { root = ROOT, nodePaths = [], plugins = [] } = sources;
@@ -159,10 +159,11 @@ function accompanyingFiles(names: readonly Program[]): Plugin {
         const { outdir, absWorkingDir } = builder.initialOptions;
         mkdirSync(outdir!, { recursive: true });
         const inputs = Object.keys(metafile.inputs).map((input) => resolve(absWorkingDir!, input));
-        writeFileSync(join(outdir!, "LICENSES.txt"), licensesOf(inputs));
+        const hasPage = names.includes("disterd") && existsSync(join(page, SBOM_FILE));
+        writeLicenses(outdir!, inputs, hasPage ? join(page, SBOM_FILE) : undefined);
         if (!names.includes("disterd")) return;
         cpSync(join(dirname(sqlite), "prebuilds"), join(outdir!, "sqlite"), { recursive: true });
-        if (existsSync(page)) cpSync(page, join(outdir!, "page"), { recursive: true });
+        if (hasPage) cpSync(page, join(outdir!, "page"), { recursive: true });
       });
     },
   };

@@ -36,11 +36,23 @@ it("the line of the guide, which the image also runs, installs one package with 
   expect(textOf("CHANGELOG.md")).toContain(`\n## ${version}\n`);
 });
 
-it("the package names the libraries that it contains, and all of them have a permissive license", () => {
-  const sections = readFileSync(join(prefix, "lib/node_modules/dister/dist/LICENSES.txt"), "utf8").split(/^-{80}\n/m);
-  const titles = sections.slice(1).map((section) => section.split("\n", 1)[0]!);
-  expect(titles.map((title) => title.split(" ")[0])).toEqual(expect.arrayContaining(["better-sqlite3", "pg", "zod"]));
+it("the package lists the libraries that it contains, each with the text of a permissive license", () => {
+  const read = (file: string) => readFileSync(join(prefix, "lib/node_modules/dister/dist", file), "utf8");
+  const { bomFormat, components } = JSON.parse(read("sbom.cdx.json")) as {
+    bomFormat: string;
+    components: { name: string; version: string; purl: string; licenses: [{ expression: string }] }[];
+  };
+  const sections = ["LICENSES.txt", "page/LICENSES.txt"].flatMap((file) =>
+    read(file)
+      .split(/^-{80}\n/m)
+      .slice(1),
+  );
+  const titles = components.map(({ name, version, licenses }) => `${name} ${version} (${licenses[0].expression})`);
+  expect(bomFormat).toBe("CycloneDX");
+  expect(components.map(({ name }) => name)).toEqual(expect.arrayContaining(["better-sqlite3", "pg", "preact"]));
+  expect(new Set(sections.map((section) => section.split("\n", 1)[0]))).toEqual(new Set(titles));
   expect(titles.filter((title) => !/\((MIT|ISC|0BSD|BSD-[23]-Clause|Apache-2\.0)\)$/.test(title))).toEqual([]);
+  expect(sections.filter((section) => !/permission|redistribution|apache license/i.test(section))).toEqual([]);
 });
 
 it("@dister/daemon starts a node by itself, from its tarball alone and in a clone", async () => {

@@ -1,5 +1,5 @@
 // The path of a new user on three machines with a real systemd: from a shop under PM2 and nginx to a bad deploy that undoes itself,
-// then a reboot, an upgrade of dister, and an uninstall. All commands come from the README and from the guide for installing.
+// then a reboot, an upgrade of dister, and an uninstall. All commands come from the guides for PM2 and for installing.
 // Each test continues from the one before.
 
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -35,11 +35,12 @@ const LOAD = `const endMs = Date.now() + 600_000;
 /** Returns the dister.yaml of the README, with the user's own repository. */
 function deployFile(): string {
   const [, text] = /^```yaml\n(.*?)^```/ms.exec(readFileSync(join(ROOT, "README.md"), "utf8"))!;
-  return text!.replace(/git@\S+/, `file://${REPOSITORY}`);
+  return text!.replace(/https:\S+/, `file://${REPOSITORY}`);
 }
 
 describe.skipIf(!canBootMachines())("a new user with three machines", () => {
-  const [setUp, [deploy]] = blocksOf("README.md", "Use it on three machines") as [string[], [string]];
+  const setUp = blocksOf("docs/guides/from-pm2.md", "On three machines")[0]!;
+  const deploy = "dister deploy shop v2";
   let work: string;
   let network: Network;
   let machines: SystemdMachine[];
@@ -91,7 +92,7 @@ describe.skipIf(!canBootMachines())("a new user with three machines", () => {
     return ends.flatMap(({ stdout }) => stdout.match(/^(?!200)\d.*/gm) ?? []);
   }
 
-  test(`the set-up in the README takes at most ${COMMANDS_MAX} commands, and no file but dister.yaml is written by hand`, async () => {
+  test(`the set-up in the guide takes at most ${COMMANDS_MAX} commands, and no file but dister.yaml is written by hand`, async () => {
     await expectPage("v1 hello");
     first.write("/root/dister.yaml", deployFile());
     const places: Record<string, SystemdMachine[]> = {

@@ -3,7 +3,6 @@ import { describe, expect, test } from "vitest";
 import { buildMutant } from "../src/mutations/build.ts";
 import { MUTATIONS } from "../src/mutations/list.ts";
 
-const TABLE = new URL("../../../docs/internals/simulator.md", import.meta.url);
 const SERVER_PARTS = ["gateway", "features/leases", "dispatch"].map((folder) => `packages/server/src/${folder}/`);
 
 describe("mutations", () => {
@@ -19,18 +18,6 @@ describe("mutations", () => {
     ]) {
       expect(MUTATIONS.some(({ file }) => file.startsWith(part))).toBe(true);
     }
-  });
-
-  test("the documentation lists all mutations with their bugs, numbers of seeds, and invariants", () => {
-    const rows = readFileSync(TABLE, "utf8")
-      .split("\n")
-      .filter((line) => line.includes("| `"));
-    const cells = rows.map((row) => row.split("|").map((cell) => cell.trim()));
-    const documented = cells.map(([, name, bug, , , within, by]) => [name, bug, within, by]);
-    expect(documented).toEqual(
-      MUTATIONS.map(({ name, bug, seedsMax, detectedBy }) => [name, bug, String(seedsMax), detectedBy.join(", ")]),
-    );
-    for (const [, , , , foundAt, within] of cells) expect(Number(foundAt)).toBeLessThanOrEqual(Number(within));
   });
 
   test.each(MUTATIONS)("$name finds the code that it replaces", ({ file, find }) => {

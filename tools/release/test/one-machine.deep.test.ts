@@ -66,7 +66,10 @@ describe.skipIf(!canBootMachines())("a new user with one machine", { concurrent:
     await machine.sh("systemd-run sh -c 'while sleep 0.1; do curl -so /dev/null 127.0.0.1:3000; done'");
     const { code, stdout, stderr } = await machine.attempt(`cd; ${commands.at(-1)}`);
     console.log(stdout + stderr);
-    expect([code, stdout + stderr]).toEqual([10, expect.stringMatching(/failed: GET \/ failed for .* with v2/)]);
+    expect([code, stdout + stderr]).toEqual([
+      10,
+      expect.stringMatching(/^failed: .* with v2, and for 0 of \d+ with v1/m),
+    ]);
     expect(await machine.sh("curl -fsS 127.0.0.1:3000")).toBe("v1");
   });
 

@@ -214,6 +214,18 @@ describe("a local rollback (V6)", () => {
     return scene;
   }
 
+  test("answers each request at once, also while the earlier version starts slowly", async () => {
+    const { site, vm1 } = await harmed(1);
+    site.script("v1", { startMs: 5_000 });
+    site.cluster.isDown = true;
+    const answers = new Set<string | undefined>();
+    site.onTick = () => answers.add(vm1.request({}).release);
+    vm1.rollBackLocally();
+    await site.until(() => vm1.runs === "v1 v1");
+    await site.pass(10);
+    expect([...answers]).toEqual(["v2", "v1"]);
+  });
+
   test("needs no majority, is safe to repeat, and holds across a reboot and the return of the cluster", async () => {
     const { site, vm1 } = await rolledBackLocally();
     expect([site.runs, vm1.disk.order, JSON.parse(vm1.disk.text).outcome.result]).toEqual([

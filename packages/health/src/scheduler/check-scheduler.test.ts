@@ -107,6 +107,21 @@ describe("decisions", () => {
     expect(decisions).toEqual([{ key: "a", definedIndex: 42, status: dead, output: "down" }]);
   });
 
+  test.for([
+    { failure: "refuses", isHanging: false, withinMs: 4_000 },
+    { failure: "hangs", isHanging: true, withinMs: 6_000 },
+  ])("with checks every 2 s, a target that $failure is dead within $withinMs ms", async ({ isHanging, withinMs }) => {
+    const { scheduler, started, decisions, advance } = scene(isHanging ? {} : { answer: () => down });
+    scheduler.update([targetOf("a", { intervalMs: 2_000, timeoutMs: 2_000, fall: 2 })]);
+    await advance(0);
+    // The worst case: the failure began just after a check, and so one interval before this one.
+    expect(started).toHaveLength(1);
+    await advance(withinMs - 2_000 - 50);
+    expect(decisions).toEqual([]);
+    await advance(50);
+    expect(decisions.map(({ status }) => status)).toEqual([dead]);
+  });
+
   test("results that match the current status are never reported", async () => {
     const { scheduler, decisions, advance } = scene({ answer: ({ key }) => (key === "up" ? up : down) });
     scheduler.update([targetOf("up"), targetOf("down", { status: dead })]);

@@ -13,9 +13,9 @@ export type Change = "force" | "rollout" | "restart" | "rollback";
 /** The shortest soak that the default check allows. */
 const SOAK = ["--soak", "6s"];
 /** Next.js is large, so its tests install it, and the workspace does not. */
-const NEXT = { next: "16.5.3", react: "19.3.1", "react-dom": "19.3.1" };
+export const NEXT = { next: "16.5.3", react: "19.3.1", "react-dom": "19.3.1" };
 /** By default, `next build` asks the npm registry for security updates. */
-const NEXT_CONFIG = "export default { experimental: { agentUpgrade: false } };";
+export const NEXT_CONFIG = "export default { experimental: { agentUpgrade: false } };";
 
 /** One machine of a test: a folder with a program, its `dister run`, and the nginx before it. It ends with the test. */
 export class Site {
@@ -195,6 +195,7 @@ export class Site {
 
   #start(command: readonly string[]): Child {
     const quiet = { NEXT_TELEMETRY_DISABLED: "1", npm_config_update_notifier: "false" };
-    return start(command, { cwd: this.folder, env: { ...quiet, DISTER_URL: this.#cluster.urls.join(",") } });
+    const dister = { DISTER_URL: this.#cluster.urls.join(","), DISTER_KEYPAIR_DIR: join(this.folder, "keypairs") };
+    return start(command, { cwd: this.folder, env: { ...quiet, ...dister } });
   }
 }

@@ -113,6 +113,9 @@ describe.skipIf(!canBootMachines())("dister run --install under systemd", () => 
   }
 
   test("it changes nothing without root, without a token, or while another program has the port", async () => {
+    // Without this file, vm2 has as few rights as a client node.
+    await vm2.sh("mv /etc/dister/server.token /root");
+    onTestFinished(async () => void (await vm2.sh("mv /root/server.token /etc/dister")));
     let token = "";
     const refusal = async (script: string) =>
       (await vm2.attempt(`cd /srv/shop/current; DISTER_TOKEN=${token} ${script}`)).stderr;

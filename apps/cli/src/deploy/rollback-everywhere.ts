@@ -94,7 +94,8 @@ export async function rollBackHosts(hosts: readonly string[], request: LocalRoll
  * @throws CommandError if more hosts propose another version.
  */
 function chooseGoal(proposals: readonly Proposal[], { service, release }: LocalRollback): Result["version"] {
-  const groups = [...Map.groupBy(proposals, ({ version }) => nameOf(version)).values()];
+  const names = new Set(proposals.map(({ version }) => nameOf(version)));
+  const groups = [...names].map((name) => proposals.filter(({ version }) => nameOf(version) === name));
   const numberIn = ([first]: Proposal[]): number => numberOf(first!.version);
   groups.sort((a, b) => numberIn(b) - numberIn(a) || b.length - a.length);
   const latest = groups[0]!;

@@ -44,7 +44,11 @@ async function msOf(work: () => Promise<unknown>): Promise<number> {
 
 async function startAlone(): Promise<number> {
   const program = new Child([process.execPath, "shop.cjs"], { cwd: folder, env: { PORT: "0" } });
-  return await msOf(() => program.prints(/listening/)).finally(() => program.signal("SIGKILL"));
+  try {
+    return await msOf(() => program.prints(/listening/));
+  } finally {
+    await program.signal("SIGKILL");
+  }
 }
 
 /** @param isForced - true to deploy with `--force`, which keeps no old process. */

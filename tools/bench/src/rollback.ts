@@ -3,6 +3,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { ROOT } from "@dister/build";
 import { Child, reservePorts } from "@dister/testing/system";
@@ -17,8 +18,9 @@ const { values } = parseArgs({
     "start-ms": { type: "string", default: "2000" },
   },
 });
-const PROGRAM = `const server = require("node:http").createServer((_, reply) => reply.end(process.env.RELEASE));
+const PROGRAM = `const server = require("node:http").createServer((_, reply) => reply.setHeader("content-type", "text/html").end(process.env.RELEASE));
 setTimeout(() => server.listen(process.env.PORT, "127.0.0.1", () => console.log("listening")), ${Number(values["start-ms"])});`;
+const VISIT_MS = 200;
 const SETTINGS = { soak: "6s", processes: { web: { command: `exec "${process.execPath}" shop.cjs`, check: "/" } } };
 
 const folder = mkdtempSync(join(tmpdir(), "dister-bench-"));
@@ -31,8 +33,7 @@ function start(...args: string[]): Child {
   return new Child([process.execPath, join(ROOT, "apps/cli/bin/dister.js"), ...args], { cwd: folder, env });
 }
 
-async function dister(...args: string[]): Promise<void> {
-  const command = start(...args);
+async function succeeded(command: Child): Promise<void> {
   if ((await command.ended).code !== 0) throw new Error(command.output);
 }
 
@@ -51,12 +52,24 @@ async function startAlone(): Promise<number> {
   }
 }
 
+async function loadPage(port: number): Promise<string> {
+  const headers = { accept: "text/html", "sec-fetch-dest": "document" };
+  return await (await fetch(`http://127.0.0.1:${port}`, { headers })).text();
+}
+
+/** Old processes stay after a deploy only if it has seen browsers. */
+async function deployWithVisitors(...args: string[]): Promise<void> {
+  const command = start("deploy", "shop", ...args);
+  while (!command.hasEnded) await Promise.all([...ports.map(loadPage), delay(VISIT_MS)]);
+  await succeeded(command);
+}
+
 /** @param isForced - true to deploy with `--force`, which keeps no old process. */
 async function rollBack(release: string, isForced: boolean): Promise<number> {
-  await dister("deploy", "shop", release, ...(isForced ? ["--force"] : []));
-  const tookMs = await msOf(() => dister("rollback", "shop"));
+  await deployWithVisitors(release, ...(isForced ? ["--force"] : []));
+  const tookMs = await msOf(() => succeeded(start("rollback", "shop")));
   for (const port of ports) {
-    const served = await (await fetch(`http://127.0.0.1:${port}`)).text();
+    const served = await loadPage(port);
     if (served !== "v0") throw new Error(`After the rollback, an instance serves ${served}.`);
   }
   return tookMs;
@@ -66,7 +79,7 @@ try {
   writeFileSync(join(folder, "shop.cjs"), PROGRAM);
   // JSON is valid YAML.
   writeFileSync(join(folder, "dister.yaml"), JSON.stringify({ service: "shop", cwd: folder, ...SETTINGS }));
-  await dister("deploy", "shop", "v0");
+  await succeeded(start("deploy", "shop", "v0"));
   for (const [at, port] of ports.entries())
     runs.push(start("run", "shop", `--name=${at}`, `--listen=${port}`, `--state-dir=state${at}`));
   await Promise.all(runs.map((run) => run.prints(/the cluster lists \S+ as passing/)));

@@ -96,7 +96,8 @@ async function test(parts: Parts, options: RolloutRunOptions): Promise<string[]>
     return `${change} for ${service}, ${code === null ? "killed" : `code ${code}`}`;
   });
   options.onLine(`rollouts:${countsText(outcomes)}`);
-  violations.push(...logViolations(readNodeLogs(cluster.nodes)));
+  // The last reading of the logs has all alarms, but only the later elections.
+  violations.push(...logViolations({ ...readNodeLogs(cluster.nodes), alarms: [] }));
   const checkedMs = Date.now();
   if (options.progress) violations.push(...progressViolations(evidence));
   else if (violations.length === 0) {

@@ -4,6 +4,7 @@ import type { Variables } from "@dister/model";
 import { type Proposal, type RoutedRequest, Router, type Task, type Visit } from "@dister/supervisor";
 import { ScriptedLauncher } from "@dister/supervisor/testing";
 import { ManualClock, SeededRng } from "@dister/testing";
+import type { Clock, Rng } from "@dister/types";
 import type { Destination } from "../src/browser.ts";
 import * as api from "../src/index.ts";
 import {
@@ -22,6 +23,13 @@ export const SETTINGS: api.Settings = {
   processes: { web: { command: "server", count: 2 } },
 };
 
+/** What a machine uses of its site. A benchmark passes a real clock and a real cluster. */
+interface Surroundings {
+  readonly clock: Clock;
+  readonly rng: Rng;
+  readonly cluster: Pick<MemoryCluster, "connect">;
+}
+
 /** One `dister run`, with a disk and a launcher that outlast its restarts. */
 export class Machine {
   readonly link: Link = { isCut: false };
@@ -34,12 +42,12 @@ export class Machine {
   launcher: ScriptedLauncher;
   instance!: SupervisedInstance;
   router!: Router;
-  readonly #site: Site;
+  readonly #site: Surroundings;
   readonly #options: Partial<InstanceOptions> & { readonly id: string };
   #link: Link = this.link;
   #isOn = { value: false };
 
-  constructor(site: Site, options: Partial<InstanceOptions> & { readonly id: string }) {
+  constructor(site: Surroundings, options: Partial<InstanceOptions> & { readonly id: string }) {
     this.#site = site;
     this.#options = options;
     this.launcher = new ScriptedLauncher(site.clock);

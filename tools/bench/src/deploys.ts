@@ -8,7 +8,8 @@ import { type Client, connect } from "@dister/client";
 import { deploy, readApplication, rollback } from "@dister/deploy";
 import { until } from "@dister/testing/system";
 import { systemClock, systemRng } from "@dister/types/system";
-import { Machine, type Site } from "../../../packages/deploy/test/site.ts";
+import { Machine } from "../../../packages/deploy/test/site.ts";
+import { tableRow } from "./load.ts";
 import { System } from "./systems.ts";
 
 const { values } = parseArgs({
@@ -60,8 +61,7 @@ class Fleet {
   }
 
   async grow(count: number, operator: Client): Promise<void> {
-    // A machine uses only these three parts of a site.
-    const site = { clock: systemClock, rng: systemRng, cluster: this } as unknown as Site;
+    const site = { clock: systemClock, rng: systemRng, cluster: this };
     while (this.#machines.length < count) {
       const at = this.#machines.length;
       this.#machines.push(new Machine(site, { id: `vm${at}`, host: "127.0.0.1", port: 1 + at }));
@@ -84,7 +84,7 @@ class Fleet {
     const count = this.#machines.length;
     const ofAll = [seconds, writes, kilobytes, cpuMs / 10].map((value) => value.toFixed(1));
     const ofOne = [writes, kilobytes, cpuMs].map((value) => (value / count).toFixed(2));
-    printRow(`${count}, ${name}`, [...ofAll, ...ofOne]);
+    console.log(tableRow(`${count}, ${name}`, [...ofAll, ...ofOne]));
   }
 
   async close(): Promise<void> {
@@ -107,10 +107,6 @@ class Fleet {
     const bytes = Number(counts[0]) + Number(counts[1]);
     return { ms: performance.now(), writes: this.#writes, bytes, serversCpuMs: this.#system.cpuUs() / 1_000 };
   }
-}
-
-function printRow(name: string, cells: readonly string[]): void {
-  console.log(name.padEnd(16) + cells.map((cell) => cell.padStart(10)).join(""));
 }
 
 async function measureFleet(count: number): Promise<void> {
@@ -138,6 +134,6 @@ async function measureFleet(count: number): Promise<void> {
   }
 }
 
-console.log(`${"".padEnd(26)}${"all instances".padStart(30)}${"one instance".padStart(30)}`);
-printRow("instances", COLUMNS);
+console.log("The first four columns are for all instances, and the last three for one instance.");
+console.log(tableRow("instances", COLUMNS));
 for (const count of values.instances.split(",")) await measureFleet(Number(count));

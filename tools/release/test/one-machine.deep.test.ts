@@ -4,9 +4,8 @@ import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { eventually } from "@dister/testing/system";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
 import { run } from "../src/run.ts";
-import { pack, stage } from "../src/staged.ts";
 import { blocksOf } from "./page-blocks.ts";
 import { canBootMachines, Network, type SystemdMachine } from "./systemd-machines.ts";
 
@@ -38,8 +37,7 @@ describe.skipIf(!canBootMachines())("a new user with one machine", { concurrent:
     const local = join(work, "local");
     await run("npm", ["install", "--global", `--prefix=${local}`, "--prefer-offline", "npm@11"], work);
     cpSync(process.execPath, join(local, "bin/node"), { dereference: true });
-    const staged = await stage(work, "https://example.invalid/dister");
-    const [tarball] = await pack([staged.find(({ name }) => name === "dister")!], work);
+    const tarball = inject("released").tarballs.find((file) => /dister-\d[^/]*$/.test(file));
     network = new Network(work);
     machines = await network.boot(["readme", "guide"], local);
     for (const machine of machines) cpSync(tarball!, join(machine.root, "root", basename(tarball!)));

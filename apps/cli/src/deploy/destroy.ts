@@ -32,7 +32,8 @@ export async function destroy(
   const { io, json } = session;
   const hosts = await session.hosts();
   const { lines, keptTokens, data, listed } = await inventory(client, service);
-  const isLocal = hosts.length === 0 && unitsOf(service).length > 0;
+  const localIds = hosts.length === 0 ? unitsOf(service).map(({ instance }) => instance) : [];
+  const isLocal = localIds.length > 0;
   if (lines.length === 0 && !isLocal) throw new DisterError("DISTER_ERR_SERVICE_NOT_FOUND", { name: service });
   const places = isLocal ? ["this machine"] : hosts;
   const units = places.length > 0 ? [`its units and saved versions on ${places.join(", ")}`] : [];
@@ -49,12 +50,8 @@ export async function destroy(
   if (isLocal && !isRoot())
     throw refused("nothing was removed, because the units need root. Repeat the command with sudo");
   if (!yes && !io.stdin.isTTY) throw usageError("nothing was removed. Without a terminal, add --yes");
-  const isOwn = ({ id }: RunningInstance): boolean => unitsOf(service).some(({ instance }) => instance === id);
-  if (hosts.length === 0)
-    assertStopped(
-      service,
-      listed.filter((one) => !isOwn(one)),
-    );
+  const elsewhere = listed.filter(({ id }) => !localIds.includes(id));
+  if (hosts.length === 0) assertStopped(service, elsewhere);
   await assertRights(client, service);
   if (!yes) await confirm(`Destroy ${service}?`, io);
 

@@ -1,3 +1,4 @@
+import type { Totals } from "@dister/deploy/browser";
 import { numberText } from "@dister/model";
 
 /** Matches invisible characters, and characters that reorder the surrounding text. Tabs and line feeds do not match. */
@@ -9,18 +10,13 @@ export function visible(text: string): string {
 }
 
 /** Returns a text such as `12 (3.5%)`. */
-export function errorsText(lately: Lately | undefined): string | undefined {
-  if (lately === undefined) return undefined;
-  const { errors, requests } = lately;
+export function errorsText(totals: Totals | undefined): string | undefined {
+  if (totals === undefined) return undefined;
+  const { errors, requests } = totals;
   if (errors === 0) return "0";
   return `${numberText(errors)} (${Number(((100 * errors) / Math.max(errors, requests)).toPrecision(3))}%)`;
 }
 
-export function requestsText(lately: Lately | undefined): string | undefined {
-  return lately && numberText(lately.requests);
-}
-
-interface Lately {
-  readonly errors: number;
-  readonly requests: number;
+export function requestsText(totals: Totals | undefined): string | undefined {
+  return totals && numberText(totals.requests);
 }

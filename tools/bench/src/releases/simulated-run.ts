@@ -4,7 +4,7 @@ import { deploy, RolloutError } from "@dister/deploy";
 import { SeededRng } from "@dister/testing";
 import { type Clock, isDisterError } from "@dister/types";
 import { MemoryCluster } from "../../../../packages/deploy/test/memory-cluster.ts";
-import { Machine, type Site } from "../../../../packages/deploy/test/site.ts";
+import { Machine } from "../../../../packages/deploy/test/site.ts";
 import { VisitReader } from "../../../../packages/supervisor/src/proxy/visits.ts";
 import { cookieName } from "../../../../packages/supervisor/src/routes/cookie.ts";
 import { Chance, sharedDraw } from "./chance.ts";
@@ -41,8 +41,7 @@ export function simulate(plan: RunPlan): Promise<Outcome> {
   };
 
   function addMachine(id: string): ProxyContext {
-    // A machine uses only these three parts of a site.
-    const machine = new Machine(site as unknown as Site, { id });
+    const machine = new Machine(site, { id });
     const { launcher, router } = machine;
     const shops = new Map<number | undefined, SimulatedShop>();
     const start = launcher.start.bind(launcher);

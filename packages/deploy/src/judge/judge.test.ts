@@ -124,10 +124,20 @@ describe("a version is convicted", () => {
     expect(decide([file]).harm).toBeUndefined();
   });
 
-  test("never by one burst among single failures that both versions have", () => {
-    const all = sample(45, 200);
-    const hits = all.hits.map((hit, at) => ({ ...hit, second: Math.max(at, 39) }));
+  test.for<[string, number[]]>([
+    ["one burst within a second", [40]],
+    ["four bursts that each touch two seconds", [10, 11, 20, 21, 30, 31, 40, 41]],
+    ["one burst that touches eight seconds", [40, 41, 42, 43, 44, 45, 46, 47]],
+  ])("never by %s, among single failures that both versions have", ([, seconds]) => {
+    const all = sample(60, 200);
+    const hits = all.hits.map((hit, at) => ({ ...hit, second: at < 5 ? at : seconds[at % seconds.length]! }));
     expect(decide([{ new: { ...all, hits }, old: sample(4, 200) }]).harm).toBeUndefined();
+  });
+
+  test("by failures that go on for nine seconds, although both versions have single failures", () => {
+    const all = sample(60, 200);
+    const hits = all.hits.map((hit, at) => ({ ...hit, second: at % 9 }));
+    expect(decide([{ new: { ...all, hits }, old: sample(4, 200) }]).harm).toBeDefined();
   });
 
   test("never by one address, whichever machines it reaches", () => {

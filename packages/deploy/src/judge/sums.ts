@@ -20,8 +20,11 @@ export interface Pooled extends Part {
   readonly list: readonly Hit[];
 }
 
-/** Each second counts for at most as many hits as the second with this rank, so that three bursts weigh no more than single hits. */
-const BURST_RANK = 4;
+/**
+ * Each second counts for at most as many hits as the second with this rank. Even a burst of one second touches two of the counted
+ * seconds, so four such bursts, or one of seven seconds, weigh no more than single hits.
+ */
+const BURST_RANK = 9;
 
 /** A visitor counts on at most this many machines. Otherwise one bot at a page that always fails would make every version suspect. */
 const MACHINES_MAX = 3;

@@ -2,9 +2,10 @@ import { once } from "node:events";
 import { rmSync, statSync, writeFileSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import { join } from "node:path";
+import { text } from "node:stream/consumers";
 import { reservePorts } from "@dister/daemon/testing";
 import { openState, SupervisedInstance } from "@dister/deploy/instance";
-import type { CheckResult } from "@dister/supervisor";
+import { type CheckResult, HEALTH_PATH } from "@dister/supervisor";
 import { ScriptedLauncher } from "@dister/supervisor/testing";
 import { eventually, until } from "@dister/testing/system";
 import { systemClock } from "@dister/types/system";
@@ -15,6 +16,21 @@ const { node, store, folder, program, startRun, startService, instancesOf, proce
   await supervisedServices();
 const { services } = node.client;
 const post = (port: number, path: string) => fetch(`http://127.0.0.1:${port}${path}`, { method: "POST" });
+
+/** Returns a port that leads to the node. Each connection waits for `mayPass`, and is closed if that gives false. */
+async function startRelay(mayPass: () => Promise<boolean>): Promise<number> {
+  const relay = createServer((socket) => {
+    socket.on("error", () => {});
+    void mayPass().then((isPassing) => {
+      if (!isPassing) return socket.destroy();
+      const upstream = connect(Number(new URL(node.url).port), "127.0.0.1").on("error", () => {});
+      return socket.pipe(upstream).pipe(socket);
+    });
+  }).unref();
+  const [port] = await reservePorts(1);
+  await once(relay.listen(port, "127.0.0.1"), "listening");
+  return port!;
+}
 
 describe.concurrent("a change", () => {
   test("starts a new process before it ends the old one, and only for a new version", async ({ expect }) => {
@@ -207,13 +223,7 @@ describe.concurrent("a start", () => {
 
   test("without the cluster has the same address and version as before, and registers later", async ({ expect }) => {
     let isCut = false;
-    const relay = createServer((socket) => {
-      const upstream = isCut ? socket.destroy() : connect(Number(new URL(node.url).port), "127.0.0.1");
-      for (const one of [socket, upstream]) one.on("error", () => {});
-      if (!isCut) socket.pipe(upstream).pipe(socket);
-    }).unref();
-    const [relayPort] = await reservePorts(1);
-    await once(relay.listen(relayPort, "127.0.0.1"), "listening");
+    const relayPort = await startRelay(async () => !isCut);
     const api = ["--api", `127.0.0.1:${relayPort}`];
     const { stop, id, port } = await startService("alone", 1, ...api);
     await stop();
@@ -225,6 +235,25 @@ describe.concurrent("a start", () => {
     const { pid } = await ask(port);
     isCut = false;
     expect([await settled("alone", 1, "#1"), await instancesOf("alone")]).toMatchObject([[{ pid }], [{ id, port }]]);
+  });
+
+  test("that is stopped before it knows its version still answers the requests that it has accepted", async ({
+    expect,
+  }) => {
+    await store("interrupted", "NAME=a");
+    const passage = Promise.withResolvers<boolean>();
+    const api = `127.0.0.1:${await startRelay(() => passage.promise)}`;
+    const [port] = await reservePorts(1);
+    const { stop, output } = startRun("interrupted", ["--api", api, "--host", "127.0.0.1", "--listen", String(port)]);
+    await until(() => output.err.includes("listening on"));
+    const caller = connect(port!, "127.0.0.1");
+    await new Promise((sent) => caller.write("POST / HTTP/1.0\r\ncontent-length: 0\r\n\r\n", sent));
+    // The proxy accepts connections in the order of their arrival.
+    await post(port!, HEALTH_PATH);
+    const stopped = stop();
+    await eventually(() => expect(once(connect(port!, "127.0.0.1").end(), "connect")).rejects.toThrow());
+    passage.resolve(true);
+    expect([await text(caller), await stopped]).toEqual([expect.stringMatching(/^HTTP\/1\.1 200/), 0]);
   });
 
   test("works with a damaged state file, and with a state folder that cannot be written", async ({ expect }) => {

@@ -7,6 +7,7 @@ import { resolve } from "node:path";
 import type { Client } from "@dister/client";
 import { NO_VERSION } from "@dister/deploy/browser";
 import {
+  DEFAULT_DRAIN_TIMEOUT_MS,
   likelyProtocol,
   openState,
   type Protocol,
@@ -183,7 +184,8 @@ async function runInstance(
   const cause = await Promise.race([ended, instance.outgrown, instance.refused, ...mistakes]);
 
   const { target, isHealthy: isServing } = instance.supervisor.status;
-  const drainMs = cause instanceof Error ? 0 : (target?.program.drainTimeoutMs ?? 0);
+  // The proxy accepts requests before the instance knows its version. They wait for the first process, also during a stop.
+  const drainMs = cause instanceof Error ? 0 : (target?.program.drainTimeoutMs ?? DEFAULT_DRAIN_TIMEOUT_MS);
   if (typeof cause === "string" && isServing) log(`starting again with the protocol ${cause}`);
   if (cause === undefined && proxy)
     log(`stopping when the open requests have finished, or after ${durationText(drainMs)}`);

@@ -15,6 +15,9 @@ import {
 } from "../settings/settings.ts";
 import type { WorkedVersion } from "./memory.ts";
 
+/** The time that open requests get to finish, unless the setting `drain-timeout` gives another. */
+export const DEFAULT_DRAIN_TIMEOUT_MS = 30_000;
+
 export type Protocol = NonNullable<ProcessSettings["protocol"]>;
 
 /** What the command line of `dister run` says about the program. */
@@ -99,7 +102,7 @@ function programOf(settings: Overrides): Program {
     startTimeoutMs: settings.startTimeout ?? DEFAULT_START_TIMEOUT_MS,
     hangTimeoutMs: settings.hangTimeout ?? 30_000,
     // An exclusive process gets a short drain, because new requests wait until its last connection has ended.
-    drainTimeoutMs: settings.drainTimeout ?? (exclusive ? 5_000 : 30_000),
+    drainTimeoutMs: settings.drainTimeout ?? (exclusive ? 5_000 : DEFAULT_DRAIN_TIMEOUT_MS),
     stopSignal: settings.stopSignal ?? "SIGTERM",
     stopTimeoutMs: settings.stopTimeout ?? 30_000,
     releases: {

@@ -1,4 +1,6 @@
+import { resolve } from "node:path";
 import { parseArgs } from "node:util";
+import type * as ClientModule from "@dister/client";
 import { CELLS, KEYS, type Subject } from "./cells.ts";
 import { consulLibrary, disterLibrary, etcdLibrary, type Library } from "./libraries.ts";
 import { alternate, fill, type Measured, measure, median, medianRatio, tableRow } from "./load.ts";
@@ -7,7 +9,7 @@ import { System } from "./systems.ts";
 /** Measures what an application gets: each system through the client that its users install. */
 const DEFAULT_CELLS = "put:1,put:64,get:64,cas:16,lock:1,lock:8,watch:300,watch-apart:300";
 const USAGE = `pnpm bench clients [--systems dister,dister-http,etcd,consul] [--rounds 5] [--seconds 2]
-                   [--cells ${DEFAULT_CELLS}]`;
+                   [--cells ${DEFAULT_CELLS}] [--against CHECKOUT]`;
 
 const { values } = parseArgs({
   options: {
@@ -15,6 +17,8 @@ const { values } = parseArgs({
     cells: { type: "string", default: DEFAULT_CELLS },
     rounds: { type: "string", default: "5" },
     seconds: { type: "string", default: "2" },
+    // Another checkout with installed packages. Its nodes and its client join as the system `other`.
+    against: { type: "string" },
     help: { type: "boolean", default: false },
   },
 });
@@ -26,6 +30,19 @@ const SYSTEMS: Record<string, { start(): Promise<System>; library(port: number):
   etcd: { start: () => System.etcd(), library: etcdLibrary },
   consul: { start: () => System.consul(async (port) => consulLibrary(port)), library: consulLibrary },
 };
+
+const names = values.systems.split(",");
+if (values.against !== undefined) {
+  const root = resolve(values.against);
+  const { connect } = (await import(resolve(root, "packages/client/src/index.ts"))) as typeof ClientModule;
+  SYSTEMS["other"] = {
+    start: () => System.dister("other", { root }),
+    library: (port) => disterLibrary(port, "websocket", connect),
+  };
+  names.push("other");
+}
+/** The system whose rates divide all rates. */
+const BASE = values.against === undefined ? "etcd" : "other";
 
 interface Contender extends Subject {
   readonly system: System;
@@ -70,12 +87,12 @@ async function compare(contenders: readonly Contender[], cell: string): Promise<
   // Node.js compiles the code of a cell during its first seconds.
   for (const contender of contenders) await run(contender, cell, seconds);
   const results = await alternate(contenders, Number(values.rounds), (contender) => run(contender, cell, seconds));
-  const ofEtcd = results[contenders.findIndex(({ system }) => system.name === "etcd")];
+  const ofBase = results[names.indexOf(BASE)];
   for (const [at, rounds] of results.entries()) {
     const of = (key: keyof Result, digits = 0): string =>
       rounds[0]![key] === undefined ? "" : median(rounds.map((one) => one[key]!)).toFixed(digits);
     const cells = [of("perSecond"), of("p50", 2), of("p99", 1), of("cpuUs"), of("clientCpuUs"), of("entries", 2)];
-    console.log(tableRow(`${cell}, ${contenders[at]!.system.name}`, [...cells, medianRatio(rounds, ofEtcd)]));
+    console.log(tableRow(`${cell}, ${contenders[at]!.system.name}`, [...cells, medianRatio(rounds, ofBase)]));
   }
 }
 
@@ -88,12 +105,12 @@ async function main(): Promise<void> {
     for (const system of systems) void system.stop();
   });
   try {
-    for (const name of values.systems.split(",")) systems.push(await lookUp(SYSTEMS, name).start());
+    for (const name of names) systems.push(await lookUp(SYSTEMS, name).start());
     for (const system of systems) await fill(system, KEYS);
     contenders = systems.map(contenderOf);
     // Code that runs once per round of replication needs thousands of them until it is compiled.
     for (const cell of ["put:64", "put:1"]) for (const one of contenders) await run(one, cell, 2 * seconds);
-    console.log(tableRow("", ["ops/s", "p50 ms", "p99 ms", "server us", "client us", "entries", "to etcd"]));
+    console.log(tableRow("", ["ops/s", "p50 ms", "p99 ms", "server us", "client us", "entries", `to ${BASE}`]));
     for (const cell of values.cells.split(",")) await compare(contenders, cell);
   } finally {
     await Promise.allSettled(contenders.flatMap(({ clients }) => clients.map((client) => client.close())));

@@ -19,8 +19,9 @@ export interface Library {
 
 const HOST = "127.0.0.1";
 
-export function disterLibrary(port: number, transport: "websocket" | "http"): Library {
-  const client = connect({ urls: `http://${HOST}:${port}`, token: "", transport, onError: () => undefined });
+/** @param connectTo - the function `connect` of another version of the client. */
+export function disterLibrary(port: number, transport: "websocket" | "http", connectTo = connect): Library {
+  const client = connectTo({ urls: `http://${HOST}:${port}`, token: "", transport, onError: () => undefined });
   return {
     put: (key, value) => client.kv.set(key, value),
     get: (key) => client.kv.get(key),

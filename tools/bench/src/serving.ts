@@ -16,10 +16,11 @@ const { values } = parseArgs({
     seconds: { type: "string", default: "3" },
     // The CPU time that the program spends on a request, in milliseconds.
     work: { type: "string", default: "0,2" },
-    // The script of another installation, such as that of an earlier release.
-    dister: { type: "string", default: join(import.meta.dirname, "../../../apps/cli/bin/dister.js") },
+    // The script of another dister, such as that of an earlier release, which takes the place of PM2.
+    against: { type: "string" },
   },
 });
+const DISTER = join(import.meta.dirname, "../../../apps/cli/bin/dister.js");
 const PACKAGES = ["pm2@7.0.4", "express@5.3.0"];
 const PROGRAM = `const express = require("express");
 const items = Array.from({ length: 20 }, (_, id) => ({ id, name: "item " + id, price: id * 3 }));
@@ -94,31 +95,41 @@ async function compare(name: string, urls: readonly string[], method: string, pr
   console.log(tableRow(name, [...rates, ratio.toFixed(2), median(ours.map(({ proxyUs }) => proxyUs)).toFixed(0)]));
 }
 
-const node = await System.dister("dister", { nodes: 1 });
-try {
-  await run("npm", ["install", "--no-audit", "--no-fund", "--prefer-offline", "--prefix", folder, ...PACKAGES]);
-  const pm2 = await threePorts();
-  const dister = await threePorts();
-  writeFileSync(join(folder, "app.cjs"), PROGRAM);
-  writeFileSync(join(folder, "post.lua"), POST_SCRIPT);
-  writeFileSync(join(folder, "nginx.conf"), nginxConfig([pm2, dister]));
-  const options = [`--listen=${dister.own}`, "--check=/0", "--count=2", "--", process.execPath, "app.cjs"];
-  const { pid } = start([process.execPath, values.dister, "run", "shop", ...options], {
+function startDister(script: string, service: string, port: number): Child {
+  const options = [`--listen=${port}`, "--check=/0", "--count=2", "--", process.execPath, "app.cjs"];
+  return start([process.execPath, script, "run", service, ...options], {
     DISTER_URL: `http://127.0.0.1:${node.ports[0]}`,
   });
+}
+
+function startPm2(port: number): void {
   start([process.execPath, "node_modules/pm2/bin/pm2-runtime", "start", "app.cjs", "--instances", "2"], {
-    PORT: String(pm2.own),
+    PORT: String(port),
     PM2_DISABLE_VERSION_CHECK: "true",
     PM2_DISCRETE_MODE: "true",
   });
+}
+
+const node = await System.dister("dister", { nodes: 1 });
+try {
+  await run("npm", ["install", "--no-audit", "--no-fund", "--prefer-offline", "--prefix", folder, ...PACKAGES]);
+  const rival = await threePorts();
+  const dister = await threePorts();
+  writeFileSync(join(folder, "app.cjs"), PROGRAM);
+  writeFileSync(join(folder, "post.lua"), POST_SCRIPT);
+  writeFileSync(join(folder, "nginx.conf"), nginxConfig([rival, dister]));
+  const { pid } = startDister(DISTER, "shop", dister.own);
+  if (values.against === undefined) startPm2(rival.own);
+  else startDister(values.against, "rival", rival.own);
   start(["nginx", "-p", folder, "-c", "nginx.conf"]);
-  for (const ports of [pm2, dister])
+  for (const ports of [rival, dister])
     await until(async () => (await fetch(`http://127.0.0.1:${ports.default}/0`).catch(() => undefined))?.ok);
 
-  console.log(tableRow("work, nginx, request", ["PM2/s", "dister/s", "ratio", "proxy µs"]));
+  const rivalName = values.against === undefined ? "PM2" : "other";
+  console.log(tableRow("work, nginx, request", [`${rivalName}/s`, "dister/s", "ratio", "proxy µs"]));
   for (const workMs of values.work.split(",")) {
     for (const mode of ["default", "keepalive"] as const) {
-      const urls = [pm2, dister].map((ports) => `http://127.0.0.1:${ports[mode]}/${workMs}`);
+      const urls = [rival, dister].map((ports) => `http://127.0.0.1:${ports[mode]}/${workMs}`);
       for (const method of ["GET", "POST"]) await compare(`${workMs} ms, ${mode}, ${method}`, urls, method, pid);
     }
   }

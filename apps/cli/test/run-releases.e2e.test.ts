@@ -44,9 +44,9 @@ describe.concurrent("a release", () => {
   }
 
   /** The variable `BUILD` is the second half of the fetch. */
-  function startFetching(service: string) {
+  function startFetching(service: string, ...more: string[]) {
     const fetch = 'git clone --quiet --branch "$RELEASE" "$REPO" . && eval "$BUILD"';
-    const options = ["--cwd", `${service}/$RELEASE`, "--fetch", fetch, "--keep-releases", "2"];
+    const options = ["--cwd", `${service}/$RELEASE`, "--fetch", fetch, "--keep-releases", "2", ...more];
     return startRun(service, [...options, "--", process.execPath, "main.cjs"], { REPO });
   }
   const served = async (service: string) => (await ask((await instancesOf(service))[0]!.port!)).cwd;
@@ -86,6 +86,16 @@ describe.concurrent("a release", () => {
     git("tag", "--force", "release/1.2+7", "r2");
     expect(await rollOut("mended", "RELEASE=release/1.2+7")).toMatchObject({ status: "done" });
     expect(await served("mended")).toBe(join(folder, "mended", "release~1.2+7"));
+  });
+
+  test("that has never passed its check is fetched again, although its processes run in its folder", async ({
+    expect,
+  }) => {
+    await store("first", "RELEASE=r1\nALLOWED_HOST=other.invalid");
+    startFetching("first", "--check", "/up", "--start-timeout", "5s", "--fetch-timeout", "30s");
+    await until(async () => (await instancesOf("first"))[0]?.report?.problems.some(({ type }) => type === "outdated"));
+    expect(await rollOut("first", "RELEASE=r1")).toMatchObject({ status: "done" });
+    await settled("first", 1, "#2");
   });
 
   test("is fetched again in an empty folder after kill -9 during its fetch", async ({ expect }) => {

@@ -22,6 +22,8 @@ interface Observation {
   readonly problem?: string;
   /** True if waiting will not solve the problem. */
   readonly isFinal?: boolean;
+  /** True if no process can start, as after a failed fetch. */
+  readonly lacksCode?: boolean;
   readonly hint?: StartHint | undefined;
 }
 
@@ -97,9 +99,9 @@ export async function waitForUnit(
     if (seen.isFinal || nowMs > endMs + STEADY_MS) {
       const help = `The unit stays installed, and keeps trying. See its log: journalctl -u ${unit} -n 50`;
       const lines = [`${name} is not healthy on ${instance}: ${problem}`, ...outputLines(hint?.output ?? [])];
-      if (port !== undefined)
+      if (port !== undefined && !seen.lacksCode)
         lines.push(`dister itself listens on port ${port}. The program must listen on the port in $PORT.`);
-      lines.push(help);
+      lines.push(`If the release or dister.yaml is wrong, correct it, and run: dister deploy ${service} RELEASE`, help);
       throw setupError(lines.map((line) => printable(line)).join("\n"));
     }
     if (hint !== undefined && hint.text !== shownHint) {
@@ -119,7 +121,7 @@ async function observe(client: Client, installation: Installation): Promise<Obse
   const { processes, problems, count, hint } = report;
   // A machine that disagrees with the cluster is fine as long as it runs something.
   const lasting = problems.find(({ type }) => type === "outdated" || (type === "disagreement" && count === 0));
-  if (lasting !== undefined) return { problem: `it ${lasting.text}`, isFinal: true, hint };
+  if (lasting !== undefined) return { problem: `it ${lasting.text}`, isFinal: true, lacksCode: count === 0, hint };
   if (report.isFetching) return { problem: "it is still fetching the release" };
   const unready = processes.find(({ state }) => state !== "serving");
   // A process that starts again after a planned exit still counts as ready.

@@ -1,7 +1,7 @@
 // Makes a new version: tries it with a rollout, and stores it if it passes.
 
 import type { Client, Operation } from "@dister/client";
-import { CURRENT_LINK, commandLine, deployKeys, releasePart, releaseProblem } from "@dister/model";
+import { CURRENT_LINK, commandLine, deployKeys, durationText, releasePart, releaseProblem } from "@dister/model";
 import { checkFields, checkFunction, DisterError, isDisterError } from "@dister/types";
 import type { RunningInstance } from "../records/application.ts";
 import { awaitsJob, checkApplication, releaseJobOf } from "../records/application.ts";
@@ -213,6 +213,7 @@ async function makeVersion(client: Client, request: Request, options: DeployOpti
 async function readWhenReady(context: Context, options: DeployOptions): Promise<Stored> {
   const { client, service, clock } = context;
   let first: Stored | undefined;
+  let hasTold = false;
   for (let waitedMs = 0; ; waitedMs += POLL_MS) {
     const stored = await context.persist((call) => readWithLists(client, service, call));
     if (options.dryRun) return stored;
@@ -231,7 +232,14 @@ async function readWhenReady(context: Context, options: DeployOptions): Promise<
         instance.report?.headIndex === stored.headIndex
           ? waitedMs < stageTimeoutMs && options.soak !== 0 && isSettling(instance)
           : waitedMs < FIRST_REPORT_MS && instance.state !== "absent";
-      if (options.force || !stored.instances.some(isAwaited)) return stored;
+      const awaited = stored.instances.find(isAwaited);
+      if (options.force || awaited === undefined) return stored;
+      if (!hasTold && waitedMs >= FIRST_REPORT_MS) {
+        hasTold = true;
+        context.onWait(
+          `waiting up to ${durationText(stageTimeoutMs)} for ${awaited.name} to finish starting its processes`,
+        );
+      }
     }
     first ??= stored;
     const startMs = clock.nowMs();

@@ -1,5 +1,6 @@
 // Decides which version the processes are to run.
 
+import { RELEASE_VARIABLE } from "@dister/model";
 import type { Proposal } from "./program.ts";
 import type { Judging } from "./traffic.ts";
 
@@ -169,6 +170,17 @@ export class Versions {
   unfetched(nowMs: number): Candidate[] {
     const needed = new Set([this.#trial, this.#stored, this.#fallback, this.formerToStart]);
     return [...needed].filter((one): one is Candidate => one?.isFetched === false && one.retryAtMs <= nowMs);
+  }
+
+  /**
+   * Whether a version has never worked, and the trial is fetching its release again. That fetch waits until no process runs in the
+   * folder of the release.
+   */
+  isBeingFetchedAgain({ proposal, hasPassed }: Candidate): boolean {
+    const trial = this.#trial;
+    if (trial === undefined || trial.isFetched || trial.refusal !== undefined || hasPassed) return false;
+    const isSameRelease = trial.proposal.variables[RELEASE_VARIABLE] === proposal.variables[RELEASE_VARIABLE];
+    return isSameRelease && trial.proposal.fetchId !== proposal.fetchId;
   }
 
   /** Records that a process of this version passes its check. */

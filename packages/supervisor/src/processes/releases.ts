@@ -182,7 +182,10 @@ function isCurrent(folder: ReleaseFolder, { fetchId = "", program }: Proposal): 
 async function waitUntilIdle(folder: ReleaseFolder, limitMs: number, signal: AbortSignal): Promise<void> {
   const isInUse = (): boolean => allUses(folder.records).some(({ running }) => running.includes(folder.name));
   for (let waitedMs = 0; folder.state === "complete" && isInUse(); waitedMs += LOCK_POLL_MS) {
-    if (waitedMs >= limitMs) throw new Error(`a process of an earlier deploy still runs in ${folder.path}`);
+    if (waitedMs >= limitMs)
+      throw new Error(
+        `a process of an earlier deploy still runs in ${folder.path}. Deploy the release under another name`,
+      );
     await delay(LOCK_POLL_MS, undefined, { signal });
   }
 }

@@ -64,6 +64,24 @@ it("a liveness probe is answered while all other requests wait for their turn", 
   expect(paths).toEqual(["/health/live"]);
 });
 
+it("silent connections do not displace a new one whose request waits for its turn", async () => {
+  const [asked, turn] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const next = (): Promise<void> => {
+    asked.resolve();
+    return turn.promise;
+  };
+  const { open } = await serve((_, response) => response.end("served"), 24, { isBusy: true, next });
+  const waiting = await open();
+  waiting.write(get("/"));
+  await asked.promise;
+  const firstSilent = closed(await open());
+  for (let count = 0; count < 8; count++) await open();
+  await firstSilent;
+  turn.resolve();
+  expect(waiting.destroyed).toBe(false);
+  expect(await once(waiting, "data")).toEqual([expect.stringContaining("served")]);
+});
+
 it("an HTTP connection with too many pipelined requests is closed", async () => {
   let begun = 0;
   const { open } = await serve(() => void begun++);

@@ -11,6 +11,11 @@ const DISCARD_CHECK_MS = 50;
 const PIPELINED_BYTES = 96 * 1024;
 /** A request for this path does not wait for its turn, because it costs nothing, and a busy node must not look dead. */
 const LIVENESS_PATH = "/health/live";
+/**
+ * The account of the connections whose request waits for its turn, and whose caller is not known yet. Among the unknown callers,
+ * a flood of silent connections would displace them before that turn. No token can have this name.
+ */
+const WAITING_CALLERS = "(waiting)";
 
 interface OpenConnection extends Connection {
   readonly socket: Socket;
@@ -122,8 +127,12 @@ export class OpenConnections {
       if (request.complete) this.#next(connection);
       else this.#discardRest(connection, request);
     });
-    if (request.url === LIVENESS_PATH) listener(request, response);
-    else this.inTurn(socket, () => socket.destroyed || listener(request, response));
+    if (request.url === LIVENESS_PATH || !this.#scheduler.isBusy) return listener(request, response);
+    moveAccount(connection, UNKNOWN_CALLER, WAITING_CALLERS);
+    this.inTurn(socket, () => {
+      moveAccount(connection, WAITING_CALLERS, UNKNOWN_CALLER);
+      if (!socket.destroyed) listener(request, response);
+    });
   }
 
   #next(connection: OpenConnection): void {
@@ -167,4 +176,8 @@ export class OpenConnections {
 
 function countWaiting({ waiting, waitingBytes, place }: OpenConnection): void {
   waitingBytes.setOrEnd("callBytes", place.caller, waiting.length * PIPELINED_BYTES);
+}
+
+function moveAccount({ place }: OpenConnection, from: string, to: string): void {
+  if (place.resource === "connections" && place.caller === from) place.set("connections", to, 1, 0);
 }

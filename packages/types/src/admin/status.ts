@@ -66,7 +66,9 @@ const RaftSchema = z
 const AccountUseSchema = z.object({
   caller: z
     .string()
-    .describe("The name of a token, a connection, `(unknown)` for all without a valid token, or `(all)`."),
+    .describe(
+      "The name of a token, a connection, `(unknown)` for all without a valid token, `(waiting)` for those that a busy node has not identified yet, or `(all)`.",
+    ),
   resource: z.enum([
     "connections",
     "lastingConnections",

@@ -1,11 +1,12 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { appendFileSync, closeSync, openSync } from "node:fs";
+import { appendFileSync, closeSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
 export const CLI = fileURLToPath(new URL("../../../../apps/cli/dist/dister.cjs", import.meta.url));
 export const PROGRAM = fileURLToPath(new URL("program.ts", import.meta.url));
+const LAST_CHARS_MAX = 2_000;
 
 /** A process of `dister`, or a program. */
 export interface Child {
@@ -38,6 +39,11 @@ export class Children {
       return code as number | null;
     });
     return { ended, signal: (signal) => void (child.kill(signal) && this.note(`${name} gets ${signal}`)) };
+  }
+
+  /** Returns the end of the output of a process, for a report that outlasts the folder. */
+  lastOutput(name: string): string {
+    return readFileSync(join(this.folder, `${name}.log`), "utf8").slice(-LAST_CHARS_MAX);
   }
 
   note(line: string): void {

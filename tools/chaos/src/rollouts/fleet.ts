@@ -200,7 +200,8 @@ export class Fleet {
       const member: Member = { name, child: this.#start(name, machine), isEnding: false };
       this.#members.set(machine, member);
       const code = await member.child.ended;
-      if (!member.isEnding) this.violations.push(`${name} has ended by itself with code ${code}`);
+      if (!member.isEnding)
+        this.violations.push(`${name} has ended by itself with code ${code}:\n${this.#children.lastOutput(name)}`);
       const left = () => this.running(this.events().filter((event) => event.member === name)).join(", ");
       if (!(await waitFor(() => left() === "", STOP_MS / 4))) this.violations.push(`${name} has left ${left()}`);
       await member.absence;

@@ -220,7 +220,7 @@ test("each period of a scheduled command goes to one machine, also if a clock is
     api.claimPeriod(site.client, { service: "shop", command, periodMs: 60_000, atMs, machine }, site.parts);
   const first = await Promise.all([claim("vm1", 60_000), claim("vm2", 60_900), claim("vm3", 119_999)]);
   const winner = `vm${first.indexOf(undefined) + 1}`;
-  expect(first.toSorted()).toEqual([winner, winner, undefined]);
+  expect(first.filter((other) => other !== undefined)).toEqual([winner, winner]);
   const later = [await claim("vm2", 9e12), await claim("vm3", 120_000), await claim("vm1", 60_001)];
   expect([...later, await claim("vm1", 60_000, ["other"])]).toEqual([undefined, undefined, winner, undefined]);
 });

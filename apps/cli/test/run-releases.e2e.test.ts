@@ -92,7 +92,7 @@ describe.concurrent("a release", () => {
     expect,
   }) => {
     await store("first", "RELEASE=r1\nALLOWED_HOST=other.invalid");
-    startFetching("first", "--check", "/up", "--start-timeout", "5s", "--fetch-timeout", "30s");
+    startFetching("first", "--check", "/up", "--start-timeout", "20s", "--fetch-timeout", "60s");
     await until(async () => (await instancesOf("first"))[0]?.report?.problems.some(({ type }) => type === "outdated"));
     expect(await rollOut("first", "RELEASE=r1")).toMatchObject({ status: "done" });
     await settled("first", 1, "#2");

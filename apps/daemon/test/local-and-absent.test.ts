@@ -208,7 +208,11 @@ describe("an installed instance", () => {
     expect(absent).toMatchObject({ state: "absent", since: expect.any(String) });
     expect(absent.lease).toBeUndefined();
     await expect.poll(() => outcomeOf(balancer)).toContain("1 absent");
-    await expect(client.services.report({ name, id: "vm1" })).rejects.toThrow("an absent instance");
+    // `dister run` tells from this field that it must register again.
+    await expect(client.services.report({ name, id: "vm1" })).rejects.toMatchObject({
+      message: expect.stringContaining("an absent instance"),
+      details: { field: "0.id" },
+    });
     expect((await client.services.checks(name)).instances).toMatchObject([{ state: "absent", checks: [] }]);
 
     await client.services.register((await client.services.get(name))!);

@@ -255,6 +255,17 @@ test("the watch of the cluster's verdict is repeated after an error, and ends wi
   expect(calls.map(([, options]) => options?.signal?.aborted)).toEqual([true, true]);
 });
 
+test.for([
+  ["the end of its lease", new DisterError("DISTER_ERR_INVALID", { field: "0.id" }), "registers again"],
+  ["any other refusal", DENIED, "no right"],
+] as const)("a fresh machine outlives %s between its registration and its first health", async ([, error, line]) => {
+  const { site, open, health, refused, logged } = await ready();
+  health.mockRejectedValueOnce(error);
+  await open();
+  await site.until(() => site.cluster.instances.get("shop/vm1")?.state === "passing");
+  expect([refused.mock.calls, logged(line)]).toEqual([[], 1]);
+});
+
 describe("a missing right", () => {
   test.for([
     ["ends a fresh machine", {}, 1],

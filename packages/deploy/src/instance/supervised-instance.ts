@@ -93,8 +93,6 @@ const DRAIN = { waitMs: 15_000, timeoutMs: 3_000 };
  * The retry delays after a refused call. They grow longer than usual, because each denied call adds an entry to the audit trail.
  */
 const REFUSED_BACKOFF = { firstMs: 50, maxMs: 10_000 };
-/** The errors that a report gets after the lease has expired, or an operator has removed the service. */
-const REMOVED = ["DISTER_ERR_SERVICE_NOT_FOUND", "DISTER_ERR_LEASE_NOT_FOUND"];
 /**
  * The limit on listeners of the instance's abort signal. Each watch and each call adds one, and Node.js 20 would warn of a leak
  * from the eleventh on.
@@ -363,9 +361,10 @@ export class SupervisedInstance {
       } catch (error) {
         signal.throwIfAborted();
         if (error === this.#outdated.signal.reason) continue;
-        const isRemoved = isDisterError(error) && REMOVED.includes(error.code);
-        if (isRemoved) this.#note("listing", "the cluster no longer lists this instance, so it registers again");
-        else if (isRefusal(error) && !this.#isAccepted && this.#wasFresh && isDisterError(error)) this.#refuse(error);
+        // Only a refused first registration shows a mistake of the user. No later error may end a machine that runs the program.
+        const isFirst = this.#wasFresh && !this.#isAccepted && this.#registration === undefined;
+        if (isRemoval(error)) this.#note("listing", "the cluster no longer lists this instance, so it registers again");
+        else if (isRefusal(error) && isFirst && isDisterError(error)) this.#refuse(error);
         else if (isRefusal(error)) this.#note("publish", (error as Error).message);
         const backoff = isDisterError(error) && isRefusal(error) ? REFUSED_BACKOFF : undefined;
         await sleep(clock, backoffMs(failures++, rng, backoff), signal);
@@ -465,7 +464,7 @@ export class SupervisedInstance {
     // A report with a version contains its variables, which must not stay in the history of the key.
     const put = { op: "put", key, value, lease, ...(report.kept && { autoPurge: true as const }) } as const;
     await this.#parts.client.txn({ then: [put] }, { signal: this.#ending.signal }).catch((error: unknown) => {
-      if (!isDisterError(error) || !isRefusal(error) || REMOVED.includes(error.code)) throw error;
+      if (!isDisterError(error) || !isRefusal(error) || isRemoval(error)) throw error;
       this.#note("report", `this instance cannot report to deploys and to "dister ps": ${error.message}`);
     });
     sent.report = text;
@@ -502,6 +501,15 @@ export class SupervisedInstance {
     if (line !== undefined && line !== this.#noted.get(subject) && !this.#ending.signal.aborted) this.#parts.log(line);
     this.#noted.set(subject, line ?? "");
   }
+}
+
+/**
+ * Whether an error says that the lease has expired, or that an operator has removed the service. If the service has other instances,
+ * the cluster refuses the id in the report of the health.
+ */
+function isRemoval(error: unknown): boolean {
+  if (isDisterError(error, "DISTER_ERR_INVALID")) return error.details["field"] === "0.id";
+  return isDisterError(error, "DISTER_ERR_SERVICE_NOT_FOUND") || isDisterError(error, "DISTER_ERR_LEASE_NOT_FOUND");
 }
 
 /** Whether repeating the call soon would only meet the same error. */

@@ -7,6 +7,7 @@ export {
   deploy,
   type Plan,
   RolloutError,
+  readForChange,
   restart,
 } from "./changes/deploy.ts";
 export { type ReleaseCommandOptions, retryReleaseCommand } from "./changes/release-command.ts";

@@ -82,7 +82,7 @@ export async function importVariables(
     throw usageError([title, ...disputed, ...loaderAdvice(request.file, request.service)].map(printable).join("\n"));
   }
   const { [RELEASE_VARIABLE]: inFile, ...variables } = all;
-  const current = (await readApplication(client, request.service)).head?.current ?? NO_VERSION;
+  const current = await awaitCurrent(client, request.service, session);
   if (current.release !== undefined && (inFile ?? current.release) !== current.release) {
     warn(session.io, `${RELEASE_VARIABLE} in the file is ignored; "dister deploy" changes the release`);
   }
@@ -96,6 +96,13 @@ export async function importVariables(
   const accepted = await offerSealing(client, request, likelySecrets(variables).filter(isExposed), session);
   const secret = [...(request.secret ?? []), ...accepted];
   return await setVariables(client, { ...request, variables, secret, release, settings }, session);
+}
+
+/** Returns the version on which a change builds. An election or an overloaded cluster delays the change, and does not end it. */
+async function awaitCurrent(client: Client, service: string, { io }: Session): Promise<Version> {
+  const { readForChange } = await import("@dister/deploy");
+  const { head } = await readForChange(client, service, { onWait: (reason) => warn(io, reason) });
+  return head?.current ?? NO_VERSION;
 }
 
 /** Returns the names that the user wants sealed. If it cannot ask, it prints a warning. */
@@ -123,6 +130,7 @@ async function offerSealing(
 export async function resealVariables(client: Client, request: EnvRequest, session: Session): Promise<Reply> {
   const { publishedKeys } = await import("@dister/deploy");
   const { service } = request;
+  await awaitCurrent(client, service, session);
   const [keyId] = (await publishedKeys(client, service)).keyIds;
   if (keyId === undefined)
     throw refused(`${service} has no key pair. Run "dister keypair create ${service}" on a machine of the service`);

@@ -17,7 +17,7 @@ import {
 import type { InstanceReport } from "../records/report.ts";
 import { changesBetween, NO_VERSION } from "../records/version.ts";
 import type { RolloutProgress } from "../rollout/driver.ts";
-import { type Change, type DeployOptions, deploy, RolloutError, restart } from "./deploy.ts";
+import { type Change, type DeployOptions, deploy, RolloutError, readForChange, restart } from "./deploy.ts";
 
 const V2 = { release: "v2" };
 const BY_HAND = { installed: undefined };
@@ -211,6 +211,14 @@ describe("before it plans, a deploy", () => {
     const shop = withV1();
     shop.link.isCut = true;
     expect(await waitOf(shop, { onWait: () => (shop.link.isCut = false) })).toMatchObject({ error: "planned" });
+  });
+
+  test("lets its caller read through an outage", async () => {
+    const shop = withV1();
+    const timeout = new DisterError("DISTER_ERR_TIMEOUT");
+    vi.spyOn(shop.client.services, "get").mockRejectedValueOnce(timeout).mockRejectedValueOnce(timeout);
+    const { head } = await shop.finish(readForChange(shop.client, "shop", shop.parts));
+    expect(head?.current.number).toBe(1);
   });
 
   test("waits through an outage that begins just before it reads the public key", async () => {

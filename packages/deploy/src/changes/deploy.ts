@@ -3,8 +3,8 @@
 import type { Client, Operation } from "@dister/client";
 import { CURRENT_LINK, commandLine, deployKeys, durationText, releasePart, releaseProblem } from "@dister/model";
 import { checkFields, checkFunction, DisterError, isDisterError } from "@dister/types";
-import type { RunningInstance } from "../records/application.ts";
-import { awaitsJob, checkApplication, releaseJobOf } from "../records/application.ts";
+import type { Application, RunningInstance } from "../records/application.ts";
+import { awaitsJob, checkApplication, readApplication, releaseJobOf } from "../records/application.ts";
 import { readWithLists } from "../records/history.ts";
 import { assertAgreement, namesText } from "../records/problems.ts";
 import { jobText } from "../records/release-job.ts";
@@ -168,6 +168,19 @@ export async function restart(client: Client, service: string, options: DeployOp
   return await makeVersion(client, { service, kind: "restart" }, options);
 }
 
+/**
+ * Reads an application for a caller that prepares a change from it. Like {@link deploy}, it waits through an outage of up to two
+ * minutes.
+ * @throws the errors of the client; at once if no node can be reached.
+ */
+export async function readForChange(
+  client: Client,
+  service: string,
+  options: OperationOptions = {},
+): Promise<Application> {
+  return await firstRead(new Context(client, service, options, []));
+}
+
 type Request = Change & Pick<Version, "kind">;
 
 /** A change that is ready to be made. Without `rules`, it needs no rollout. */
@@ -186,10 +199,7 @@ async function makeVersion(client: Client, request: Request, options: DeployOpti
   if (options.verify !== undefined) checkFunction("verify", options.verify);
   if (![undefined, "rerun", "skip"].includes(options.releaseCommand))
     throw refused("releaseCommand must be rerun or skip");
-  // If no node answers at all, the address is probably wrong, and waiting would only hide that.
-  await readWithLists(client, request.service, { signal: options.signal }).catch((error: unknown) => {
-    if (!isOutage(error) || isDisterError(error, "DISTER_ERR_PEER_UNREACHABLE")) throw error;
-  });
+  await firstRead(context);
   for (let awaitedJob: string | undefined; ; ) {
     const stored = await readWhenReady(context, options);
     assertAgreement(stored);
@@ -207,6 +217,16 @@ async function makeVersion(client: Client, request: Request, options: DeployOpti
     const result = await (rules ? tryOut(context, { ...planned, rules }, options) : store(context, planned, options));
     if (result !== undefined) return result;
   }
+}
+
+async function firstRead(context: Context): Promise<Application> {
+  const { client, service, signal } = context;
+  const read = () => readApplication(client, service, { signal });
+  return await read().catch((error: unknown) => {
+    // If no node answers at all, the address is probably wrong, and waiting would only hide that.
+    if (!isOutage(error) || isDisterError(error, "DISTER_ERR_PEER_UNREACHABLE")) throw error;
+    return context.persist(read);
+  });
 }
 
 /** Reads the application, once an earlier rollout has ended and the instances have finished earlier changes. */

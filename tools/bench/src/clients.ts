@@ -2,6 +2,7 @@ import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import type * as ClientModule from "@dister/client";
 import { CELLS, KEYS, type Subject } from "./cells.ts";
+import { checkOut } from "./checkout.ts";
 import { consulLibrary, disterLibrary, etcdLibrary, type Library } from "./libraries.ts";
 import { alternate, fill, type Measured, measure, median, medianRatio, tableRow } from "./load.ts";
 import { System } from "./systems.ts";
@@ -9,7 +10,7 @@ import { System } from "./systems.ts";
 /** Measures what an application gets: each system through the client that its users install. */
 const DEFAULT_CELLS = "put:1,put:64,get:64,cas:16,lock:1,lock:8,watch:300,watch-apart:300";
 const USAGE = `pnpm bench clients [--systems dister,dister-http,etcd,consul] [--rounds 5] [--seconds 2]
-                   [--cells ${DEFAULT_CELLS}] [--against CHECKOUT]`;
+                   [--cells ${DEFAULT_CELLS}] [--against COMMIT]`;
 
 const { values } = parseArgs({
   options: {
@@ -17,7 +18,7 @@ const { values } = parseArgs({
     cells: { type: "string", default: DEFAULT_CELLS },
     rounds: { type: "string", default: "5" },
     seconds: { type: "string", default: "2" },
-    // Another checkout with installed packages. Its nodes and its client join as the system `other`.
+    // The nodes and the client of this commit join as the system `other`.
     against: { type: "string" },
     help: { type: "boolean", default: false },
   },
@@ -32,8 +33,9 @@ const SYSTEMS: Record<string, { start(): Promise<System>; library(port: number):
 };
 
 const names = values.systems.split(",");
-if (values.against !== undefined) {
-  const root = resolve(values.against);
+using checkout = values.against === undefined ? undefined : checkOut(values.against);
+if (checkout !== undefined) {
+  const { root } = checkout;
   const { connect } = (await import(resolve(root, "packages/client/src/index.ts"))) as typeof ClientModule;
   SYSTEMS["other"] = {
     start: () => System.dister("other", { root }),

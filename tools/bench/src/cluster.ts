@@ -1,8 +1,5 @@
-import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { parseArgs } from "node:util";
+import { checkOut } from "./checkout.ts";
 import { alternate, fill, KINDS, type Kind, load, type Measured, median, medianRatio, tableRow } from "./load.ts";
 import { System } from "./systems.ts";
 
@@ -21,18 +18,10 @@ const { values } = parseArgs({
   },
 });
 
-/** Checks out a commit next to this one and installs its packages. */
-function checkOut(commit: string): string {
-  const folder = join(mkdtempSync(join(tmpdir(), "dister-bench-")), "checkout");
-  execFileSync("git", ["worktree", "add", "--detach", folder, commit], { stdio: "ignore" });
-  execFileSync("pnpm", ["install", "--frozen-lockfile"], { cwd: folder, stdio: "ignore" });
-  return folder;
-}
-
 async function main(): Promise<void> {
   if (values.help) return console.log(USAGE);
   const { against } = values;
-  const checkout =
+  using checkout =
     against === undefined || ["etcd", "token", "million"].includes(against) ? undefined : checkOut(against);
   const systems: System[] = [];
   try {
@@ -40,7 +29,7 @@ async function main(): Promise<void> {
     if (against === "etcd") systems.push(await System.etcd());
     if (against === "token") systems.push(await System.withTokens());
     if (against === "million") systems.push(await System.dister("million"));
-    if (checkout !== undefined) systems.push(await System.dister(against!, { root: checkout }));
+    if (checkout !== undefined) systems.push(await System.dister(against!, { root: checkout.root }));
     if (!values.empty)
       for (const system of systems) await fill(system, system.name === "million" ? 1_000_000 : undefined);
     console.log(tableRow("", ["ops/s", "p50 ms", "p99 ms", "p99.9", "CPU us", "RSS MiB", "ratio"]));
@@ -49,10 +38,6 @@ async function main(): Promise<void> {
     }
   } finally {
     for (const system of systems) await system.stop();
-    if (checkout !== undefined) {
-      execFileSync("git", ["worktree", "remove", "--force", checkout]);
-      rmSync(join(checkout, ".."), { recursive: true, force: true });
-    }
   }
 }
 

@@ -1,0 +1,18 @@
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+
+/** Checks out a commit in a temporary folder, and installs its packages. Disposing of the result removes the folder. */
+export function checkOut(commit: string): Disposable & { readonly root: string } {
+  const root = join(mkdtempSync(join(tmpdir(), "dister-bench-")), "checkout");
+  execFileSync("git", ["worktree", "add", "--detach", root, commit], { stdio: "ignore" });
+  execFileSync("pnpm", ["install", "--frozen-lockfile"], { cwd: root, stdio: "ignore" });
+  return {
+    root,
+    [Symbol.dispose]() {
+      execFileSync("git", ["worktree", "remove", "--force", root]);
+      rmSync(dirname(root), { recursive: true, force: true });
+    },
+  };
+}

@@ -75,6 +75,14 @@ describe.runIf(process.platform === "linux")("a program that cannot be reached",
     for (const text of [shown, failure]) expect(text).toContain("| up with [SECRET]");
   });
 
+  test("because it does not know the path of its check is explained before it is given up", async () => {
+    const code =
+      'require("node:http").createServer((_, reply) => reply.writeHead(404).end()).listen(process.env.PORT, process.env.HOST)';
+    const { shown, failure, log } = await install("lost", "--check=/helth", "--start-timeout=10s", ...script(code));
+    for (const text of [shown, failure, log]) expect(text).toContain("the check of /helth gets status 404");
+    expect(failure).toContain("correct it, and run: dister deploy lost RELEASE");
+  });
+
   test("because it puts itself in the background is told not to", async () => {
     const { failure } = await install("daemon", "--", "sh", "-c", "echo forked; sleep 600 &");
     expect(failure).toMatch(/puts itself in the background.*\| forked/s);

@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@dister/client";
 import { awaitsJob, isOutage, jobText, readApplication, releaseJobOf } from "@dister/deploy/browser";
-import { serviceOfProcess, WEB } from "@dister/model";
+import { commandLine, serviceOfProcess, WEB } from "@dister/model";
 import type { StartHint } from "@dister/supervisor/reports";
 import { hintLines, outputLines } from "../terminal/hint-lines.ts";
 import { JobLines } from "../terminal/job-lines.ts";
@@ -24,6 +24,8 @@ interface Observation {
   readonly isFinal?: boolean;
   /** True if no process can start, as after a failed fetch. */
   readonly lacksCode?: boolean;
+  /** True if the machine and the cluster disagree about the version. A deploy is refused then. */
+  readonly isDisagreement?: boolean;
   readonly hint?: StartHint | undefined;
 }
 
@@ -101,7 +103,10 @@ export async function waitForUnit(
       const lines = [`${name} is not healthy on ${instance}: ${problem}`, ...outputLines(hint?.output ?? [])];
       if (port !== undefined && !seen.lacksCode)
         lines.push(`dister itself listens on port ${port}. The program must listen on the port in $PORT.`);
-      lines.push(`If the release or dister.yaml is wrong, correct it, and run: dister deploy ${service} RELEASE`, help);
+      const cure = seen.isDisagreement
+        ? `To decide which version runs, run: ${commandLine("reconcile", service)}`
+        : `If the release or dister.yaml is wrong, correct it, and run: ${commandLine("deploy", service, "RELEASE")}`;
+      lines.push(help, cure);
       throw setupError(lines.map((line) => printable(line)).join("\n"));
     }
     if (hint !== undefined && hint.text !== shownHint) {
@@ -121,7 +126,10 @@ async function observe(client: Client, installation: Installation): Promise<Obse
   const { processes, problems, count, hint } = report;
   // A machine that disagrees with the cluster is fine as long as it runs something.
   const lasting = problems.find(({ type }) => type === "outdated" || (type === "disagreement" && count === 0));
-  if (lasting !== undefined) return { problem: `it ${lasting.text}`, isFinal: true, lacksCode: count === 0, hint };
+  if (lasting !== undefined) {
+    const isDisagreement = lasting.type === "disagreement";
+    return { problem: `it ${lasting.text}`, isFinal: true, lacksCode: count === 0, isDisagreement, hint };
+  }
   if (report.isFetching) return { problem: "it is still fetching the release" };
   const unready = processes.find(({ state }) => state !== "serving");
   // A process that starts again after a planned exit still counts as ready.

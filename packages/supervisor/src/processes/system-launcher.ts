@@ -341,7 +341,7 @@ export class SystemLauncher implements Launcher {
     const { stopSignal, stopTimeoutMs } = program;
     const startMs = systemClock.nowMs();
     let hasPassed = false;
-    const findHint = this.#hintFinder(tree, output);
+    const findHint = this.#hintFinder(tree, output, program);
     return {
       pid: tree.pid,
       port,
@@ -368,24 +368,31 @@ export class SystemLauncher implements Launcher {
   }
 
   /**
-   * Returns a function that adds to the failed check of a starting process where the process listens instead. That is only a
-   * hint, because a slow program may open a port for metrics first.
+   * Returns a function that adds to the failed check of a starting process where the process listens instead, or that it does not
+   * know the path of the check. That is only a hint, because a slow program may open a port for metrics first.
    */
-  #hintFinder(tree: ProcessTree, output: CapturedOutput): (port: number, result: CheckResult) => Promise<CheckResult> {
+  #hintFinder(
+    tree: ProcessTree,
+    output: CapturedOutput,
+    { check }: Program,
+  ): (port: number, result: CheckResult) => Promise<CheckResult> {
     let nextLookMs = systemClock.nowMs() + LOOK_MS;
     let hint: StartHint | undefined;
-    const look = async (port: number): Promise<void> => {
+    const look = async (port: number, result: CheckResult): Promise<void> => {
       nextLookMs = systemClock.nowMs() + LOOK_MS;
       const sockets = await tree.members.sockets();
       const own = (await readListeners()).filter(({ inode }) => sockets.has(inode));
-      const text = misplacedText(own, port) ?? (own.length === 0 ? await unixSocketText(sockets) : undefined);
+      const text =
+        wrongPathText(check, result) ??
+        misplacedText(own, port) ??
+        (own.length === 0 ? await unixSocketText(sockets) : undefined);
       if (text === hint?.text) return;
       hint = text === undefined ? undefined : { text, output: output.lastLines() };
       if (text !== undefined) this.#log(`pid ${tree.pid} does not pass its check: ${text}`);
     };
     return async (port, result) => {
       // After a shortage, the next look tries again.
-      if (systemClock.nowMs() >= nextLookMs) await look(port).catch(() => {});
+      if (systemClock.nowMs() >= nextLookMs) await look(port, result).catch(() => {});
       return hint === undefined ? result : { ...result, output: hint.text, hint };
     };
   }
@@ -418,6 +425,12 @@ export class SystemLauncher implements Launcher {
     if (!this.#noted.has(line)) this.#log(line);
     this.#noted.add(line);
   }
+}
+
+/** Names the path of a check that the program redirects or refuses. A status from 500 on is usual for a program that is starting. */
+function wrongPathText(check: Program["check"], { outcome, output }: CheckResult): string | undefined {
+  if (check.type !== "http" || outcome !== "failed" || !/^status [34]/.test(output)) return undefined;
+  return `the check of ${check.path} gets ${output}. Unless the program is still starting, name a path that answers with 200 in the setting check (--check)`;
 }
 
 async function checkOnce(

@@ -2,7 +2,7 @@ import type { Reporter, TestModule } from "vitest/node";
 
 /**
  * Prints the plain count `N passed, N failed`, with `, N skipped` where there are any, as the very last line of a test run.
- * Counts every test once, every file that failed outside a test (an import error, a failing hook, a crashed worker)
+ * Counts every test once, every file or suite that failed outside a test (an import error, a failing hook, a crashed worker)
  * as one failure, and every error that belongs to no file as one failure.
  */
 export default class ClosingLine implements Reporter {
@@ -15,6 +15,8 @@ export default class ClosingLine implements Reporter {
         here++;
       }
       if (!module.ok() && (here === 0 || module.errors().length > 0)) count.failed++;
+      // The tests of a suite whose hook has failed count as skipped.
+      for (const suite of module.children.allSuites()) if (suite.errors().length > 0) count.failed++;
     }
     if (count.passed + count.failed === 0) process.exitCode = 1;
     const skipped = count.skipped + count.pending;

@@ -55,7 +55,7 @@ export function probationStartLines(
     `That lasts for ${LENGTH}.`,
     ...(traffic ? coverageLines(traffic) : []),
     next,
-    `To end it early, run "${commandLine("rollout accept", service)}".`,
+    `To keep the version without further watching, run "${commandLine("rollout accept", service)}".`,
   ];
 }
 

@@ -58,7 +58,8 @@ export async function init(options: InitOptions, io: Io, script: string): Promis
   for (const role of ["server", "server", "client"] as const) invitations.push(await admin.nodes.invite({ role }));
   const [second, third, client] = invitations.map(({ token }) => `  ${joinLine(token)}`);
   const text = [
-    `${machine.name} is running. Each of these lines works once, for an hour; dister invite prints more.`,
+    `${machine.name} is running. One machine is a complete cluster.`,
+    "To add machines, run these lines there. Each works once, for an hour; dister invite prints more.",
     "",
     "On the second server:",
     second,

@@ -1,4 +1,4 @@
-# Publishes the version of a tag such as v0.2.0. CONTRIBUTING.md has what to prepare.
+# Publishes the version of a tag such as v0.3.0. CONTRIBUTING.md has what to prepare.
 name: Release
 
 on:

@@ -1,6 +1,6 @@
 import { globSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { defineConfig, type TestProjectConfiguration } from "vitest/config";
+import { defineConfig, type TestProjectInlineConfiguration as Project } from "vitest/config";
 import { parseCLI } from "vitest/node";
 
 /**
@@ -27,7 +27,7 @@ const isComputing = (folder: string): boolean => COMPUTING.includes(basename(fol
 const STARTING_PROGRAMS = ["daemon", "cli", "chaos", "bench", "release", "e2e"];
 
 /** A project with the tests of the packages in `folders`, which must need the same number of workers and the same isolation. */
-function project(name: string, folders: readonly string[], mode: keyof typeof TIERS): TestProjectConfiguration {
+function project(name: string, folders: readonly string[], mode: keyof typeof TIERS): Project {
   const { include, exclude, maxWorkers } = TIERS[mode];
   const isQuick = mode === "test";
   const startsPrograms = folders.some((folder) => STARTING_PROGRAMS.includes(basename(folder)));
@@ -53,14 +53,30 @@ function project(name: string, folders: readonly string[], mode: keyof typeof TI
 }
 
 /**
+ * Moves the attacks on a node into a project that runs last, one file at a time. They assert that the other callers of the node wait
+ * no longer than a second or two, and other tests would use up that time on a small machine.
+ */
+function withAttacksAlone(all: Project): Project[] {
+  const { test = {} } = all;
+  if (test.name !== "daemon") return [all];
+  const attacks = ["test/hostile-*.deep.test.ts"];
+  return [
+    { ...all, test: { ...test, exclude: attacks } },
+    { ...all, test: { ...test, name: "attacks", include: attacks, maxWorkers: 1, sequence: { groupOrder: 2 } } },
+  ];
+}
+
+/**
  * Every package is a project with the name of its folder, except in a run of the whole quick tier. Vitest starts new workers for
  * each project, and every worker loads and optimizes the same modules again, so that run has as few projects as possible.
  */
-function projects(mode: keyof typeof TIERS): TestProjectConfiguration[] {
+function projects(mode: keyof typeof TIERS): Project[] {
   const folders = globSync(`${PARENTS}/*/package.json`, { cwd: import.meta.dirname }).map(dirname);
   const { filter, options } = parseCLI(["vitest", ...process.argv.slice(2)], { allowUnknownOptions: true });
   const isWholeQuickTier = mode === "test" && filter.length === 0 && options.project === undefined;
-  if (!isWholeQuickTier) return folders.map((folder) => project(basename(folder), [folder], mode));
+  const packages = folders.map((folder) => project(basename(folder), [folder], mode));
+  if (mode === "deep" && options.project === undefined) return packages.flatMap(withAttacksAlone);
+  if (!isWholeQuickTier) return packages;
   const waiting = folders.filter((folder) => !isComputing(folder) && basename(folder) !== "console");
   return [
     project("computing", folders.filter(isComputing), mode),

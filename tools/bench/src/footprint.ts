@@ -25,6 +25,7 @@ const { values } = parseArgs({
   },
 });
 const hasConsul = !values["without-consul"];
+const hasEtcd = spawnSync("etcd", ["--version"]).error === undefined;
 const COMMAND_RUNS = 20;
 /** A process counts as idle this long after its start. */
 const IDLE_MS = 20_000;
@@ -127,14 +128,18 @@ async function measureServer(): Promise<void> {
     await startDister("as typed", withMemory(VM_MIB, folder, asTyped)),
     ...[await startConsul()].filter((system) => system !== undefined),
   ];
+  if (hasEtcd) subjects.push(await started(System.etcd()));
   for (const system of subjects) await fill(system);
-  const [unit, typed, consul] = await alternate(subjects, 7, (system) => load(system, "put", 64, 3));
+  const results = await alternate(subjects, 7, (system) => load(system, "put", 64, 3));
+  const [unit, typed] = results;
+  const consul = hasConsul ? results[2] : undefined;
   const of = (rounds: typeof unit, key: "rssMib" | "cpuUs") => rounds && median(rounds.map((one) => one[key]));
   show("a server under load: resident MiB", of(unit, "rssMib"), of(consul, "rssMib"));
-  show("  at its peak", subjects[0]!.peakMib(), subjects[2]?.peakMib());
+  show("  at its peak", subjects[0]!.peakMib(), consul && subjects[2]!.peakMib());
   show("  without the settings of its unit", of(typed, "rssMib"));
   show("  CPU time of a put, us", of(unit, "cpuUs"), of(consul, "cpuUs"));
   show("  over that without the settings", median(unit!.map(({ cpuUs }, at) => cpuUs / typed![at]!.cpuUs)));
+  if (hasEtcd) show("etcd under that load: resident MiB", of(results.at(-1), "rssMib"));
 }
 
 /** Returns the MiB that the files in a folder and its subfolders occupy on the disk. */

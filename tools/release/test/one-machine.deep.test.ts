@@ -77,19 +77,30 @@ describe.skipIf(!canBootMachines())("a new user with one machine", { concurrent:
       for (const line of blocksOf(GUIDE, heading).flat())
         console.log(await machine.sh(`cd ~/shop; echo seventeen-letters | ${withOwnRepository(line)} 2>&1`));
     };
-    machine.write("/opt/work/dister.yaml", blocksOf(GUIDE, "2. Describe the application", "yaml")[0]!.join("\n"));
+    const tabs = "Browser tabs that stay open";
+    const file = blocksOf(GUIDE, "2. Describe the application", "yaml")[0]!.join("\n");
+    const collectAssets = blocksOf(GUIDE, tabs)[0]![0];
+    machine.write(
+      "/opt/work/dister.yaml",
+      file.replace(/^fetch: .*?(?= +#|$)/m, (fetch) => `${fetch} ${collectAssets}`),
+    );
+    await machine.sh("cd /opt/work; mkdir -p dist/assets; echo first > dist/assets/app.1.js");
     const first = await commit(machine);
     await machine.sh(`cd; npm install --global ./dister-*.tgz; git clone -q ${REPOSITORY}`);
     await type("1. Prepare the machine");
     await type("3. Store the variables and the first release");
     await type("4. Install the service");
-    const location = blocksOf(GUIDE, "4. Install the service", "nginx")[0]!.join("\n");
-    machine.write("/etc/nginx/conf.d/shop.conf", `server { listen 8080; ${location} }`);
+    const locations = ["4. Install the service", tabs].flatMap((heading) => blocksOf(GUIDE, heading, "nginx")[0]!);
+    machine.write("/etc/nginx/conf.d/shop.conf", `server { listen 8080; ${locations.join("\n")} }`);
     expect(await machine.sh("systemctl restart nginx; curl -fsS 127.0.0.1:8080")).toBe(first);
 
+    await machine.sh("cd /opt/work/dist/assets; rm app.1.js; echo second > app.2.js");
     const second = await commit(machine);
     await type("5. Deploy the next commit");
     expect(await machine.sh("curl -fsS 127.0.0.1:8080")).toBe(second);
+    expect(await machine.sh("curl -fsS 127.0.0.1:8080/assets/app.1.js 127.0.0.1:8080/assets/app.2.js")).toBe(
+      "first\nsecond",
+    );
     expect(await machine.sh("cat /home/shop/migrations")).toBe(`${first} 17\n${second} 17`);
     await eventually(() => machine.sh(`dister logs shop --release ${second} | grep 'mailer has 17 characters'`));
     await machine.sh("! grep -r seventeen-letters /var/lib/dister* /etc");

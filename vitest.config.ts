@@ -26,6 +26,9 @@ const isComputing = (folder: string): boolean => COMPUTING.includes(basename(fol
 /** Packages whose tests start `disterd` or `dister`. Only their tests depend on the sources of those programs. */
 const STARTING_PROGRAMS = ["daemon", "cli", "chaos", "bench", "release", "e2e"];
 
+/** The deep tests that attack a node or a proxy. */
+const ATTACKS = "test/**/{hostile-*,attacks}.deep.test.ts";
+
 /** A project with the tests of the packages in `folders`, which must need the same number of workers and the same isolation. */
 function project(name: string, folders: readonly string[], mode: keyof typeof TIERS): Project {
   const { include, exclude, maxWorkers } = TIERS[mode];
@@ -53,16 +56,20 @@ function project(name: string, folders: readonly string[], mode: keyof typeof TI
 }
 
 /**
- * Moves the attacks on a node into a project that runs last, one file at a time. They assert that the other callers of the node wait
- * no longer than a second or two, and other tests would use up that time on a small machine.
+ * Moves the attacks of a package into a project that runs last, one file at a time. An attack is to be the only load: its test
+ * asserts that ordinary callers are still served in time, which no program can do if other tests take the processors.
  */
 function withAttacksAlone(all: Project): Project[] {
   const { test = {} } = all;
-  if (test.name !== "daemon") return [all];
-  const attacks = ["test/hostile-*.deep.test.ts"];
+  const alone = {
+    name: `${String(test.name)}-attacks`,
+    include: [ATTACKS],
+    maxWorkers: 1,
+    sequence: { groupOrder: 2 },
+  };
   return [
-    { ...all, test: { ...test, exclude: attacks } },
-    { ...all, test: { ...test, name: "attacks", include: attacks, maxWorkers: 1, sequence: { groupOrder: 2 } } },
+    { ...all, test: { ...test, exclude: [ATTACKS] } },
+    { ...all, test: { ...test, ...alone } },
   ];
 }
 

@@ -56,7 +56,7 @@ function project(name: string, folders: readonly string[], mode: keyof typeof TI
 }
 
 /**
- * Moves the attacks of a package into a project that runs last, one file at a time. An attack is to be the only load: its test
+ * Moves the attacks of a package into a project that runs first, one file at a time. An attack is to be the only load: its test
  * asserts that ordinary callers are still served in time, which no program can do if other tests take the processors.
  */
 function withAttacksAlone(all: Project): Project[] {
@@ -65,11 +65,10 @@ function withAttacksAlone(all: Project): Project[] {
     name: `${String(test.name)}-attacks`,
     include: [ATTACKS],
     maxWorkers: 1,
-    sequence: { groupOrder: 2 },
   };
   return [
-    { ...all, test: { ...test, exclude: [ATTACKS] } },
     { ...all, test: { ...test, ...alone } },
+    { ...all, test: { ...test, exclude: [ATTACKS], sequence: { groupOrder: 2 } } },
   ];
 }
 

@@ -7,7 +7,7 @@ export const PATIENCE_MS = 60_000;
  * as `No cluster leader`; a real election fails the test by its new term.
  */
 const DELAY =
-  /no reply for \d+ ms|took longer than|request .* may or may not have been applied|the write may still be applied|ETIMEOUT|No cluster leader/;
+  /no reply for \d+ ms|took longer than|did not answer in time|request .* may or may not have been applied|the write may still be applied|ETIMEOUT|No cluster leader/;
 
 export function isDelay(message: string): boolean {
   return DELAY.test(message);

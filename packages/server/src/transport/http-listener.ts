@@ -97,7 +97,8 @@ export class HttpListener {
     let signal = this.#signals.get(socket);
     if (signal !== undefined) return signal;
     const gone = new AbortController();
-    const abort = (): void => gone.abort(CALLER_GONE);
+    // Not a closure, which would keep the socket and its unsent reply in memory while it waits for its turn.
+    const abort = gone.abort.bind(gone, CALLER_GONE);
     const abortInTurn = (): void => this.connections.inTurn(socket, abort);
     if (socket.destroyed || socket.readableEnded) abort();
     else socket.once("end", abortInTurn).once("close", abortInTurn);

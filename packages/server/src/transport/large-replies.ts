@@ -89,7 +89,8 @@ export class LargeReplies {
     account: CallAccount,
     longest: number,
   ): AsyncGenerator<Chunk> {
-    yield* first;
+    // Remove each chunk from the list, so that it is freed once it is sent.
+    while (first.length > 0) yield first.shift()!;
     for (;;) {
       await this.#parts.scheduler.next(account.caller);
       account.progressed();

@@ -56,16 +56,14 @@ function project(name: string, folders: readonly string[], mode: keyof typeof TI
 }
 
 /**
- * Moves the attacks of a package into a project that runs first, one file at a time. An attack is to be the only load: its test
+ * Returns two projects for the deep tests of a package. Its attacks run first, one file at a time. The test of an attack
  * asserts that ordinary callers are still served in time, which no program can do if other tests take the processors.
  */
-function withAttacksAlone(all: Project): Project[] {
+function deepProjects(folder: string): Project[] {
+  const name = basename(folder);
+  const all = project(name, [folder], "deep");
   const { test = {} } = all;
-  const alone = {
-    name: `${String(test.name)}-attacks`,
-    include: [ATTACKS],
-    maxWorkers: 1,
-  };
+  const alone = { name: `${name}-attacks`, include: [ATTACKS], maxWorkers: 1 };
   return [
     { ...all, test: { ...test, ...alone } },
     { ...all, test: { ...test, exclude: [ATTACKS], sequence: { groupOrder: 2 } } },
@@ -80,9 +78,8 @@ function projects(mode: keyof typeof TIERS): Project[] {
   const folders = globSync(`${PARENTS}/*/package.json`, { cwd: import.meta.dirname }).map(dirname);
   const { filter, options } = parseCLI(["vitest", ...process.argv.slice(2)], { allowUnknownOptions: true });
   const isWholeQuickTier = mode === "test" && filter.length === 0 && options.project === undefined;
-  const packages = folders.map((folder) => project(basename(folder), [folder], mode));
-  if (mode === "deep" && options.project === undefined) return packages.flatMap(withAttacksAlone);
-  if (!isWholeQuickTier) return packages;
+  if (mode === "deep" && options.project === undefined) return folders.flatMap(deepProjects);
+  if (!isWholeQuickTier) return folders.map((folder) => project(basename(folder), [folder], mode));
   const waiting = folders.filter((folder) => !isComputing(folder) && basename(folder) !== "console");
   return [
     project("computing", folders.filter(isComputing), mode),

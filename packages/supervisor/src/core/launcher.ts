@@ -10,7 +10,7 @@ export interface CheckResult {
    */
   readonly outcome: "passed" | "failed" | "unreachable" | "timeout" | "unknown";
   readonly output: string;
-  /** Present if a process that has never passed listens at another address. */
+  /** Present if a process that has never passed listens at another address, or does not know the path of its check. */
   readonly hint?: StartHint;
 }
 

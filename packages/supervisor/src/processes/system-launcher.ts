@@ -374,7 +374,7 @@ export class SystemLauncher implements Launcher {
   #hintFinder(
     tree: ProcessTree,
     output: CapturedOutput,
-    { check }: Program,
+    program: Program,
   ): (port: number, result: CheckResult) => Promise<CheckResult> {
     let nextLookMs = systemClock.nowMs() + LOOK_MS;
     let hint: StartHint | undefined;
@@ -383,7 +383,7 @@ export class SystemLauncher implements Launcher {
       const sockets = await tree.members.sockets();
       const own = (await readListeners()).filter(({ inode }) => sockets.has(inode));
       const text =
-        wrongPathText(check, result) ??
+        (result.outcome === "failed" ? await wrongPathText(program, port) : undefined) ??
         misplacedText(own, port) ??
         (own.length === 0 ? await unixSocketText(sockets) : undefined);
       if (text === hint?.text) return;
@@ -428,9 +428,15 @@ export class SystemLauncher implements Launcher {
 }
 
 /** Names the path of a check that the program redirects or refuses. A status from 500 on is usual for a program that is starting. */
-function wrongPathText(check: Program["check"], { outcome, output }: CheckResult): string | undefined {
-  if (check.type !== "http" || outcome !== "failed" || !/^status [34]/.test(output)) return undefined;
+async function wrongPathText({ check, checkTimeoutMs: timeoutMs }: Program, port: number): Promise<string | undefined> {
+  if (check.type !== "http") return undefined;
+  const { ok, output } = await webProbe({ ...requestOf(check, port), expect: "300-499", timeoutMs });
+  if (!ok) return undefined;
   return `the check of ${check.path} gets ${output}. Unless the program is still starting, name a path that answers with 200 in the setting check (--check)`;
+}
+
+function requestOf({ path, headers }: Extract<Program["check"], { type: "http" }>, port: number) {
+  return { url: `http://${writtenAddress(HOST, port)}${path}`, headers: headers.join("\n") };
 }
 
 async function checkOnce(
@@ -440,10 +446,8 @@ async function checkOnce(
 ): Promise<CheckResult> {
   const { check, checkTimeoutMs: timeoutMs } = program;
   switch (check.type) {
-    case "http": {
-      const url = `http://${writtenAddress(HOST, port)}${check.path}`;
-      return resultOf(await webProbe({ url, headers: check.headers.join("\n"), expect: "2xx", timeoutMs, signal }));
-    }
+    case "http":
+      return resultOf(await webProbe({ ...requestOf(check, port), expect: "2xx", timeoutMs, signal }));
     case "tcp":
       return resultOf(await tcpProbe({ host: HOST, port, timeoutMs, signal }));
     case "command":

@@ -367,12 +367,16 @@ describe("ambiguous requests (X14)", () => {
 describe("a client that disconnects", () => {
   it("during a body has no effect, and is no error of the node", async () => {
     const counted = vi.spyOn(node.node.metrics, "request");
+    const { callBytes } = node.node.accounts.budgets;
     for (let client = 0; client < 20; client++) {
+      await until(() => callBytes.used === 0);
       const socket = connect(Number(new URL(node.url).port), "127.0.0.1");
       socket.write(
         ["POST /kv HTTP/1.1", ...HEAD, "Expect: 100-continue", "Content-Length: 100", "", '{"left":"'].join("\r\n"),
       );
       await once(socket, "data");
+      // A busy node would drop the request before its turn, without counting it.
+      await until(() => callBytes.used > 0);
       if (client % 2 === 0) socket.destroy();
       else socket.resetAndDestroy();
     }

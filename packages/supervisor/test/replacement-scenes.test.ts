@@ -188,6 +188,18 @@ describe("a canary", () => {
     expect(launcher.running.map(({ launch, release }) => `${launch.number}:${release}`)).toEqual(["1:v1", "1:v2"]);
   });
 
+  test("counts as the new version until it has ended, so that its last pages get the right cookie", async () => {
+    const { want, launcher, pass, route, trial } = await withTrial();
+    launcher.scripts["v2"] = { stopMs: 5_000 };
+    await want(trial, 5);
+    const { newPorts } = route().pair!;
+    expect(newPorts).toHaveLength(2);
+    await want({ ...trial, count: 1 }, 1);
+    expect(route().pair).toMatchObject({ newPorts: { length: 1 }, judgedPorts: expect.arrayContaining([...newPorts]) });
+    await pass(10);
+    expect(route().pair?.judgedPorts).toHaveLength(1);
+  });
+
   test("displaces the replacement of another version in its seat at the switch", async () => {
     const { want, version, launcher, trial } = await withTrial({ count: 1, maxSurge: 2 });
     launcher.scripts["v3"] = { startMs: 30_000 };

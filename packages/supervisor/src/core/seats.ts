@@ -92,8 +92,16 @@ export function routingOf(seats: readonly Seat[], target: Candidate | undefined)
   );
 }
 
-/** Returns the processes of the version that is being judged, and of the version before it. Undefined once a trial is given up. */
-export function pairOf(seats: readonly Seat[], judging: Judging, trial: RunningTrial | undefined): Pair | undefined {
+/**
+ * Returns the processes of the version that is being judged, and of the version before it. Undefined once a trial is given up.
+ * @param all - all processes, also those that have left their seats and still answer their last requests.
+ */
+export function pairOf(
+  seats: readonly Seat[],
+  all: readonly Child[],
+  judging: Judging,
+  trial: RunningTrial | undefined,
+): Pair | undefined {
   if (trial?.version.refusal !== undefined) return undefined;
   const children = seats.flatMap(({ current, canary, standby }) => [current, canary, standby]);
   const isNew = ({ version }: Child): boolean => version.proposal.id === judging.id;
@@ -101,7 +109,7 @@ export function pairOf(seats: readonly Seat[], judging: Judging, trial: RunningT
   const oldPorts = portsOf(children, (child) => child.state === "serving" && !isNew(child));
   const step = trial?.step ?? "switch";
   const share = step === "switch" ? 1 : step === "compare" ? Math.min(CANARY_SHARE, 1 / (oldPorts.length + 1)) : 0;
-  return { ...judging, newPorts, oldPorts, judgedPorts: portsOf(children, isNew), share };
+  return { ...judging, newPorts, oldPorts, judgedPorts: portsOf(all, isNew), share };
 }
 
 function portsOf(children: readonly (Child | undefined)[], isChosen: (child: Child) => boolean): number[] {

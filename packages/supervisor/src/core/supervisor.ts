@@ -207,7 +207,7 @@ export class Supervisor {
     this.#announceFallback();
     // Before the first version can run, the proxy keeps holding its requests.
     const isAboutToStart = this.#target === undefined && this.#fetches.count > 0 && this.#proven !== undefined;
-    const pair = this.#judging && pairOf(this.#seats, this.#judging, this.#versions.trial);
+    const pair = this.#judging && pairOf(this.#seats, [...this.#children], this.#judging, this.#versions.trial);
     traffic?.route({ ...(isAboutToStart ? { kind: "hold" } : routingOf(this.#seats, this.#target)), pair });
     this.#setTimer(nowMs);
     onChange?.();

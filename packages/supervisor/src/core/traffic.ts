@@ -34,7 +34,7 @@ export interface Pair extends Judging {
   /** The processes that pass their check. */
   readonly newPorts: readonly number[];
   readonly oldPorts: readonly number[];
-  /** All processes of the new version. */
+  /** All processes of the new version, also those that are starting or draining. */
   readonly judgedPorts: readonly number[];
   /** The fraction of new callers for the new version: 0 until its canary is to get requests, and 1 from the switch on. */
   readonly share: number;

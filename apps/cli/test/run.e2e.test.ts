@@ -17,6 +17,20 @@ const { node, store, folder, program, startRun, startService, instancesOf, proce
 const { services } = node.client;
 const post = (port: number, path: string) => fetch(`http://127.0.0.1:${port}${path}`, { method: "POST" });
 
+/** Waits until a port refuses connections. */
+async function untilClosed(port: number): Promise<void> {
+  await until(async () => {
+    const socket = connect(port, "127.0.0.1");
+    const isClosed = await once(socket, "connect").then(
+      () => false,
+      () => true,
+    );
+    // A connection that is left open would get a reset, and so an error, when the port closes.
+    socket.destroy();
+    return isClosed;
+  });
+}
+
 /** Returns a port that leads to the node. Each connection waits for `mayPass`, and is closed if that gives false. */
 async function startRelay(mayPass: () => Promise<boolean>): Promise<number> {
   const relay = createServer((socket) => {
@@ -58,7 +72,7 @@ describe.concurrent("a change", () => {
     const second = ask(port, "/open");
     await until(() => lines().includes("open b"));
     const stopped = stop();
-    await eventually(() => expect(once(connect(port, "127.0.0.1").end(), "connect")).rejects.toThrow());
+    await untilClosed(port);
     process.kill(pid, "SIGHUP");
     expect([(await second).env["NAME"], await stopped]).toEqual(["b", 0]);
   });
@@ -251,7 +265,7 @@ describe.concurrent("a start", () => {
     // The proxy accepts connections in the order of their arrival.
     await post(port!, HEALTH_PATH);
     const stopped = stop();
-    await eventually(() => expect(once(connect(port!, "127.0.0.1").end(), "connect")).rejects.toThrow());
+    await untilClosed(port!);
     passage.resolve(true);
     expect([await text(caller), await stopped]).toEqual([expect.stringMatching(/^HTTP\/1\.1 200/), 0]);
   });

@@ -34,8 +34,9 @@ test.each(["201 Created", "204 No Content", "404 Not Found", "500 Internal Serve
   "a web check fails with status %s",
   async (status) => {
     const server = await answering(answer(status));
-    const output = `status ${status.slice(0, 3)}`;
-    expect(await webProbe({ url: server.url, timeoutMs })).toMatchObject({ ok: false, output });
+    const code = Number.parseInt(status, 10);
+    const result = await webProbe({ url: server.url, timeoutMs });
+    expect(result).toMatchObject({ ok: false, status: code, output: `status ${code}` });
   },
 );
 

@@ -20,6 +20,8 @@ export interface ProbeResult {
   readonly answered: boolean;
   /** Without `ok`: why the probe has failed. */
   readonly failure?: ProbeFailure;
+  /** The HTTP status, if a web probe has failed because that status was not an expected one. */
+  readonly status?: number;
   /** With `ok`: the target works, but reports a problem. */
   readonly warning?: boolean;
   /** Milliseconds from the call to the result, with fractions. */
@@ -27,7 +29,7 @@ export interface ProbeResult {
   /**
    * Reason in one line of at most {@link OUTPUT_CHARS_MAX} characters: `status 503`, `connect ECONNREFUSED`,
    * `timed out after 200 ms`. It contains no data from the target except a status code, and not the address.
-   * It is written for people; programs read `answered` and `failure`.
+   * It is written for people; programs read `answered`, `failure`, and `status`.
    */
   readonly output: string;
 }
@@ -66,7 +68,7 @@ const TIMER_MS_MAX = 2_147_483_647;
 export type Verdict = "passed" | "warning" | ProbeFailure;
 
 /** Ends a probe. Only the first call counts. */
-export type Finish = (verdict: Verdict, output: string) => void;
+export type Finish = (verdict: Verdict, output: string, status?: number) => void;
 
 /**
  * Runs a probe within its limits. The promise settles within `timeoutMs`, immediately on abort, and never rejects
@@ -90,9 +92,10 @@ export async function runProbe(
   // `Promise.withResolvers` is avoided, because Node.js 20 lacks it.
   let resolve!: (result: ProbeResult) => void;
   const promise = new Promise<ProbeResult>((settle) => (resolve = settle));
-  const finish: Finish = (verdict, output) =>
+  const finish: Finish = (verdict, output, status) =>
     resolve({
       ...fieldsOf(verdict),
+      ...(status !== undefined && { status }),
       latencyMs: clock.nowMs() - startMs,
       output: oneLine(output),
     });

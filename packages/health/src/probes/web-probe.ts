@@ -121,7 +121,7 @@ function exchange(
     act();
   };
   const fail: Finish = (failure, output) => end("failed", () => finish(failure, output));
-  const handler = evaluator(expectation, (verdict, output) => end("answered", () => finish(verdict, output)));
+  const handler = evaluator(expectation, (...result) => end("answered", () => finish(...result)));
   const reader = new ResponseReader(request.method, {
     ...handler,
     onStatus(status, location) {
@@ -245,7 +245,8 @@ function evaluator(expectation: Expectation, finish: Finish): ResponseHandler {
     onStatus(status) {
       output = `status ${status}`;
       if (accepts(expectation, status)) return;
-      finish(status === warningStatus ? "warning" : "rejected", output);
+      if (status === warningStatus) finish("warning", output);
+      else finish("rejected", output, status);
     },
     onBody(chunk) {
       if (bytes >= BODY_BYTES_MAX) return;

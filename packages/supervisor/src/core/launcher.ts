@@ -10,6 +10,8 @@ export interface CheckResult {
    */
   readonly outcome: "passed" | "failed" | "unreachable" | "timeout" | "unknown";
   readonly output: string;
+  /** The HTTP status with which an `http` check has failed. */
+  readonly status?: number | undefined;
   /** Present if a process that has never passed listens at another address, or does not know the path of its check. */
   readonly hint?: StartHint;
 }

@@ -27,16 +27,16 @@ import type {
   RunningTask,
   Task,
 } from "../core/launcher.ts";
-import type { StartHint } from "../core/process-report.ts";
 import type { Program, Proposal } from "../core/program.ts";
 import { endText, exitOf } from "./exits.ts";
-import { accepts, HOST, isOpenToAll, misplacedText, readListeners, unixSocketText } from "./listeners.ts";
+import { accepts, HOST, isOpenToAll, readListeners } from "./listeners.ts";
 import { maskedLines } from "./masking.ts";
 import { CapturedOutput, type CaptureOptions, OutputBudget } from "./output.ts";
 import { type ClaimedPort, claimPort } from "./ports.ts";
 import { codeOfSignal, type ProcessTree, shellCommand, startTree, type TreeOptions } from "./process-tree.ts";
 import { ReleaseFolder } from "./release-folder.ts";
 import { Releases } from "./releases.ts";
+import { hintFinder } from "./start-hints.ts";
 import { waitForOrphans } from "./tree-stop.ts";
 
 /** What all processes of one launcher share, whatever their version. */
@@ -73,8 +73,6 @@ const NO_HANDLER =
 const VARIABLE = /\$(?:\{(\w+)\}|(\w+))/g;
 /** Milliseconds for which a program without a check must run. */
 const UNCHECKED_MS = 1_000;
-/** Milliseconds between two looks at where a program listens that does not answer yet. The first look waits as long. */
-const LOOK_MS = 3_000;
 /** Milliseconds for which a port stays claimed after its process has ended, so that no late request reaches another program. */
 const PORT_REST_MS = 5_000;
 /** Milliseconds between SIGTERM and SIGKILL for a task, in which a migration can roll back its transaction. */
@@ -341,7 +339,7 @@ export class SystemLauncher implements Launcher {
     const { stopSignal, stopTimeoutMs } = program;
     const startMs = systemClock.nowMs();
     let hasPassed = false;
-    const findHint = this.#hintFinder(tree, output, program);
+    const findHint = hintFinder({ tree, output, program }, this.#log);
     return {
       pid: tree.pid,
       port,
@@ -364,36 +362,6 @@ export class SystemLauncher implements Launcher {
           `pid ${tree.pid} did not end within ${durationText(stopTimeoutMs)} after ${stopSignal}, and was killed`,
         );
       },
-    };
-  }
-
-  /**
-   * Returns a function that adds to the failed check of a starting process where the process listens instead, or that it does not
-   * know the path of the check. That is only a hint, because a slow program may open a port for metrics first.
-   */
-  #hintFinder(
-    tree: ProcessTree,
-    output: CapturedOutput,
-    program: Program,
-  ): (port: number, result: CheckResult) => Promise<CheckResult> {
-    let nextLookMs = systemClock.nowMs() + LOOK_MS;
-    let hint: StartHint | undefined;
-    const look = async (port: number, result: CheckResult): Promise<void> => {
-      nextLookMs = systemClock.nowMs() + LOOK_MS;
-      const sockets = await tree.members.sockets();
-      const own = (await readListeners()).filter(({ inode }) => sockets.has(inode));
-      const text =
-        (result.outcome === "failed" ? await wrongPathText(program, port) : undefined) ??
-        misplacedText(own, port) ??
-        (own.length === 0 ? await unixSocketText(sockets) : undefined);
-      if (text === hint?.text) return;
-      hint = text === undefined ? undefined : { text, output: output.lastLines() };
-      if (text !== undefined) this.#log(`pid ${tree.pid} does not pass its check: ${text}`);
-    };
-    return async (port, result) => {
-      // After a shortage, the next look tries again.
-      if (systemClock.nowMs() >= nextLookMs) await look(port, result).catch(() => {});
-      return hint === undefined ? result : { ...result, output: hint.text, hint };
     };
   }
 
@@ -427,18 +395,6 @@ export class SystemLauncher implements Launcher {
   }
 }
 
-/** Names the path of a check that the program redirects or refuses. A status from 500 on is usual for a program that is starting. */
-async function wrongPathText({ check, checkTimeoutMs: timeoutMs }: Program, port: number): Promise<string | undefined> {
-  if (check.type !== "http") return undefined;
-  const { ok, output } = await webProbe({ ...requestOf(check, port), expect: "300-499", timeoutMs });
-  if (!ok) return undefined;
-  return `the check of ${check.path} gets ${output}. Unless the program is still starting, name a path that answers with 200 in the setting check (--check)`;
-}
-
-function requestOf({ path, headers }: Extract<Program["check"], { type: "http" }>, port: number) {
-  return { url: `http://${writtenAddress(HOST, port)}${path}`, headers: headers.join("\n") };
-}
-
 async function checkOnce(
   program: Program,
   { port = 0, options, hasPassed }: { port: number | undefined; options: TreeOptions; hasPassed: boolean },
@@ -446,8 +402,10 @@ async function checkOnce(
 ): Promise<CheckResult> {
   const { check, checkTimeoutMs: timeoutMs } = program;
   switch (check.type) {
-    case "http":
-      return resultOf(await webProbe({ ...requestOf(check, port), expect: "2xx", timeoutMs, signal }));
+    case "http": {
+      const url = `http://${writtenAddress(HOST, port)}${check.path}`;
+      return resultOf(await webProbe({ url, headers: check.headers.join("\n"), expect: "2xx", timeoutMs, signal }));
+    }
     case "tcp":
       return resultOf(await tcpProbe({ host: HOST, port, timeoutMs, signal }));
     case "command":
@@ -505,9 +463,9 @@ async function finish(tree: ProcessTree, timeoutMs: number, signal: AbortSignal)
   return code ?? undefined;
 }
 
-function resultOf({ ok, failure, output }: ProbeResult): CheckResult {
+function resultOf({ ok, failure, output, status }: ProbeResult): CheckResult {
   if (ok) return { outcome: "passed", output };
-  if (failure === "rejected") return { outcome: "failed", output };
+  if (failure === "rejected") return { outcome: "failed", output, status };
   if (failure === "timeout") return { outcome: "timeout", output };
   // No network lies between this process and its program, so the trouble is that of this process.
   if (failure === "unreachable") return { outcome: "unknown", output };

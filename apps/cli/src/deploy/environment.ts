@@ -130,13 +130,12 @@ async function offerSealing(
 export async function resealVariables(client: Client, request: EnvRequest, session: Session): Promise<Reply> {
   const { publishedKeys } = await import("@dister/deploy");
   const { service } = request;
-  await awaitCurrent(client, service, session);
+  const current = await awaitCurrent(client, service, session);
   const [keyId] = (await publishedKeys(client, service)).keyIds;
   if (keyId === undefined)
     throw refused(`${service} has no key pair. Run "dister keypair create ${service}" on a machine of the service`);
-  const old = Object.entries(await readVariables(client, service)).filter(
-    ([, value]) => (parseSealed(value)?.keyId ?? keyId) !== keyId,
-  );
+  if (current === NO_VERSION) throw withoutVersion(service);
+  const old = Object.entries(current.variables).filter(([, value]) => (parseSealed(value)?.keyId ?? keyId) !== keyId);
   const variables = await openVariables(service, Object.fromEntries(old), { folders: keyFolders(session.io.env) });
   return await setVariables(client, { ...request, variables, secret: Object.keys(variables) }, session);
 }
@@ -182,7 +181,7 @@ export async function getVariable(client: Client, service: string, name: string)
 export async function readCurrent(client: Client, service: string): Promise<Version> {
   const { head, instances } = await readApplication(client, service);
   // An unknown name is an error, so that a command such as a migration cannot run without its variables after a typo.
-  if (head === undefined && instances.length === 0) throw notFound(`${service} has no stored version. Check the name`);
+  if (head === undefined && instances.length === 0) throw withoutVersion(service);
   return head?.current ?? NO_VERSION;
 }
 
@@ -190,6 +189,10 @@ export async function readCurrent(client: Client, service: string): Promise<Vers
 async function readVariables(client: Client, service: string): Promise<Variables> {
   const { variables, release } = await readCurrent(client, service);
   return sortedVariables(new Map(Object.entries({ ...variables, ...(release && { [RELEASE_VARIABLE]: release }) })));
+}
+
+function withoutVersion(service: string): CommandError {
+  return notFound(`${service} has no stored version. Check the name`);
 }
 
 function notFound(message: string): CommandError {

@@ -33,7 +33,7 @@ const SYSTEMS: Record<string, { start(): Promise<System>; library(port: number):
 };
 
 const names = values.systems.split(",");
-using checkout = values.against === undefined ? undefined : checkOut(values.against);
+using checkout = values.against === undefined || values.help ? undefined : checkOut(values.against);
 if (checkout !== undefined) {
   const { root } = checkout;
   const { connect } = (await import(resolve(root, "packages/client/src/index.ts"))) as typeof ClientModule;

@@ -119,6 +119,8 @@ async function measureFleet(count: number): Promise<void> {
     const settings = { cwd: "/srv/$RELEASE", soak: 1_000 * Number(values["soak-seconds"]), processes };
     await deploy(operator, { service: SERVICE, release: "v1", settings });
     await fleet.grow(count, operator);
+    // The last reports of the start must not count as the cost of an idle fleet.
+    await wait();
     await fleet.measure("idle", wait);
     await fleet.measure("deploy", () => deploy(operator, { service: SERVICE, release: "v2" }));
     await fleet.measure("probation", wait);

@@ -123,23 +123,23 @@ async function measureAgent(): Promise<void> {
 }
 
 async function measureServer(): Promise<void> {
-  const subjects = [
-    await startDister("in its unit", withMemory(VM_MIB, folder, asInUnit)),
-    await startDister("as typed", withMemory(VM_MIB, folder, asTyped)),
-    ...[await startConsul()].filter((system) => system !== undefined),
-  ];
-  if (hasEtcd) subjects.push(await started(System.etcd()));
+  const inUnit = await startDister("in its unit", withMemory(VM_MIB, folder, asInUnit));
+  const plain = await startDister("as typed", withMemory(VM_MIB, folder, asTyped));
+  const ofConsul = await startConsul();
+  const ofEtcd = hasEtcd ? await started(System.etcd()) : undefined;
+  const subjects = [inUnit, plain, ofConsul, ofEtcd].filter((system) => system !== undefined);
   for (const system of subjects) await fill(system);
   const results = await alternate(subjects, 7, (system) => load(system, "put", 64, 3));
-  const [unit, typed] = results;
-  const consul = hasConsul ? results[2] : undefined;
+  const [unit, typed, consul, etcd] = [inUnit, plain, ofConsul, ofEtcd].map(
+    (one) => one && results[subjects.indexOf(one)],
+  );
   const of = (rounds: typeof unit, key: "rssMib" | "cpuUs") => rounds && median(rounds.map((one) => one[key]));
   show("a server under load: resident MiB", of(unit, "rssMib"), of(consul, "rssMib"));
-  show("  at its peak", subjects[0]!.peakMib(), consul && subjects[2]!.peakMib());
+  show("  at its peak", inUnit.peakMib(), ofConsul?.peakMib());
   show("  without the settings of its unit", of(typed, "rssMib"));
   show("  CPU time of a put, us", of(unit, "cpuUs"), of(consul, "cpuUs"));
   show("  over that without the settings", median(unit!.map(({ cpuUs }, at) => cpuUs / typed![at]!.cpuUs)));
-  if (hasEtcd) show("etcd under that load: resident MiB", of(results.at(-1), "rssMib"));
+  if (etcd) show("etcd under that load: resident MiB", of(etcd, "rssMib"));
 }
 
 /** Returns the MiB that the files in a folder and its subfolders occupy on the disk. */

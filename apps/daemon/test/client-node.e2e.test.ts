@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { until } from "@dister/testing/system";
 import { afterEach, describe, expect, it } from "vitest";
 import { type ApiAnswer, api, DaemonCluster } from "./daemons.ts";
+import { measure, measuredEnv } from "./measurements.ts";
 
 let cluster: DaemonCluster;
 afterEach(() => cluster.close());
@@ -75,4 +76,33 @@ describe("a client node of three servers", () => {
     });
     await localRead(client, "a", "1");
   });
+});
+
+it("keeps no large event in memory for a watch that has received it, and neither does a server", async () => {
+  const count = 20;
+  const value = "x".repeat(1024 * 1024);
+  cluster = await DaemonCluster.start(1, [], measuredEnv(512));
+  const nodes = [0, await cluster.add({ Role: "client" })];
+  const heapsMiB = () => Promise.all(nodes.map(async (i) => (await measure(cluster.slots[i]!.daemon!)).heapMiB));
+  const key = "k".repeat(count);
+  const from = (await fetch(`${cluster.url(0)}/kv?prefix=k`)).headers.get("x-dister-logid");
+  await put(0, { [key]: value });
+  const before = await heapsMiB();
+  const streams: ReadableStream<Uint8Array>[] = [];
+  // Watches with different prefixes do not share their events.
+  for (let length = 1; length <= count; length++) {
+    for (const i of nodes) {
+      const { body } = await fetch(`${cluster.url(i)}/watch?prefix=${key.slice(0, length)}&from=${from}`);
+      let bytes = 0;
+      for await (const chunk of body!.values({ preventCancel: true })) {
+        bytes += chunk.length;
+        if (bytes > value.length) break;
+      }
+      expect(bytes).toBeGreaterThan(value.length);
+      streams.push(body!);
+    }
+  }
+  const growthMiB = (await heapsMiB()).map((heapMiB, at) => heapMiB - before[at]!);
+  await Promise.all(streams.map((stream) => stream.cancel()));
+  expect(Math.max(...growthMiB)).toBeLessThan(count / 2);
 });

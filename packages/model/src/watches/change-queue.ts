@@ -34,6 +34,8 @@ type Poll = (cursor: Cursor, isImmediate: boolean) => Promise<WatchChanges>;
 /** Estimated memory of a key's event, not counting its strings. `FIELD_BYTES` is the same for each field of other events. */
 const KEY_EVENT_BYTES = 200;
 const FIELD_BYTES = 24;
+/** The most bytes of changes that an idle watch keeps in memory after its consumer has taken them. */
+const KEPT_BYTES_MAX = 16 * 1024;
 
 /**
  * Queues the changes that a watch has received, but that its consumer has not taken yet. Nodes keep only a limited history of
@@ -75,6 +77,10 @@ export class ChangeQueue {
     if (this.#failure !== undefined) throw this.#failure.error;
     const { changes, bytes } = this.#queued.shift()!;
     this.#room.release(bytes);
+    // Each generator between here and the consumer keeps its last value while it waits, and no budget counts that memory. Empty
+    // changes take the place of large ones in all of them.
+    if (this.#queued.length === 0 && !changes.compacted && isLarge(changes.events))
+      this.#queued.push({ changes: { ...changes, events: [] }, bytes: 0 });
     this.#readAhead();
     return changes;
   }
@@ -152,6 +158,15 @@ export function changesAfter(changes: WatchChanges, from: LogId): WatchChanges {
 /** Length of the value and the message of a record. */
 export function contentChars(record: Pick<KvRecord, "value" | "message"> | null | undefined): number {
   return record ? record.value.length + (record.message?.length ?? 0) : 0;
+}
+
+function isLarge(events: readonly WatchEvent[]): boolean {
+  let bytes = 0;
+  for (const event of events) {
+    bytes += eventBytes(event);
+    if (bytes > KEPT_BYTES_MAX) return true;
+  }
+  return false;
 }
 
 function eventBytes(event: WatchEvent): number {

@@ -1,6 +1,6 @@
 import { until } from "@dister/testing/system";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type Attacks, TestedElsewhere } from "./hostile-tenant/attack.ts";
+import { type Attack, type Attacks, TestedElsewhere } from "./hostile-tenant/attack.ts";
 import { AttackedCluster } from "./hostile-tenant/attacked-cluster.ts";
 import { ATTACKS } from "./hostile-tenant/attacks.ts";
 
@@ -29,6 +29,19 @@ describe("a second team is not disturbed by an attack on", () => {
   beforeAll(start);
   afterAll(() => cluster.close());
 
+  async function withstand(attack: Attack): Promise<void> {
+    const outcome = await attack(cluster).catch((error: unknown) => error);
+    // While the connections of the attackers are still open.
+    await cluster.teamRound();
+    await cluster.dismissAttackers();
+    const failures = cluster.takeFailures();
+    const pauseMs = await cluster.takePauseMs();
+    expect.soft(failures).toEqual([]);
+    expect.soft(await cluster.term()).toBe(term);
+    expect.soft(pauseMs).toBeLessThan(PAUSE_MS_MAX);
+    if (outcome !== undefined) throw outcome;
+  }
+
   for (const [limit, attacks] of limits) {
     if (attacks instanceof TestedElsewhere) continue;
     for (const [name, attack] of Object.entries(attacks)) {
@@ -41,16 +54,7 @@ describe("a second team is not disturbed by an attack on", () => {
           await cluster.close();
           await start();
         });
-        const outcome = await attack(cluster).catch((error: unknown) => error);
-        // While the connections of the attackers are still open.
-        await cluster.teamRound();
-        await cluster.dismissAttackers();
-        const failures = cluster.takeFailures();
-        const pauseMs = await cluster.takePauseMs();
-        expect.soft(failures).toEqual([]);
-        expect.soft(await cluster.term()).toBe(term);
-        expect.soft(pauseMs).toBeLessThan(PAUSE_MS_MAX);
-        if (outcome !== undefined) throw outcome;
+        await cluster.whileAlive(() => withstand(attack));
       });
     }
   }

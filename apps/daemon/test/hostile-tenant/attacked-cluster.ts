@@ -92,6 +92,16 @@ export class AttackedCluster implements Target {
       ?.output.slice(-3_000);
   }
 
+  /** Runs a part of a test. @throws Error with the last output of a node that ends meanwhile, for which the part might wait forever. */
+  async whileAlive(run: () => Promise<void>): Promise<void> {
+    const done = new AbortController();
+    const ends = this.#daemons.slots.map(async ({ daemon }) => {
+      if (!hasEnded(daemon!)) await once(daemon!.process, "exit", done);
+      throw new Error(`a node has ended: ${this.outputOfEnded}`);
+    });
+    await Promise.race([run(), ...ends]).finally(() => done.abort());
+  }
+
   /** Closes the connections of the attackers, and ends all that they own. */
   async dismissAttackers(): Promise<void> {
     for (const attacker of [this.stranger, this.impostor, this.reader, this.writer]) attacker.leave();

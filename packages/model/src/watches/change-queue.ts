@@ -11,6 +11,11 @@ export interface QueueRoom {
   /** Reserves bytes from the memory budget. Returns false, and reserves nothing, if they do not fit. */
   take(bytes: number): boolean;
   release(bytes: number): void;
+  /**
+   * The most bytes of changes that an idle watch may keep in memory after its consumer has taken them. Larger changes are followed
+   * by empty ones, which the consumer sees as `progress`. Default: no limit.
+   */
+  readonly keptBytesMax?: number;
 }
 
 /** Creates a budget for a single watch. */
@@ -34,8 +39,6 @@ type Poll = (cursor: Cursor, isImmediate: boolean) => Promise<WatchChanges>;
 /** Estimated memory of a key's event, not counting its strings. `FIELD_BYTES` is the same for each field of other events. */
 const KEY_EVENT_BYTES = 200;
 const FIELD_BYTES = 24;
-/** The most bytes of changes that an idle watch keeps in memory after its consumer has taken them. */
-const KEPT_BYTES_MAX = 16 * 1024;
 
 /**
  * Queues the changes that a watch has received, but that its consumer has not taken yet. Nodes keep only a limited history of
@@ -79,7 +82,7 @@ export class ChangeQueue {
     this.#room.release(bytes);
     // Each generator between here and the consumer keeps its last value while it waits, and no budget counts that memory. Empty
     // changes take the place of large ones in all of them.
-    if (this.#queued.length === 0 && !changes.compacted && isLarge(changes.events))
+    if (this.#queued.length === 0 && !changes.compacted && exceeds(changes.events, this.#room.keptBytesMax))
       this.#queued.push({ changes: { ...changes, events: [] }, bytes: 0 });
     this.#readAhead();
     return changes;
@@ -160,11 +163,12 @@ export function contentChars(record: Pick<KvRecord, "value" | "message"> | null 
   return record ? record.value.length + (record.message?.length ?? 0) : 0;
 }
 
-function isLarge(events: readonly WatchEvent[]): boolean {
+function exceeds(events: readonly WatchEvent[], bytesMax: number | undefined): boolean {
+  if (bytesMax === undefined) return false;
   let bytes = 0;
   for (const event of events) {
     bytes += eventBytes(event);
-    if (bytes > KEPT_BYTES_MAX) return true;
+    if (bytes > bytesMax) return true;
   }
   return false;
 }

@@ -16,7 +16,7 @@ const put = (key: string, value: string, logid: number): WatchEvent => ({
 const ALL_KEYS = { target: { type: "prefix", name: "" }, previous: false } as const;
 
 /** A source with an empty state, whose requests for changes wait until the test answers them. */
-function manualSource() {
+function manualSource(room = queueRoom(10_000)) {
   const polls: (PromiseWithResolvers<WatchChanges> & { from: number; signal: AbortSignal })[] = [];
   const open = (signal: AbortSignal): Watches => ({
     state: async () => ({ events: [], logid: 1, next: null, cluster: "A" }),
@@ -29,7 +29,7 @@ function manualSource() {
     polls.at(-1)!.resolve({ compacted: false, events, logid, cluster: "A" });
     await polls.at(-1)!.promise;
   };
-  return { polls, answer, batches: follow(open, ALL_KEYS, { room: queueRoom(10_000) }) };
+  return { polls, answer, batches: follow(open, ALL_KEYS, { room }) };
 }
 
 describe("follow", () => {
@@ -46,6 +46,19 @@ describe("follow", () => {
     await batches.return(undefined as never);
     expect(polls.at(-1)!.signal.aborted).toBe(true);
   });
+
+  it.each([{ keptBytesMax: 500, second: "progress" }, { keptBytesMax: 5_000, second: "put" }, { second: "put" }])(
+    "follows a large change with $second if it may keep $keptBytesMax bytes",
+    async ({ second, ...limit }) => {
+      const { answer, batches } = manualSource({ ...queueRoom(10_000), ...limit });
+      await batches.next();
+      await answer(20, put("a", "x".repeat(1_000), 15));
+      await batches.next();
+      const next = batches.next();
+      await answer(30, put("a", "1", 25));
+      expect((await next).value.events).toMatchObject([{ type: second }]);
+    },
+  );
 
   it("delivers no queued changes after a request was refused", async () => {
     const { polls, answer, batches } = manualSource();

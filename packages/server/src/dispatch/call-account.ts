@@ -16,6 +16,8 @@ export const GENERATED_BYTES = 256 * 1024;
  * its connection.
  */
 export const SMALL_REPLY_BYTES = 32 * 1024;
+/** The most bytes of its last events that an idle watch keeps in memory. No budget counts them. */
+const KEPT_BYTES_MAX = 16 * 1024;
 /**
  * A reply counts as stalled if its caller has read none of it for this many milliseconds. Its connection can then be closed to
  * free memory for a new reply.
@@ -129,6 +131,7 @@ export class CallAccount {
     const budget = this.#accounts.budgets.queueBytes;
     let queuedBytes = 0;
     return {
+      keptBytesMax: KEPT_BYTES_MAX,
       take: (bytes) => {
         if (bytes === 0) return true;
         if (budget.usedBy(this.#caller) + bytes > budget.allowedTo(this.#caller)) return false;

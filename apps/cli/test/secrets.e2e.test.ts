@@ -94,6 +94,13 @@ test("a password and its key are rotated without a failed request, and a machine
   await Promise.all(runs.map(({ stop }) => stop()));
 }, 180_000);
 
+test("env reseal tells a mistyped name from a service that has no version yet", async () => {
+  const { attempt, succeed } = machine("early");
+  await succeed(["keypair", "create", "early"]);
+  expect((await attempt(["env", "reseal", "eraly"])).text).toContain("Check the name");
+  expect((await attempt(["env", "reseal", "early"])).text).toContain("nothing to seal again");
+});
+
 test("the saved version stays sealed, and starts without the cluster's records", async () => {
   const { env } = await withPassword("saved");
   const first = startRun("saved", [], env);

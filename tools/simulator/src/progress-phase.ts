@@ -33,6 +33,12 @@ export async function runProgressPhase(cluster: Cluster): Promise<number | undef
   simulation.trace.line(`half working: ${faults.join("; ")}`);
   const writers = new Map(voters.map((machine) => [machine, new Writer(cluster, machine, random)]));
   const sound = voters.filter((one) => !broken.has(one)).map((one) => writers.get(one)!);
+  // A handover of the leadership interrupts the readiness of a node for only a few events.
+  const { afterEvent } = simulation;
+  simulation.afterEvent = () => {
+    afterEvent();
+    for (const writer of writers.values()) writer.probe();
+  };
 
   const { electionTimeoutMs } = settings.raft;
   const endMs = simulation.nowMs + PHASE_TIMEOUTS * electionTimeoutMs;
@@ -55,6 +61,7 @@ export async function runProgressPhase(cluster: Cluster): Promise<number | undef
       throw new Violation("22-ready-nodes-serve", `${name} is ready, but its writes fail with ${faults.join("; ")}`);
     }
   }
+  simulation.afterEvent = afterEvent;
   network.heal();
   for (const { disk } of broken) disk.thaw();
   return broken.has(leader) ? outageMs / electionTimeoutMs : undefined;
@@ -89,12 +96,16 @@ class Writer {
     }).then(() => (this.#isWriting = false));
   }
 
-  /** Probes the readiness, and returns the time for which the node has been ready without completing a write. */
-  readyWithoutWriteMs(): number {
+  /** Records whether the node is ready now. */
+  probe(): void {
     const { simulation, network } = this.#cluster;
     const { id, process } = this.#machine;
     const isReady = process?.raft && notReadyReason(process.raft, (peer) => network.isUp(id, peer)) === undefined;
     if (!isReady) this.#notReadyMs = simulation.nowMs;
-    return simulation.nowMs - Math.max(this.#notReadyMs, this.writtenMs);
+  }
+
+  /** Returns the time for which the node has been ready without completing a write. */
+  readyWithoutWriteMs(): number {
+    return this.#cluster.simulation.nowMs - Math.max(this.#notReadyMs, this.writtenMs);
   }
 }

@@ -7,7 +7,7 @@ import { reservePorts } from "@dister/daemon/testing";
 import { openState, SupervisedInstance } from "@dister/deploy/instance";
 import { type CheckResult, HEALTH_PATH } from "@dister/supervisor";
 import { ScriptedLauncher } from "@dister/supervisor/testing";
-import { eventually, until } from "@dister/testing/system";
+import { eventually, isOpen, until } from "@dister/testing/system";
 import { systemClock } from "@dister/types/system";
 import { describe, test } from "vitest";
 import { ask, isRunning, supervisedServices } from "./supervised.ts";
@@ -16,20 +16,7 @@ const { node, store, folder, program, startRun, startService, instancesOf, proce
   await supervisedServices();
 const { services } = node.client;
 const post = (port: number, path: string) => fetch(`http://127.0.0.1:${port}${path}`, { method: "POST" });
-
-/** Waits until a port refuses connections. */
-async function untilClosed(port: number): Promise<void> {
-  await until(async () => {
-    const socket = connect(port, "127.0.0.1");
-    const isClosed = await once(socket, "connect").then(
-      () => false,
-      () => true,
-    );
-    // A connection that is left open would get a reset, and so an error, when the port closes.
-    socket.destroy();
-    return isClosed;
-  });
-}
+const untilClosed = (port: number) => until(async () => !(await isOpen(port)));
 
 /** Returns a port that leads to the node. Each connection waits for `mayPass`, and is closed if that gives false. */
 async function startRelay(mayPass: () => Promise<boolean>): Promise<number> {

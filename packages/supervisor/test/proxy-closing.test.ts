@@ -1,9 +1,9 @@
 // How the proxy closes, moves, and ends its connections.
 
-import { until } from "@dister/testing/system";
+import { isOpen, until } from "@dister/testing/system";
 import { describe, expect, test } from "vitest";
 import { HEALTH_PATH } from "../src/index.ts";
-import { echo, get, isOpen, post, setUp } from "./proxy-stage.ts";
+import { echo, get, post, setUp } from "./proxy-stage.ts";
 import { JUDGING } from "./stage.ts";
 
 type Stage = Awaited<ReturnType<typeof setUp>>;

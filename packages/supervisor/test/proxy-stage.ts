@@ -84,14 +84,3 @@ export async function setUpCanary(handle: RequestListener) {
   parts.proxy.route({ kind: "forward", ports: newPorts, pair });
   return { ...parts, canary, judged: () => parts.proxy.report().judged! };
 }
-
-/** Whether an address accepts a connection. */
-export function isOpen(port: number, host = "127.0.0.1"): Promise<boolean> {
-  const socket = connect(port, host);
-  return once(socket, "connect")
-    .then(
-      () => true,
-      () => false,
-    )
-    .finally(() => socket.destroy());
-}

@@ -1,9 +1,8 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { ManualClock } from "@dister/testing";
-import { reservePort, until } from "@dister/testing/system";
+import { isOpen, reservePort, until } from "@dister/testing/system";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { isOpen } from "../../test/proxy-stage.ts";
 import { Listener } from "./listener.ts";
 
 const [FIRST, SECOND] = ["127.0.0.1", "127.0.0.2"];

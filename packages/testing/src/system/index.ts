@@ -1,5 +1,5 @@
 /** Helpers for tests that use real processes, real ports, and real time. */
 export { Child, type ChildOptions, type Ended, WITHOUT_ROOT } from "./child.ts";
-export { type ReservedPort, reservePort, reservePorts } from "./ports.ts";
+export { isOpen, type ReservedPort, reservePort, reservePorts } from "./ports.ts";
 export { eventually, until } from "./until.ts";
 export { withFlags } from "./with-flags.ts";

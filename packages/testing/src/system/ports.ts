@@ -32,3 +32,14 @@ export async function reservePorts(count: number): Promise<number[]> {
   const reserved = await Promise.all(Array.from({ length: count }, reservePort));
   return reserved.map(({ port }) => port);
 }
+
+/** Whether an address accepts a connection. The connection is closed at once. */
+export function isOpen(port: number, host = "127.0.0.1"): Promise<boolean> {
+  const socket = connect(port, host);
+  return once(socket, "connect")
+    .then(
+      () => true,
+      () => false,
+    )
+    .finally(() => socket.destroy());
+}

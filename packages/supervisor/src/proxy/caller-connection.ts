@@ -175,6 +175,7 @@ export class CallerConnection implements Caller {
     const isMoving = this.#state === "exchanging" || (this.#state === "idle" && !reader.isBodyComplete);
     if (isMoving) capacity.progress(this.#slot, this.#activity);
     capacity.hold(this.#slot, reader.heldBytes + heldBytesOf(socket) + (this.#exchange?.heldBytes ?? 0));
+    capacity.setBlocked(this.#slot, isBlocked(socket) || this.#exchange?.isProgramBlocked === true);
   }
 
   get #canTakeBytes(): boolean {

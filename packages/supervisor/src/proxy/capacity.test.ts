@@ -7,14 +7,26 @@ function setUp(connectionCount: number, heldBytes = 100_000) {
   const limits = { connectionCount, heldBytes };
   const evicted: string[] = [];
   const logged: string[] = [];
-  const capacity = new Capacity(clock, { limits: () => limits, log: (line) => logged.push(line) });
+  /** The system is full while more connections are open than this. */
+  const system = { countMax: Number.POSITIVE_INFINITY };
+  const capacity: Capacity = new Capacity(clock, {
+    limits: () => limits,
+    isSystemFull: () => capacity.count > system.countMax,
+    log: (line) => logged.push(line),
+  });
   const open = (name: string, activity: Activity = "waiting", bytes = 0) => {
     const slot = capacity.admit((cause) => evicted.push(cause === "timeout" ? `${name} late` : name));
     capacity.progress(slot, activity);
     capacity.hold(slot, bytes);
     return slot;
   };
-  return { clock, capacity, limits, evicted, logged, open };
+  const openBlocked = (names: string) =>
+    Array.from(names, (name) => {
+      const slot = open(name);
+      capacity.setBlocked(slot, true);
+      return slot;
+    });
+  return { clock, capacity, limits, system, evicted, logged, open, openBlocked };
 }
 
 test.for([
@@ -78,6 +90,28 @@ test("long-lived connections that fill the buffers make way for a request", () =
   for (const name of "abcde") open(name, "lasting", 20_000);
   open("request", "working", 500);
   expect([evicted, capacity.isTight]).toEqual([["a"], true]);
+});
+
+test("when the system is full, the longest blocked connections go until it has room", () => {
+  const { open, openBlocked, evicted, logged, capacity, system } = setUp(100);
+  open("idle");
+  const [flowing, stuck] = openBlocked("abcdefghijkl");
+  capacity.setBlocked(flowing!, false);
+  capacity.setBlocked(flowing!, true);
+  capacity.setBlocked(stuck!, true);
+  system.countMax = 12;
+  openBlocked("m");
+  expect([evicted, logged]).toEqual([["b", "c"], [expect.stringContaining("tcp_mem")]]);
+});
+
+test("if the system fills later and stays full, the eight newest blocked connections stay", () => {
+  const { openBlocked, evicted, capacity, clock, system } = setUp(100);
+  const closed = openBlocked("abcdefghijk").at(-1)!;
+  capacity.release(closed);
+  capacity.setBlocked(closed, true);
+  system.countMax = 0;
+  clock.advance(1_000);
+  expect(evicted).toEqual(["a", "b"]);
 });
 
 test("only a connection that waits for its caller has a time limit", () => {

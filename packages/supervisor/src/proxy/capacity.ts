@@ -4,6 +4,8 @@ import type { Clock, Timer } from "@dister/types";
 export interface CapacityOptions {
   /** Returns the present limits. It is called for each new connection, and once a second. */
   readonly limits: (connectionCount: number) => CapacityLimits;
+  /** Whether the machine is about to run out of memory for the buffers of its sockets. */
+  readonly isSystemFull: () => boolean;
   readonly log: (line: string) => void;
   /** Called when a connection has closed or has become long-lived. */
   readonly onChange?: () => void;
@@ -48,6 +50,8 @@ const RESERVED_FILES = { share: 0.5, countMax: 2_048 };
 const SIZE_CLASSES = [0, 2 << 10, 8 << 10, 24 << 10, Number.POSITIVE_INFINITY];
 /** The share of the bytes from which the buffers count as tight. */
 const TIGHT_SHARE = 1 / 8;
+/** This many blocked connections stay even if the system is full, because another program may have filled it. */
+const SPARED_BLOCKED_COUNT = 8;
 const SWEEP_MS = 1_000;
 const LOG_PAUSE_MS = 60_000;
 
@@ -71,6 +75,8 @@ export class Capacity {
   /** For each size class: its slots in the order in which they have entered it, and the sum of their bytes. */
   readonly #classes = SIZE_CLASSES.map((bytesMax) => ({ bytesMax, slots: new Set<Slot>(), heldBytes: 0 }));
   #heldBytes = 0;
+  /** The slots whose receiver takes no more bytes, in the order in which that began. */
+  readonly #blocked = new Set<Slot>();
   /** Set while there are connections. */
   #timer: Timer | undefined;
   #quietUntilMs = 0;
@@ -137,10 +143,22 @@ export class Capacity {
     }
   }
 
+  /**
+   * Records whether the caller or the program has stopped taking bytes. Several megabytes then wait in the buffers of the system,
+   * where {@link hold} does not count them. That can evict other connections.
+   */
+  setBlocked(slot: Slot, isBlocked: boolean): void {
+    if (!isBlocked) return void this.#blocked.delete(slot);
+    if (this.#blocked.has(slot) || !this.#slots[slot.activity].has(slot)) return;
+    this.#blocked.add(slot);
+    this.#relieveSystem();
+  }
+
   /** Gives up the slot of a closed connection. Does nothing if the slot was given up before. */
   release(slot: Slot): void {
     if (!this.#slots[slot.activity].delete(slot)) return;
     this.#setHeld(slot, 0);
+    this.#blocked.delete(slot);
     this.#options.onChange?.();
     if (this.count > 0) return;
     this.#timer?.cancel();
@@ -172,7 +190,19 @@ export class Capacity {
     }
   }
 
-  /** Applies the time limit, and also the limit on connections, because none is admitted while the descriptors are used up. */
+  #relieveSystem(): void {
+    while (this.#blocked.size > SPARED_BLOCKED_COUNT && this.#options.isSystemFull()) {
+      this.#note(
+        "the machine's memory for TCP (net.ipv4.tcp_mem) is nearly full. The longest stuck connections are closed",
+      );
+      this.#evict(first(this.#blocked)!, "crowded");
+    }
+  }
+
+  /**
+   * Applies the time limit. It also applies the limit on connections, because none is admitted while the descriptors are used up,
+   * and that of the system, whose buffers keep filling after a connection is blocked.
+   */
   #sweep(): void {
     const nowMs = this.#clock.nowMs();
     for (const slot of this.#slots.waiting) {
@@ -180,6 +210,7 @@ export class Capacity {
       this.#evict(slot, "timeout");
     }
     this.#makeRoom(0);
+    this.#relieveSystem();
     if (this.count > 0) this.#timer = this.#clock.setTimer(SWEEP_MS, () => this.#sweep());
   }
 

@@ -84,6 +84,11 @@ export class Exchange implements RoutedRequest, AttemptListener {
     return this.#sent !== "all" && this.#attempt?.isOpen === true && !isBlocked(this.#attempt.socket);
   }
 
+  /** Whether the process has stopped reading the request. */
+  get isProgramBlocked(): boolean {
+    return this.#attempt?.isOpen === true && isBlocked(this.#attempt.socket);
+  }
+
   /** The head of the request, and the bytes that wait on the side of the program. */
   get heldBytes(): number {
     const { reader, socket } = this.#attempt ?? {};

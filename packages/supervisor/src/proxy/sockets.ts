@@ -94,6 +94,7 @@ export function splice(caller: Socket, program: ProgramSocket, capacity: Capacit
       // After the program has ended its side, the caller gets only the time of any idle connection.
       if (program.readableEnded) capacity.progress(slot, "waiting");
       capacity.hold(slot, heldBytesOf(caller) + program.writableLength);
+      capacity.setBlocked(slot, isBlocked(caller) || isBlocked(program));
     };
     from.on("data", (bytes) => {
       to.write(bytes);

@@ -1,7 +1,7 @@
 // Everything that a visitor can send has a bound: while each attack runs against a real `dister run`, ordinary callers lose no
 // request, and the memory stays low.
 
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { request } from "node:http";
 import { connect } from "node:net";
 import { join } from "node:path";
@@ -14,6 +14,9 @@ import { ATTACKS } from "./attacker.ts";
 import { Site } from "./site.ts";
 
 const MEMORY_MIB_MAX = 200;
+/** Near its limit, the system resets connections at random, and so only some runs would show a lost request. */
+const TCP_MEMORY_SHARE_MAX = 0.95;
+const TCP_LIMITS_FILE = "/proc/sys/net/ipv4/tcp_mem";
 
 let cluster: TestCluster;
 let siteCount = 0;
@@ -42,9 +45,16 @@ function call(port: number, body: string, path = "/"): Promise<string | undefine
   }).catch(String);
 }
 
+/** Returns the share of the machine's memory for TCP that is in use. A container does not see the limit, and gets 0. */
+function tcpMemoryShare(): number {
+  if (!existsSync(TCP_LIMITS_FILE)) return 0;
+  const pages = /^TCP:.* mem (\d+)/m.exec(readFileSync("/proc/net/sockstat", "utf8"))![1];
+  return Number(pages) / Number(readFileSync(TCP_LIMITS_FILE, "utf8").split("\t")[2]);
+}
+
 /** Sends ordinary GETs and POSTs until a promise settles. */
 async function callUntil(port: number, end: Promise<unknown>) {
-  const seen = { count: 0, failures: [] as string[], slowestMs: 0 };
+  const seen = { count: 0, failures: [] as string[], slowestMs: 0, tcpShare: 0 };
   let isOver = false;
   const loops = ["", "order", "x".repeat(200_000)].map(async (body) => {
     for (; !isOver; await sleep(20)) {
@@ -53,6 +63,7 @@ async function callUntil(port: number, end: Promise<unknown>) {
       if (failure !== undefined) seen.failures.push(failure);
       seen.count++;
       seen.slowestMs = Math.max(seen.slowestMs, Math.round(performance.now() - startMs));
+      seen.tcpShare = Math.max(seen.tcpShare, tcpMemoryShare());
     }
   });
   await end.finally(() => (isOver = true));
@@ -63,12 +74,14 @@ async function callUntil(port: number, end: Promise<unknown>) {
 async function expectUnharmed({ site, port }: Awaited<ReturnType<typeof startShop>>, name: string): Promise<void> {
   const attacker = new Child([process.execPath, join(import.meta.dirname, "attacker.ts"), String(port), name]);
   onTestFinished(() => void attacker.process.kill("SIGKILL"));
-  const { count, failures, slowestMs } = await callUntil(port, attacker.prints(/full strength/));
+  const { count, failures, slowestMs, tcpShare } = await callUntil(port, attacker.prints(/full strength/));
   const peakMib = Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${site.pid}/status`, "utf8"))![1]) / 1_024;
-  console.info(`${name}: ${peakMib.toFixed(0)} MiB; ${count} requests, the slowest in ${slowestMs} ms`);
+  const memory = `${peakMib.toFixed(0)} MiB, and ${(100 * tcpShare).toFixed(0)} % of the memory for TCP`;
+  console.info(`${name}: ${memory}; ${count} requests, the slowest in ${slowestMs} ms`);
   await attacker.signal("SIGKILL");
   expect(failures).toEqual([]);
   expect(peakMib).toBeLessThan(MEMORY_MIB_MAX);
+  expect(tcpShare).toBeLessThan(TCP_MEMORY_SHARE_MAX);
   expect((await site.settled()).flatMap(({ lastEnd }) => lastEnd ?? [])).toEqual([]);
 }
 

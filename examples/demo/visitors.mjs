@@ -3,8 +3,11 @@ import { setTimeout as delay } from "node:timers/promises";
 
 const ARRIVAL_MS = 50;
 const READING_MS = 200;
-/** One visitor in this many buys something. The others only look at the price. */
-const BUYER_EVERY = 4;
+/**
+ * One visitor in this many buys something, which makes two buyers a second. The others only look at the price.
+ * A verdict needs at least five seconds, however many buyers there are, so a busier checkout fails for more of them.
+ */
+const BUYER_EVERY = 10;
 
 /**
  * Sends new visitors to a shop until the signal aborts.

@@ -25,7 +25,7 @@ export interface Copy {
 
 export interface CachedWatchParts {
   readonly forwarder: Pick<Forwarder, "read">;
-  readonly heartbeat: Pick<Heartbeat, "following" | "isFresh" | "minLogId" | "confirmedMs">;
+  readonly heartbeat: Pick<Heartbeat, "following" | "isFresh" | "isFailingOver" | "minLogId" | "confirmedMs">;
   readonly clock: Clock;
   readonly rng: Rng;
 }
@@ -147,11 +147,16 @@ export class CachedWatch<T extends Copy = Copy> {
     return isFresh && this.#isLive && this.#logId! >= Math.max(logId, minLogId);
   }
 
-  /** Resolves when {@link includes} is true, when it cannot become true, or after `holdMs`. */
+  /**
+   * Resolves when {@link includes} is true, when it cannot become true, or after `holdMs`. During a failover, a copy that is behind
+   * `logId` waits for the next server, so that the loss of one server does not take readers back in time.
+   */
   reach(logId: LogId, holdMs: number): Promise<void> {
     const { heartbeat } = this.#parts;
     return this.#until(holdMs, () => {
-      if (this.includes(logId) || this.#isClosed || this.#denial || heartbeat.following === null) return true;
+      if (this.includes(logId) || this.#isClosed || this.#denial) return true;
+      const isBehind = this.#logId !== undefined && this.#logId < logId;
+      if (heartbeat.following === null) return !(isBehind && heartbeat.isFailingOver);
       if (this.#isLive && heartbeat.isFresh) this.#catchUp(this.#run!);
       return false;
     });

@@ -109,7 +109,7 @@ export class ClientReads implements ServiceReads {
     if (isHit) this.#tally.hit();
     else {
       this.#tally.miss();
-      // Within this time, the heartbeat detects a lost server, which ends the wait.
+      // Within this time, the heartbeat detects a lost server, and tries the next one.
       await watch?.reach(needed, HEARTBEAT_SILENT_MS_MAX);
     }
     if (watch?.logId === undefined) throw watch?.denial ?? NOT_CACHED;

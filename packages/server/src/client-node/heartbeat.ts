@@ -1,9 +1,11 @@
 import { sleep } from "@dister/model";
-import type { Clock, Logger, LogId, NodeId, NodeProblem } from "@dister/types";
+import type { Clock, Logger, LogId, NodeId, NodeProblem, Timer } from "@dister/types";
 import { HEARTBEAT_SILENT_MS_MAX, type HeartbeatReply } from "../peers/client-messages.ts";
 import type { Servers } from "./servers.ts";
 
 const RETRY_MS = 50;
+/** How long after the loss of its server a node expects another server to answer, in milliseconds. */
+const FAILOVER_MS = 1_000;
 
 export interface HeartbeatParts {
   readonly servers: Pick<Servers, "stopped" | "ranked" | "call" | "avoid">;
@@ -11,7 +13,7 @@ export interface HeartbeatParts {
   readonly self: NodeId;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Called when the node starts or stops following a server, and after a heartbeat that came late. */
+  /** Called when the node starts or stops following a server, when a failover times out, and after a late heartbeat. */
   readonly onFollowing: () => void;
   /** Called when tokens or roles have changed. */
   readonly onRules: () => void;
@@ -24,9 +26,9 @@ export interface HeartbeatParts {
  * second, as long as the server's state is current. The node's cache watches keys and services at the same server. Each answer
  * therefore also confirms that a cached value is still current if its watch has reported no change.
  *
- * The heartbeat is in one of three states: no server is followed (`following` is null); a server is followed and its last answer
- * is recent (`isFresh`); or a server is followed and its answer is late. The last reply is kept when the server is lost, so that
- * the age of the cache stays known.
+ * The heartbeat is in one of four states: a server is followed and its last answer is recent (`isFresh`); a server is followed
+ * and its answer is late; the server was just lost, and the node tries the next one (`isFailingOver`); or the node has no server.
+ * In the last two, `following` is null. The last reply is kept when the server is lost, so that the age of the cache stays known.
  */
 export class Heartbeat {
   readonly #parts: HeartbeatParts;
@@ -40,6 +42,8 @@ export class Heartbeat {
    * answer may have been delayed on its way.
    */
   #sentMs = Number.NEGATIVE_INFINITY;
+  /** Runs from the loss of a server until another server answers, for at most `FAILOVER_MS`. */
+  #failover: Timer | undefined;
 
   constructor(parts: HeartbeatParts) {
     this.#parts = parts;
@@ -119,6 +123,12 @@ export class Heartbeat {
     return this.#following !== null && this.#parts.clock.nowMs() - this.#sentMs <= HEARTBEAT_SILENT_MS_MAX;
   }
 
+  /** True if the followed server was lost less than a second ago, and a server is connected that can take its place. */
+  get isFailingOver(): boolean {
+    const { servers, self } = this.#parts;
+    return this.#failover !== undefined && servers.ranked(self).length > 0;
+  }
+
   async #run(): Promise<void> {
     const { servers, clock } = this.#parts;
     while (!servers.stopped) {
@@ -131,6 +141,7 @@ export class Heartbeat {
       }
       if (this.#following === null) await sleep(clock, RETRY_MS);
     }
+    this.#endFailover();
   }
 
   async #beat(server: NodeId): Promise<void> {
@@ -140,6 +151,7 @@ export class Heartbeat {
     const wasFresh = this.isFresh;
     const rulesLogId = this.#last?.rulesLogId;
     if (this.#following === null) logger.info("following a server", { server, logId: reply.logId });
+    this.#endFailover();
     this.#following = server;
     this.#last = reply;
     this.#sentMs = sentMs;
@@ -152,8 +164,18 @@ export class Heartbeat {
 
   #lose(reason: string): void {
     if (this.#following === null) return;
-    this.#parts.logger.warn("following no server", { reason });
+    const { clock, logger, onFollowing } = this.#parts;
+    logger.warn("following no server", { reason });
     this.#following = null;
-    this.#parts.onFollowing();
+    this.#failover = clock.setTimer(FAILOVER_MS, () => {
+      this.#endFailover();
+      onFollowing();
+    });
+    onFollowing();
+  }
+
+  #endFailover(): void {
+    this.#failover?.cancel();
+    this.#failover = undefined;
   }
 }

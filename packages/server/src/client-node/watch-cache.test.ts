@@ -12,7 +12,7 @@ import { describe, expect, it } from "vitest";
 import { serviceOf } from "../../test/service-of.ts";
 import type { Reply } from "../dispatch/request.ts";
 import { serviceEvents } from "../features/watches/watch-events.ts";
-import { HEARTBEAT_SILENT_MS_MAX } from "../peers/client-messages.ts";
+import { HEARTBEAT_MS, HEARTBEAT_SILENT_MS_MAX } from "../peers/client-messages.ts";
 import { ClientReads, NOT_CACHED } from "./client-reads.ts";
 import type { Forwarder } from "./forwarder.ts";
 import { Heartbeat } from "./heartbeat.ts";
@@ -36,6 +36,8 @@ class Bench {
   logId: LogId = 1;
   rulesLogId: LogId = 0;
   isCutOff = false;
+  /** While true, a server is connected, but all calls fail. */
+  isFailing = false;
   readonly #history: WatchEvent[] = [];
 
   constructor(bytesMax = 64 * 1024 * 1024) {
@@ -92,6 +94,12 @@ class Bench {
     await this.pass(1_500);
   }
 
+  /** Makes all calls fail, and resolves when the first heartbeat has failed. The bench must be less than a second old. */
+  async fail(): Promise<void> {
+    this.isFailing = true;
+    await this.pass(HEARTBEAT_MS);
+  }
+
   async value(key: string, secret = "one"): Promise<string | undefined> {
     return (await this.reads.kv(key, callOf(secret))).value?.value;
   }
@@ -102,7 +110,7 @@ class Bench {
 
   readonly #heartbeat = async <T>(_to: string, _name: string, request: unknown): Promise<T> => {
     if ((request as { waits: boolean }).waits) await new Promise<void>((end) => this.clock.setTimer(1_000, end));
-    if (this.isCutOff) throw NO_SERVER;
+    if (this.isCutOff || this.isFailing) throw NO_SERVER;
     return { leader: "S", logId: this.logId, rulesLogId: this.rulesLogId, hasTokens: true, confirmedMs: 0 } as T;
   };
 
@@ -110,7 +118,7 @@ class Bench {
     const query = sent as Query;
     if (wait !== undefined && wait.ms > 0) await this.#wait(operation, query, wait.signal);
     else this.calls.push(`${operation}${query["leave"] ? " leave" : ""}`);
-    if (this.isCutOff) throw NO_SERVER;
+    if (this.isCutOff || this.isFailing) throw NO_SERVER;
     if (this.revoked.has(secret)) throw new DisterError("DISTER_ERR_TOKEN", { got: "a revoked token" });
     const name = query["k"] ?? query["service"];
     const own = this.#history.filter((event) => ("key" in event ? event.key : "name" in event && event.name) === name);
@@ -184,6 +192,51 @@ describe("local reads of a client node", () => {
     await bench.deliver();
     expect(await read).toMatchObject({ value: { node: [{ mode: "draining" }] } });
     expect(HEARTBEAT_SILENT_MS_MAX).toBeLessThan(LIMITS.followerAbsenceMsMax);
+  });
+});
+
+describe("local reads of a client node that has lost its server, and is connected to another", () => {
+  /** The keys `a` and `b` have changed from 1 to 2, but the server has failed after it delivered the change of `b`. */
+  async function afterHalfDelivery(): Promise<Bench> {
+    const bench = await Bench.start();
+    for (const key of ["a", "b"]) bench.put(key, "1");
+    for (const key of ["a", "b"]) await bench.value(key);
+    for (const key of ["a", "b"]) bench.put(key, "2");
+    [...bench.waiting].find(({ query }) => query["k"] === "b")!.answer();
+    await bench.pass(1);
+    await bench.fail();
+    return bench;
+  }
+
+  it("wait for the next server only if they would be older than an earlier read", async () => {
+    const bench = await afterHalfDelivery();
+    expect(await bench.value("b")).toBe("2");
+    const read = bench.value("a");
+    bench.isFailing = false;
+    await bench.pass(100);
+    expect(await read).toBe("2");
+  });
+
+  it("include a change of a service that was made through the node", async () => {
+    const bench = await Bench.start();
+    bench.register("web", "active");
+    await bench.service("web");
+    bench.reads.answered(bench.register("web", "draining"));
+    await bench.fail();
+    const read = bench.service("web");
+    bench.isFailing = false;
+    await bench.pass(100);
+    await bench.deliver();
+    expect(await read).toMatchObject({ value: { node: [{ mode: "draining" }] } });
+  });
+
+  it("are answered as stale after a second without a working server, and from then on at once", async () => {
+    const bench = await afterHalfDelivery();
+    await bench.value("b");
+    const read = bench.reads.kv("a", callOf("one"));
+    await bench.pass(1_000);
+    expect(await read).toMatchObject({ value: { value: "1" }, metadata: { stale: true } });
+    expect(await bench.value("a")).toBe("1");
   });
 });
 

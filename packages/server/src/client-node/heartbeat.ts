@@ -123,7 +123,7 @@ export class Heartbeat {
     return this.#following !== null && this.#parts.clock.nowMs() - this.#sentMs <= HEARTBEAT_SILENT_MS_MAX;
   }
 
-  /** True if the followed server was lost less than a second ago, and a server is connected that can take its place. */
+  /** True if the followed server was lost less than a second ago, and any server is still connected. */
   get isFailingOver(): boolean {
     const { servers, self } = this.#parts;
     return this.#failover !== undefined && servers.ranked(self).length > 0;

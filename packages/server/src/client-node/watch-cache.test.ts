@@ -195,7 +195,7 @@ describe("local reads of a client node", () => {
   });
 });
 
-describe("local reads of a client node that has lost its server, and is connected to another", () => {
+describe("local reads of a client node whose heartbeat has failed while a server is connected", () => {
   /** The keys `a` and `b` have changed from 1 to 2, but the server has failed after it delivered the change of `b`. */
   async function afterHalfDelivery(): Promise<Bench> {
     const bench = await Bench.start();
@@ -208,7 +208,7 @@ describe("local reads of a client node that has lost its server, and is connecte
     return bench;
   }
 
-  it("wait for the next server only if they would be older than an earlier read", async () => {
+  it("wait for the next server only if their watch is behind an earlier read", async () => {
     const bench = await afterHalfDelivery();
     expect(await bench.value("b")).toBe("2");
     const read = bench.value("a");

@@ -2,13 +2,22 @@ import { createServer } from "node:net";
 
 /** `dister up` needs consecutive ports, which cannot be reserved. Each worker of Vitest has its own range. */
 const firstPort = 11_400 + (Number(process.env["VITEST_POOL_ID"] ?? 0) % 10) * 2_000;
+/** The ports of three nodes, relative to their base port. */
+const OFFSETS = [0, 1, 2, 10, 11, 12, 20, 21, 22];
+/** Sixty base ports, of which no two have a port in common. */
+const BASES = Array.from({ length: 20 }, (_, block) => [0, 3, 6].map((at) => firstPort + 30 * block + at)).flat();
+/** Starts anywhere, because another run of Vitest can use the same range. */
+let turn = Math.floor(Math.random() * BASES.length);
 
-/** A base port for three nodes whose ports are free, below the range of ephemeral ports. */
+/**
+ * A base port for three nodes, below the range of ephemeral ports. Their ports are free on `host`, and on 127.0.0.1, where client
+ * nodes listen. The bases take turns, because the ports of a node that is starting or stopped look free too.
+ */
 export async function freeBase(host = "127.0.0.1"): Promise<number> {
+  const hosts = [...new Set([host, "127.0.0.1"])];
   for (;;) {
-    const base = firstPort + Math.floor(Math.random() * 570);
-    const ports = [0, 10, 20].flatMap((first) => [base + first, base + first + 1, base + first + 2]);
-    const free = await Promise.all(ports.map((port) => isFree(host, port)));
+    const base = BASES[turn++ % BASES.length]!;
+    const free = await Promise.all(hosts.flatMap((one) => OFFSETS.map((offset) => isFree(one, base + offset))));
     if (free.every(Boolean)) return base;
   }
 }

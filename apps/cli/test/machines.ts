@@ -66,6 +66,8 @@ export class TestMachine {
     const outcome = await this.#site.dister([name, ...withFlags(options, rest)], {}, token);
     this.#pid = Number(/started process (\d+)/.exec(outcome.err)?.[1]) || this.#pid;
     if (outcome.code === 0) this.#command = command;
+    // The message points to the log, which is deleted before anybody reads the report of a failed test.
+    if (outcome.err.includes("the node is not ready")) console.error(this.read("disterd.log"));
     return outcome;
   }
 

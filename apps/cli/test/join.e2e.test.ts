@@ -146,6 +146,19 @@ describe("a join fails with", () => {
     await expectRefusal("is not an address of this machine", await site.invite(one), "--address", "other.invalid");
   });
 
+  test.each([
+    ["client", agent],
+    ["monitor", two],
+    ["server", two],
+  ])("ports that are in use where a %s listens, before the token is used", async (role, other) => {
+    const { hostname, port } = new URL(other.url);
+    const machine = site.add(`crowded-${role}`);
+    const token = await site.invite(one, "--role", role);
+    const { err } = await machine.setUp("join", token, "--address", two.address, "--base-port", port);
+    expect(err).toContain(`cannot listen on ${hostname}:${port} (EADDRINUSE)`);
+    expect((await site.admin(one, "token", "ls")).out).not.toContain(`node:${machine.name}`);
+  });
+
   test("a truncated token", async () => {
     await expectRefusal("the join token is incomplete or was changed", (await site.invite(one)).slice(0, -4));
   });

@@ -37,7 +37,7 @@ export async function init(options: InitOptions, io: Io, script: string): Promis
   const service = await Service.open(machine, script, io);
   if (isNew) {
     const address = machine.address!;
-    await machine.prepare(address);
+    await machine.prepare("server", address);
     await writeSecrets(machine, options.group);
     await service.handOverFiles();
     const servers = [{ host: address, raft: options.basePort, api: options.basePort + 2 }];

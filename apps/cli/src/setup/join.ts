@@ -43,7 +43,7 @@ export async function join(options: JoinOptions, io: Io, script: string): Promis
   const role = options.role ?? token.role;
   const startOver = machine.howToStartOver;
   if (config === undefined) {
-    await machine.prepare(new URL(`https://${token.servers[0]}`).hostname.replace(/^\[|\]$/g, ""));
+    await machine.prepare(role, new URL(`https://${token.servers[0]}`).hostname.replace(/^\[|\]$/g, ""));
     const { group, servers } = await getCredentials(machine, { ...token, role }, nodeToken);
     await service.handOverFiles();
     await machine.writeConfig({ group, role, minNode: JOINED_MIN_NODE, servers });

@@ -138,15 +138,16 @@ export class Machine {
    * mistake does not waste the token.
    * @param serverHost - the address of a server, which determines the address on which this node listens.
    */
-  async prepare(serverHost: string): Promise<void> {
+  async prepare(role: RoleName, serverHost: string): Promise<void> {
     const { configFolder, data, certificates } = this.paths;
     const old = join(data, "dister.db");
     if (!NODE_NAME.test(this.name))
       throw setupError(`the host name ${this.name} is not a valid node name: choose one with --name`);
     if (exists(old)) throw setupError(`${old} contains the data of an earlier node: remove it, or move it away`);
     if (this.address !== undefined) await assertOwn(this.address);
-    for (const port of Object.values(this.#ports)) await assertFree(this.#listenHost(serverHost), port);
-    if (!isLoopback(this.#listenHost(serverHost))) await assertFree("127.0.0.1", this.#ports.api);
+    const listen = this.#listenHost(role, serverHost);
+    for (const port of Object.values(this.#ports)) await assertFree(listen, port);
+    if (!isLoopback(listen)) await assertFree("127.0.0.1", this.#ports.api);
     makeFolder(configFolder, this.isSystem ? 0o755 : 0o700);
     // Another user may have created the folder since the first check.
     assertPrivatePath(configFolder);
@@ -169,7 +170,7 @@ export class Machine {
   async writeConfig({ group, role, minNode, servers }: NodeSettings): Promise<void> {
     const { paths } = this;
     const { address } = this.#options;
-    const listen = this.#listenHost(servers[0]!.host);
+    const listen = this.#listenHost(role, servers[0]!.host);
     const Api = { host: listen, ...(listen === address && !isLoopback(listen) && { loopback: true }) };
     const others = servers.filter(({ host, raft }) => host !== address || raft !== this.#ports.raft);
     const config = {
@@ -270,7 +271,9 @@ export class Machine {
     return this.config?.Ports?.api ?? this.#ports.api;
   }
 
-  #listenHost(serverHost: string): string {
+  #listenHost(role: RoleName, serverHost: string): string {
+    // A client node serves only its own machine, whatever its address is.
+    if (role === "client") return "127.0.0.1";
     if (this.address !== undefined) return this.address;
     if (isLoopback(serverHost)) return "127.0.0.1";
     return isIPv6(serverHost) ? "::" : "0.0.0.0";

@@ -7,7 +7,7 @@ const BUILT = ["dister", "@dister/daemon", "@dister/client"];
 /** Runs one step after the other, until one fails. */
 async function start() {
   console.log("installing Node.js, if necessary, and dependencies");
-  const installing = install(["--frozen-lockfile", "--reporter=silent"]);
+  const installing = install(["--frozen-lockfile", "--loglevel=error"]);
   const env = toolEnvironment();
   const installed = await installing;
   if (installed !== 0) return installed;

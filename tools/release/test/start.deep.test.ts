@@ -9,10 +9,22 @@ import { freeBase } from "../../../apps/cli/test/free-base.ts";
 import { environment, run } from "../src/run.ts";
 import { ROOT } from "../src/staged.ts";
 
-test("npm start runs a node with its console in a fresh clone of the last commit", async () => {
+/** Clones the last commit into a folder that is removed after the test. */
+async function freshClone(): Promise<string> {
   const clone = mkdtempSync(join(tmpdir(), "dister-start-"));
   onTestFinished(() => rmSync(clone, { recursive: true, force: true, maxRetries: 5 }));
   await run("git", ["clone", "--quiet", ROOT, clone], ROOT);
+  return clone;
+}
+
+test("npm start says why the dependencies could not be installed", async () => {
+  const clone = await freshClone();
+  rmSync(join(clone, "pnpm-lock.yaml"));
+  await expect(run(process.execPath, ["tools/start.mjs"], clone)).rejects.toThrow("ERR_PNPM_NO_LOCKFILE");
+});
+
+test("npm start runs a node with its console in a fresh clone of the last commit", async () => {
+  const clone = await freshClone();
   const base = await freeBase();
   const command = [process.execPath, "tools/start.mjs", "--nodes=1", `--base-port=${base}`];
   const start = new Child(command, { cwd: clone, env: environment() as Record<string, string> });

@@ -10,6 +10,10 @@ it.each(Object.entries(scripts))("the script %s of the repository runs files tha
   expect(files.filter((file) => !existsSync(join(ROOT, file)))).toEqual([]);
 });
 
+it("no script runs turbo directly, which would leave its telemetry on", () => {
+  expect(Object.values(scripts).filter((script) => script.includes("turbo "))).toEqual([]);
+});
+
 const foldersWithTests = globSync("{packages,apps,tools}/*/package.json", { cwd: ROOT })
   .map((manifest) => dirname(manifest))
   .filter((folder) => globSync("{src,test}/**/*.test.ts", { cwd: join(ROOT, folder) }).length > 0);

@@ -19,8 +19,8 @@ async function freshClone(): Promise<string> {
 
 test("npm start says why the dependencies could not be installed", async () => {
   const clone = await freshClone();
-  rmSync(join(clone, "pnpm-lock.yaml"));
-  await expect(run(process.execPath, ["tools/start.mjs"], clone)).rejects.toThrow("ERR_PNPM_NO_LOCKFILE");
+  await run("npm", ["pkg", "delete", "devDependencies.turbo"], clone);
+  await expect(run(process.execPath, ["tools/start.mjs"], clone)).rejects.toThrow("ERR_PNPM_OUTDATED_LOCKFILE");
 });
 
 test("npm start runs a node with its console in a fresh clone of the last commit", async () => {

@@ -1,6 +1,7 @@
 import { open, rename, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { type Authority, DisterError } from "@dister/types";
+import { syncDirectory } from "@dister/types/system";
 
 /** The certificates that a node gets from a server. They do not include the node's private key, which never changes. */
 export interface Credentials {
@@ -47,8 +48,7 @@ export async function replaceFile(path: string, text: string, mode: number): Pro
     await rm(draft, { force: true });
     await writeDurably(draft, text, mode);
     await rename(draft, path);
-    // Windows cannot open a directory.
-    if (process.platform !== "win32") await syncDirectory(dirname(path));
+    await syncDirectory(dirname(path));
   } catch (cause) {
     const { code, message } = cause as NodeJS.ErrnoException;
     throw new DisterError("DISTER_ERR_DISK", { operation: "write", path, reason: code ?? message }, { cause });
@@ -64,14 +64,5 @@ async function writeDurably(path: string, text: string, mode: number): Promise<v
     await file.sync();
   } finally {
     await file.close();
-  }
-}
-
-async function syncDirectory(path: string): Promise<void> {
-  const directory = await open(path, "r");
-  try {
-    await directory.sync();
-  } finally {
-    await directory.close();
   }
 }

@@ -1,10 +1,10 @@
 // Finds the private keys of this machine. Each key is a file of its own, so adding one can never lose another.
 
-import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
 import { DisterError } from "@dister/types";
-import { assertPrivatePath, onDisk } from "@dister/types/system";
+import { assertPrivatePath, isReadableByAll, onDisk } from "@dister/types/system";
 
 /** The file of one private key. The program `age` accepts it as an identity file. */
 export interface KeyFile {
@@ -48,7 +48,7 @@ export function keyFiles(keypair: string, folders: readonly string[]): KeyFile[]
 /** @throws DisterError `DISTER_ERR_DISK`, and `DISTER_ERR_CONFIG` if other users can read or replace the file. */
 export function readPrivateKey({ path }: KeyFile): string {
   assertPrivatePath(path);
-  if (process.platform !== "win32" && onDisk("read", path, () => statSync(path)).mode & 0o004) {
+  if (onDisk("read", path, () => isReadableByAll(path))) {
     throw new DisterError("DISTER_ERR_CONFIG", {}, { message: `every user can read ${path}. Run "chmod 600" on it` });
   }
   return onDisk("read", path, () => readFileSync(path, "utf8")).trim();

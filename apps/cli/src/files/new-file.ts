@@ -1,6 +1,7 @@
 import { type FileHandle, link, lstat, open, rename, unlink } from "node:fs/promises";
 import { dirname } from "node:path";
 import { DisterError, diskError } from "@dister/types";
+import { syncDirectory } from "@dister/types/system";
 
 /** Only the owner can read the file, because a backup contains the passwords of services. */
 const FILE_MODE = 0o600;
@@ -54,7 +55,7 @@ export class NewFile {
     await guard("sync", this.#draft, () => this.#handle.sync());
     await guard("close", this.#draft, () => this.#handle.close());
     await this.#name();
-    await guard("sync", dirname(this.#path), () => syncFolder(dirname(this.#path)));
+    await guard("sync", dirname(this.#path), () => syncDirectory(dirname(this.#path)));
   }
 
   /** Removes the temporary file. Never rejects, so that the caller can report the first error. */
@@ -100,15 +101,6 @@ function exists(path: string): DisterError {
     },
     { message: `${path} already exists. Choose another name, or add --force to overwrite it` },
   );
-}
-
-async function syncFolder(path: string): Promise<void> {
-  const folder = await open(path, "r");
-  try {
-    await folder.sync();
-  } finally {
-    await folder.close();
-  }
 }
 
 async function guard<T>(operation: string, path: string, run: () => Promise<T>): Promise<T> {

@@ -1,7 +1,7 @@
-import { statSync } from "node:fs";
 import { readFile, stat } from "node:fs/promises";
 import { type Clock, DisterError, isDisterError, type Logger, ROLE, type Timer } from "@dister/types";
 import type { Config } from "@dister/types/schemas";
+import { isReadableByAll } from "@dister/types/system";
 import { TlsCredentials } from "@dister/wire";
 
 /** Interval between checks of the files, in milliseconds. */
@@ -150,7 +150,6 @@ async function fingerprintOf(paths: Config["Tls"]): Promise<string> {
 
 /** Warns about a secret file that all users of the machine can read. */
 export function warnIfReadable(path: string, key: string, logger: Logger): void {
-  const mode = statSync(path, { throwIfNoEntry: false })?.mode ?? 0;
-  if (process.platform === "win32" || (mode & 0o004) === 0) return;
+  if (!isReadableByAll(path)) return;
   logger.warn("secret file is readable by all users", { key, path, allowed: "mode 0600" });
 }

@@ -1,18 +1,10 @@
-import { readFileSync, statSync } from "node:fs";
+import { statSync } from "node:fs";
 import type { AgentPlace } from "@dister/types";
+import { bootId } from "@dister/types/system";
 
 /** Identifies a data folder and the running system, so that the cluster can tell a restart of an agent from a copy of its folder. */
 export function agentPlace(folder: string): AgentPlace {
   const { dev, ino } = statSync(folder, { bigint: true });
   // The device number belongs to `boot`, not to `folder`, because it can change at a reboot.
-  return { folder: String(ino), boot: `${bootId()} ${dev}` };
-}
-
-/** Returns the kernel's id of the current boot. Empty on systems other than Linux. */
-function bootId(): string {
-  try {
-    return readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
-  } catch {
-    return "";
-  }
+  return { folder: String(ino), boot: `${bootId() ?? ""} ${dev}` };
 }

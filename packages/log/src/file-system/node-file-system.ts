@@ -4,7 +4,6 @@ import {
   fdatasync,
   fdatasyncSync,
   fstatSync,
-  fsyncSync,
   ftruncate,
   ftruncateSync,
   mkdirSync,
@@ -34,6 +33,7 @@ import {
   type FileSystem,
   invalidArgument,
 } from "@dister/types";
+import { syncDirectory, syncDirectoryNow } from "@dister/types/system";
 import { takeLock } from "./process-lock.ts";
 import { WriteThread } from "./write-thread.ts";
 
@@ -68,15 +68,7 @@ const BACKGROUND: BackgroundFiles = {
     checkString("to", to);
     await attemptAsync("rename", from, () => promises.rename(from, to));
   },
-  syncDirectory: (path) =>
-    attemptAsync("syncDirectory", path, async () => {
-      const directory = await promises.open(path, "r");
-      try {
-        await directory.sync();
-      } finally {
-        await directory.close();
-      }
-    }),
+  syncDirectory: (path) => attemptAsync("syncDirectory", path, () => syncDirectory(path)),
 };
 
 /** The local disk. Only the owner can read the files. */
@@ -121,14 +113,7 @@ export class NodeFileSystem implements FileSystem {
   }
 
   syncDirectory(path: string): void {
-    attempt("syncDirectory", path, () => {
-      const descriptor = openSync(path, "r");
-      try {
-        fsyncSync(descriptor);
-      } finally {
-        closeSync(descriptor);
-      }
-    });
+    attempt("syncDirectory", path, () => syncDirectoryNow(path));
   }
 
   lock(path: string): () => void {

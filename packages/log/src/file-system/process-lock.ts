@@ -1,5 +1,6 @@
 import { linkSync, readFileSync, renameSync, unlinkSync, writeFileSync } from "node:fs";
 import { DisterError } from "@dister/types";
+import { bootId } from "@dister/types/system";
 
 const ATTEMPTS_MAX = 100;
 
@@ -11,7 +12,7 @@ const ATTEMPTS_MAX = 100;
  * @throws DisterError `DISTER_ERR_LOCKED`; or a plain system error.
  */
 export function takeLock(path: string): () => void {
-  const content = `${process.pid} ${startOf(process.pid)} ${bootId()}\n`;
+  const content = `${process.pid} ${startOf(process.pid)} ${bootId() ?? "-"}\n`;
   const own = unusedName(path, content);
   try {
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
@@ -54,7 +55,7 @@ function refuseIfHeld(path: string, content: string): void {
   const holder = Number(pid);
   // A power loss can leave an empty lock file.
   if (!Number.isSafeInteger(holder) || holder <= 0 || boot === undefined) return;
-  if (boot !== bootId() || !isAlive(holder) || startOf(holder) !== start) return;
+  if (boot !== (bootId() ?? "-") || !isAlive(holder) || startOf(holder) !== start) return;
   throw new DisterError("DISTER_ERR_LOCKED", { path, pid: holder });
 }
 
@@ -108,14 +109,6 @@ function startOf(pid: number): string {
     const stat = readFileSync(`/proc/${pid}/stat`, "latin1");
     // The program name in parentheses may contain anything. The fields after it are numbers, the 20th is the start time.
     return stat.slice(stat.lastIndexOf(")") + 2).split(" ")[19] ?? "-";
-  } catch {
-    return "-";
-  }
-}
-
-function bootId(): string {
-  try {
-    return readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
   } catch {
     return "-";
   }

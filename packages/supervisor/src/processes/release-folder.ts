@@ -4,10 +4,11 @@ import { execFile } from "node:child_process";
 import { createHash, randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
-import { lstat, mkdir, open, readFile, readlink, realpath, rename, rm, symlink, writeFile } from "node:fs/promises";
+import { lstat, mkdir, readFile, readlink, realpath, rename, rm, symlink, writeFile } from "node:fs/promises";
 import { createServer } from "node:net";
 import { basename, dirname, join } from "node:path";
 import { promisify } from "node:util";
+import { syncDirectory } from "@dister/types/system";
 import { removeFolder } from "./folder-removal.ts";
 
 const run = promisify(execFile);
@@ -106,7 +107,7 @@ export class ReleaseFolder {
   /** Removes the marker files, and also the folder if dister has created it. Returns whether the folder was removed. */
   async remove(): Promise<boolean> {
     await rm(this.#done, { force: true });
-    await syncFolder(this.records);
+    await syncDirectory(this.records);
     const made = await readFile(this.#made, "utf8").catch(ignoreMissing);
     const isOwn = made !== undefined && made === (await identityOf(this.path));
     if (isOwn) await removeFolder(this.path);
@@ -119,12 +120,7 @@ export class ReleaseFolder {
 export async function writeDurably(path: string, text: string, mode = 0o666): Promise<void> {
   await writeFile(`${path}.tmp`, text, { flush: true, mode });
   await rename(`${path}.tmp`, path);
-  await syncFolder(dirname(path));
-}
-
-async function syncFolder(path: string): Promise<void> {
-  await using folder = await open(path);
-  await folder.sync();
+  await syncDirectory(dirname(path));
 }
 
 /** Returns an id that distinguishes a folder from a later folder with the same name. Undefined if nothing exists at the path. */

@@ -1,11 +1,13 @@
 /** Access to the system: the clock, random numbers, the version of Node.js, files, the heap, the debugger, and HTTP requests. */
 
+export { bootId } from "./boot-id.ts";
 export { isJournalStream } from "./journal-stream.ts";
 export { keepDebuggerClosed } from "./keep-debugger-closed.ts";
 export { lightFetch } from "./light-fetch.ts";
 export { assertNodeVersion } from "./node-version.ts";
 export { onDisk } from "./on-disk.ts";
-export { assertPrivatePath, type PathTrust, pathProblem, readPrivateFile } from "./private-path.ts";
+export { assertPrivatePath, isReadableByAll, type PathTrust, pathProblem, readPrivateFile } from "./private-path.ts";
 export { keepHeapSmall, shrinkHeap } from "./shrink-heap.ts";
+export { syncDirectory, syncDirectoryNow } from "./sync-directory.ts";
 export { systemClock } from "./system-clock.ts";
 export { systemRng } from "./system-rng.ts";

@@ -1,6 +1,6 @@
-// Finds out whether another user of this machine could have planted a file, or could replace it.
+// Finds out whether another user of this machine could have planted a file, or could replace or read it.
 
-import { lstatSync, readFileSync, readlinkSync, type Stats } from "node:fs";
+import { lstatSync, readFileSync, readlinkSync, type Stats, statSync } from "node:fs";
 import { userInfo } from "node:os";
 import { dirname, join } from "node:path";
 import { DisterError } from "../base/errors.ts";
@@ -18,9 +18,15 @@ export interface PathTrust {
   readonly caller?: { readonly uid: number; readonly gid: number };
 }
 
-const MODE = { groupWrites: 0o020, allWrite: 0o002, sticky: 0o1000 };
+const MODE = { groupWrites: 0o020, allRead: 0o004, allWrite: 0o002, sticky: 0o1000 };
 /** The system refuses a path with more links than this. */
 const LINKS_MAX = 40;
+
+/** Whether the mode of a file lets every user read it. False for a missing file, and on Windows, where modes do not control access. */
+export function isReadableByAll(path: string): boolean {
+  if (process.geteuid === undefined) return false;
+  return ((statSync(path, { throwIfNoEntry: false })?.mode ?? 0) & MODE.allRead) !== 0;
+}
 
 /**
  * Says how a user other than this one and root can change a path, any folder above it, or any link on the way. Returns undefined if

@@ -1,6 +1,7 @@
 import { access, chmod, open, realpath, rename, rm, stat, statfs, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import { checkString, diskError } from "@dister/types";
+import { syncDirectory } from "@dister/types/system";
 import { MEMORY_PATH } from "./database.ts";
 
 /** Access for the owner only, because services can have passwords. SQLite uses the same mode for its side files. */
@@ -47,7 +48,7 @@ export async function lockPath(path: string): Promise<string> {
 export async function syncWriteAheadLog(path: string): Promise<void> {
   if (!(await exists(`${path}-wal`))) return;
   await syncFile(`${path}-wal`);
-  await syncFile(dirname(path));
+  await guarded("sync", dirname(path), () => syncDirectory(dirname(path)));
 }
 
 /** Creates the database file if it is missing, with access for the owner only, and removes unfinished databases. */
@@ -58,7 +59,7 @@ export async function prepareFile(path: string): Promise<void> {
   await guarded("open", path, async () => {
     if (await exists(path)) return chmod(path, FILE_MODE);
     await createFile(path);
-    await sync(dirname(path));
+    await syncDirectory(dirname(path));
   });
 }
 
@@ -103,7 +104,7 @@ export async function moveDatabaseAside(path: string): Promise<string> {
     // database.
     for (const suffix of [...SIDE_FILES, ""]) {
       if (await exists(`${path}${suffix}`)) await rename(`${path}${suffix}`, `${aside}${suffix}`);
-      await sync(dirname(path));
+      await syncDirectory(dirname(path));
     }
   });
   return aside;
@@ -120,9 +121,9 @@ export function replaceDatabase(path: string, incoming: string): Promise<void> {
     if (await exists(`${path}-wal`)) throw new Error("the write-ahead log still exists");
     await sync(incoming);
     // The removal of the log must be durable before the rename, hence two syncs of the directory.
-    await sync(dirname(path));
+    await syncDirectory(dirname(path));
     await rename(incoming, path);
-    await sync(dirname(path));
+    await syncDirectory(dirname(path));
   });
 }
 
@@ -143,7 +144,8 @@ export function syncFile(path: string): Promise<void> {
 }
 
 async function sync(path: string): Promise<void> {
-  const handle = await open(path, "r");
+  // Windows syncs only a file that is open for writing.
+  const handle = await open(path, "r+");
   try {
     await handle.sync();
   } finally {

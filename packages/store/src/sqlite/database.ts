@@ -23,6 +23,7 @@ const COMMON = [
   "temp_store = MEMORY",
   "cell_size_check = ON",
   "trusted_schema = OFF",
+  "fullfsync = ON", // On macOS, a plain fsync leaves the data in the cache of the drive. Other systems ignore this setting.
 ];
 
 /**

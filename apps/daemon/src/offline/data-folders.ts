@@ -1,5 +1,7 @@
+import { rmdirSync } from "node:fs";
 import { join } from "node:path";
 import { DisterError, type FileSystem, isDisterError } from "@dister/types";
+import { onDisk } from "@dister/types/system";
 import type { OfflineParts } from "./offline-parts.ts";
 
 /** The data folder of a node, and the temporary folders of offline commands next to it. */
@@ -66,12 +68,24 @@ export function prepareFolder(
   }
 }
 
-/** Renames a folder durably, including its empty lock file, which is released when this process ends. */
+/**
+ * Call this before a locked folder is moved or removed. On Windows, it releases the lock, because Windows moves no folder that
+ * contains an open file. For the same reason, the move fails if a node starts in the meantime. Other systems keep the lock.
+ * @param unlock - must allow a second call.
+ */
+export function allowMove(unlock: () => void): void {
+  if (process.platform === "win32") unlock();
+}
+
+/** Renames a folder durably, including its empty lock file. It replaces an empty folder. See {@link allowMove}. */
 export function moveFolder(
   fileSystem: FileSystem,
   { savePath }: DataFolders,
   names: { from: string; to: string },
 ): void {
+  // On Windows, a rename does not replace an empty folder.
+  if (process.platform === "win32" && fileSystem.exists(names.to))
+    onDisk("remove", names.to, () => rmdirSync(names.to));
   fileSystem.rename(names.from, names.to);
   fileSystem.syncDirectory(savePath);
 }

@@ -17,6 +17,7 @@ import {
 } from "@dister/types";
 import type { Config } from "@dister/types/schemas";
 import {
+  allowMove,
   backupName,
   type DataFolders,
   dataFolders,
@@ -93,6 +94,7 @@ export async function recover(parts: OfflineParts, options: RecoverOptions): Pro
     await prepare(parts, place, { ...options, identity, cluster });
     moveFolder(fileSystem, place, { from: place.recoveringDraft, to: place.recovering });
     const before = backupName(fileSystem, place.folder, "before-recover", parts.wallMs());
+    allowMove(unlock);
     moveFolder(fileSystem, place, { from: place.folder, to: before });
     return finish(parts, place, before);
   } catch (error) {

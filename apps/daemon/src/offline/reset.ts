@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { type Identity, IdentityFile } from "@dister/server";
 import { isDisterError } from "@dister/types";
-import { backupName, dataFolders, LOCK_NAME, moveFolder, unusable } from "./data-folders.ts";
+import { allowMove, backupName, dataFolders, LOCK_NAME, moveFolder, unusable } from "./data-folders.ts";
 import type { OfflineParts } from "./offline-parts.ts";
 
 export interface ResetOptions {
@@ -46,6 +46,7 @@ export async function reset(parts: OfflineParts, options: ResetOptions): Promise
     let aside = "";
     for (const from of found) {
       aside = backupName(fileSystem, from, "reset", parts.wallMs());
+      if (from === last) allowMove(unlock);
       moveFolder(fileSystem, place, { from, to: aside });
       if (options.remove) parts.removeTree(aside);
     }

@@ -16,7 +16,7 @@ import {
 } from "@dister/types";
 import type { BackupHead, Config } from "@dister/types/schemas";
 import { secretList } from "../config/secrets.ts";
-import { dataFolders, hasData, moveFolder, prepareFolder, unusable } from "./data-folders.ts";
+import { allowMove, dataFolders, hasData, moveFolder, prepareFolder, unusable } from "./data-folders.ts";
 import { forceConfiguration, onlyVoter } from "./forced-configuration.ts";
 import type { OfflineParts } from "./offline-parts.ts";
 
@@ -93,9 +93,11 @@ export async function restore(parts: OfflineParts, options: RestoreOptions): Pro
     const restored = { head, cluster, node, group: config.Group, folder: place.folder, passwords, start };
     await build(parts, place.restoring, restored, options);
     fileSystem.syncDirectory(place.restoring);
+    allowMove(unlock);
     moveFolder(fileSystem, place, { from: place.restoring, to: place.folder });
     return restored;
   } catch (error) {
+    allowMove(unlock);
     parts.removeTree(place.restoring);
     throw error;
   } finally {

@@ -25,3 +25,7 @@ test.each([
   if (text !== undefined) writeFileSync(ca, text);
   expect(() => checkOptions({ Checks: { ...Checks, ca } })).toThrow(`invalid Checks.ca: got ${ca} (${code})`);
 });
+
+test("checks get at most a quarter of the file descriptors", () => {
+  expect(checkOptions({ Checks }, 256).openMax).toBe(64);
+});

@@ -11,11 +11,12 @@ import type { Config } from "@dister/types/schemas";
  * Options of the health checks, from the configuration and the file descriptor limit of the process.
  * @throws DisterError `DISTER_ERR_CONFIG` if `Checks.ca` is not a readable file of certificates.
  */
-export function checkOptions({
-  Checks: { ca, ...checks },
-}: Pick<Config, "Checks">): NonNullable<NodeOptions["checks"]> {
+export function checkOptions(
+  { Checks: { ca, ...checks } }: Pick<Config, "Checks">,
+  openFilesMax: number = Number.POSITIVE_INFINITY,
+): NonNullable<NodeOptions["checks"]> {
   // Checks get at most a quarter of the file descriptors. The others are for peers, clients, and files.
-  const openMax = Math.min(LIMITS.checksOpenMax, Math.ceil(descriptorsMax() / 4));
+  const openMax = Math.min(LIMITS.checksOpenMax, Math.ceil(openFilesMax / 4));
   return { ...checks, secureContext: ca === "" ? null : trust(ca), openMax };
 }
 
@@ -33,15 +34,5 @@ function trust(path: string): SecureContext {
       { key: "Checks.ca", got, allowed: "a PEM file of certificates" },
       { cause },
     );
-  }
-}
-
-/** File descriptor limit of this process; infinite on systems other than Linux, where it is unknown. */
-function descriptorsMax(): number {
-  try {
-    const [, soft] = /^Max open files +(\d+)/m.exec(readFileSync("/proc/self/limits", "utf8")) ?? [];
-    return soft === undefined ? Number.POSITIVE_INFINITY : Number(soft);
-  } catch {
-    return Number.POSITIVE_INFINITY;
   }
 }

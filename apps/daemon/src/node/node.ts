@@ -183,7 +183,7 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
   }
 
   const { startMember } = await import("./member.ts");
-  const options = { ...memberOptions({ ...config, Peers }), api };
+  const options = { ...memberOptions({ ...config, Peers }, api), api };
   const start = { fileSystem, folder, damagedStart, handshakes, adapters, close: () => closeAll(closers) };
   const { node, url, failed } = await startMember(parts, options, start);
   const fields = { node: nodeId, name, group: config.Group, cluster: clusterId || null };
@@ -227,7 +227,7 @@ function knownServer({ host, ports }: { host: string; ports: Ports }): KnownServ
   return { host, raft: ports.raft, api: ports.api };
 }
 
-function memberOptions(config: Config): Omit<NodeOptions, "api" | "onFatal"> {
+function memberOptions(config: Config, api: ApiOptions): Omit<NodeOptions, "api" | "onFatal"> {
   return {
     minNode: config.MinNode,
     isInvited: config.Tls.issuers.length > 0,
@@ -235,7 +235,7 @@ function memberOptions(config: Config): Omit<NodeOptions, "api" | "onFatal"> {
     scan: config.Scan,
     raft: { heartbeatMs: config.Election.heartbeatMs, electionTimeoutMs: config.Election.timeoutMs },
     cleanup: config.Cleanup,
-    checks: checkOptions(config),
+    checks: checkOptions(config, api.openFilesMax),
     agent: agentOptions(config),
     secrets: { Secret: secretList(config.Secret), ClientSecret: secretList(config.ClientSecret) },
     gateway: { stateBytesMax: config.State.bytesMax || MEMORY.stateBytes },
@@ -252,7 +252,7 @@ function clientNode(config: Config, components: ClientComponents, api: ApiOption
     api,
     cacheBytes,
     isUnencrypted,
-    checks: checkOptions(config),
+    checks: checkOptions(config, api.openFilesMax),
     agent: agentOptions(config),
   });
 }

@@ -5,6 +5,7 @@ import { LIMITS } from "@dister/types";
 import { CONFIG_DEFAULTS } from "@dister/types/schemas";
 import { expect, onTestFinished } from "vitest";
 import { checkOptions } from "../../src/config/check-options.ts";
+import { openFilesMax } from "../../src/machine/host-stats.ts";
 import {
   type AttacksByLimit,
   counted,
@@ -57,7 +58,7 @@ export const NODE_ATTACKS = {
   checksOpenMax: {
     "more checks that hang than can run": async (target) => {
       // Targets that have never answered get half.
-      const allowed = Math.ceil(checkOptions(CONFIG_DEFAULTS).openMax! / 2);
+      const allowed = Math.ceil(checkOptions(CONFIG_DEFAULTS, openFilesMax()).openMax! / 2);
       const sockets = await hangingChecks(target, LIMITS.checksOpenMax);
       await until(async () => sockets.size >= allowed);
       await target.teamRound();

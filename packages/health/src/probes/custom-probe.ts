@@ -50,6 +50,7 @@ export function customProbe(options: CustomProbeOptions, components: ProbeCompon
       env: ENVIRONMENT,
       shell: false,
       detached: true,
+      windowsHide: true,
       stdio: ["ignore", options.result === undefined ? "pipe" : "ignore", "ignore"],
     });
     let exited = false;
@@ -114,10 +115,12 @@ function endOf(code: number | null, signal: string | null): string {
 }
 
 /** Kills the process group of a child. The group's id is the child's pid, and the group exists while any of its processes runs. */
-function killGroup({ pid }: ChildProcess): void {
-  if (pid === undefined) return;
+function killGroup(child: ChildProcess): void {
+  if (child.pid === undefined) return;
   try {
-    process.kill(-pid, "SIGKILL");
+    // Windows has no process groups, so the descendants of the child keep running there.
+    if (process.platform === "win32") child.kill("SIGKILL");
+    else process.kill(-child.pid, "SIGKILL");
   } catch {
     // No process is left.
   }

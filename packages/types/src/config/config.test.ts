@@ -100,7 +100,8 @@ describe("the configuration", () => {
     expect(custom("off")).toBe("off");
     expect(custom(["/a/b", "/c d"])).toEqual(["/a/b", "/c d"]);
     expect(custom("/a/b, /c")).toEqual(["/a/b", "/c"]);
-    for (const refused of ["on", "*", "check", "/a,b", [], ["off", "/a"], ["./a"], [""], true, ["/a\u0000b"]]) {
+    expect(custom("C:\\a.exe, d:/b.exe")).toEqual(["C:\\a.exe", "d:/b.exe"]);
+    for (const refused of ["on", "*", "C:a", "check", "/a,b", [], ["off", "/a"], ["./a"], [""], true, ["/a\u0000b"]]) {
       expect(() => custom(refused)).toThrow(/^invalid Checks\.custom.*: got .*absolute paths of executables$/);
     }
   });

@@ -44,8 +44,9 @@ const CleanupSchema = z.strictObject({
     .describe("Minimum number of voters that remain after an automatic removal."),
 });
 
+/** An absolute path starts with a slash, or on Windows with a drive. */
 const isExecutable = (path: string): boolean =>
-  path.startsWith("/") && !path.endsWith("/") && !path.includes("\u0000") && path.length <= 4_096;
+  /^(?:\/|[a-z]:[\\/])/i.test(path) && !path.endsWith("/") && !path.includes("\u0000") && path.length <= 4_096;
 const EXECUTABLES = { error: "off, or absolute paths of executables" };
 
 const TARGETS = { error: "a network such as 10.0.0.0/8, an address, or a host name" };

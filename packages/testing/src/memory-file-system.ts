@@ -294,7 +294,8 @@ export class MemoryFileSystem implements FileSystem {
 }
 
 function partsOf(path: string): string[] {
-  return path.split("/").filter((part) => part !== "" && part !== ".");
+  // Callers build their paths with `join`, which uses backslashes on Windows.
+  return path.split(/[\\/]/).filter((part) => part !== "" && part !== ".");
 }
 
 function joined(buffers: readonly Uint8Array[]): Uint8Array {

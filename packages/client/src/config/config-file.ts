@@ -17,7 +17,9 @@ export class ConfigFile {
   constructor(core: Core, folder: string, key: string) {
     this.#core = core;
     this.#key = key;
-    this.#path = `${folder}/${encodeURIComponent(key).slice(-NAME_CHARS_MAX)}.json`;
+    // Of the characters that Windows forbids in a file name, `encodeURIComponent` leaves only the asterisk.
+    const name = encodeURIComponent(key).replaceAll("*", "%2A");
+    this.#path = `${folder}/${name.slice(-NAME_CHARS_MAX)}.json`;
   }
 
   /** Returns the saved value, or undefined if there is none. A read error is reported, not thrown. */

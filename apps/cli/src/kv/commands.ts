@@ -1,3 +1,4 @@
+import { sep } from "node:path";
 import type { Value, WriteOptions } from "@dister/client";
 import { LIMITS } from "@dister/types";
 import { Argument, type Command, InvalidArgumentError, Option } from "commander";
@@ -238,7 +239,8 @@ function addTransfer(kv: Command, session: Session): void {
     .option("--force", "Overwrite an existing file")
     .addHelpText("after", examples("dister kv export keys.jsonl", "dister kv export --prefix app/ | gzip > app.gz"))
     .action((file: string, options: { prefix?: string; force?: boolean }) => {
-      if (file.endsWith("/")) return session.read(({ client }) => exportToFolder(client, file, options));
+      if (file.endsWith("/") || file.endsWith(sep))
+        return session.read(({ client }) => exportToFolder(client, file, options));
       if (file !== "-") return session.read(({ client }) => exportToFile(client, { file, ...options }, session.io));
       assertNoJson(session, "kv export without a file");
       return session.run(({ client }) => printExport(client, options, session.io));

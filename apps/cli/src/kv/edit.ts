@@ -71,10 +71,13 @@ interface Edit {
 
 /** Runs `$VISUAL` or `$EDITOR` on a file. As in Git, the variable is a shell command, and can have arguments: `code -w`. */
 async function runEditor(path: string, io: Io): Promise<void> {
-  const editor = io.env["VISUAL"] || io.env["EDITOR"] || "vi";
+  const isWindows = process.platform === "win32";
+  const editor = io.env["VISUAL"] || io.env["EDITOR"] || (isWindows ? "notepad" : "vi");
   // Ignore these signals while the editor runs. The terminal sends them to the editor too, which decides what they mean.
   const stopIgnoring = io.onSignal(() => undefined, ["SIGINT", "SIGQUIT"]);
-  const child = spawn("/bin/sh", ["-c", `exec ${editor} "$1"`, "sh", path], { stdio: "inherit", env: io.env });
+  // The path is in a variable, so that the shell interprets none of its characters.
+  const line = isWindows ? `${editor} "%EDITED_FILE%"` : `exec ${editor} "$EDITED_FILE"`;
+  const child = spawn(line, { shell: true, stdio: "inherit", env: { ...io.env, EDITED_FILE: path } });
   const [code, signal] = await once(child, "exit").finally(stopIgnoring);
   if (code !== 0) throw failed(`the editor "${editor}" ended with ${code ?? signal}, no changes made`);
 }

@@ -1,7 +1,7 @@
 // Reads and writes a folder in which each file holds the value of one key.
 
 import { mkdir, readdir, readFile, realpath, stat, unlink, writeFile } from "node:fs/promises";
-import { dirname, isAbsolute, join, relative, sep } from "node:path";
+import { isAbsolute, join, relative, sep } from "node:path";
 import type { Value } from "@dister/client";
 import { DisterError, LIMITS } from "@dister/types";
 import { type ImportedKey, invalidInput, textOrBytes } from "./value.ts";
@@ -41,6 +41,7 @@ export class KeyFolderWriter {
   readonly #folder: string;
   /** The names that are plain files so far. */
   readonly #files = new Set<string>();
+  readonly #folders = new Set<string>();
 
   constructor(folder: string) {
     this.#folder = folder;
@@ -58,16 +59,20 @@ export class KeyFolderWriter {
       throw invalidInput("key", name, "a name that a file can have", message);
     }
     const path = join(this.#folder, ...folders, file || SLASH_FILE);
-    for (const at of folders.keys()) await this.#makeRoom(folders.slice(0, at + 1).join("/")).catch(fileError(path));
-    await mkdir(dirname(path), { recursive: true }).catch(fileError(path));
+    for (const at of folders.keys()) await this.#makeFolder(folders.slice(0, at + 1).join("/")).catch(fileError(path));
     await writeFile(path, value, { flag: "wx" }).catch(fileError(path));
     this.#files.add(name);
   }
 
-  /** If a file has the name that a folder now needs, moves the file into that folder. */
-  async #makeRoom(name: string): Promise<void> {
-    if (!this.#files.delete(name)) return;
+  /**
+   * Creates a folder once. If a file has its name, moves the file into the folder. On a file system that ignores case, it fails for
+   * `a` after `A`, because one folder for both would change the names of their keys.
+   */
+  async #makeFolder(name: string): Promise<void> {
+    if (this.#folders.has(name)) return;
+    this.#folders.add(name);
     const path = join(this.#folder, name);
+    if (!this.#files.delete(name)) return await mkdir(path);
     const value = await readFile(path);
     await unlink(path);
     await mkdir(path);
@@ -76,7 +81,9 @@ export class KeyFolderWriter {
 }
 
 function isFileName(part: string): boolean {
-  return !["", ".", "..", OWN_FILE, SLASH_FILE].includes(part) && !part.includes(sep) && !isOfGit(part);
+  // Windows would store `a:b` as a hidden stream of the file `a`, and most of its programs drop a final dot or space.
+  if (process.platform === "win32" && /[\\:*?"<>|]|[. ]$/.test(part)) return false;
+  return !["", ".", "..", OWN_FILE, SLASH_FILE].includes(part) && !isOfGit(part);
 }
 
 /** Returns the key of the file `name` in the folder that holds the keys which begin with `start`. */

@@ -1,11 +1,13 @@
 import { spawn } from "node:child_process";
 import { existsSync, mkdirSync } from "node:fs";
+import { request } from "node:http";
 import { relative, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as delay } from "node:timers/promises";
 import { connect } from "@dister/client";
 import { localNodeKeyPath } from "@dister/model";
 import { DEFAULT_PORTS, DisterError } from "@dister/types";
+import { lightFetch } from "@dister/types/system";
 import type { UpOptions } from "../session/session.ts";
 import { EXIT, type ExitCode } from "../terminal/exit-code.ts";
 import { type Io, onEnding } from "../terminal/io.ts";
@@ -129,6 +131,7 @@ function runDaemon(node: LocalNode, { script, env, output, signal }: DaemonConte
     cwd: node.folder,
     env: { ...env },
     detached: true,
+    windowsHide: true,
     signal,
     stdio: ["ignore", "pipe", "pipe", "ipc"],
   });
@@ -173,7 +176,10 @@ function readable(line: string): { readonly event?: string; readonly text: strin
 /** Waits until every node is ready. @returns the name of the leader, if known. */
 async function untilReady(nodes: readonly LocalNode[], signal: AbortSignal): Promise<string | undefined> {
   const clients = nodes.map(({ url }) =>
-    connect({ urls: url, timeoutMs: 1_000, retries: 0, transport: "http" }, WITHOUT_CREDENTIALS),
+    connect(
+      { urls: url, timeoutMs: 1_000, retries: 0, transport: "http", fetch: lightFetch(request) },
+      WITHOUT_CREDENTIALS,
+    ),
   );
   for (const [at, node] of nodes.entries()) {
     const isReady = async (): Promise<boolean> =>
@@ -204,14 +210,27 @@ function started(
     ["Node", "Api", "Pid", "Data"].map((title) => ({ title })),
     rows.map((row) => [row.name, row.api, String(row.pid), relative("", row.data)]),
   );
+  // The shells of Windows have no `kill -9`, and each has its own rules for quotes.
+  const [put, get, kill] =
+    process.platform === "win32"
+      ? [
+          `${command} --api ${at(1)} kv put greeting hello`,
+          `${command} --api ${at(2)} kv get greeting`,
+          "taskkill /F /PID",
+        ]
+      : [
+          `curl -H 'content-type: application/json' -d '{"greeting":"hello"}' ${at(1)}/kv`,
+          `curl '${at(2)}/kv?k=greeting'`,
+          "kill -9",
+        ];
   const text = `
 ${table}
 
 Try in another terminal:
-  curl -H 'content-type: application/json' -d '{"greeting":"hello"}' ${at(1)}/kv
-  curl '${at(2)}/kv?k=greeting'
+  ${put}
+  ${get}
   ${command}${api} status
-  kill -9 ${target.pid}    # ${target.leader ? "the leader" : target.name}; restarts after a second
+  ${kill} ${target.pid}    # ${target.leader ? "the leader" : target.name}; restarts after a second
 
 Console: ${at(0)}/ui/
 Press Ctrl-C to stop the cluster. The data remains in ${data}.

@@ -1,6 +1,7 @@
 import { systemClock } from "@dister/types/system";
 import { type Command, CommanderError } from "commander";
 import { runDaemonCommand } from "./backup/daemon-command.ts";
+import { assertPlatform } from "./platforms.ts";
 import { buildProgram } from "./program.ts";
 import { Reach } from "./reach.ts";
 import type { GlobalOptions } from "./session/connection.ts";
@@ -98,12 +99,14 @@ export async function run(argv: readonly string[], io: Io, options: RunOptions =
       }),
   );
 
-  program.hook("preAction", (_root, command) => {
+  program.hook("preAction", async (_root, command) => {
+    const name = commandPath(program).join(" ");
     if (command.registeredArguments[0]?.name() === "service") reach.file = command.opts<{ file?: string }>().file;
-    if (globals().ssh !== undefined && OF_THIS_MACHINE.includes(commandPath(program).join(" ")))
+    if (globals().ssh !== undefined && OF_THIS_MACHINE.includes(name))
       program.error(
         "this command acts on the machine on which it runs, so it cannot use --ssh. Log in, and run it there",
       );
+    await assertPlatform({ name, options: command.opts(), hosts: () => reach.hosts() });
   });
 
   try {

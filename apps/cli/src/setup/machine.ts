@@ -73,7 +73,7 @@ export class Machine {
    */
   constructor(options: MachineOptions, io: Pick<Io, "stderr">) {
     this.isSystem = options.dir === undefined;
-    if (this.isSystem && (process.platform !== "linux" || process.getuid?.() !== 0)) {
+    if (this.isSystem && process.getuid?.() !== 0) {
       throw setupError(
         "installing the node as a service needs root on Linux: use sudo, or use --dir to run a node as your own user",
       );

@@ -8,7 +8,6 @@ const { devEngines } = JSON.parse(readFileSync(new URL("../package.json", import
 const PNPM = `pnpm@${devEngines.packageManager.version}`;
 /** The versions are exact, so the registry is asked nothing else. */
 const NPX_FLAGS = ["--yes", "--prefer-offline", "--no-audit", "--no-update-notifier"];
-const shell = process.platform === "win32";
 
 /** True for the versions of Node.js that everything here runs on. */
 export function fits(version) {
@@ -40,18 +39,21 @@ export function install(flags) {
 }
 
 function hasPnpm() {
-  const probe = spawnSync("pnpm", ["--version"], { shell, encoding: "utf8" });
+  const probe = spawnSync(...spawnArguments("pnpm", ["--version"], { encoding: "utf8" }));
   return probe.status === 0 && Number.parseInt(probe.stdout, 10) >= 10;
 }
 
 /** npx puts what it brings in front of the path: asked for that once, it need not stand between us and what runs. */
 function withPackage(name, env) {
   const args = [...NPX_FLAGS, `--package=${name}`, "--", "node", "-p", "process.env.PATH"];
-  const asked = spawnSync("npx", args, { shell, env, encoding: "utf8", stdio: ["ignore", "pipe", "inherit"] });
+  const asked = spawnSync(
+    ...spawnArguments("npx", args, { env, encoding: "utf8", stdio: ["ignore", "pipe", "inherit"] }),
+  );
   if (asked.status !== 0) {
     console.error(`npx could not bring ${name}.`);
     process.exit(asked.status ?? 1);
   }
+  // On Windows, `env` may also have `Path`. Node.js passes on the spelling that sorts first, which is `PATH`.
   return { ...env, PATH: asked.stdout.trim().split("\n").at(-1) };
 }
 
@@ -59,7 +61,7 @@ function withPackage(name, env) {
 export function run(command, args, env) {
   for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => {});
   return new Promise((resolve) => {
-    const child = spawn(command, args, { shell, stdio: "inherit", env });
+    const child = spawn(...spawnArguments(command, args, { stdio: "inherit", env }));
     // A terminal signals the whole group; a supervisor only this process, so that one has to be passed on.
     process.on("SIGTERM", () => child.kill("SIGTERM"));
     child.on("error", (error) => {
@@ -68,4 +70,14 @@ export function run(command, args, env) {
     });
     child.on("exit", (code, signal) => resolve(code ?? (signal === "SIGINT" ? 130 : 1)));
   });
+}
+
+/**
+ * Returns the arguments for `spawn`. On Windows, the programs of npm packages are `.cmd` files, which only a shell can run, and
+ * Node.js quotes nothing for a shell. Backslashes are doubled before a quote, because they would otherwise escape it.
+ */
+export function spawnArguments(command, args, options) {
+  if (process.platform !== "win32" || command === "node") return [command, args, options];
+  const quoted = args.map((arg) => `"${arg.replace(/(?<!\\)\\+(?="|$)/g, "$&$&").replaceAll('"', '""')}"`);
+  return [[command, ...quoted].join(" "), [], { ...options, shell: true }];
 }

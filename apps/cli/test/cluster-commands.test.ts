@@ -56,6 +56,7 @@ const STATUS = {
   node: { id: A, name: "alpha", version: "1.2.3" },
   cluster: "0000000000000C00",
   waitingFor: null,
+  nodeProblems: [],
   raft: {
     role: "leader",
     term: 7,
@@ -217,6 +218,7 @@ describe("status", () => {
       node: { id: C, name: "app" },
       cluster: "0000000000000C00",
       waitingFor: null,
+      nodeProblems: [],
       raft: null,
       services: 3,
       callers: [],

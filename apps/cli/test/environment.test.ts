@@ -59,10 +59,10 @@ describe("env and deploy", () => {
     expect((await current()).variables).toEqual({ A: "3" });
   });
 
-  test("the key SERVICE/env of release 0.2.0 can be imported as #1, with its release", async () => {
-    await client.kv.set(`${service}/env`, "RELEASE=r7\nA=1\n");
-    expect(await dister("env import S", (await dister("kv get S/env")).text)).toEqual(ends(0, "stored r7 (#1)"));
-    expect(await current()).toMatchObject({ number: 1, release: "r7", variables: { A: "1" } });
+  test("an import gives no release to a service that has none", async () => {
+    expect(await dister("env import S", "RELEASE=r7\nA=1")).toEqual(ends(0, "RELEASE in the file is ignored"));
+    const { release, variables } = await current();
+    expect([release, variables]).toEqual([undefined, { A: "1" }]);
   });
 
   test("concurrent changes lose no variable", async () => {

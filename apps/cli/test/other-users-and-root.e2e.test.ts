@@ -143,6 +143,7 @@ describe.skipIf(!CAN_MOUNT)("whoever may deploy a service, when root runs exec",
     writeFileSync(inSite("node.pub"), one.read("node.pub"));
     const installation = {
       service: "shop",
+      process: "web",
       user: "shop",
       urls: [one.url],
       token: { id: "0", isCreated: false },

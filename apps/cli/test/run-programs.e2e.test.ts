@@ -60,7 +60,7 @@ describe.runIf(process.platform === "linux")("a program that cannot be reached",
     const shown: string[] = [];
     const system = { unitProperty: async () => "0" };
     const parts = { client: node.client, system, limitMs: 600_000, report: (line: string) => void shown.push(line) };
-    const failure = await waitForUnit({ service, instance: id } as Installation, parts).catch(String);
+    const failure = await waitForUnit({ service, process: "web", instance: id } as Installation, parts).catch(String);
     return { shown: shown.join("\n"), failure, log: run.output.err };
   }
 

@@ -1,12 +1,12 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { STATE_VERSION } from "@dister/store";
 import { until } from "@dister/testing/system";
 import { BACKUP, type MemberStatus } from "@dister/types";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { TestFolder } from "../src/testing/test-folder.ts";
-import { api, DaemonCluster } from "./daemons.ts";
+import { type ApiAnswer, api, DaemonCluster } from "./daemons.ts";
 import {
   buildPlantedRelease,
   buildRelease,
@@ -30,6 +30,10 @@ beforeAll(async () => {
   planted = await buildPlantedRelease(builds.path);
 });
 afterAll(() => builds.remove());
+
+function programOf(release: Release): Promise<string> {
+  return buildRelease(release, mkdtempSync(join(builds.path, release)));
+}
 
 async function found(count: number, program: string | undefined): Promise<DaemonCluster> {
   const cluster = new DaemonCluster();
@@ -151,7 +155,16 @@ test.for(ALL_RELEASES)("the saved data and the layouts of %s are unchanged", (re
     `:/apps/daemon/test/upgrade/saved/${version}`,
     `:/packages/store/test/layouts/${version}.txt`,
   ]);
-  const args = ["diff", "--name-only", "--no-renames", "--diff-filter=MD", RELEASES[release], "--", ...frozen];
+  // The comments of the layouts may change.
+  const args = [
+    "diff",
+    "--ignore-matching-lines=^#",
+    "--no-renames",
+    "--diff-filter=MD",
+    RELEASES[release],
+    "--",
+    ...frozen,
+  ];
   expect(execFileSync("git", args, { cwd: import.meta.dirname, encoding: "utf8" })).toBe("");
 });
 
@@ -159,9 +172,7 @@ test.for(ALL_RELEASES)(
   "a cluster with a client node rolls under load from %s to the present and back",
   async (release, { skip }) => {
     skip(!hasCommitOf(release), NO_HISTORY);
-    const folder = join(builds.path, release);
-    mkdirSync(folder);
-    const pinned = await buildRelease(release, folder);
+    const pinned = await programOf(release);
     const cluster = await found(3, pinned);
     const client = await cluster.add({ Role: "client" });
     const service = { name: "web", type: "tcp", node: [{ host: "127.0.0.1", port: "1" }] };
@@ -181,6 +192,40 @@ test.for(ALL_RELEASES)(
       await underLoad(cluster, () => roll(cluster, rest, program));
       expect((await ask(cluster, client, "GET /service?name=web")).status).toBe(200);
     }
+  },
+);
+
+test.for(ALL_RELEASES)(
+  "the keys, services, and tokens of %s survive an upgrade and a restore",
+  async (release, { skip }) => {
+    skip(!hasCommitOf(release), NO_HISTORY);
+    const cluster = await found(1, await programOf(release));
+    const url = cluster.url(0);
+    const bearerOf = ({ data }: ApiAnswer) => ({ authorization: `Bearer ${(data as { secret: string }).secret}` });
+    await ask(cluster, 0, "POST /kv", { "shop/color": "red", private: "1" });
+    await ask(cluster, 0, "POST /service", [
+      { name: "web", type: "tcp", node: [{ id: "a", host: "127.0.0.1", port: 1 }] },
+    ]);
+    const root = bearerOf(await ask(cluster, 0, "POST /token/bootstrap"));
+    const reader = bearerOf(await api(url, "POST", "/token", { name: "reader", rules: ["kv:read shop/"] }, root));
+    const backup = join(cluster.folder, "backup");
+    writeFileSync(backup, await (await fetch(`${url}/cluster/snapshot`, { headers: root })).bytes());
+
+    const startAndRead = async (): Promise<void> => {
+      await start(cluster, 0);
+      const read = (path: string, token: typeof root) => api(url, "GET", path, undefined, token);
+      expect(await read("/kv?k=shop/color", reader)).toMatchObject({ data: "red" });
+      expect(await read("/kv?k=private", reader)).toMatchObject({ status: 403 });
+      expect(await read("/service?name=web", root)).toMatchObject({ data: { node: [{ id: "a" }] } });
+    };
+    await cluster.kill(0, "SIGTERM");
+    cluster.program = PRESENT;
+    await startAndRead();
+
+    await cluster.kill(0, "SIGTERM");
+    rmSync(cluster.dataFolder(0), { recursive: true });
+    expect(await cluster.offline(0, "restore", "--from", backup)).toMatchObject({ code: 0 });
+    await startAndRead();
   },
 );
 
@@ -235,27 +280,4 @@ test("a changed rule that ignores the state version leads to different states", 
   await roll(cluster, [0], planted);
   await stored(cluster, 0, "ungated/rule");
   expect((await stateHashes(cluster, [0, 1])).size).toBe(2);
-});
-
-test("a member of 0.2.0 follows a deletion that spares @deploy/, and grants nothing for the rule run", async (context) => {
-  context.skip(!hasCommitOf("0.2.0"), NO_HISTORY);
-  const folder = join(builds.path, "before-deploys");
-  mkdirSync(folder);
-  const cluster = await found(3, await buildRelease("0.2.0", folder));
-  await roll(cluster, [0], PRESENT);
-  await ask(cluster, 0, "POST /kv", { "@deploy/shop/now/head": "1", "@other": "1", other: "1" });
-  await ask(cluster, 0, "POST /txn", { then: [{ op: "deletePrefix", prefix: "" }] });
-  expect((await ask(cluster, 1, "GET /kv")).data).toEqual({ "@deploy/shop/now/head": "1" });
-  expect((await stateHashes(cluster, SERVERS)).size).toBe(1);
-
-  const bearerOf = ({ data }: { data: unknown }) => ({
-    authorization: `Bearer ${(data as { secret: string }).secret}`,
-  });
-  const root = bearerOf(await ask(cluster, 0, "POST /token/bootstrap"));
-  const vm1 = bearerOf(await api(cluster.url(0), "POST", "/token", { name: "vm1", rules: ["run shop"] }, root));
-  const read = (node: number, token: Record<string, string>) =>
-    api(cluster.url(node), "GET", "/kv?k=@deploy/shop/now/head", undefined, token);
-  expect(await read(0, vm1)).toMatchObject({ status: 200 });
-  expect(await read(1, root)).toMatchObject({ status: 200 });
-  expect(await read(1, vm1)).toMatchObject({ status: 403 });
 });

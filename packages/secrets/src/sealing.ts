@@ -72,7 +72,7 @@ export async function unseal(ciphertext: string, privateKey: string): Promise<Pl
   }
 }
 
-/** Returns how a ciphertext names its service. Release 0.2.0 wrote the same, so its sealed values can be imported. */
+/** Returns how a ciphertext names its service. Stored values contain this name, so it must never change. */
 export function environmentOf(service: string): string {
   return `${service}/env`;
 }

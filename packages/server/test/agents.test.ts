@@ -177,6 +177,7 @@ it("a client node can neither read the checks of another agent, nor report on th
     definedIndex: instances()[0]!.definedIndex,
     status: 0,
     output: "forged",
+    answered: false,
     latencyMs: null,
     checks: 1,
   };

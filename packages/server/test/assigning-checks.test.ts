@@ -72,7 +72,15 @@ class Bench extends OneService {
 
   /** Another observer sends its result to this node, the leader. */
   async sendReport(observer: NodeId, id: string, status: 0 | 1): Promise<void> {
-    const vote = { key: `${this.service.name}/${id}`, definedIndex: 1, status, output: "", latencyMs: null, checks: 1 };
+    const vote = {
+      key: `${this.service.name}/${id}`,
+      definedIndex: 1,
+      status,
+      output: "",
+      answered: false,
+      latencyMs: null,
+      checks: 1,
+    };
     this.monitor.receiveVotes(observer, { votes: [vote] });
   }
 

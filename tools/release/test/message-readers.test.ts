@@ -15,7 +15,7 @@ const EXCEPTIONS: Readonly<Record<string, readonly [lines: number, why: string]>
   "apps/console/src/editor/syntax.ts": [1, "shortens the message of JSON.parse for display"],
   "apps/console/src/pages/balancing.tsx": [1, "shortens a text for display"],
   "packages/client/src/connection/http-transport.ts": [1, "fetch refuses a port without a code"],
-  "packages/consul/src/outage/keeping-relay.ts": [1, "servers of 0.2.0 mark this reply only by its text"],
+  "packages/consul/src/outage/keeping-relay.ts": [1, "servers of 0.3.0 mark this reply only by its text"],
   "packages/health/src/probes/pgsql-probe.ts": [
     1,
     "pg reports missing TLS without a code; only the output depends on it",

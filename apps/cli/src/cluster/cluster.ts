@@ -18,8 +18,7 @@ export async function showStatus(client: Client): Promise<Reply> {
   const { node, raft, waitingFor } = report;
   const leader = "client" in report ? report.client.leader : (raft?.leader ?? null);
   const dead = report.members.filter(({ status }) => status !== STATUS.alive).map(({ name }) => deadMember(name));
-  // A node of release 0.2.0 reports no problems.
-  const reported = [...(report.nodeProblems ?? []), ...dead];
+  const reported = [...report.nodeProblems, ...dead];
   const whenReady = reported.length > 0 ? EXIT.problem : EXIT.done;
   const exitCode = leader === null || waitingFor !== null ? EXIT.noLeader : whenReady;
   if (!("client" in report) && raft === null) {

@@ -103,7 +103,7 @@ async function executeOnHost(hosts: readonly string[], request: ExecRequest, { i
 /** The saved version goes first, because it is what this machine runs, and needs no cluster. */
 async function installedPlace(units: readonly InstalledUnit[], { io }: Session): Promise<Place> {
   const unit = units[0]!;
-  const { service, baseDir = "/", process: type = WEB } = unit;
+  const { service, baseDir, process: type } = unit;
   const token = io.env["DISTER_TOKEN"] ?? units.map(readCredential).find(Boolean) ?? "";
   const env = {
     ...io.env,

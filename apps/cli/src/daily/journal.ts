@@ -5,7 +5,6 @@ import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
-import { WEB } from "@dister/model";
 import { versionOfIdentifier } from "../run/journal-sinks.ts";
 import type { InstalledUnit } from "../setup/installed-units.ts";
 import { documentOf } from "../ssh/ssh.ts";
@@ -87,7 +86,7 @@ export async function* readJournal(
 /** A program can set any field that does not start with an underscore, and can give it several values, or bytes. */
 function lineOf(entry: Record<string, unknown>, units: readonly InstalledUnit[]): LogLine {
   const unitNamed = (name: unknown) => units.find(({ unit }) => `${unit}.service` === name);
-  const { instance, process = WEB } = unitNamed(entry["_SYSTEMD_UNIT"]) ?? unitNamed(entry["UNIT"]) ?? units[0]!;
+  const { instance, process } = unitNamed(entry["_SYSTEMD_UNIT"]) ?? unitNamed(entry["UNIT"]) ?? units[0]!;
   return {
     time: new Date(Number(entry["__REALTIME_TIMESTAMP"] ?? 0) / 1_000).toISOString(),
     instance,

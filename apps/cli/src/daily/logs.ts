@@ -1,7 +1,6 @@
 // `dister logs`: prints the lines of this machine, or merges those of all hosts. No line passes through the cluster.
 
 import { createInterface } from "node:readline";
-import { WEB } from "@dister/model";
 import { integer, object, optional, parse, text, time, uncutText } from "@dister/model/shape";
 import type { Session } from "../session/session.ts";
 import { isRoot, notInstalled, unitsOf } from "../setup/installed-units.ts";
@@ -29,7 +28,7 @@ export async function showLogs(given: LogQuery, session: Session): Promise<numbe
   const { io } = session;
   const query = { ...given, lines: given.lines ?? (given.since === undefined ? DEFAULT_LINES : undefined) };
   const hosts = await session.hosts();
-  const units = unitsOf(query.service).filter(({ process = WEB }) => query.process?.includes(process) ?? true);
+  const units = unitsOf(query.service).filter(({ process }) => query.process?.includes(process) ?? true);
   if (hosts.length === 0 && units.length === 0) throw notInstalled(query.service, session, query.process);
   if (hosts.length === 0 && !isRoot() && !(await canReadJournal()))
     return await repeatWithSudo("root", session, "Add this user to the group systemd-journal.");

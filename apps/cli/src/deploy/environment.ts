@@ -1,7 +1,7 @@
 // `dister env`: reads and changes the variables of a service.
 
 import type { Client } from "@dister/client";
-import { NO_VERSION, purge, readApplication, type Settings, type Version, versionText } from "@dister/deploy/browser";
+import { NO_VERSION, purge, readApplication, type Version, versionText } from "@dister/deploy/browser";
 import {
   countText,
   disputedLines,
@@ -38,18 +38,16 @@ export async function setVariables(
   request: EnvRequest & {
     readonly variables: Readonly<Record<string, string | undefined>>;
     prune?: boolean;
-    release?: string | undefined;
-    settings?: Settings | undefined;
   },
   session: Session,
 ): Promise<Reply> {
-  const { service, variables, secret, prune, release, settings } = request;
+  const { service, variables, secret, prune } = request;
   if (request.purge)
     warn(
       session.io,
       "--purge erases the variables of all earlier versions, so no rollback or probation can undo this change",
     );
-  const reply = await runChange(client, { service, variables, secret, prune, release, settings }, request, session);
+  const reply = await runChange(client, { service, variables, secret, prune }, request, session);
   if (!request.purge || request.dryRun) return reply;
   // An instance that has not followed does not keep the old values in the cluster.
   if (reply.exitCode && reply.exitCode !== EXIT.notFollowed) {
@@ -67,7 +65,7 @@ export async function setVariables(
   };
 }
 
-/** Sets variables from a file. The release is taken from the file only if the service has none, as when 0.2.0's key is imported. */
+/** Sets variables from a file. The release stays, whatever the file says. */
 export async function importVariables(
   client: Client,
   request: EnvRequest & { readonly file: string; readonly prune?: boolean },
@@ -83,19 +81,16 @@ export async function importVariables(
   }
   const { [RELEASE_VARIABLE]: inFile, ...variables } = all;
   const current = await awaitCurrent(client, request.service, session);
-  if (current.release !== undefined && (inFile ?? current.release) !== current.release) {
+  if (inFile !== undefined && inFile !== current.release) {
     warn(session.io, `${RELEASE_VARIABLE} in the file is ignored; "dister deploy" changes the release`);
   }
   const kept = request.prune ? [] : Object.keys(current.variables).filter((name) => !Object.hasOwn(variables, name));
   if (kept.length > 0) warn(session.io, `${kept.join(", ")}: kept, although not in the file; add --prune to remove`);
-  const release = current.release ? undefined : inFile;
-  // With settings, a release is accepted for a service that the cluster does not know yet.
-  const settings = current === NO_VERSION && release !== undefined ? NO_VERSION.settings : undefined;
   const isExposed = (name: string): boolean =>
     !request.secret?.includes(name) && !isSealed(variables[name]!) && !isSealed(current.variables[name] ?? "");
   const accepted = await offerSealing(client, request, likelySecrets(variables).filter(isExposed), session);
   const secret = [...(request.secret ?? []), ...accepted];
-  return await setVariables(client, { ...request, variables, secret, release, settings }, session);
+  return await setVariables(client, { ...request, variables, secret }, session);
 }
 
 /** Returns the version on which a change builds. An election or an overloaded cluster delays the change, and does not end it. */

@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "@dister/client";
 import { awaitsJob, isOutage, jobText, readApplication, releaseJobOf } from "@dister/deploy/browser";
-import { commandLine, serviceOfProcess, WEB } from "@dister/model";
+import { commandLine, serviceOfProcess } from "@dister/model";
 import type { StartHint } from "@dister/supervisor/reports";
 import { hintLines, outputLines } from "../terminal/hint-lines.ts";
 import { JobLines } from "../terminal/job-lines.ts";
@@ -81,7 +81,7 @@ export async function waitForUnit(
   installation: Installation,
   { client, system, limitMs, report }: WaitParts,
 ): Promise<UnitState> {
-  const { service, process = WEB, instance, port } = installation;
+  const { service, process, instance, port } = installation;
   const unit = unitName(installation);
   const endMs = performance.now() + limitMs;
   const restarts = async (): Promise<number> => Number(await system.unitProperty(unit, "NRestarts"));
@@ -118,7 +118,7 @@ export async function waitForUnit(
 }
 
 async function observe(client: Client, installation: Installation): Promise<Observation> {
-  const { service, process = WEB, instance } = installation;
+  const { service, process, instance } = installation;
   const { instances, headIndex } = await readApplication(client, service);
   const report = instances.find(({ id, type }) => id === instance && type === process)?.report;
   const silent = { problem: "the unit has not reported its processes to the cluster" };

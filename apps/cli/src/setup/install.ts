@@ -11,7 +11,7 @@ import {
   timeLimitsOf,
   type Version,
 } from "@dister/deploy";
-import { commandLine, durationText, isLoopback, serviceOfProcess, WEB } from "@dister/model";
+import { commandLine, durationText, isLoopback, serviceOfProcess } from "@dister/model";
 import { keyFiles, SYSTEM_KEY_FOLDER } from "@dister/secrets";
 import { isDisterError } from "@dister/types";
 import { ownKeys, readKeyLine } from "../secrets/key-line.ts";
@@ -26,9 +26,9 @@ import { lastingPath } from "./lasting-path.ts";
 import { assertUsable, currentFolder } from "./linux-process.ts";
 import { listenFailure, setupError } from "./machine.ts";
 import { fixedAddresses, LOOPBACK, OWN_ADDRESS, type RunRequest } from "./run-request.ts";
-import { assertUnitIsOwn, RunService, type ServiceName, type WholeInstallation } from "./run-service.ts";
+import { assertUnitIsOwn, RunService, type ServiceName } from "./run-service.ts";
 import { chooseToken, noToken, type TokenSources } from "./run-token.ts";
-import { STOP_LIMIT_MS, unitName } from "./run-unit.ts";
+import { type Installation, STOP_LIMIT_MS, unitName } from "./run-unit.ts";
 import { assertKeysSuffice, storeUnitKeys } from "./unit-keys.ts";
 import { chosenOwner, createUserFolder } from "./user-folders.ts";
 
@@ -110,14 +110,14 @@ export async function uninstall(
 ): Promise<Reply> {
   const installed = await RunService.open(name, globals, io);
   const { service, process: named } = name;
-  const units = installed.earlier.filter(({ process = WEB }) => named?.includes(process) ?? true);
+  const units = installed.earlier.filter(({ process }) => named?.includes(process) ?? true);
   const { instance } = units[0] ?? name;
   const data = { service, instance, units: units.map(({ unit }) => `${unit}.service`), changed: units.length > 0 };
   const subject = named?.map((type) => serviceOfProcess(service, type)).join(", ") ?? service;
   if (!data.changed) return { data, text: `${subject} is not installed` };
 
   await installed.remove(units);
-  for (const { process = WEB } of units) {
+  for (const { process } of units) {
     const registered = serviceOfProcess(service, process);
     await installed.cleanUp(
       (client) => client.services.removeInstances({ name: registered, id: instance }),
@@ -209,12 +209,12 @@ async function checkUnits({ earlier, system }: RunService, { request, plan, acco
   for (const type of plan.types) assertUnitIsOwn({ service, name, process: type });
   for (const address of fixedAddresses(request))
     await assertUsable(system, address, unitName({ service, name, process: plan.listener }));
-  const others = earlier.filter(({ process = WEB }) => !plan.types.includes(process));
-  return others.map(({ unit, ...other }): WholeInstallation => {
-    const { command } = other;
-    if (command !== undefined && other.user === account.name) return { ...other, command };
-    const problem = command === undefined ? "was written by an older dister" : `runs as the user ${other.user}`;
-    throw setupError(`${unit}.service ${problem}; nothing was changed. Add its type to --process, or uninstall it`);
+  const others = earlier.filter(({ process }) => !plan.types.includes(process));
+  return others.map(({ unit, ...other }): Installation => {
+    if (other.user === account.name) return other;
+    throw setupError(
+      `${unit}.service runs as the user ${other.user}; nothing was changed. Add its type to --process, or uninstall it`,
+    );
   });
 }
 
@@ -271,7 +271,7 @@ function unitOf(type: string, { request, plan, account, heldHosts }: Checked, io
 async function awaitUnits(
   { system, machine, tokens }: RunService,
   { request: { service, instance }, plan: { settings, baseDir }, account }: Checked,
-  { units, secret }: { readonly units: readonly WholeInstallation[]; readonly secret: string },
+  { units, secret }: { readonly units: readonly Installation[]; readonly secret: string },
 ): Promise<Reply> {
   for (const [type, { stopTimeout = 0, drainTimeout = 0 }] of Object.entries(settings.processes)) {
     if (stopTimeout + drainTimeout < STOP_LIMIT_MS) continue;

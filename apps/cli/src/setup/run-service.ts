@@ -37,8 +37,6 @@ export interface ServiceName {
   readonly instance: string;
 }
 
-export type WholeInstallation = Parameters<typeof runUnitText>[0];
-
 const DRAIN_PATH = `${UNIT_FOLDER}/${DRAIN_UNIT}`;
 const PORT_PATH = `${UNIT_FOLDER}/${PORT_UNIT}`;
 
@@ -99,7 +97,7 @@ export class RunService {
    * Writes the units and their token file if they have changed, and enables the units. Restarts each unit unless it is already
    * running with these files.
    */
-  async start(units: readonly WholeInstallation[], token: UnitToken | undefined): Promise<void> {
+  async start(units: readonly Installation[], token: UnitToken | undefined): Promise<void> {
     const { machine, system } = this;
     const texts = new Map([[DRAIN_PATH, DRAIN_UNIT_TEXT], ...units.flatMap(unitFiles)]);
     if (token === undefined) machine.remove(this.#tokenPath);
@@ -190,7 +188,7 @@ export class RunService {
   async releaseInstances(): Promise<void> {
     const { root, stored } = this.tokens;
     await using client = this.tokens.connect(root ?? stored?.secret ?? "");
-    for (const { service, process = WEB, instance: id } of this.earlier) {
+    for (const { service, process, instance: id } of this.earlier) {
       const name = serviceOfProcess(service, process);
       const release = async (): Promise<void> => {
         const instance = (await client.services.get(name))?.instances.find((one) => one.id === id);
@@ -237,7 +235,7 @@ export function assertUnitIsOwn(name: UnitName): void {
 }
 
 /** Returns the path and the text of each file that a process type needs. */
-function unitFiles(unit: WholeInstallation): [path: string, text: string][] {
+function unitFiles(unit: Installation): [path: string, text: string][] {
   const { heldHosts, port } = unit;
   const paths = unitPaths(unit);
   if (heldHosts === undefined || port === undefined) return [[paths.unit, runUnitText(unit)]];

@@ -8,15 +8,14 @@ import { commandLine, quoted, shellLine } from "./unit.ts";
 
 /**
  * All that a unit is made of. It is also stored in the unit file, in a setting that systemd ignores, for later commands of root.
- * Everything in it was chosen by root, except the name of the process type. A unit of version 0.2 has none of the optional fields
- * but `keypairs` and `token`.
+ * Everything in it was chosen by root, except the name of the process type.
  */
 export interface Installation {
   readonly service: string;
   /** The value of `--name`. */
   readonly name?: string | undefined;
-  /** The process type. Default: `web`. */
-  readonly process?: string;
+  /** The process type. */
+  readonly process: string;
   readonly instance: string;
   readonly user: string;
   readonly urls: readonly string[];
@@ -25,19 +24,20 @@ export interface Installation {
   /** The public id of the service's token, and whether `--install` created that token. Absent if the cluster needs no token. */
   readonly token?: { readonly id: string; readonly isCreated: boolean } | undefined;
   readonly caFile?: string | undefined;
-  readonly baseDir?: string;
+  readonly baseDir: string;
   /** The value of `--state-dir`. */
   readonly stateDir?: string | undefined;
   /** The command line of `dister run`. */
-  readonly command?: readonly string[];
-  readonly environment?: Readonly<Record<string, string>>;
+  readonly command: readonly string[];
+  readonly environment: Readonly<Record<string, string>>;
   /** The port of `--listen`. */
   readonly port?: number | undefined;
   /** The addresses at which a socket unit holds that port. Absent without a socket unit. */
   readonly heldHosts?: readonly string[] | undefined;
 }
 
-export type UnitName = Pick<Installation, "service" | "name" | "process">;
+/** What the name of a unit consists of. The default process type is `web`. */
+export type UnitName = Pick<Installation, "service" | "name"> & { readonly process?: string };
 
 export const UNIT_FOLDER = "/etc/systemd/system";
 /** The oldest supported version of systemd, which is the first with `LoadCredential=`. */
@@ -95,17 +95,19 @@ export function credentialPath(name: UnitName, variable: string): string {
 }
 
 /**
- * Reads what `--install` has recorded in the text of a systemd unit. Returns undefined for a unit that `--install` did not write.
+ * Reads what `--install` has recorded in the text of a systemd unit. Returns undefined for a unit that `--install` did not write,
+ * or whose record lacks the process type, as before 0.3.0.
  */
 export function readInstallation(unit: string): Installation | undefined {
   const json = unit
     .split("\n")
     .find((line) => line.startsWith("X-Dister={"))
     ?.slice("X-Dister=".length);
-  return json === undefined ? undefined : (JSON.parse(json) as Installation);
+  const recorded = JSON.parse(json ?? "{}");
+  return "process" in recorded ? recorded : undefined;
 }
 
-export function runUnitText(installation: Installation & { readonly command: readonly string[] }): string {
+export function runUnitText(installation: Installation): string {
   const { token, caFile, urls, port } = installation;
   const environment = { ...installation.environment, DISTER_URL: urls.join(",") };
   const name = unitName(installation);
@@ -126,7 +128,7 @@ export function runUnitText(installation: Installation & { readonly command: rea
   return `# \`dister run --install\` wrote this file, and replaces it when it is repeated. Add settings with \`systemctl edit ${name}\`.
 
 [Unit]
-Description=${literal(serviceOfProcess(installation.service, installation.process ?? WEB))} (dister run)
+Description=${literal(serviceOfProcess(installation.service, installation.process))} (dister run)
 # This unit starts without waiting for the node. At shutdown, ${DRAIN_UNIT} makes the node wait for this unit.
 After=network-online.target
 Wants=network-online.target ${DRAIN_UNIT}

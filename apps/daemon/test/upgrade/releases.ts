@@ -6,7 +6,7 @@ import { STATE_VERSION } from "@dister/store";
 
 /** The commit of each release. Its formats are frozen, and a cluster must roll from it to the present and back. */
 export const RELEASES = {
-  "0.2.0": "2504bdbceeaa71cb216490afa0a4bdf124b625fd",
+  "0.3.0": "04a54e0a419c620f47df37db74667615312b1072",
 } as const;
 export type Release = keyof typeof RELEASES;
 

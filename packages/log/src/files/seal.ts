@@ -1,8 +1,7 @@
 // The seal records where a log ended when it was closed. Without it, missing bytes at the end look like a batch that a crash
 // interrupted. It is an empty file with the values in its name, so it is never torn (docs/formats/log-file.md, "The seal").
 //
-// A seal is true only until the next write. Its name ends in `.dlog.new`, because release 0.2.0 knows no seals, and removes
-// files with that ending before it writes.
+// A seal is true only until the next write. Its name ends in `.dlog.new`, like that of every file that a start removes.
 import { join } from "node:path";
 import { isDisterError } from "@dister/types";
 import type { LogContext } from "./log-context.ts";

@@ -82,7 +82,7 @@ export class Heartbeat {
 
   /** The problems of the cluster, as the followed server last reported them. */
   get problems(): readonly NodeProblem[] {
-    return this.#following === null ? [] : (this.#last!.problems ?? []);
+    return this.#following === null ? [] : this.#last!.problems;
   }
 
   get hasTokens(): boolean {

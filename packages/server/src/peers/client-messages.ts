@@ -35,6 +35,6 @@ export interface HeartbeatReply {
   readonly confirmedMs: number;
   /** The ids of all members. */
   readonly memberIds: readonly NodeId[];
-  /** Release 0.2.0 does not send them. */
-  readonly problems?: readonly NodeProblem[];
+  /** What is wrong with the cluster. */
+  readonly problems: readonly NodeProblem[];
 }

@@ -10,8 +10,8 @@ export interface FounderState {
   readonly clusterId: ClusterId;
   /** The id of the proposed new cluster that this node has agreed to create; empty if it has accepted no proposal. */
   readonly accepted: ClusterId;
-  /** Why the node has no cluster yet, as text for operators. Release 0.2.0 does not send it. */
-  readonly waitingFor?: string;
+  /** Why the node has no cluster yet, as text for operators. */
+  readonly waitingFor: string;
 }
 
 /** The committed membership as known by a node. */
@@ -19,8 +19,8 @@ export interface MembersView {
   readonly ids: readonly NodeId[];
   /** The log index of the membership; 0 if it is not known to be committed. */
   readonly index: number;
-  /** The members to which the node is connected. Release 0.2.0 does not send them. */
-  readonly connected?: readonly NodeId[];
+  /** The members to which the node is connected. */
+  readonly connected: readonly NodeId[];
 }
 
 /** What the leader reports about its own term, and about how far each member has replicated the log. */
@@ -38,8 +38,8 @@ export const ObserverReportSchema = z.object({
   warning: z.boolean().optional(),
   /** The output of the last run of the check. */
   output: z.string(),
-  /** Whether the instance answered that run, even with a refusal. Nodes of version 0.2.0 do not send this field. */
-  answered: z.boolean().optional(),
+  /** Whether the instance answered that run, even with a refusal. */
+  answered: z.boolean(),
   /** The smoothed latency of the successful runs, in milliseconds; null before the first. */
   latencyMs: z.number().nullable(),
   /** Number of completed checks. */

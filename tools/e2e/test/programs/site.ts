@@ -113,6 +113,12 @@ export class Site {
     await this.execute(["npm", "install", "--no-audit", "--no-fund", "--prefer-offline"]);
   }
 
+  /** Stores the variables and a release, before any instance runs. */
+  async storeRelease(release: string): Promise<void> {
+    await this.change("force");
+    await this.succeed(["deploy", this.#service, release, "--force"]);
+  }
+
   /** Stores a first version if there is none, starts `dister run` with these arguments, and waits until all its processes serve. */
   async run(args: readonly string[]): Promise<void> {
     const { head } = await readApplication(this.#cluster.client, this.#service);

@@ -13,7 +13,7 @@ const BUILD =
 const FRONT = `proxy_set_header Host $http_host; proxy_set_header X-Forwarded-For $proxy_add_x_forwarded_for;
   proxy_cache site; add_header X-Cache $upstream_cache_status;`;
 /** Each instance builds the release itself, and both must make the same ids of actions. */
-const VARIABLES = `RELEASE=first\nNEXT_SERVER_ACTIONS_ENCRYPTION_KEY=${Buffer.alloc(32, 7).toString("base64")}`;
+const VARIABLES = `NEXT_SERVER_ACTIONS_ENCRYPTION_KEY=${Buffer.alloc(32, 7).toString("base64")}`;
 
 async function startSite() {
   const cluster = await startTestCluster(1);
@@ -26,6 +26,7 @@ async function startSite() {
   site.write("source/app/page.css", ".THE_RELEASE { color: green }");
   site.write("source/app/layout.js", "export default ({ children }) => <html><body>{children}</body></html>;");
   site.front = FRONT;
+  await site.storeRelease("first");
   const run = ["--cwd", "releases/$RELEASE", "--fetch", BUILD, "--check", "/up", "--", "npm", "start"];
   return { site, url: await site.serve(run, 2) };
 }

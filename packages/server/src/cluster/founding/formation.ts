@@ -227,7 +227,7 @@ export class Formation {
    */
   async #completeFounding(proposal: FoundingProposal): Promise<void> {
     const states = new Map<NodeId, FounderState>();
-    states.set(this.#self.id, { clusterId: this.#identity.current.clusterId, accepted: proposal.clusterId });
+    states.set(this.#self.id, { ...this.state, accepted: proposal.clusterId });
     for (const member of proposal.membership.members) {
       if (member.id !== this.#self.id && this.#directory.get(member.id) === undefined) {
         await this.#discovery

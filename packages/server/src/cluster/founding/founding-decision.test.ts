@@ -123,7 +123,7 @@ describe("founding states", () => {
   const address = { host: "127.0.0.1", ports: DEFAULT_PORTS };
   const members = [ID.a, ID.b, ID.c].map((id) => ({ id, name: id, role: ROLE.server, voter: true, address }));
   const proposal = { clusterId: OURS, membership: membershipOf(members) };
-  const accepted = (cluster: string): FounderState => ({ clusterId: "", accepted: cluster });
+  const accepted = (cluster: string): FounderState => ({ clusterId: "", accepted: cluster, waitingFor: "" });
   const states = (...each: (FounderState | undefined)[]): Map<string, FounderState> => {
     const found = new Map<string, FounderState>();
     [ID.a, ID.b, ID.c].forEach((id, position) => {
@@ -139,19 +139,29 @@ describe("founding states", () => {
     ["a majority accepted and one has not yet", states(accepted(OURS), accepted(OURS), accepted("")), false],
     ["one accepted elsewhere", states(accepted(OURS), accepted(OURS), accepted(OTHER)), false],
     ["no founder answered", states(), false],
-    ["one is in the cluster, the others are silent", states(accepted(OURS), { clusterId: OURS, accepted: OURS }), true],
-    ["one belongs to another cluster", states(accepted(OURS), { clusterId: OTHER, accepted: "" }), false],
+    [
+      "one is in the cluster, the others are silent",
+      states(accepted(OURS), { clusterId: OURS, accepted: OURS, waitingFor: "" }),
+      true,
+    ],
+    [
+      "one belongs to another cluster",
+      states(accepted(OURS), { clusterId: OTHER, accepted: "", waitingFor: "" }),
+      false,
+    ],
   ])("%s: founded is %s", (_name, found, founded) => {
     expect(isFounded(proposal, found)).toBe(founded);
   });
 
   it("founders that accepted another proposal or are in another cluster are lost", () => {
-    const lost = states(accepted(OTHER), { clusterId: OTHER, accepted: "" }, accepted(OURS));
+    const lost = states(accepted(OTHER), { clusterId: OTHER, accepted: "", waitingFor: "" }, accepted(OURS));
     expect(foundersLost(proposal, lost)).toEqual([ID.a, ID.b]);
   });
 
   it("founders that are silent, undecided, or in this cluster are not lost", () => {
-    expect(foundersLost(proposal, states(undefined, accepted(""), { clusterId: OURS, accepted: OURS }))).toEqual([]);
+    expect(
+      foundersLost(proposal, states(undefined, accepted(""), { clusterId: OURS, accepted: OURS, waitingFor: "" })),
+    ).toEqual([]);
   });
 
   it("two clusters with a common founder cannot both be founded", () => {

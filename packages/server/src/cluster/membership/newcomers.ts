@@ -76,7 +76,7 @@ export class Newcomers {
     const isInDoubt = members.some((one) => !one.voter && formerMember(one, membership, this.#isLive) !== undefined);
     const asked = isInDoubt ? members.filter(({ id }) => id !== self.id && directory.isUp(id)) : [];
     const views = await Promise.all(asked.map(({ id }) => peers.call(id, "members.view", null).catch(() => undefined)));
-    const isConnectedToOthers = (id: NodeId): boolean => views.some((view) => view?.connected?.includes(id));
+    const isConnectedToOthers = (id: NodeId): boolean => views.some((view) => view?.connected.includes(id));
     return {
       isLive: this.#isLive,
       connectedHost: (id) => directory.connectedHost(id),

@@ -47,7 +47,7 @@ export class ClientNodes {
     { waits }: PeerRequest<"client.heartbeat">,
     { id, name, ip, version }: ConnectedClient,
     closed: AbortSignal,
-  ): Promise<Omit<HeartbeatReply, "memberIds">> {
+  ): Promise<Omit<HeartbeatReply, "memberIds" | "problems">> {
     const { state, member, clock } = this.#parts;
     const seenMs = clock.nowMs();
     this.#leader();

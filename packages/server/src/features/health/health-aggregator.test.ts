@@ -248,9 +248,6 @@ describe("HealthAggregator with a critical instance", () => {
     ["it answers all of them", [true, true, true], reachable("1")],
     ["it answers two", [true, true, false], reachable("1")],
     ["it answers one", [true, false, false], dead("1")],
-    ["it answers the only one that is newer than 0.2.0", [true, undefined, undefined], reachable("1")],
-    ["it does not answer the only one that is newer than 0.2.0", [false, undefined, undefined], dead("1")],
-    ["all have version 0.2.0", [undefined, undefined, undefined], reachable("1")],
   ])(
     "a majority of the observers decides whether a critical instance is reachable: %s",
     async (_what, answers, written) => {

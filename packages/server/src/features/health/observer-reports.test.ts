@@ -10,7 +10,7 @@ function known(definedIndex = 5): KnownInstance {
   return { key: "web/a", service: "web", checks: [], instance: instance!, changedMs: 0 };
 }
 function vote(status: Status | null, more: Partial<ObserverReport> = {}): ObserverReport {
-  return { key: "web/a", definedIndex: 5, status, output: "", latencyMs: null, checks: 1, ...more };
+  return { key: "web/a", definedIndex: 5, status, output: "", answered: false, latencyMs: null, checks: 1, ...more };
 }
 function reportsOf(...votes: (Status | null)[]): ObserverReports {
   const reports = new ObserverReports();

@@ -56,15 +56,10 @@ export function majorityStatus(votes: readonly NamedReport[], observerCount: num
 
 /**
  * Whether a failing instance has answered most of its observers, so that the network is not the cause.
- *
- * Observers of version 0.2.0 do not say this, and are left out. If there are no others, the failure counts as an answer. Such a
- * check usually runs on the instance's own machine, where no network is in the way.
  * @param failures - the reports of the observers for which the check fails.
  */
 export function hasAnswered(failures: readonly NamedReport[], observerCount: number): boolean {
-  const olderCount = failures.filter(([, { answered }]) => answered === undefined).length;
-  const answerCount = failures.filter(([, { answered }]) => answered === true).length;
-  return olderCount === failures.length || 2 * answerCount > observerCount - olderCount;
+  return 2 * failures.filter(([, { answered }]) => answered).length > observerCount;
 }
 
 /** Average latency of all observers in milliseconds; undefined without measurements. */

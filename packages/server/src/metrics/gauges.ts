@@ -184,7 +184,7 @@ export function hostGauges(registry: Registry, source: MetricsSource): void {
     source.stateBytes(),
   );
   gauge(registry, "dister_peers_up", "Other members that are connected.", () => source.peersUp());
-  gauge(registry, "dister_process_resident_bytes", "Resident memory of the process.", () => process.memoryUsage.rss());
+  gauge(registry, "dister_process_resident_bytes", "Resident memory of the process.", residentBytes);
   const { host } = source;
   if (host === undefined) return;
   gauge(registry, "dister_peer_connections", "Open connections to and from other nodes.", () => host.connections());
@@ -212,4 +212,13 @@ export function hostGauges(registry: Registry, source: MetricsSource): void {
   ofMs("dister_certificate_expiry_timestamp_seconds", "When the certificate expires; 0 without one.", () =>
     host.certificateEndMs?.(),
   );
+}
+
+/** On Linux, Node.js opens a file in `/proc` for this. If that fails, the value is NaN, and all other metrics are still served. */
+function residentBytes(): number {
+  try {
+    return process.memoryUsage.rss();
+  } catch {
+    return Number.NaN;
+  }
 }

@@ -1,10 +1,11 @@
 // Takes the place of the module with which better-sqlite3 finds its native addon, in the bundle of `disterd`.
 
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
 
 const PATH_KEY = "dister.sqliteAddon";
+const LOADED_LIBRARIES = "/proc/self/maps";
 
 let addon: object | undefined;
 
@@ -24,7 +25,7 @@ export function getBinding(): object {
 
 /** The folder `sqlite` beside the bundle contains an addon for each platform. */
 function addonPath(): string {
-  const isMusl = process.platform === "linux" && readFileSync("/proc/self/maps", "latin1").includes("/ld-musl-");
+  const isMusl = existsSync(LOADED_LIBRARIES) && readFileSync(LOADED_LIBRARIES, "latin1").includes("/ld-musl-");
   const file = `${isMusl ? "linuxmusl" : process.platform}-${process.arch}.node`;
   return fileURLToPath(new URL(`sqlite/${file}`, import.meta.url));
 }

@@ -1,4 +1,4 @@
-// The arrows of ARCHITECTURE.md. Siblings never import siblings; only `server` joins them, only the daemon picks parts.
+// The imports that ARCHITECTURE.md allows. Siblings never import siblings; only `server` joins them, only the daemon picks parts.
 const MAY = {
   types: [],
   model: ["types"],

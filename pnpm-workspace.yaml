@@ -18,6 +18,7 @@ catalog:
   pg: ^8.23.1
   tsup: ^9.0.0
   typescript: npm:@typescript/typescript6@6.0.2
+  typescript-native: npm:typescript@7.0.2
   vitest: ^5.1.1
   ws: ^8.23.4
   yaml: ^2.9.1

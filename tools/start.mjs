@@ -1,8 +1,9 @@
 // Runs a cluster of three nodes on this machine: `npm start`. With `--demo`: `npm run demo`.
 import { install, run, toolEnvironment } from "./toolchain.mjs";
 
-/** The packages that the cluster and the demo run. They are bundled from the sources of the others. */
-const BUILT = ["dister", "@dister/daemon", "@dister/client"];
+const isDemo = process.argv[2] === "--demo";
+/** The cluster needs only the programs. The demo also imports the daemon. */
+const BUILT = isDemo ? ["dister", "@dister/daemon"] : ["dister"];
 
 /** Runs one step after the other, until one fails. */
 async function start() {
@@ -11,10 +12,10 @@ async function start() {
   const env = toolEnvironment();
   const installed = await installing;
   if (installed !== 0) return installed;
-  console.log("building the programs, the client, and the console");
+  console.log("building the programs and the console");
   const built = await run("pnpm", ["--silent", "build", ...BUILT.map((name) => `--filter=${name}`)], env);
   if (built !== 0) return built;
-  if (process.argv[2] === "--demo") return run("node", ["examples/demo/demo.mjs"], env);
+  if (isDemo) return run("node", ["examples/demo/demo.mjs"], env);
   // Nothing stands between the terminal and the cluster, so that Ctrl-C is its own to answer.
   return run("node", ["apps/cli/bin/dister.js", "up", ...process.argv.slice(2)], env);
 }

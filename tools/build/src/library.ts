@@ -1,8 +1,8 @@
 import type { Options } from "tsup";
 
 /**
- * How every library is built: one ESM file for each entry, and a map to the sources, which are published too. Types are added
- * for a release; here the packages read each other's sources.
+ * How every library is built: one ESM file for each entry, and a map to the sources, which are published too. `declarations.ts`
+ * adds the types.
  */
 export function library(...entry: string[]): Options {
   return {

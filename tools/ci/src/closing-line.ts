@@ -1,4 +1,4 @@
-import type { Reporter, TestModule } from "vitest/node";
+import type { Reporter, TestCase, TestModule, Vitest } from "vitest/node";
 
 /**
  * Prints the plain count `N passed, N failed`, with `, N skipped` where there are any, as the very last line of a test run.
@@ -6,12 +6,23 @@ import type { Reporter, TestModule } from "vitest/node";
  * as one failure, and every error that belongs to no file as one failure.
  */
 export default class ClosingLine implements Reporter {
+  #tagsFilter = "";
+
+  onInit({ config }: Vitest): void {
+    this.#tagsFilter = String(config.tagsFilter);
+  }
+
+  /** Vitest reports the tests that the filter for the tag `slow` leaves out as skipped, which would hide those that this machine cannot run. */
+  #isSelected({ tags }: TestCase): boolean {
+    return this.#tagsFilter !== (tags.includes("slow") ? "not slow" : "slow");
+  }
+
   onTestRunEnd(modules: readonly TestModule[], errors: readonly unknown[]): void {
     const count = { passed: 0, failed: errors.length, skipped: 0, pending: 0 };
     for (const module of modules) {
       let here = 0;
       for (const test of module.children.allTests()) {
-        count[test.result().state]++;
+        if (this.#isSelected(test)) count[test.result().state]++;
         here++;
       }
       if (!module.ok() && (here === 0 || module.errors().length > 0)) count.failed++;

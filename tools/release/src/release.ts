@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { run } from "./run.ts";
-import { addTypes, publish, ROOT, stage } from "./staged.ts";
+import { publish, ROOT, stage } from "./staged.ts";
 
 const { repository } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
 
@@ -23,13 +23,16 @@ async function release(isDryRun: boolean): Promise<number> {
   const found = isDryRun ? [] : await problems();
   for (const problem of found) console.error(problem);
   if (found.length > 0) return 1;
-  for (const args of [["build"], ["exec", "vitest", "run", "--mode=e2e", "--project=release"]]) {
+  for (const args of [
+    ["test:e2e", "tools/release"],
+    ["test:deep", "registry.deep", "application.deep", "guide.deep"],
+  ]) {
     const { status } = spawnSync("pnpm", args, { cwd: ROOT, stdio: "inherit", shell: process.platform === "win32" });
     if (status !== 0) return 1;
   }
   if (isDryRun) return 0;
   const folder = mkdtempSync(join(tmpdir(), "dister-release-"));
-  await addTypes(await stage(folder, repository));
+  await stage(folder, repository);
   // `pnpm --recursive` does not pass the flag --provenance on.
   console.log(await publish(folder, { npm_config_provenance: "true" }));
   rmSync(folder, { recursive: true });

@@ -2,7 +2,6 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, write
 import { basename, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { run } from "./run.ts";
-import { standaloneTypes } from "./standalone-types.ts";
 
 /** Root of the repository. */
 export const ROOT: string = fileURLToPath(new URL("../../..", import.meta.url));
@@ -13,25 +12,9 @@ export interface Staged {
   readonly folder: string;
   /** Versions of Node.js that it runs on. */
   readonly node: string;
-  /** Its folder in this repository. */
-  readonly source: string;
-  readonly entries: readonly Entry[];
+  /** What a user can import, such as `@dister/types/system`. */
+  readonly entries: readonly string[];
 }
-
-interface Entry {
-  /** What a user imports, such as `@dister/types/system`. */
-  readonly specifier: string;
-  readonly source: string;
-  /** Its declaration files: one for ESM, and one for CommonJS if the entry has that format. */
-  readonly typeFiles: readonly string[];
-  /**
-   * Its types are one file that needs no zod. That is so for the entries that applications use, which are the only ones with
-   * CommonJS, and for the main entry of `@dister/types`, which all other packages import.
-   */
-  readonly isStandalone: boolean;
-}
-
-type Exports = Record<string, string | { "@dister/source": string; types: string; require?: { types: string } }>;
 
 /** These packages contain all their dependencies in their bundles. */
 const BUNDLED = ["dister", "@dister/client"];
@@ -39,7 +22,7 @@ const BUNDLED = ["dister", "@dister/client"];
 const DAEMON = "@dister/daemon";
 
 /**
- * Puts all public packages, as they are built, side by side into an empty folder, as a workspace to publish. They have no types yet.
+ * Puts all public packages, as they are built, side by side into an empty folder, as a workspace to publish.
  * @param repository - the web address of the repository, for manifests and for the links of the READMEs.
  */
 export async function stage(into: string, repository: string): Promise<Staged[]> {
@@ -72,59 +55,14 @@ export async function stage(into: string, repository: string): Promise<Staged[]>
     writeFileSync(join(folder, "package.json"), JSON.stringify({ ...manifest, ...common }, undefined, 2));
     const readme = readFileSync(join(folder, "README.md"), "utf8");
     writeFileSync(join(folder, "README.md"), withAbsoluteLinks(readme, `${repository}/blob/main/${source}/`));
-    return { name, folder, node: manifest.engines.node, source: path, entries: entriesOf(name, manifest.exports) };
+    return { name, folder, node: manifest.engines.node, entries: entriesOf(name, manifest.exports) };
   });
   return Promise.all(staged);
 }
 
-function entriesOf(name: string, exports: Exports): Entry[] {
-  return Object.entries(exports).flatMap(([path, target]) => {
-    if (typeof target === "string") return [];
-    const specifier = name + path.slice(1);
-    return {
-      specifier,
-      source: target["@dister/source"],
-      typeFiles: target.require === undefined ? [target.types] : [target.types, target.require.types],
-      isStandalone: target.require !== undefined || specifier === "@dister/types",
-    };
-  });
-}
-
-/**
- * Adds the types of all entries. The compiler writes a declaration file for each source file, and these files are
- * published as they are. A standalone entry gets a single file instead.
- */
-export async function addTypes(packages: readonly Staged[]): Promise<void> {
-  // The folder is inside the repository, so that TypeScript and the types of Node.js are found from there.
-  const dist = join(ROOT, "tools/release/dist");
-  mkdirSync(dist, { recursive: true });
-  const declarations = mkdtempSync(join(dist, "types-"));
-  try {
-    const libraries = packages.filter(({ entries }) => entries.length > 0);
-    for (const one of libraries) await writeDeclarations(one, declarations);
-    await Promise.all(libraries.map((one) => copyTypes(one, declarations)));
-  } finally {
-    rmSync(declarations, { recursive: true });
-  }
-}
-
-/** Compiles one package at a time: otherwise the compiler may name a type by any package that exports it again. */
-async function writeDeclarations({ source, entries }: Staged, declarations: string): Promise<void> {
-  const config = join(declarations, "tsconfig.json");
-  const compilerOptions = { noEmit: false, emitDeclarationOnly: true, noCheck: true, rootDir: ROOT, outDir: "." };
-  const files = entries.map((entry) => join(source, entry.source));
-  writeFileSync(config, JSON.stringify({ extends: join(ROOT, "tsconfig.base.json"), compilerOptions, files }));
-  await run(join(ROOT, "node_modules/.bin/tsc"), ["--project", config], ROOT);
-}
-
-async function copyTypes({ folder, source, entries }: Staged, declarations: string): Promise<void> {
-  const from = join(declarations, relative(ROOT, source));
-  const standalone = entries.filter(({ isStandalone }) => isStandalone);
-  if (standalone.length < entries.length) cpSync(join(from, "src"), join(folder, "dist"), { recursive: true });
-  for (const entry of standalone) {
-    const text = await standaloneTypes(join(from, entry.source.replace(/\.ts$/, ".d.ts")), declarations);
-    for (const file of entry.typeFiles) writeFileSync(join(folder, file), text);
-  }
+/** An export without conditions is a plain file, such as `package.json`. */
+function entriesOf(name: string, exports: Record<string, unknown>): string[] {
+  return Object.entries(exports).flatMap(([path, target]) => (typeof target === "string" ? [] : name + path.slice(1)));
 }
 
 /** Writes a tarball of each package into a folder, and returns their paths. */

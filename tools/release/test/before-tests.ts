@@ -1,10 +1,10 @@
-// Stages and packs all packages once for all tests that install them, because that takes most of a minute.
+// Stages and packs all packages once for all tests that install them.
 
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { TestProject } from "vitest/node";
-import { addTypes, pack, type Staged, stage } from "../src/staged.ts";
+import { pack, type Staged, stage } from "../src/staged.ts";
 
 /** The packages as they are published. Tests must not change these files. */
 interface Released {
@@ -23,15 +23,17 @@ declare module "vitest" {
   }
 }
 
-/** Vitest calls this before the end-to-end and deep tests of this package, and calls the returned function after them. */
-export default async function beforeTests(project: TestProject): Promise<() => void> {
+/** Vitest calls this once before a run, and calls the returned function after the run. */
+export default async function beforeTests(project: TestProject): Promise<(() => void) | undefined> {
+  const installsPackages = (path: string) =>
+    path.includes("/tools/release/test/") && /\.(e2e|deep)\.test\.ts$/.test(path);
+  if (!project.vitest.state.getPaths().some(installsPackages)) return undefined;
   const repository = "https://example.invalid/dister";
   const work = mkdtempSync(join(tmpdir(), "dister-released-"));
   const workspace = join(work, "workspace");
   const tarballFolder = join(work, "tarballs");
   for (const folder of [workspace, tarballFolder]) mkdirSync(folder);
   const packages = await stage(workspace, repository);
-  await addTypes(packages);
   const tarballs = await pack(packages, tarballFolder);
   project.provide("released", { repository, workspace, packages, tarballFolder, tarballs });
   return () => rmSync(work, { recursive: true, force: true });

@@ -21,6 +21,7 @@ const foldersWithTests = globSync("{packages,apps,tools}/*/package.json", { cwd:
 // `tools/pnpm.mjs` brings the right Node.js and pnpm, and installs the dependencies, so the script needs only npm.
 it.each(foldersWithTests)("npm test in %s runs the tests of that package through the toolchain", (folder) => {
   const manifest = JSON.parse(readFileSync(join(ROOT, folder, "package.json"), "utf8"));
-  const expected = `node ../../tools/pnpm.mjs --dir ../.. --silent run check --project ${basename(folder)}`;
+  const project = basename(folder) === "console" ? "unit:console" : "unit";
+  const expected = `node ../../tools/pnpm.mjs exec vitest run --root ../.. --project ${project}`;
   expect(manifest.scripts?.test).toBe(expected);
 });

@@ -1,9 +1,11 @@
 import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename, join, resolve } from "node:path";
 import ts from "typescript";
-import { run } from "./run.ts";
+import { ROOT } from "./programs.ts";
+import { runTool } from "./run-tool.ts";
 
-const ROOT = join(import.meta.dirname, "../../..");
+/** The packages whose types a standalone file contains, instead of importing them. */
+export const INLINED_PACKAGES = ["types", "testing", "model", "balance"];
 
 /** What TypeScript lacks before 5.4, or without the library `esnext.disposable`, with which the global part merges. */
 const POLYFILLS = `type NoInfer<T> = [T][T extends unknown ? 0 : never];
@@ -20,22 +22,21 @@ const SPELLED =
 /**
  * Returns the declarations of an entry as one file that imports neither zod nor `@dister/types`. Types that are inferred from
  * schemas are spelled out, so that users need no zod, and no TypeScript that is new enough for it.
- * @param entry - a declaration file in `declarations`, the folder with the declarations of all packages.
+ * @param entry - a declaration file in `declarations`, which also has the declarations of the inlined packages.
  */
-export async function standaloneTypes(entry: string, declarations: string): Promise<string> {
+export function standaloneTypes(entry: string, declarations: string): string {
   const folder = mkdtempSync(join(declarations, "bundle-"));
-  const paths = {
-    "@dister/types/*": ["./packages/types/src/*/index.d.ts"],
-    "@dister/types": ["./packages/types/src/index.d.ts"],
-    "@dister/testing/*": ["./packages/testing/src/*/index.d.ts"],
-    "@dister/model": ["./packages/model/src/index.d.ts"],
-    "@dister/balance": ["./packages/balance/src/index.d.ts"],
-  };
+  const paths = Object.fromEntries(
+    INLINED_PACKAGES.flatMap((name) => [
+      [`@dister/${name}`, [`./packages/${name}/src/index.d.ts`]],
+      [`@dister/${name}/*`, [`./packages/${name}/src/*/index.d.ts`]],
+    ]),
+  );
   // tsup bundles the `paths` of the configuration, and leaves all other packages as imports.
   const config = join(declarations, `${basename(folder)}.json`);
   writeFileSync(config, JSON.stringify({ compilerOptions: { module: "NodeNext", paths } }));
   const args = [`--entry.bundle=${entry}`, "--no-config", "--format=esm", "--dts-only", `--out-dir=${folder}`];
-  await run(join(ROOT, "tools/release/node_modules/.bin/tsup"), [...args, `--tsconfig=${config}`], declarations);
+  runTool("tsup", [...args, `--tsconfig=${config}`], declarations);
   return withoutZod(readFileSync(join(folder, "bundle.d.mts"), "utf8"));
 }
 
@@ -131,7 +132,7 @@ function spell(declarations: string, types: readonly string[]): string[] {
   const text = [declarations, SPELLED, ...types.map((type, at) => `type Spelled${at} = Spelled<${type}>;`)].join("\n");
   const options = { strict: true, exactOptionalPropertyTypes: true, module: ts.ModuleKind.NodeNext, types: [] };
   const host = ts.createCompilerHost(options);
-  host.readFile = (file) => (file === path ? text : ts.sys.readFile(file));
+  host.readFile = (file) => (resolve(file) === path ? text : ts.sys.readFile(file));
   const program = ts.createProgram([path], options, host);
   const checker = program.getTypeChecker();
   const file = program.getSourceFile(path)!;

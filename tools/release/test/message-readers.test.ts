@@ -77,7 +77,7 @@ it.each([
   expect(readingLines("sample.ts", code)).toEqual([1]);
 });
 
-it("no logic reads the text of a message, apart from the listed exceptions", () => {
+it("no logic reads the text of a message, apart from the listed exceptions", { tags: "slow" }, () => {
   const exclude = ["**/*.test.ts", "packages/testing/**"];
   const paths = globSync("{packages,apps}/*/src/**/*.{ts,tsx}", { cwd: ROOT, exclude });
   const wrong = paths.flatMap((path) => {

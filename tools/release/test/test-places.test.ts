@@ -19,3 +19,12 @@ it("no test in the folder test has the name of a module that it imports", () => 
   };
   expect(testsIn("test").filter(importsItsNamesake)).toEqual([]);
 });
+
+it("the deep tier repeats every end-to-end test that takes a sample", () => {
+  const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");
+  const sampling = testsIn("test").filter(
+    (test) => test.endsWith(".e2e.test.ts") && /sample(Of|Size)\(/.test(read(test)),
+  );
+  const names = sampling.map((test) => basename(test, ".e2e.test.ts")).sort();
+  expect(read("vitest.config.ts")).toContain(`SAMPLED = "**/{${names.join()}}.e2e.test.ts"`);
+});

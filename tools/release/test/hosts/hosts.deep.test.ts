@@ -1,58 +1,182 @@
-// Runs the recipe for Next.js of docs/guides/frameworks.md with the packed client. The other hosts are in hosts.e2e.test.ts.
+// Runs the recipes of docs/guides/frameworks.md with the packed client. Those for Next.js are in next.deep.test.ts.
 
-import { once } from "node:events";
-import { writeFileSync } from "node:fs";
-import { type AddressInfo, connect, createServer } from "node:net";
+import { createRequire } from "node:module";
 import { join } from "node:path";
-import { pipeline } from "node:stream";
 import { promisify } from "node:util";
-import { describe, expect, it } from "vitest";
-import { installProject, RECIPES } from "./project.ts";
-import { Shop } from "./shop.ts";
-import { runSteps, sigterm } from "./steps.ts";
+import { type Child, until } from "@dister/testing/system";
+import { transformSync } from "esbuild";
+import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
+import { startTestNode } from "../../../../apps/daemon/src/testing/index.ts";
+import { installed, startServer } from "../../../../packages/health/test/real/process.ts";
+import { LOGIN, postgres } from "../../../../packages/health/test/real/recipes.ts";
+import { installProject, RECIPES, writeRecipes } from "./project.ts";
+import type { Shop } from "./shop.ts";
+import { type Host, runSteps, sigterm } from "./steps.ts";
 
-const project = await installProject(["next@16.5.3", "react@19.3.1", "react-dom@19.3.1"]);
+const BUN = `@oven/bun-${process.platform}-${process.arch === "arm64" ? "aarch64" : process.arch}`;
+const project = await installProject([
+  ...["@nestjs/core@12.6.3", "@nestjs/common@12.6.3", "@nestjs/platform-express@12.6.3"],
+  ...["pm2@7.0.4", `${BUN}@1.5.0`, "axios@1.23.0", "got@16.3.2"],
+  ...["@grpc/grpc-js@1.14.7", "@grpc/proto-loader@0.8.1", "pg@8.23.1"],
+]);
 
-/** By default, `next build` and `next dev` ask the npm registry for security updates. */
-const CONFIG = { "next.config.mjs": "export default { experimental: { agentUpgrade: false } };" };
-/** Keeps any other version check of `next dev` on this machine. */
-const NO_VERSION_CHECK = `
-  const original = fetch;
-  globalThis.fetch = (url, options) =>
-    String(url).startsWith("https:") ? Promise.reject(new Error("offline")) : original(url, options);`;
+const databases = installed(postgres) ? await Promise.all([startServer(postgres), startServer(postgres)]) : [];
+afterAll(() => Promise.all(databases.map((database) => database.end())));
+vi.stubEnv("PGHOST", "127.0.0.1").stubEnv("PGPORT", databases[0]?.port.toString());
+vi.stubEnv("PGUSER", LOGIN.user).stubEnv("PGPASSWORD", LOGIN.pass).stubEnv("PGDATABASE", LOGIN.database);
 
-describe.each(["webpack", "turbopack"])("Next.js with %s", (bundler) => {
-  it("starts, calls, avoids a dead and a hanging instance, and stops under load", async (test) => {
-    const build = ["next", "build", `--${bundler}`];
-    const command = ["next", "start", "--hostname", "127.0.0.1"];
-    // The listener of Next.js ends the process with this status.
-    await runSteps(project, { name: "Next.js", files: CONFIG, build, command, stop: sigterm({ code: 143 }) }, test);
+const CLOSED = { code: 0, stdout: expect.stringContaining("shop has closed") };
+const DECORATORS = { loader: "ts", tsconfigRaw: { compilerOptions: { experimentalDecorators: true } } } as const;
+
+const HOSTS: readonly Host[] = [
+  {
+    name: "PM2 in cluster mode",
+    command: ["pm2", "start", "ecosystem.config.cjs", "--no-daemon"],
+    processCount: 2,
+    stop: stopWorkers,
+  },
+  {
+    name: "NestJS",
+    files: { "main.mjs": transformSync(RECIPES["main.ts"]!, DECORATORS).code },
+    command: [process.execPath, "main.mjs"],
+    isSkipped: databases.length === 0,
+    // After its hooks, NestJS sends the signal to its own process again.
+    stop: sigterm({ ...CLOSED, code: null, signal: "SIGTERM" }),
+  },
+  { name: "Bun", command: [join(project, "node_modules", BUN, "bin/bun"), "bun.mjs"], stop: sigterm(CLOSED) },
+  httpClient("axios with fetch", "orders-axios-fetch.mjs"),
+  httpClient("axios with an agent", "orders-axios.mjs"),
+  httpClient("got", "orders-got.mjs"),
+  httpClient("node:http", "orders-http.mjs"),
+];
+
+function httpClient(name: string, recipe: string): Host {
+  const files = { "orders.mjs": RECIPES[recipe]! };
+  return { name, files, command: [process.execPath, "server.mjs"], stop: sigterm(CLOSED) };
+}
+
+/** Until the last worker stops, the service has no instances but the workers. PM2 itself stops a worker with SIGINT. */
+async function stopWorkers(shop: Shop, pm2: Child): Promise<void> {
+  const change = (args: readonly string[], expected: { kept: number; added: number }) =>
+    shop.underLoad(async () => {
+      const before = await shop.ids();
+      await shop.execute(["pm2", ...args]);
+      const counts = async () => {
+        const now = await shop.ids();
+        const kept = now.filter((id) => before.includes(id)).length;
+        return kept === expected.kept && now.length === kept + expected.added;
+      };
+      await until(counts, `the instances after pm2 ${args.join(" ")}`);
+    });
+  await change(["reload", "shop"], { kept: 0, added: 2 });
+  await change(["sendSignal", "SIGTERM", "1"], { kept: 1, added: 1 });
+  await change(["stop", "0"], { kept: 1, added: 0 });
+  await shop.addBackend("shop");
+  await change(["stop", "shop"], { kept: 0, added: 0 });
+  await pm2.prints(/(shop has closed.*?){5}/s);
+  expect(pm2.output).not.toContain("SIGKILL");
+}
+
+vi.setConfig({ maxConcurrency: 3 });
+it.concurrent.for(HOSTS)(
+  "$name starts, calls, avoids a dead and a hanging instance, and stops under load",
+  (host, test) => runSteps(project, host, test),
+);
+
+/** Two servers, and a recipe that calls them. Calls to the first server do not end before `release`. */
+interface Followed {
+  readonly ports: readonly number[];
+  /** Returns the port of the server that has answered. */
+  call(): Promise<number>;
+  hasBlockedCall(): boolean | Promise<boolean>;
+  release(): unknown;
+}
+
+describe("a connection that follows a service", async () => {
+  /** More than the ten connections of a pool, so that some calls wait in its queue. */
+  const CALL_COUNT = 15;
+  const folder = writeRecipes(project);
+  const library = createRequire(join(project, "package.json"));
+  const node = await startTestNode();
+  vi.stubEnv("DISTER_URL", node.url);
+  const { dister } = await import(join(folder, "dister.mjs"));
+  afterAll(async () => {
+    await dister.close();
+    await node.stop();
   });
 
-  it("keeps one connection across edits in next dev", async (test) => {
-    const shop = await Shop.create(test, project, { ...CONFIG, "offline.cjs": NO_VERSION_CHECK });
-    await shop.addBackend("orders");
-    const proxy = createServer((socket) => {
-      pipeline(socket, connect(Number(new URL(shop.node.url).port), "127.0.0.1"), socket, () => {});
-    });
-    await once(proxy.listen(0, "127.0.0.1"), "listening");
-    test.onTestFinished(() => void proxy.close());
-    shop.start(["next", "dev", `--${bundler}`, "--hostname", "127.0.0.1"], {
-      DISTER_URL: `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`,
-      NODE_ENV: "development",
-      NODE_OPTIONS: "--require=./offline.cjs",
-    });
-    await expect.poll(() => shop.call("GET")).toBe("GET");
+  async function expectMove(name: string, followed: Followed): Promise<void> {
+    const { services } = node.client;
+    const [first, second] = followed.ports;
+    const calls = () => Promise.all(Array.from({ length: CALL_COUNT }, () => followed.call()));
+    // The recipe uses the same client, so its balancer changes at the same moment.
+    using balancer = await dister.balancer(name);
+    const usesOnly = (id: string) => until(() => balancer.instances.length === 1 && balancer.instances[0].id === id);
+    const add = (id: string, port: number) =>
+      node.client.register(name, { port }, { id, host: "127.0.0.1", tags: ["primary"] });
+    await add("first", first!);
+    await usesOnly("first");
+    const running = calls();
+    await until(() => followed.hasBlockedCall());
 
-    const route = `
-      import { edit } from "../dister.mjs";
-      export const PUT = async () => new Response(await callOrders("PUT", edit));`;
-    for (const edit of ["1", "2", "3"]) {
-      writeFileSync(join(shop.folder, "dister.mjs"), `${RECIPES["dister.mjs"]}export const edit = "${edit}";`);
-      writeFileSync(join(shop.folder, "app/route.js"), RECIPES["app/route.js"] + route);
-      await expect.poll(() => shop.call("PUT")).toBe(`PUT${edit}`);
-    }
-    await expect.poll(() => promisify(proxy.getConnections.bind(proxy))()).toBe(1);
-    expect(await shop.ids()).toHaveLength(1);
+    await add("second", second!);
+    const drain = (waitMs: number) =>
+      services.setMode({ name, id: "first", mode: "draining" }, { waitMs, minWaitMs: 0 });
+    expect((await drain(1_000)).propagation?.pending, "the callers that the drain waits for").toHaveLength(1);
+    await usesOnly("second");
+    expect(new Set(await calls())).toEqual(new Set([second]));
+
+    await followed.release();
+    expect(new Set(await running)).toEqual(new Set([first]));
+    expect((await drain(60_000)).propagation?.pending).toEqual([]);
+    expect(new Set(await calls())).toEqual(new Set([second]));
+  }
+
+  it("moves gRPC calls to another instance, and makes the drain wait for running calls", async () => {
+    const { Server, ServerCredentials } = library("@grpc/grpc-js");
+    const { Stock, find } = await import(join(folder, "stock.mjs"));
+    const blocked: (() => void)[] = [];
+    const serve = async (schedule: (answer: () => void) => unknown): Promise<number> => {
+      const server = new Server();
+      onTestFinished(() => server.forceShutdown());
+      server.addService(Stock.service, {
+        find: (_: unknown, reply: (error: null, place: object) => void) => schedule(() => reply(null, { shelf: port })),
+      });
+      const port: number = await promisify(server.bindAsync).call(
+        server,
+        "127.0.0.1:0",
+        ServerCredentials.createInsecure(),
+      );
+      return port;
+    };
+    await expectMove("stock", {
+      ports: [await serve((answer) => blocked.push(answer)), await serve((answer) => answer())],
+      call: async () => (await find("tea")).shelf,
+      hasBlockedCall: () => blocked.length === CALL_COUNT,
+      release: () => blocked.map((answer) => answer()),
+    });
   });
+
+  it.skipIf(databases.length === 0)(
+    "moves a pool of pg, and closes the old pool after its queued queries",
+    async () => {
+      const { query, withPool } = await import(join(folder, "database.mjs"));
+      const blocker = new (library("pg").Client)();
+      await blocker.connect();
+      onTestFinished(() => blocker.end());
+      await blocker.query("select pg_advisory_lock(1)");
+      const pools = new Set<{ ended: boolean; end(): Promise<void> }>();
+      await expectMove("db", {
+        ports: databases.map(({ port }) => port),
+        call: async () => {
+          await withPool(async (pool: never) => pools.add(pool));
+          return (await query("select inet_server_port() as port, pg_advisory_xact_lock_shared(1)")).rows[0].port;
+        },
+        hasBlockedCall: async () => (await blocker.query("select from pg_locks where not granted")).rowCount > 0,
+        release: () => blocker.query("select pg_advisory_unlock(1)"),
+      });
+      expect([...pools].map(({ ended }) => ended)).toEqual([true, false]);
+      await [...pools][1]!.end();
+    },
+  );
 });

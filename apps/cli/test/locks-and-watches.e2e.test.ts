@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { connect } from "@dister/client";
 import { startTestNode } from "@dister/daemon/testing";
-import { eventually } from "@dister/testing/system";
+import { eventually, isRunning } from "@dister/testing/system";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { run } from "../src/index.ts";
 import { Capture } from "./capture.ts";
@@ -51,14 +51,6 @@ function start(...argv: string[]): Started {
   onTestFinished(() => void child.kill("SIGKILL"));
   return { child, output, ended: once(child, "close").then(([code, signal]) => (code ?? signal) as number | string) };
 }
-
-const isRunning = (pid: number): boolean => {
-  try {
-    return process.kill(pid, 0);
-  } catch {
-    return false;
-  }
-};
 
 test("elect runs the command of a candidate, and prints the leader meanwhile", async () => {
   const candidate = start("elect", "boss", "--value", "first", "--", "sh", "-c", "echo elected; exec sleep 60");

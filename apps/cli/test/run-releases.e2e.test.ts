@@ -7,9 +7,9 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { deploy, RolloutError } from "@dister/deploy";
 import { parseEnvironment } from "@dister/model";
-import { until } from "@dister/testing/system";
+import { isRunning, until } from "@dister/testing/system";
 import { describe, test } from "vitest";
-import { ask, isRunning, supervisedServices } from "./supervised.ts";
+import { ask, supervisedServices } from "./supervised.ts";
 
 const { node, store, folder, program, startRun, startService, instancesOf, settled } = await supervisedServices();
 const { kv } = node.client;

@@ -7,10 +7,10 @@ import { reservePorts } from "@dister/daemon/testing";
 import { openState, SupervisedInstance } from "@dister/deploy/instance";
 import { type CheckResult, HEALTH_PATH } from "@dister/supervisor";
 import { ScriptedLauncher } from "@dister/supervisor/testing";
-import { eventually, isOpen, until } from "@dister/testing/system";
+import { eventually, isOpen, isRunning, until } from "@dister/testing/system";
 import { systemClock } from "@dister/types/system";
 import { describe, test } from "vitest";
-import { ask, isRunning, supervisedServices } from "./supervised.ts";
+import { ask, supervisedServices } from "./supervised.ts";
 
 const { node, store, folder, program, startRun, startService, instancesOf, processesOf, settled, dister, savedText } =
   await supervisedServices();

@@ -56,17 +56,6 @@ export async function ask(port: number | undefined, path = "/", init?: RequestIn
   return (await (await fetch(`http://127.0.0.1:${port}${path}`, init)).json()) as Described;
 }
 
-export function isRunning(pid: number): boolean {
-  try {
-    // A zombie has ended, even if nobody has collected it yet.
-    return process.platform === "linux"
-      ? !/\) Z /.test(readFileSync(`/proc/${pid}/stat`, "utf8"))
-      : process.kill(pid, 0);
-  } catch {
-    return false;
-  }
-}
-
 /** Starts a node. The node and all commands end after the tests of the file. */
 export async function supervisedServices() {
   const node = await startTestNode();

@@ -3,7 +3,7 @@ import { mkdtemp, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { eventually, withFlags } from "@dister/testing/system";
+import { eventually, isRunning, withFlags } from "@dister/testing/system";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { EXIT } from "../src/index.ts";
 import { run } from "../src/run.ts";
@@ -27,14 +27,6 @@ const up = (...more: readonly string[]): Promise<number> =>
   run(["up", ...withFlags(["--data", folder, "--base-port", String(basePort)], more)], io, { daemon: DAEMON });
 const pidsIn = (text: string): number[] =>
   [...text.matchAll(/^node\d +http:\S+ +(\d+)/gm)].map(([, pid]) => Number(pid));
-
-function isRunning(pid: number): boolean {
-  try {
-    return process.kill(pid, 0);
-  } catch {
-    return false;
-  }
-}
 
 test("up starts three nodes, prints their addresses and the process id of the leader, and stops on a signal", async () => {
   const ended = up();

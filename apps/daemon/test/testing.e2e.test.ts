@@ -3,18 +3,10 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Child, until } from "@dister/testing/system";
+import { Child, isRunning, until } from "@dister/testing/system";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { reservePorts, startTestCluster, startTestNode, type TestNode } from "../src/testing/index.ts";
 import { api } from "./daemons.ts";
-
-function isRunning(pid: number): boolean {
-  try {
-    return process.kill(pid, 0);
-  } catch {
-    return false;
-  }
-}
 
 describe("startTestNode", () => {
   it("starts a node that serves at once, and stops it at the end of its scope", async () => {

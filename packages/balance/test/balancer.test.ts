@@ -1,3 +1,4 @@
+import { sampleSize } from "@dister/testing/system";
 import { isDisterError } from "@dister/types";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -44,7 +45,7 @@ describe.each(BALANCE_POLICIES)("policy %s", (policy) => {
         if (may.length === 0) expect(one).toBeUndefined();
         else expect(may).toContain(one);
       }),
-      { numRuns: 500 },
+      { numRuns: sampleSize(500) },
     );
   });
 
@@ -59,7 +60,7 @@ describe.each(BALANCE_POLICIES)("policy %s", (policy) => {
           expect(nameOf(ways[2]!.explain(1, key).chosen[0])).toBe(picked);
         }
       }),
-      { numRuns: 300 },
+      { numRuns: sampleSize(300) },
     );
   });
 

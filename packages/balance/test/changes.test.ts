@@ -1,3 +1,4 @@
+import { sampleSize } from "@dister/testing/system";
 import fc from "fast-check";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { BALANCE_POLICIES } from "../src/index.ts";
@@ -71,7 +72,7 @@ test("round-robin keeps its shares after any changes, over thousands of cycles",
       // Candidates that are due at the same time can change places at the end.
       for (const { name, weight } of list) expect(Math.abs(counts.get(name)! - 2_100 * weight)).toBeLessThanOrEqual(1);
     }),
-    { numRuns: 20 },
+    { numRuns: sampleSize(20) },
   );
 });
 

@@ -1,3 +1,4 @@
+import { sampleSize } from "@dister/testing/system";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { rankByKey } from "../src/index.ts";
@@ -106,7 +107,7 @@ describe("bounded load", () => {
           expect([...loads.values()].reduce((sum, load) => sum + load, 0)).toBe(keys.length);
         },
       ),
-      { numRuns: 300 },
+      { numRuns: sampleSize(300) },
     );
   });
 

@@ -1,3 +1,4 @@
+import { sampleSize } from "@dister/testing/system";
 import { LIMITS } from "@dister/types";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -39,7 +40,7 @@ describe("round robin over an unchanged list", () => {
         const wanted = Object.fromEntries(weights.map((weight, position) => [`n${position}`, weight]));
         for (let run = 0; run < 3; run++) expect(countsOf(picks(robin, total))).toEqual(wanted);
       }),
-      { numRuns: 300 },
+      { numRuns: sampleSize(300) },
     );
   });
 
@@ -124,7 +125,7 @@ describe("round robin over a changing list", () => {
         const total = weights.reduce((sum, weight) => sum + weight, 0);
         expect(new Set(picks(robin, 5 * total))).toEqual(new Set(Object.keys(last)));
       }),
-      { numRuns: 500 },
+      { numRuns: sampleSize(500) },
     );
   });
 });

@@ -44,7 +44,7 @@ test("the same id at two nodes is two instances, and neither node removes that o
   expect(await agent.json("GET catalog/service/web")).toMatchObject([{ Node: "n2", Address: "127.0.1.2" }]);
 });
 
-test("lists of more than 1,000 services are complete and sorted", async () => {
+test("lists of more than 1,000 services are complete and sorted", { tags: "slow" }, async () => {
   const agent = await Agent.open();
   const names = Array.from({ length: 1_100 }, (_, at) => `s${1_000 + at}`);
   for (const Name of names.toReversed()) await agent.json(REGISTER, { Name, Check: { TTL: "5s", Status: "passing" } });

@@ -1,4 +1,5 @@
 import { SeededRng } from "@dister/testing";
+import { sampleSize } from "@dister/testing/system";
 import { RIGHTS, type Rule } from "@dister/types";
 import { expect, test } from "vitest";
 import { hasRight } from "../src/outage/briefing.ts";
@@ -71,7 +72,7 @@ function comparable({ status, text }: { status: number; text: string }): unknown
   return JSON.parse(text, (field, value) => (/Index$|^Status$|^Output$/.test(field) ? undefined : value));
 }
 
-test.each(Array.from({ length: 20 }, (_, seed) => seed))(
+test.each(Array.from({ length: sampleSize(20, 4) }, (_, seed) => seed))(
   "through cuts and crashes, an agent answers as a server that was never cut, and leaves the same catalog (seed %d)",
   async (seed) => {
     const rng = new SeededRng(seed);

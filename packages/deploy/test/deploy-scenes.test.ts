@@ -66,7 +66,9 @@ describe("a good deploy", () => {
     expect([site.runs, await site.problems()]).toEqual(["v2 v2 | ", []]);
   });
 
-  test("of eight processes that need 50 s each does not time out, because progress is counted in processes", async () => {
+  test("of eight processes that need 50 s each does not time out, because progress is counted in processes", {
+    tags: "slow",
+  }, async () => {
     const site = await Site.running(1, {
       ...SETTINGS,
       processes: { web: { command: "server", count: 8, maxSurge: 1 } },
@@ -352,7 +354,7 @@ describe("without a rollout", () => {
     expect(await status()).toBe("done");
   });
 
-  test("the last 50 versions stay, and changes that race lose no variable", async () => {
+  test("the last 50 versions stay, and changes that race lose no variable", { tags: "slow" }, async () => {
     const site = new Site();
     const edits = Array.from({ length: 55 }, (_, at) => ({ service: "shop", variables: { [`V${at}`]: "1" } }));
     await site.finish(Promise.all(edits.map((edit) => deploy(site.client, edit, site.parts))));

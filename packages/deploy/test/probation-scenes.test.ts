@@ -75,7 +75,9 @@ describe("a good version", () => {
     expect(machine!.request({}).release, "an API").toBe("v2");
   });
 
-  test("loses its old processes and its cookie after ten minutes, and passes only after enough requests", async () => {
+  test("loses its old processes and its cookie after ten minutes, and passes only after enough requests", {
+    tags: "slow",
+  }, async () => {
     const shop = await Shop.onProbation();
     const { site } = shop;
     await shop.idle(9);
@@ -125,7 +127,7 @@ describe("a good version", () => {
     ]);
   });
 
-  test("is not undone by an outage, and raises no alarm", async () => {
+  test("is not undone by an outage, and raises no alarm", { tags: "slow" }, async () => {
     const shop = await Shop.onProbation();
     shop.dead = ["v1", "v2"];
     await shop.site.pass(200);
@@ -217,7 +219,7 @@ describe("a version that breaks a page after its commit", () => {
     expect(shop.site.runs).toBe("v1 v1 | v1 v1");
   });
 
-  test("is not rejected without the cluster", async () => {
+  test("is not rejected without the cluster", { tags: "slow" }, async () => {
     const shop = await Shop.onProbation();
     shop.site.cluster.isDown = true;
     shop.badCheckouts = ["v2"];
@@ -263,7 +265,7 @@ describe("a version that breaks a page after its commit", () => {
       /No visitor has reached v1/,
     ],
     ["if the old version fails its requests", {}, (shop) => shop.dead.push("v1"), /v1 no longer works/],
-  ])("only raises an alarm %s", async ([, options, prepare, cause]) => {
+  ])("only raises an alarm %s", { tags: "slow" }, async ([, options, prepare, cause]) => {
     const shop = await Shop.onProbation(options);
     const { site } = shop;
     await shop.idle(11);
@@ -281,6 +283,7 @@ describe("a version that breaks a page after its commit", () => {
 
   test.for<DeployOptions>([{ expect: ["/checkout"] }, { expect: ["POST /checkout"] }, { probation: "off" }])(
     "is left alone with %j",
+    { tags: "slow" },
     async (options) => {
       const shop = await Shop.onProbation(options);
       shop.badCheckouts = ["v2"];

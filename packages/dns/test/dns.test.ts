@@ -5,6 +5,7 @@ import { connect } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { NODE_CHECKS_SERVICE } from "@dister/model";
 import { ManualClock, SeededRng } from "@dister/testing";
+import { isLocalAddress, sampleSize } from "@dister/testing/system";
 import {
   type ChangeEvent,
   DEFAULT_PORTS,
@@ -297,22 +298,25 @@ test("queries beyond those that can wait are dropped", async () => {
   expect(limits).toEqual(["dnsPendingMax"]);
 });
 
-test("many connections of one address displace each other, and not an older one of another", async () => {
-  const { limits, server } = limited();
-  const port = await server.listen();
-  const query = packet.streamEncode(queryOf("A web.service.consul"));
-  const answered = async (localAddress: string) => {
-    const socket = connect({ port, host: "127.0.0.1", localAddress });
-    socket.write(query);
-    await once(socket, "data");
-    return socket;
-  };
-  const modest = await answered("127.0.0.2");
-  for (let n = 0; n < LIMITS.dnsConnectionsMax; n++) await answered("127.0.0.1");
-  expect(limits).toEqual(["dnsConnectionsMax"]);
-  modest.write(query);
-  await once(modest, "data");
-});
+test.runIf(await isLocalAddress("127.0.0.2"))(
+  "many connections of one address displace each other, and not an older one of another",
+  async () => {
+    const { limits, server } = limited();
+    const port = await server.listen();
+    const query = packet.streamEncode(queryOf("A web.service.consul"));
+    const answered = async (localAddress: string) => {
+      const socket = connect({ port, host: "127.0.0.1", localAddress });
+      socket.write(query);
+      await once(socket, "data");
+      return socket;
+    };
+    const modest = await answered("127.0.0.2");
+    for (let n = 0; n < LIMITS.dnsConnectionsMax; n++) await answered("127.0.0.1");
+    expect(limits).toEqual(["dnsConnectionsMax"]);
+    modest.write(query);
+    await once(modest, "data");
+  },
+);
 
 test("single bytes do not keep a connection open", async () => {
   const { clock, limits, server } = limited();
@@ -352,7 +356,7 @@ test("a damaged query gets a valid reply or none, and a reply gets none", async 
     expect(packet.decode(reply)).not.toMatchObject({ rcode: "SERVFAIL" });
     expect(await server.answer(reply, "udp")).toBeUndefined();
   });
-  await fc.assert(property, { numRuns: 3_000 });
+  await fc.assert(property, { numRuns: sampleSize(3_000) });
 });
 
 test("a resolver gets all records over TCP, and a connection takes several queries", async () => {
@@ -422,5 +426,5 @@ test("after any changes of single instances, the answers are those of a new serv
       }
     }
   });
-  await fc.assert(property, { numRuns: 20 });
+  await fc.assert(property, { numRuns: sampleSize(20) });
 });

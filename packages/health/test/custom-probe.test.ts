@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
+import { isRunning, until } from "@dister/testing/system";
 import { afterAll, describe, expect, test } from "vitest";
 import { customProbe } from "../src/index.ts";
 
@@ -56,14 +56,7 @@ test.each([
 
 /** Waits until all processes listed in a file have ended. */
 async function allEnd(pids: string): Promise<void> {
-  for (const pid of readFileSync(pids, "utf8").trim().split("\n")) {
-    for (;;) {
-      // A killed process remains as a zombie until its parent has read its exit status.
-      const stat = existsSync(`/proc/${pid}/stat`) ? readFileSync(`/proc/${pid}/stat`, "utf8") : "gone) Z";
-      if (/\) Z/.test(stat)) break;
-      await sleep(10);
-    }
-  }
+  for (const pid of readFileSync(pids, "utf8").trim().split("\n")) await until(() => !isRunning(Number(pid)));
 }
 
 describe("X10 a script", () => {

@@ -1,3 +1,4 @@
+import { sampleOf } from "@dister/testing/system";
 import { isDisterError, type LogStore } from "@dister/types";
 import { describe, expect, test } from "vitest";
 import { baseIndexOf } from "../src/format/file-header.ts";
@@ -76,12 +77,14 @@ describe("a new file after a truncation record", () => {
           if (problem !== undefined) problems.push(`file ${base}, ${length} at ${at}, ${start} start: ${problem}`);
         }
       };
+      const places: [base: number, at: number, length: number][] = [];
       for (const base of bases) {
         const size = lab.bytes(base).length;
         for (let at = DATA_OFFSET; at < Math.min(size, DATA_OFFSET + 2_600); at += STEP_BYTES)
-          await damageAt(base, at, 1);
-        for (let at = 0; at < size; at += SECTOR_BYTES) await damageAt(base, at, SECTOR_BYTES);
+          places.push([base, at, 1]);
+        for (let at = 0; at < size; at += SECTOR_BYTES) places.push([base, at, SECTOR_BYTES]);
       }
+      for (const place of sampleOf(places)) await damageAt(...place);
       expect(problems).toEqual([]);
     },
   );

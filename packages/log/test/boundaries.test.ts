@@ -4,6 +4,7 @@ import { mkdtempSync, readdirSync, readlinkSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { MemoryFileSystem } from "@dister/testing";
+import { hasProc } from "@dister/testing/system";
 import { DisterError, type FileHandle, isDisterError, NO_LOGGER } from "@dister/types";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { type DiskLog, type LogOptions, NodeFileSystem, openLog } from "../src/index.ts";
@@ -67,7 +68,7 @@ describe("items after a truncation", () => {
 });
 
 describe("file descriptors", () => {
-  test("ten thousand files with reads and compactions leave no file open", async () => {
+  test("ten thousand files with reads and compactions leave no file open", { tags: "slow" }, async () => {
     const lab = new LogLab();
     const log = await lab.open({ entriesPerFile: 1, preallocateBytes: 0, openFilesMax: 4 });
     for (let index = 1; index <= 10_000; index++) {
@@ -82,7 +83,7 @@ describe("file descriptors", () => {
     expect(lab.fileSystem.handlesOpen).toBe(0);
   });
 
-  test("a log on the real disk leaves no descriptor open", async () => {
+  test.runIf(hasProc())("a log on the real disk leaves no descriptor open", async () => {
     const log = await openOnDisk({ entriesPerFile: 2, preallocateBytes: 0, cacheBytes: 0, openFilesMax: 3 });
     for (let from = 1; from <= 200; from += 20) {
       await log.append({ entries: entriesOf(from, from + 19, 1) });

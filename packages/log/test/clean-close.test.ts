@@ -1,3 +1,4 @@
+import { sampleOf } from "@dister/testing/system";
 import { isDisterError } from "@dister/types";
 import { expect, test } from "vitest";
 import { isSeal } from "../src/files/seal.ts";
@@ -52,7 +53,7 @@ test.each([undefined, COUNT])(
       const starts = Array.from({ length: 5 }, (_, slot) => original.startOf(slot, baseIndex));
       const sizes = [0, 15, 4_095, end - 1, ...starts];
       for (let size = 4_096; size < end; size += baseIndex === 21 ? 7 : 61) sizes.push(size);
-      for (const size of sizes) {
+      for (const size of sampleOf(sizes)) {
         const lab = await closedLog(commit);
         cut(lab, lab.path(baseIndex), size);
         expect(await outcomeOf(lab), `file ${baseIndex}, ${size} bytes`).toMatch(/^(marked|refused)$/);

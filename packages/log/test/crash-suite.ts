@@ -1,3 +1,4 @@
+import { sampleOf } from "@dister/testing/system";
 import { afterAll, expect, test } from "vitest";
 import { type CrashCounts, CrashLab, type Effort } from "./crash-lab.ts";
 import { WORKLOADS } from "./crash-workloads.ts";
@@ -23,6 +24,7 @@ export const WITH_FAULTS = [
  * @param withFaults - the workloads that also run with a fault at each disk operation.
  */
 export function crashSuite(effort: Effort, distinctMin: number, withFaults: readonly string[]): void {
+  const workloads = sampleOf(Object.entries(WORKLOADS), 3);
   const rows: [string, CrashCounts][] = [];
   const keys = new Set<number>();
   const count = (name: string, lab: CrashLab): void => {
@@ -30,7 +32,7 @@ export function crashSuite(effort: Effort, distinctMin: number, withFaults: read
     for (const key of lab.keys) keys.add(key);
   };
 
-  for (const [name, { turns, tuning }] of Object.entries(WORKLOADS)) {
+  for (const [name, { turns, tuning }] of workloads) {
     test(`a crash preserves acknowledged entries: ${name}`, async () => {
       const lab = new CrashLab({ ...TUNING, ...tuning }, effort);
       const run = await lab.crash(turns, name);
@@ -48,7 +50,7 @@ export function crashSuite(effort: Effort, distinctMin: number, withFaults: read
     });
   }
 
-  for (const [name, { turns, tuning }] of Object.entries(WORKLOADS)) {
+  for (const [name, { turns, tuning }] of workloads) {
     test(`a power loss after a process exit preserves acknowledged entries: ${name}`, async () => {
       const lab = new CrashLab({ ...TUNING, ...tuning }, effort);
       await lab.endProcess(turns, name);

@@ -1,3 +1,4 @@
+import { sampleSize } from "@dister/testing/system";
 import { crashSuite } from "./crash-suite.ts";
 
-crashSuite({ images: 16, recoveryImages: 1, processImages: 4, followingImages: 3 }, 4_000, ["batches"]);
+crashSuite({ images: 16, recoveryImages: 1, processImages: 4, followingImages: 3 }, sampleSize(4_000), ["batches"]);

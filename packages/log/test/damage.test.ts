@@ -1,4 +1,5 @@
 import { type CrashChoice, SeededRng } from "@dister/testing";
+import { sampleOf } from "@dister/testing/system";
 import { isDisterError } from "@dister/types";
 import { describe, expect, test } from "vitest";
 import { ITEM_BYTES } from "../src/format/item.ts";
@@ -398,7 +399,7 @@ describe("crashes during a truncation", () => {
       const backups = reference.fileSystem.list("/log").filter((each) => each.endsWith(".damaged"));
       expect(operations).toBeGreaterThan(10);
       for (let at = 0; at <= operations; at++) {
-        for (const [number, choice] of choices(at).entries()) {
+        for (const [number, choice] of sampleOf([...choices(at).entries()], 1, at)) {
           const lab = await logOf(last);
           damage(lab);
           lab.fileSystem.haltAfter(at);

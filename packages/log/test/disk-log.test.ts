@@ -1,4 +1,5 @@
 import { MemoryLogStore } from "@dister/testing";
+import { sampleSize } from "@dister/testing/system";
 import { LIMITS, type LogEntry } from "@dister/types";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -324,7 +325,7 @@ describe("comparison with MemoryLogStore", () => {
         expectSame(again, memory);
         await again.close();
       }),
-      { numRuns: 150 },
+      { numRuns: sampleSize(150) },
     );
   });
 

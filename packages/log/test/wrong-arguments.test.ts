@@ -10,6 +10,7 @@ import {
   worksOrIsRefused,
   wrongCalls,
 } from "@dister/testing";
+import { sampleOf } from "@dister/testing/system";
 import { HARD_STATE_START, type HardState, LOG_START, type LogEntry, type LogPosition, NO_LOGGER } from "@dister/types";
 import { expect, onTestFinished, test } from "vitest";
 import * as api from "../src/index.ts";
@@ -128,7 +129,7 @@ test.each(WITH_ARGUMENTS)(
   },
 );
 
-test.each([1, 2, 3, 4, 5])(
+test.each(sampleOf([1, 2, 3, 4, 5]))(
   "a log equals its model in a random sequence of right and wrong calls (seed %i)",
   async (seed) => {
     const rng = new SeededRng(seed);

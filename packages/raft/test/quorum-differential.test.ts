@@ -1,4 +1,5 @@
 import { SeededRng } from "@dister/testing";
+import { sampleSize } from "@dister/testing/system";
 import { LIMITS, type Membership, membershipOf, type NodeId } from "@dister/types";
 import { describe, expect, it } from "vitest";
 import { Configurations, membershipObjection } from "../src/core/configurations.ts";
@@ -66,7 +67,7 @@ describe("majorities", () => {
 
   it("R4: the committed index is on a majority, for random matches of six to nine voters", () => {
     const rng = new SeededRng(1);
-    for (let run = 0; run < 500; run++) {
+    for (let run = 0; run < sampleSize(500); run++) {
       const matches = range(6 + Math.floor(rng.next() * 4)).map(() => Math.floor(rng.next() * 10));
       expect([matches, committed(matches)]).toEqual([matches, naiveCommitted(matches.length, matches)]);
     }
@@ -103,7 +104,7 @@ describe("majorities", () => {
 
   it("E1: the result of an election equals the definition, for random voters and votes among twelve nodes", () => {
     const rng = new SeededRng(2);
-    for (let run = 0; run < 300; run++) {
+    for (let run = 0; run < sampleSize(300); run++) {
       const voters = 1 + Math.floor(rng.next() * everyone(12));
       compareVotes(
         voters,
@@ -259,7 +260,7 @@ describe("known memberships of a node", () => {
   });
 
   it("M1 M3: after every one of many random operations the current membership is the last one in the log", () => {
-    for (let seed = 1; seed <= 30; seed++) {
+    for (let seed = 1; seed <= sampleSize(30); seed++) {
       const rng = new SeededRng(seed);
       const pair = new Pair();
       for (let step = 0; step < 60; step++) {

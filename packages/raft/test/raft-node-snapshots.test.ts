@@ -121,7 +121,7 @@ describe("an interrupted snapshot", () => {
     expect(transfers.attempts.map(({ from }) => from)).toEqual([0, 3]);
   });
 
-  it("S6: is created again when the retained log exceeds its limit", async () => {
+  it("S6: is created again when the retained log exceeds its limit", { tags: "slow" }, async () => {
     const { t, follower, leader, transfers } = await interruptTransfer(100);
     expect(leader.log.lastIndex() - leader.log.firstIndex()).toBeLessThan(80);
     t.network.healAll();

@@ -1,4 +1,5 @@
 import { SeededRng } from "@dister/testing";
+import { sampleSize } from "@dister/testing/system";
 import { type LogEntry, type Membership, NO_LOGGER, withMembers } from "@dister/types";
 import { describe, expect, it } from "vitest";
 import { reconcileLogAndState } from "../src/start-state.ts";
@@ -6,7 +7,7 @@ import { CoreCluster, type SimNode } from "./core-cluster.ts";
 import { openKeyMap } from "./key-map.ts";
 
 /** Runs per size: a small part of the thousands that were run during development. */
-const SEEDS = 15;
+const SEEDS = sampleSize(15, 3);
 
 /*
  * A damaged log: the log as of an earlier record, including entries that were overwritten later, with a repair point at

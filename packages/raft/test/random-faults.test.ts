@@ -1,10 +1,11 @@
 import { SeededRng } from "@dister/testing";
+import { sampleSize } from "@dister/testing/system";
 import { describe, expect, it } from "vitest";
 import { CoreCluster, type SimNode } from "./core-cluster.ts";
 import { Invariants } from "./invariants.ts";
 
 /** Runs per size: a small part of the thousands that were run during development. */
-const SEEDS = 25;
+const SEEDS = sampleSize(25, 3);
 
 function faultyRun(seed: number, size: number): { writes: number; elections: number } {
   const random = new SeededRng(seed * 7919 + size);

@@ -1,4 +1,5 @@
 import { SeededRng } from "@dister/testing";
+import { sampleSize } from "@dister/testing/system";
 import { isDisterError, type Membership, membershipOf } from "@dister/types";
 import { describe, expect, it } from "vitest";
 import { CoreCluster, member, nodeId, type SimNode } from "./core-cluster.ts";
@@ -6,7 +7,7 @@ import { Invariants } from "./invariants.ts";
 
 const SPARE = 2;
 /** Runs per size: a small part of the thousands that were run during development. */
-const SEEDS = 20;
+const SEEDS = sampleSize(20, 3);
 
 /**
  * One run for a seed: faults, writes, reads, membership changes, and snapshots for nodes that need compacted entries.

@@ -1,4 +1,4 @@
-import { until } from "@dister/testing/system";
+import { sampleOf, sampleSize, until } from "@dister/testing/system";
 import { newTokenSecret, operationsByRoute, PREFIX_RIGHTS, RIGHTS, type Rule } from "@dister/types";
 import { OPERATIONS } from "@dister/types/api";
 import { systemRng } from "@dister/types/system";
@@ -180,7 +180,7 @@ test("no request passes without a token, or with a wrong secret for a known id",
     // A socket without a valid token has one call at a time, and is closed after `LIMITS.socketAuthMsMax`.
     for (let from = 0; from < rows.length; from += 8) {
       const some = rows.slice(from, from + 8);
-      for (const way of ways) expect(await send(some, ...way, token)).toEqual(some.map(() => 401));
+      for (const way of sampleOf(ways, 2, from)) expect(await send(some, ...way, token)).toEqual(some.map(() => 401));
     }
   }
 });
@@ -207,5 +207,5 @@ test("exactly the requests that the model allows pass, by HTTP and WebSocket, at
     expect(statuses).not.toContain(401);
     expect(rows.filter((_, at) => allowed[at] === (statuses[at] === 403))).toEqual([]);
   });
-  await fc.assert(property, { numRuns: 8 * ways.length, endOnFailure: true });
+  await fc.assert(property, { numRuns: sampleSize(8, 1) * ways.length, endOnFailure: true });
 });

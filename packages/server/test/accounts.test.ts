@@ -64,23 +64,27 @@ describe.each([
   ["a server", () => scene.nodes[0]!],
   ["a client node", () => scene.client],
 ] as const)("at %s", (_kind, nodeOf) => {
-  it.each(Object.entries(TRANSPORTS))("watches over %s leave room for calls and for others", async (_name, send) => {
-    const node = nodeOf();
-    const start = async (sent: Sent): Promise<Started> => {
-      const started = await send(node.url, sent);
-      closers.push(() => started.leave());
-      return started;
-    };
-    const watch = async ({ secret }: TestToken) =>
-      (await start({ operation: "watch.follow", query: { k: "quiet" }, secret })).received;
-    let last = await watch(shop);
-    while (last.status === 200) last = await watch(shop);
-    expect(last).toMatchObject({ status: 429, code: "DISTER_ERR_ACCOUNT" });
-    const own = await start({ operation: "kv.set", body: { own: "1" }, secret: shop.secret });
-    expect((await own.received).status).toBe(200);
-    await expectServed(node, shop);
-    expect((await watch(bank)).status).toBe(200);
-  });
+  it.each(Object.entries(TRANSPORTS))(
+    "watches over %s leave room for calls and for others",
+    { tags: "slow" },
+    async (_name, send) => {
+      const node = nodeOf();
+      const start = async (sent: Sent): Promise<Started> => {
+        const started = await send(node.url, sent);
+        closers.push(() => started.leave());
+        return started;
+      };
+      const watch = async ({ secret }: TestToken) =>
+        (await start({ operation: "watch.follow", query: { k: "quiet" }, secret })).received;
+      let last = await watch(shop);
+      while (last.status === 200) last = await watch(shop);
+      expect(last).toMatchObject({ status: 429, code: "DISTER_ERR_ACCOUNT" });
+      const own = await start({ operation: "kv.set", body: { own: "1" }, secret: shop.secret });
+      expect((await own.received).status).toBe(200);
+      await expectServed(node, shop);
+      expect((await watch(bank)).status).toBe(200);
+    },
+  );
 
   it("long values on a WebSocket count as their size, and not as the values that would fit into it", async () => {
     const socket = await webSocket(nodeOf(), shop);
@@ -168,7 +172,7 @@ describe.each([
 });
 
 describe("a WebSocket", () => {
-  it("without a token is closed after a few seconds, one with a token is not", async () => {
+  it("without a token is closed after a few seconds, one with a token is not", { tags: "slow" }, async () => {
     const known = await webSocket(scene.nodes[0]!, bank);
     const [code] = await once(await webSocket(scene.nodes[0]!), "close");
     expect([code, known.readyState]).toEqual([1008, WebSocket.OPEN]);
@@ -192,7 +196,7 @@ describe("a WebSocket", () => {
   });
 });
 
-it("a WebSocket is not read beyond a window of unanswered calls", async () => {
+it("a WebSocket is not read beyond a window of unanswered calls", { tags: "slow" }, async () => {
   const { cluster, nodes, root } = await securedCluster();
   try {
     const node = cluster.leader!;

@@ -37,7 +37,9 @@ async function found(): Promise<TestClient> {
   return startAgent(9, { leaseMs: 1_000 });
 }
 
-it("a machine that is gone loses all its instances, whatever their checks, and they return with its agent", async () => {
+it("a machine that is gone loses all its instances, whatever their checks, and they return with its agent", {
+  tags: "slow",
+}, async () => {
   const agent = await found();
   const backend = await Backend.open();
   const reported = { checks: [{ type: "ttl", ttl: 3_600_000 }], start: "passing" };
@@ -55,7 +57,7 @@ it("a machine that is gone loses all its instances, whatever their checks, and t
   await until(() => statuses() === "1,1,1,1");
 });
 
-it("an agent receives any number of checks, and stops those that were removed", async () => {
+it("an agent receives any number of checks, and stops those that were removed", { tags: "slow" }, async () => {
   cluster = new MemoryCluster();
   await cluster.found(3);
   const agent = await startAgent(9);

@@ -44,7 +44,7 @@ test("the lines of roles and tokens have all their rules", async () => {
   expect((await listed()).slice(0, 2)).toMatchObject(lines);
 });
 
-test("neither refusals nor the transactions of a reader displace a write", async () => {
+test("neither refusals nor the transactions of a reader displace a write", { tags: "slow" }, async () => {
   const reader = bearer(await tokenWith(["kv:read"]));
   expect((await request(server, "POST", "/kv", { "shop/kept": "" }, shop)).status).toBe(200);
   for (let round = 0; round < 11; round++) {
@@ -58,7 +58,7 @@ test("neither refusals nor the transactions of a reader displace a write", async
   expect(data.find(({ outcome }) => outcome === "ok")).toMatchObject({ names: ["shop/kept"] });
 });
 
-test("the writes and refusals of one token displace no line of another", async () => {
+test("the writes and refusals of one token displace no line of another", { tags: "slow" }, async () => {
   const flooder = bearer(await tokenWith(["kv:write flood/"], { name: "flooder" }));
   for (const key of ["shop/before", "bank/before"]) await request(server, "POST", "/kv", { [key]: "" }, shop);
   for (let round = 0; round < 11; round++) {

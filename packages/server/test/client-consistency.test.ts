@@ -1,5 +1,5 @@
 import { SeededRng } from "@dister/testing";
-import { until } from "@dister/testing/system";
+import { sampleOf, until } from "@dister/testing/system";
 import { type KvRecord, logIdIndex } from "@dister/types";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { MemoryCluster, request, type TestClient, type TestNode } from "./memory-cluster.ts";
@@ -96,14 +96,14 @@ async function start(): Promise<{ servers: TestNode[]; client: TestClient }> {
 }
 
 describe("local reads through a client node during writes", () => {
-  it.each([1, 2, 3])("are monotonic and include its writes (seed %i)", async (seed) => {
+  it.each(sampleOf([1, 2, 3]))("are monotonic and include its writes (seed %i)", async (seed) => {
     const { servers, client } = await start();
     const race = new Race(servers, client, seed);
     await race.run(() => race.more(150));
     expect(race.violations).toEqual([]);
   });
 
-  it("are monotonic during restarts of the followed server and the leader", async () => {
+  it("are monotonic during restarts of the followed server and the leader", { tags: "slow" }, async () => {
     const { servers, client } = await start();
     const race = new Race(servers, client, 4);
     await race.run(async () => {

@@ -1,4 +1,5 @@
 import { decodeCommand, encodeCommand } from "@dister/store";
+import { sampleOf, sampleSize } from "@dister/testing/system";
 import { type Command, isDisterError, LIMITS, type OperationName, ROUTES } from "@dister/types";
 import { operationNamed } from "@dister/types/api";
 import { parseOrThrow } from "@dister/types/schemas";
@@ -86,17 +87,18 @@ const VALID: Partial<Record<OperationName, readonly Input[]>> = {
 };
 
 const limits = [...new Set([0, 1, 255, 2 ** 32, 2 ** 53 - 1, ...Object.values(LIMITS)])];
-const numbers = limits.flatMap((limit) => [limit - 1, limit, limit + 1]);
-const lengths = numbers.filter((length) => length >= 0 && length <= 2_049);
-const counts = [8, 100, 101, 1_000, 1_001, 10_000];
+const aroundLimits = limits.flatMap((limit) => [limit - 1, limit, limit + 1]);
+const numbers = sampleOf(aroundLimits);
+const lengths = aroundLimits.filter((length) => length >= 0 && length <= 2_049);
+const characters = ["a", "é", "€", "🗝", "\ud800", "\u0000"];
+const paddings = sampleOf(characters.flatMap((one) => lengths.map((length) => [one, length] as const)));
+const counts = [8, 100, 101, 1_000, 1_001, 10_000].slice(0, sampleSize(6, 3));
 
 /** Generates the value with each of its parts in turn at and around every limit. */
 function* variations(value: Json): Generator<Json> {
   if (typeof value === "number") yield* numbers;
   if (typeof value === "string") {
-    for (const one of ["a", "é", "€", "🗝", "\ud800", "\u0000"]) {
-      yield* lengths.map((length) => value + one.repeat(Math.max(0, length - value.length)));
-    }
+    yield* paddings.map(([one, length]) => value + one.repeat(Math.max(0, length - value.length)));
     if (/\d$/.test(value)) yield* numbers.map((number) => value.replace(/\d+$/, String(number)));
   }
   if (typeof value !== "object" || value === null) return;

@@ -1,4 +1,4 @@
-import { until } from "@dister/testing/system";
+import { sampleOf, until } from "@dister/testing/system";
 import {
   type ErrorCode,
   type Logger,
@@ -221,11 +221,20 @@ describe.each(Object.keys(ROUTES) as OperationName[])("%s", (operation) => {
   const { code, waiting, ...input } = SAMPLES[operation] as Sample<never>;
   const { needs, reply, waitMs, stream } = operationNamed(operation);
   const { effect, routes } = ROUTES[operation];
+  // The sample has one entrance of each kind of node, and differs between the operations.
+  const seed = Object.keys(ROUTES).indexOf(operation);
+  const entrances = [member, client].flatMap((node, nth) =>
+    sampleOf(
+      ENTRANCES.filter(({ at }) => at === node),
+      1,
+      2 * seed + nth,
+    ),
+  );
   const sent = (secret: string | undefined, more = {}): Sent => ({ operation, ...input, ...more, secret });
 
   it("has the same reply, audit line, and metric at every entrance", async () => {
     const outcomes = new Set<string>();
-    for (const entrance of ENTRANCES) {
+    for (const entrance of entrances) {
       const body = operation === "lease.end" ? { body: [await newLease()] } : {};
       const { received, statuses, audit } = await observe(entrance, sent(root.secret, body));
       expect(received.code, entrance.name).toBe(carries(entrance, operation) ? code : "DISTER_ERR_ROUTE");
@@ -250,7 +259,7 @@ describe.each(Object.keys(ROUTES) as OperationName[])("%s", (operation) => {
         { secret: powerless.secret, token: powerless.id, status: 403, code: "DISTER_ERR_DENIED" },
       ];
       for (const { secret, token, status, code } of operation === "token.self" ? callers.slice(0, 1) : callers) {
-        for (const entrance of ENTRANCES) {
+        for (const entrance of sampleOf(entrances, 1, seed + status)) {
           const cached = CACHED.test(operation) ? "GET /watch" : routes[0];
           const atClient = VERIFIED_BY_READ.includes(operation) ? "GET /node" : cached;
           const call = entrance.at === client ? atClient : routes[0];
@@ -269,7 +278,7 @@ describe.each(Object.keys(ROUTES) as OperationName[])("%s", (operation) => {
       const isWatch = operation.startsWith("watch.");
       const future = atPosition(waitingQuery, FUTURE);
       const queries = isWatch ? [future, { ...atPosition(waitingQuery), cluster: "0123456789ABCDEF" }] : [future];
-      for (const entrance of ENTRANCES) {
+      for (const entrance of entrances) {
         for (const query of queries) {
           const { received } = await observe(entrance, sent(root.secret, { query }));
           expect(received.status, entrance.name).toBe(200);
@@ -284,7 +293,7 @@ describe.each(Object.keys(ROUTES) as OperationName[])("%s", (operation) => {
   if (waitMs !== undefined || stream === "events")
     it("leaves nothing when its caller disconnects during the wait", async () => {
       const leases = [...cluster.leader!.state.leases()].length;
-      for (const entrance of ENTRANCES) {
+      for (const entrance of entrances) {
         const call = await entrance.start(
           entrance.at.url,
           sent(root.secret, { ...waiting, query: atPosition(waiting?.query) }),

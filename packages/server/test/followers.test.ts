@@ -103,7 +103,7 @@ it.each(["a b", "a\nb", "\u001b[2J", "\u202e", "x".repeat(129)])("the name %j is
   }
 });
 
-it("a drain waits for the former followers of a member that has restarted", async () => {
+it("a drain waits for the former followers of a member that has restarted", { tags: "slow" }, async () => {
   await asRoot("POST", "/service", [{ name: "late", node: [{ id: "a", host: "a.invalid", port: 1, checks: [] }] }]);
   const member = nodes.find((one) => one !== cluster.leader)!;
   await member.kill();

@@ -89,7 +89,7 @@ const READS: Record<
 };
 
 describe("a follower that gets heartbeats but no entries", () => {
-  it("marks or refuses every read of the state", async () => {
+  it("marks or refuses every read of the state", { tags: "slow" }, async () => {
     const reads = (Object.keys(ROUTES) as OperationName[]).filter((name) => ROUTES[name].effect === "read");
     expect(Object.keys(READS).sort()).toEqual(reads.sort());
     const follower = await followerBehind();

@@ -71,7 +71,7 @@ describe("GET /balance", () => {
     expect(seen).toEqual(new Set(ports(0, 1, 2)));
   });
 
-  it("with policy=hash moves only the keys of a failed instance", async () => {
+  it("with policy=hash moves only the keys of a failed instance", { tags: "slow" }, async () => {
     await registered("moving", [{}, {}, {}, {}]);
     const queries = Array.from({ length: 40 }, (_, nth) => `name=moving&policy=hash&key=k${nth}`);
     const before = await Promise.all(queries.map(async (query) => portOf(await balance(query))));

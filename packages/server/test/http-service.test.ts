@@ -428,7 +428,7 @@ describe("health checks and /balance", () => {
     expect(now.changed).toBe(1);
   });
 
-  it("distribute requests by weight over healthy instances, never over weight 0", async () => {
+  it("distribute requests by weight over healthy instances, never over weight 0", { tags: "slow" }, async () => {
     const heavy = await Backend.open();
     const light = await Backend.open();
     const none = await Backend.open();

@@ -78,7 +78,9 @@ describe("GET /cluster/snapshot", () => {
     expect((await request(node, "POST", "/cluster/snapshot")).status).toBe(405);
   });
 
-  it("has a limit of concurrent readers, and releases the backup when a reader disconnects", async () => {
+  it("has a limit of concurrent readers, and releases the backup when a reader disconnects", {
+    tags: "slow",
+  }, async () => {
     const [node] = (await cluster.found(1)) as [TestNode];
     await fill(node);
     const readers = await Promise.all(Array.from({ length: LIMITS.backupsAtOnceMax }, () => stalled(node)));

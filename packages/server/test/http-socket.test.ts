@@ -129,7 +129,9 @@ it("a connection that is reset after a refused upgrade does not end the node", a
   expect((await request(nodes[0]!, "GET", "/health")).status).toBe(200);
 });
 
-it("a long poll without `wait` at a client node outlasts the time limit of other requests", async () => {
+it("a long poll without `wait` at a client node outlasts the time limit of other requests", {
+  tags: "slow",
+}, async () => {
   const { body } = await request<{ logid: number }>(client, "POST", "/kv?ttl=3000", { polled: "1" });
   expect((await request(client, "GET", `/kv?k=polled&index=${body.data.logid}`)).status).toBe(404);
 });
@@ -139,7 +141,7 @@ it("a request that offers an upgrade to HTTP/2 gets its ordinary reply", async (
   expect((await exchange(nodes[0]!.url, lines)).status).toBe(200);
 });
 
-it("calls on a WebSocket do not start while its client receives nothing", async () => {
+it("calls on a WebSocket do not start while its client receives nothing", { tags: "slow" }, async () => {
   const started = vi.spyOn(nodes[1]!.node.metrics, "request");
   const socket = new NodeSocket(`${nodes[1]!.url}/ws`);
   await once(socket, "open");

@@ -79,7 +79,9 @@ it("of several nodes that ask for one name at the same time, one gets it, and no
   expect((await use(nodes[0]!, await invite("server"), "node1", "server")).status).toBe(409);
 });
 
-it("the repeated requests of a node for its certificate are counted, and displace no audit line of others", async () => {
+it("the repeated requests of a node for its certificate are counted, and displace no audit line of others", {
+  tags: "slow",
+}, async () => {
   const token = await join("repeater", "client");
   const leader = cluster.leader!;
   await request(leader, "POST", "/kv", { kept: "" }, bearer(root));

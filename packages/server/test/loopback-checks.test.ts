@@ -28,7 +28,9 @@ describe("a loopback address in a cluster of several machines", () => {
     return { leader: cluster.leader!, other: nodes.find((node) => node !== cluster.leader)! };
   }
 
-  it("is checked by the member that received the registration, and critical while that member is down", async () => {
+  it("is checked by the member that received the registration, and critical while that member is down", {
+    tags: "slow",
+  }, async () => {
     const { leader, other } = await machines();
     const { port } = await Backend.open();
     await register(other, { host: "localhost", port });

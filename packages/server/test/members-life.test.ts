@@ -72,7 +72,7 @@ describe("adding a node by its address", () => {
     });
   });
 
-  it("fails with the reason of a node that the cluster refuses", async () => {
+  it("fails with the reason of a node that the cluster refuses", { tags: "slow" }, async () => {
     cluster = new MemoryCluster();
     await cluster.found(3);
     await cluster.start(4, { minNode: 3, stateVersion: 1 });

@@ -1,3 +1,4 @@
+import { sampleSize } from "@dister/testing/system";
 import {
   CHECK_STATUSES,
   type Command,
@@ -387,7 +388,7 @@ test("commands with any names are equal after encoding and decoding", () => {
     fc.property(stampedCommand, (stamped) => {
       expect(decodeCommand(encodeCommand(stamped))).toEqual(stamped);
     }),
-    { numRuns: 500 },
+    { numRuns: sampleSize(500) },
   );
 });
 
@@ -405,6 +406,6 @@ test("decodable bytes encode to the same bytes, and all others are rejected with
       }
       expect(Buffer.from(encodeCommand(decoded)).equals(bytes)).toBe(true);
     }),
-    { numRuns: 1_000 },
+    { numRuns: sampleSize(1_000) },
   );
 });

@@ -124,7 +124,7 @@ describe("the secrets of checks in a backup", () => {
     expect((await restored(bytes)).service("db")!.node[0]).not.toHaveProperty("pass");
   });
 
-  test("secrets can be nearly all of the largest service", async () => {
+  test("secrets can be nearly all of the largest service", { tags: "slow" }, async () => {
     const headers = "h".repeat(4_000);
     const count = Math.floor(LIMITS.serviceBytesMax / 4_300);
     const node = Array.from({ length: count }, (_, at) => instance(`i${at}`, { headers }));

@@ -1,4 +1,5 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { sampleOf } from "@dister/testing/system";
 import { type InstanceConfig, type Membership, membershipOf } from "@dister/types";
 import { describe, expect, test } from "vitest";
 import { backupStream, inspectBackup, restoreBackup, STATE_VERSION, type Store, stateHash } from "../src/index.ts";
@@ -199,7 +200,8 @@ describe("invalid backups", () => {
   test("a restore rejects a backup with many chunks truncated at every 1,000th byte", async () => {
     const bytes = await backupOf(await filled(15, 60_000));
     expect(bytes.length).toBeGreaterThan(900_000);
-    for (let length = 1_000; length < bytes.length; length += 1_000) {
+    const lengths = Array.from({ length: Math.ceil(bytes.length / 1_000) - 1 }, (_, at) => 1_000 * (at + 1));
+    for (const length of sampleOf(lengths)) {
       expect(await reasonOf(bytes.subarray(0, length))).toContain(`incomplete: it ends at byte ${length}`);
     }
   });

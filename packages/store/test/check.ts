@@ -1,3 +1,5 @@
+import { crc32 } from "node:zlib";
+import { sampleOf } from "@dister/testing/system";
 import {
   type Command,
   ENTRY_KIND,
@@ -23,7 +25,9 @@ export function check(
   name: string,
   run: (store: Store, make: EntryMaker, another: () => Promise<Store>) => Promise<void>,
 ): void {
-  test.for(["in a file", "in memory"])(`${name} (%s)`, async (where) => {
+  // A store in a file starts a thread, so the sample has a file for only one test in five.
+  const places = [...new Set(sampleOf(["in a file", ...Array<string>(4).fill("in memory")], 1, crc32(name)))];
+  test.for(places)(`${name} (%s)`, async (where) => {
     const folder = temporaryFolder();
     let count = 0;
     const another = () => open(where === "in memory" ? ":memory:" : folder.file(`${count++}.db`));

@@ -1,4 +1,5 @@
 import { copyFileSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { sampleOf } from "@dister/testing/system";
 import { type Command, ENTRY_KIND, type LogEntry, membershipOf } from "@dister/types";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { applyEntries } from "../src/apply.ts";
@@ -105,10 +106,13 @@ async function hashAfter(...entries: LogEntry[]): Promise<string> {
 
 const damaged = () => ({ code: "DISTER_ERR_DAMAGED", message: expect.stringContaining(`${path} is damaged`) });
 
-test.each([...SQL_TABLES, "digest"])("the start finds intact but old rows in the table %s", async (sqlTable) => {
-  revert(sqlTable);
-  await expect(open(path)).rejects.toMatchObject(damaged());
-});
+test.each(sampleOf([...SQL_TABLES, "digest"], 3))(
+  "the start finds intact but old rows in the table %s",
+  async (sqlTable) => {
+    revert(sqlTable);
+    await expect(open(path)).rejects.toMatchObject(damaged());
+  },
+);
 
 const DAMAGE: Record<string, () => void> = {
   "a flipped bit": () => edit((bytes) => bytes.write("o", bytes.indexOf("newnewnew"))),
@@ -121,7 +125,7 @@ const DAMAGE: Record<string, () => void> = {
   "half of the file": () => writeFileSync(path, readFileSync(path).subarray(0, 8 * PAGE_BYTES)),
 };
 
-describe.each(Object.entries({ ...DAMAGE, "an old copy": () => copyFileSync(oldPath, path) }))(
+describe.each(sampleOf(Object.entries({ ...DAMAGE, "an old copy": () => copyFileSync(oldPath, path) }), 2))(
   "%s in the database of a running store",
   (_, damage) => {
     let store: Store;

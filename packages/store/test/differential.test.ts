@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import { sampleSize } from "@dister/testing/system";
 import type { ChangeEvent } from "@dister/types";
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -71,6 +72,6 @@ test("C5: the store equals the naive state for any batches and restores", async 
         for (const one of [store, single, late]) await one?.close();
       },
     ),
-    { numRuns: 40 },
+    { numRuns: sampleSize(40) },
   );
 });

@@ -1,4 +1,5 @@
 import { wrongCalls } from "@dister/testing";
+import { sampleSize } from "@dister/testing/system";
 import {
   CHECK_STATUSES,
   type Command,
@@ -186,7 +187,7 @@ test.each(TYPES)("a command %s is rejected with its field, or is equal after enc
       results.add(payload === undefined ? "rejected" : "encoded");
       if (payload !== undefined) expect(decodeCommand(payload)).toEqual(stamp(command));
     }),
-    { numRuns: 2_000 },
+    { numRuns: sampleSize(2_000) },
   );
   expect([...results].sort()).toEqual(type === "digest" ? ["encoded"] : ["encoded", "rejected"]);
 });
@@ -218,7 +219,7 @@ test("all commands that encode can be applied, and the state after them can be s
       await transfer(store, copy);
       expect(await stateHash(copy)).toBe(await stateHash(store));
     }),
-    { numRuns: 30 },
+    { numRuns: sampleSize(30) },
   );
 });
 

@@ -4,6 +4,7 @@ import { mkdtempSync, readdirSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { takeFileLock } from "@dister/store";
+import { hasProc } from "@dister/testing/system";
 import { isDisterError } from "@dister/types";
 import { afterEach, beforeEach, expect, test } from "vitest";
 
@@ -14,6 +15,9 @@ beforeEach(() => {
   path = join(folder, "lock");
 });
 afterEach(() => rmSync(folder, { recursive: true }));
+
+/** Only `/proc` names the holder of a lock. */
+const shownPid = ({ pid }: { pid?: number | undefined }) => (hasProc() ? pid : 0);
 
 /** The process id in the error; undefined if the lock was free. */
 function holder(): unknown {
@@ -28,7 +32,7 @@ function holder(): unknown {
 test("a file lock excludes its own process and leaves an empty file for the owner only", () => {
   const release = takeFileLock(path);
   // A failed attempt must not release the lock: closing a descriptor of a file releases the locks of its process.
-  for (const _attempt of [1, 2]) expect(holder()).toBe(process.pid);
+  for (const _attempt of [1, 2]) expect(holder()).toBe(shownPid(process));
   expect(readdirSync(folder)).toEqual(["lock"]);
   expect(statSync(path)).toMatchObject({ size: 0 });
   expect(statSync(path).mode & 0o777).toBe(0o600);
@@ -48,7 +52,7 @@ test("a file lock excludes other processes and ends with its process, also after
   const child = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "inherit"] });
   const ended = once(child, "exit");
   await once(child.stdout, "data");
-  expect(holder()).toBe(child.pid);
+  expect(holder()).toBe(shownPid(child));
   child.kill("SIGKILL");
   await ended;
   expect(holder()).toBeUndefined();

@@ -1,3 +1,4 @@
+import { sampleSize } from "@dister/testing/system";
 import type { Authorization, ChangeEvent, CheckStatus, Command, InstanceConfig, ServiceConfig } from "@dister/types";
 import { ServiceConfigSchema } from "@dister/types/schemas";
 import fc from "fast-check";
@@ -141,7 +142,7 @@ describe("the history", () => {
     expect(events.map(({ type }) => type)).toEqual(["service", "lease", "lease", "lease"]);
   });
 
-  test("replaced instances count by their size", async () => {
+  test("replaced instances count by their size", { tags: "slow" }, async () => {
     const store = await open();
     for (let count = 0; count < 40; count++) {
       await run(store, register({ ...someNode(1), meta: { large: "x".repeat(1024 * 1024) } }));
@@ -173,11 +174,11 @@ test("every registration that the schema accepts is stored, and is equal after a
     },
     { requiredKeys: ["name", "node"] },
   );
-  const accepted = fc.sample(service, 1_000).flatMap((one): ServiceConfig[] => {
+  const accepted = fc.sample(service, sampleSize(1_000)).flatMap((one): ServiceConfig[] => {
     const { data } = ServiceConfigSchema.safeParse(one);
     return data === undefined ? [] : [data];
   });
-  expect(accepted.length).toBeGreaterThan(200);
+  expect(accepted.length).toBeGreaterThan(sampleSize(200));
   const store = await open();
   const copy = await open();
   for (const one of accepted) {
@@ -202,7 +203,9 @@ describe("a large service", () => {
     expect(ports).toEqual([PORTS, PORTS.slice(1).reverse()]);
   });
 
-  test("is not removed by one release of leases with more than 10,000 instances together", async () => {
+  test("is not removed by one release of leases with more than 10,000 instances together", {
+    tags: "slow",
+  }, async () => {
     const store = await open();
     const leases: number[] = [];
     for (const name of "abcdefghijk") {

@@ -40,7 +40,7 @@ test.each<[string, Command]>([
   expect((await applied)[0]!.changed).toBeGreaterThan(0);
 });
 
-test("a checkpoint directly after a large entry has all of it", async () => {
+test("a checkpoint directly after a large entry has all of it", { tags: "slow" }, async () => {
   const store = await filled();
   const applied = store.apply([commandEntry(2, SET)]);
   expect((await store.checkpoint()).index).toBe(2);

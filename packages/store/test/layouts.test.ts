@@ -11,7 +11,7 @@ import { TABLES } from "../src/tables.ts";
 const fileOf = (stateVersion: number): string => join(import.meta.dirname, "layouts", `${stateVersion}.txt`);
 
 const LINES = [
-  "# Written by `pnpm freeze`. After a release, a change needs the next STATE_VERSION: see CONTRIBUTING.md.",
+  "# Written by `pnpm fixtures:update`. After a release, a change needs the next STATE_VERSION: see CONTRIBUTING.md.",
   `entry: ${STAMPED_COMMAND.layout.replace(/union\(.*\)/, "one of the commands")}`,
   ...Object.entries(COMMANDS).map(([type, { tag, codec }]) => `command ${type}, tag ${tag}: ${codec.layout}`),
   ...TABLES.map(

@@ -1,4 +1,5 @@
 import { isAvailable, isLastResort, listed } from "@dister/model";
+import { sampleOf } from "@dister/testing/system";
 import type { Command, InstanceConfig, MachineJoinCommand, StatusChange } from "@dister/types";
 import { expect } from "vitest";
 import { type Store, stateHash } from "../src/index.ts";
@@ -97,7 +98,7 @@ for (const [kind, ttlMs, installed] of [
       ]);
       expect(orders).toHaveLength(90);
       await registerAgain();
-      for (const order of orders) {
+      for (const order of sampleOf(orders)) {
         for (const id of ["probe", "ttl"]) await report(id, "passing");
         expect(store.instance(NAME)).not.toHaveProperty("lastResortUntilMs");
         for (const step of order) {

@@ -1,4 +1,5 @@
 import { isAvailable, protectionOf } from "@dister/model";
+import { sampleSize } from "@dister/testing/system";
 import type { Command, Service, ServiceConfig } from "@dister/types";
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -21,9 +22,9 @@ test("protection: in any history, a retained instance is critical, active, and b
       }
       await store.close();
     }),
-    { numRuns: 200 },
+    { numRuns: sampleSize(1_000, 50) },
   );
-  expect(seen).toBeGreaterThan(100);
+  expect(seen).toBeGreaterThan(sampleSize(100, 10));
 });
 
 function assertSound(service: Service): void {
@@ -96,7 +97,7 @@ test("protection: without removals, mode changes, and new definitions, a service
         }
       },
     ),
-    { numRuns: 300 },
+    { numRuns: sampleSize(300) },
   );
   await store.close();
 });

@@ -1,4 +1,5 @@
 import { closeSync, ftruncateSync, openSync, readdirSync, writeSync } from "node:fs";
+import { sampleOf } from "@dister/testing/system";
 import { LIMITS, type OutgoingSnapshot } from "@dister/types";
 import { beforeEach, describe, expect, test } from "vitest";
 import type { Store } from "../src/index.ts";
@@ -82,17 +83,20 @@ describe("a transfer that ended with its process", () => {
     ["a damaged head", 0, () => damage("state.db.incoming-chunks", 20, Buffer.from("zz"))],
     ["a head of a different file", 0, () => damage("state.db.incoming-chunks", 0, Buffer.from("SQLi"))],
   ];
-  test.each(damages)("S2: a transfer with %s resumes after the last valid chunk", async (_what, sound, harm) => {
-    const { ready, chunks } = await source();
-    await receiveSome(ready, chunks.slice(0, 4));
-    harm();
-    const store = await opened("state.db");
-    const sink = await restore(store, ready);
-    expect(sink.chunkCount).toBe(sound);
-    for (const chunk of chunks.slice(sound)) await sink.write(chunk);
-    await sink.commit();
-    expect(store.kv("k4")?.value).toBe(textOf(4, BLOCK));
-  });
+  test.each(sampleOf(damages))(
+    "S2: a transfer with %s resumes after the last valid chunk",
+    async (_what, sound, harm) => {
+      const { ready, chunks } = await source();
+      await receiveSome(ready, chunks.slice(0, 4));
+      harm();
+      const store = await opened("state.db");
+      const sink = await restore(store, ready);
+      expect(sink.chunkCount).toBe(sound);
+      for (const chunk of chunks.slice(sound)) await sink.write(chunk);
+      await sink.commit();
+      expect(store.kv("k4")?.value).toBe(textOf(4, BLOCK));
+    },
+  );
 
   test("S2: an interrupted transfer is removed when another snapshot arrives, and when the log reaches its position", async () => {
     const { ready, chunks } = await source();

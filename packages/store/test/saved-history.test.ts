@@ -1,3 +1,4 @@
+import { sampleSize } from "@dister/testing/system";
 import { LIMITS, NO_LOGGER } from "@dister/types";
 import Database from "better-sqlite3";
 import fc from "fast-check";
@@ -31,11 +32,11 @@ test("a store has the same history of any commands after a checkpoint, a crash, 
       await restarted.apply(entries.slice(saved));
       expect(allChanges(restarted)).toEqual(allChanges(store));
     }),
-    { numRuns: 30 },
+    { numRuns: sampleSize(30) },
   );
 });
 
-test("the database has the newest 10,000 changes after each of several restarts", async () => {
+test("the database has the newest 10,000 changes after each of several restarts", { tags: "slow" }, async () => {
   const path = temporaryFolder().file("state.db");
   const running = await open();
   const make = new EntryMaker();

@@ -1,3 +1,4 @@
+import { sampleSize } from "@dister/testing/system";
 import {
   type Amounts,
   ANONYMOUS,
@@ -196,7 +197,7 @@ describe("an owner at its share", () => {
   test.each([
     ["versions", 10_000, ""],
     ["versionBytes", 6, "x".repeat(LIMITS.valueBytesMax)],
-  ] as const)("of %s loses its own oldest ones", async (resource, count, value) => {
+  ] as const)("of %s loses its own oldest ones", { tags: "slow" }, async (resource, count, value) => {
     const store = await withShare({});
     for (const value of ["1", "2"]) await run(store, "bank", set("config", value));
     for (let round = 0; round < 8; round++) {
@@ -273,7 +274,7 @@ test.each<[string, (at: number, lease: number) => Command, number]>([
     }),
     10,
   ],
-])("%s fit into the default share", async (_what, command, count) => {
+])("%s fit into the default share", { tags: "slow" }, async (_what, command, count) => {
   const store = await withShare({});
   for (let at = 0; at < count; at++) {
     const { logId } = await run(store, "shop", LEASE);
@@ -449,6 +450,6 @@ describe("after any commands", () => {
         expect([allUsage(other), await stateHash(other)]).toEqual([allUsage(live), await stateHash(live)]);
       await others[1]!.close();
     });
-    await fc.assert(property, { numRuns: 15 });
+    await fc.assert(property, { numRuns: sampleSize(15) });
   });
 });

@@ -2,7 +2,7 @@
 
 import { spawnSync } from "node:child_process";
 import { chmodSync, existsSync, linkSync, mkdirSync, readdirSync, statSync, symlinkSync, writeFileSync } from "node:fs";
-import { Child } from "@dister/testing/system";
+import { Child, hasProc } from "@dister/testing/system";
 import { describe, expect, test } from "vitest";
 import { temporaryFolder } from "./launching.ts";
 
@@ -25,7 +25,7 @@ async function outputOf(wrapper: readonly string[], script: string, cwd: string)
   return (stdout + stderr).trim();
 }
 
-describe.runIf(process.platform === "linux")("without descriptors", () => {
+describe.runIf(hasProc())("without descriptors", () => {
   const LIMITED = ["sh", "-c", 'ulimit -n 256; exec "$@"', "limited"];
 
   test("a start fails cleanly, however few are left, and leaks none", async () => {
@@ -58,7 +58,7 @@ describe.runIf(process.platform === "linux")("without descriptors", () => {
   });
 });
 
-describe("the removal of a release", () => {
+describe.runIf(hasProc())("the removal of a release", () => {
   function setUp() {
     const path = temporaryFolder();
     for (const name of [".dister", "shared"]) mkdirSync(path(name));

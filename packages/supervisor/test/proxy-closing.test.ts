@@ -1,6 +1,6 @@
 // How the proxy closes, moves, and ends its connections.
 
-import { isOpen, until } from "@dister/testing/system";
+import { isLocalAddress, isOpen, until } from "@dister/testing/system";
 import { describe, expect, test } from "vitest";
 import { HEALTH_PATH } from "../src/index.ts";
 import { echo, get, post, setUp } from "./proxy-stage.ts";
@@ -138,7 +138,7 @@ describe("with tcp", () => {
   });
 });
 
-describe("the preview port", () => {
+describe("the preview port", async () => {
   async function setUpPreview() {
     const stage = await setUp();
     const ports = [stage.programPort];
@@ -168,13 +168,16 @@ describe("the preview port", () => {
     await until(async () => !(await isOpen(stage.port)));
   });
 
-  test.runIf(process.platform === "linux")("moves with the proxy, and opens at the new address later", async () => {
-    const { proxy, options, previewPort, route, forward } = await setUpPreview();
-    const isOpenThere = async () => await isOpen(await until(previewPort), "127.0.0.2");
-    await proxy.move("127.0.0.2");
-    expect([await isOpen(options.port, "127.0.0.2"), await isOpenThere()]).toEqual([true, true]);
-    forward();
-    route();
-    expect(await isOpenThere()).toBe(true);
-  });
+  test.runIf(await isLocalAddress("127.0.0.2"))(
+    "moves with the proxy, and opens at the new address later",
+    async () => {
+      const { proxy, options, previewPort, route, forward } = await setUpPreview();
+      const isOpenThere = async () => await isOpen(await until(previewPort), "127.0.0.2");
+      await proxy.move("127.0.0.2");
+      expect([await isOpen(options.port, "127.0.0.2"), await isOpenThere()]).toEqual([true, true]);
+      forward();
+      route();
+      expect(await isOpenThere()).toBe(true);
+    },
+  );
 });

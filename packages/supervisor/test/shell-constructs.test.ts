@@ -1,7 +1,7 @@
 // A worker below each construct of a shell gets one stop signal and finishes its job, and the rest of the command runs as written.
 
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { until } from "@dister/testing/system";
+import { hasProc, until } from "@dister/testing/system";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { startTree } from "../src/processes/process-tree.ts";
 import { temporaryFolder } from "./launching.ts";
@@ -35,7 +35,7 @@ async function start(shell: string, script: string, graceMs = 600_000) {
   return { tree, path, log };
 }
 
-describe.runIf(process.platform === "linux")("a worker", () => {
+describe.runIf(hasProc())("a worker", () => {
   const inBoth = (script: string, expected: string) =>
     ["sh", "bash"].map((shell) => [shell, script, expected] as const);
 

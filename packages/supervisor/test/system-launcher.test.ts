@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { getPriority, tmpdir } from "node:os";
 import { join } from "node:path";
 import { Writable } from "node:stream";
-import { eventually, until } from "@dister/testing/system";
+import { eventually, hasProc, until } from "@dister/testing/system";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { lossySink, type Program, type Proposal, type ReleaseRules } from "../src/index.ts";
 import { launcherOf, NEVER, proposalOf } from "./launching.ts";
@@ -97,7 +97,7 @@ describe("output", () => {
     expect(out).toBe(`${mark} a\xff\n{"b":1}\n<3>${mark} c\n`);
   });
 
-  test("can be written through /dev/stdout and /dev/stderr", async () => {
+  test.runIf(hasProc())("can be written through /dev/stdout and /dev/stderr", async () => {
     const { out, err, mark } = await runScript("echo a > /dev/stdout; echo b > /dev/stderr");
     expect([out, err]).toEqual([`${mark} a\n`, `${mark} b\n`]);
   });
@@ -162,40 +162,49 @@ describe("releases", () => {
     expect([instance("web").fetch("v1"), fetched()]).toEqual([undefined, "v1\n"]);
   });
 
-  test("are fetched at a low priority and without a token, and a failure leaves no folder", async () => {
-    const { instance, folders } = machine();
-    expect(await instance("web").fetch("v1", 'nice; echo "token: $DISTER_TOKEN"; exit 3')).toEqual({
-      reason: "the fetch of v1 exited with code 3",
-      output: [String(Math.min(19, getPriority() + 10)), "token:"],
-    });
-    expect(folders()).toEqual([]);
-  });
+  test.runIf(hasProc())(
+    "are fetched at a low priority and without a token, and a failure leaves no folder",
+    async () => {
+      const { instance, folders } = machine();
+      expect(await instance("web").fetch("v1", 'nice; echo "token: $DISTER_TOKEN"; exit 3')).toEqual({
+        reason: "the fetch of v1 exited with code 3",
+        output: [String(Math.min(19, getPriority() + 10)), "token:"],
+      });
+      expect(folders()).toEqual([]);
+    },
+  );
 
   test("have a time limit for their fetch", async () => {
     const failure = await machine().instance("web", { fetchTimeoutMs: 50 }).fetch("v1", "sleep 600");
     expect(failure?.reason).toContain("took more than");
   });
 
-  test("cannot be started during their fetch, and a waiting instance takes an aborted fetch over", async () => {
-    const { instance, path, fetched } = machine();
-    const abort = new AbortController();
-    const first = instance("web").fetch("v1", "touch half; sleep 600", abort.signal);
-    await until(() => existsSync(path("v1", "half")));
-    await expect(instance("cron", { fetch: undefined }).start("v1")).rejects.toThrow("not completely fetched");
-    const second = instance("worker").deploy("v1");
-    abort.abort();
-    await Promise.all([first, second]);
-    expect([readdirSync(path("v1")), fetched()]).toEqual([["app"], "v1\nv1\n"]);
-  });
+  test.runIf(hasProc())(
+    "cannot be started during their fetch, and a waiting instance takes an aborted fetch over",
+    async () => {
+      const { instance, path, fetched } = machine();
+      const abort = new AbortController();
+      const first = instance("web").fetch("v1", "touch half; sleep 600", abort.signal);
+      await until(() => existsSync(path("v1", "half")));
+      await expect(instance("cron", { fetch: undefined }).start("v1")).rejects.toThrow("not completely fetched");
+      const second = instance("worker").deploy("v1");
+      abort.abort();
+      await Promise.all([first, second]);
+      expect([readdirSync(path("v1")), fetched()]).toEqual([["app"], "v1\nv1\n"]);
+    },
+  );
 
-  test("are fetched again by a later deploy, unless they have worked as a stored version", async () => {
-    const { instance, fetched } = machine();
-    const { launcher, version } = instance("web");
-    for (const fetchId of ["first", "first", "second"]) await launcher.fetch({ ...version("v1"), fetchId }, NEVER);
-    await launcher.keepRelease(version("v1"));
-    await instance("worker").launcher.fetch({ ...version("v1"), fetchId: "third" }, NEVER);
-    expect(fetched()).toBe("v1\nv1\n");
-  });
+  test.runIf(hasProc())(
+    "are fetched again by a later deploy, unless they have worked as a stored version",
+    async () => {
+      const { instance, fetched } = machine();
+      const { launcher, version } = instance("web");
+      for (const fetchId of ["first", "first", "second"]) await launcher.fetch({ ...version("v1"), fetchId }, NEVER);
+      await launcher.keepRelease(version("v1"));
+      await instance("worker").launcher.fetch({ ...version("v1"), fetchId: "third" }, NEVER);
+      expect(fetched()).toBe("v1\nv1\n");
+    },
+  );
 
   test("are not fetched again under the feet of a process", async () => {
     const { launcher, version, fetch, start } = machine().instance("web");
@@ -211,17 +220,20 @@ describe("releases", () => {
     expect((await launcher.fetch(impatient, NEVER))?.reason).toContain("still runs in");
   });
 
-  test("can have the names of Git tags, and a pinned one outlasts any number of later ones", async () => {
-    const { instance, folders, fetched } = machine();
-    const web = instance("web");
-    await web.deploy("release/1.2");
-    await web.launcher.pinRelease(web.version("release/1.2"));
-    await web.deploy("v2", "shop@1.2.0", "v1.2.0+7");
-    expect(folders()).toEqual(["release~1.2", "shop@1.2.0", "v1.2.0+7"]);
-    expect(fetched()).toContain("release/1.2\n");
-  });
+  test.runIf(hasProc())(
+    "can have the names of Git tags, and a pinned one outlasts any number of later ones",
+    async () => {
+      const { instance, folders, fetched } = machine();
+      const web = instance("web");
+      await web.deploy("release/1.2");
+      await web.launcher.pinRelease(web.version("release/1.2"));
+      await web.deploy("v2", "shop@1.2.0", "v1.2.0+7");
+      expect(folders()).toEqual(["release~1.2", "shop@1.2.0", "v1.2.0+7"]);
+      expect(fetched()).toContain("release/1.2\n");
+    },
+  );
 
-  test("that were saved outlast any number of failed trials", async () => {
+  test.runIf(hasProc())("that were saved outlast any number of failed trials", async () => {
     const { instance, folders } = machine();
     const web = instance("web");
     await web.deploy("v1", "v2", "v3");
@@ -229,7 +241,7 @@ describe("releases", () => {
     expect(folders()).toEqual(["v2", "v3", "x2", "x3"]);
   });
 
-  test("stay while another instance has saved them, or a process runs in them", async () => {
+  test.runIf(hasProc())("stay while another instance has saved them, or a process runs in them", async () => {
     const { instance, folders } = machine();
     const web = instance("web");
     await web.deploy("v1", "v2");

@@ -110,18 +110,22 @@ test.each<[string, () => Uint8Array]>([
   ["incomplete frames", () => encodeCall(1, "never", LARGE).subarray(0, -1)],
   ["running calls", () => encodeCall(1, "never", LARGE)],
   ["unread replies", () => encodeCall(1, "large", NONE)],
-])("the memory of client nodes is limited, and a modest one stays connected: %s", async (_name, frameOf) => {
-  const target = await server(B);
-  target.serve("never", () => new Promise(() => {}));
-  target.serve("large", async () => LARGE);
-  const modest = await connectAs({}, target, "repl");
-  const fitting = Math.floor(LIMITS.clientNodesBytesMax / LARGE.length);
-  const greedy = await Promise.all(Array.from({ length: fitting + 2 }, () => connectAs({}, target, "repl")));
-  const frame = frameOf();
-  for (const connection of greedy) connection.send(frame);
-  await until(() => target.connections() <= 1 + fitting, "the largest connections are closed");
-  await pinged(modest);
-});
+])(
+  "the memory of client nodes is limited, and a modest one stays connected: %s",
+  { tags: "slow" },
+  async (_name, frameOf) => {
+    const target = await server(B);
+    target.serve("never", () => new Promise(() => {}));
+    target.serve("large", async () => LARGE);
+    const modest = await connectAs({}, target, "repl");
+    const fitting = Math.floor(LIMITS.clientNodesBytesMax / LARGE.length);
+    const greedy = await Promise.all(Array.from({ length: fitting + 2 }, () => connectAs({}, target, "repl")));
+    const frame = frameOf();
+    for (const connection of greedy) connection.send(frame);
+    await until(() => target.connections() <= 1 + fitting, "the largest connections are closed");
+    await pinged(modest);
+  },
+);
 
 test("the calls of a client node run in slices, all of them and in order", async () => {
   const target = await server(B);

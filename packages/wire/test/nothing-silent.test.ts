@@ -20,7 +20,9 @@ async function callerOf(handler: RpcHandler, logger = new Lines()): Promise<() =
   return () => a.call(B, "m", NONE, NEVER);
 }
 
-test("L3: each of 100 calls with answers of 1 MiB gets its answer, or an error that says that it was executed", async () => {
+test("L3: each of 100 calls with answers of 1 MiB gets its answer, or an error that says that it was executed", {
+  tags: "slow",
+}, async () => {
   const answer = new Uint8Array(1024 * 1024);
   const allArrived = Promise.withResolvers<void>();
   let count = 0;

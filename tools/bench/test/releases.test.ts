@@ -14,7 +14,9 @@ test("the benchmark of releases keeps its cases, each with its own name", () => 
   expect(new Set(CASES.map(({ name }) => name)).size).toBe(CASES.length);
 });
 
-test("a simulated run has the same outcome with the same seed, and another with another seed", async () => {
+test("a simulated run has the same outcome with the same seed, and another with another seed", {
+  tags: "slow",
+}, async () => {
   const outcome = await simulate(shortPlan("wrong-price"));
   expect(outcome.harmed).toBeGreaterThan(0);
   expect(await simulate(shortPlan("wrong-price"))).toEqual(outcome);

@@ -1,3 +1,4 @@
+import { sampleSize } from "@dister/testing/system";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
@@ -74,7 +75,7 @@ function expectAgreement<S, I, O>(model: Model<S, I, O>, history: readonly Opera
 
 function agreesOnAnything<S, I, O>(subject: Subject<S, I, O>): void {
   const property = fc.property(arbitraryHistory(subject, 6), (history) => expectAgreement(subject.model, history));
-  fc.assert(property, { numRuns: 4_000 });
+  fc.assert(property, { numRuns: sampleSize(4_000) });
 }
 
 function agreesOnSpoiled<S, I, O>(subject: Subject<S, I, O>, execute: (state: S, input: I) => O): void {
@@ -82,7 +83,7 @@ function agreesOnSpoiled<S, I, O>(subject: Subject<S, I, O>, execute: (state: S,
   const property = fc.property(history, fc.nat(5), subject.output, (good, choice, output) =>
     expectAgreement(subject.model, withOneOutput(good, choice, output)),
   );
-  fc.assert(property, { numRuns: 2_000 });
+  fc.assert(property, { numRuns: sampleSize(2_000) });
 }
 
 function acceptsExecuted<S, I, O>(
@@ -94,7 +95,7 @@ function acceptsExecuted<S, I, O>(
   const property = fc.property(history, (good) => {
     expect(verdictOf(subject.model, good)).toBe("linearizable");
   });
-  fc.assert(property, { numRuns: 200 });
+  fc.assert(property, { numRuns: sampleSize(200) });
 }
 
 describe("the search matches the definition for histories of six operations", () => {

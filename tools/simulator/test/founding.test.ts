@@ -1,3 +1,4 @@
+import { sampleOf, sampleSize } from "@dister/testing/system";
 import { describe, expect, it } from "vitest";
 import { FoundingRun, type FoundingSettings } from "../src/founding/founding-run.ts";
 import { runGroup } from "../src/founding/group-run.ts";
@@ -24,7 +25,7 @@ describe("founding", () => {
     [5, 3],
     [5, 5],
   ])("%d servers with MinNode %d that start at the same time form one cluster", async (nodes, minNode) => {
-    for (let seed = 1; seed <= 10; seed++) {
+    for (let seed = 1; seed <= sampleSize(10, 2); seed++) {
       const run = new FoundingRun(seed, settingsWithoutFaults(nodes, minNode));
       await run.advance(3_000);
       expect([seed, [...clustersOf(run)]]).toEqual([seed, [expect.stringMatching(/^[0-9A-F]{16}$/)]]);
@@ -40,7 +41,7 @@ describe("founding", () => {
     let crashes = 0;
     for (const position of [0, 1, 2]) {
       for (const isRetained of [false, true]) {
-        for (let operations = 0; operations < steps[position]!; operations++) {
+        for (const operations of sampleOf([...Array(steps[position]).keys()], 2, crashes)) {
           const run = new FoundingRun(1, settingsWithoutFaults(3, 3));
           const node = run.nodes[position]!;
           node.files.haltAfter(operations);
@@ -57,7 +58,7 @@ describe("founding", () => {
       }
     }
     console.log(`${crashes} power losses`);
-    expect(crashes).toBe(2 * (steps[0]! + steps[1]! + steps[2]!));
+    expect(crashes).toBe(2 * sampleSize(steps[0]! + steps[1]! + steps[2]!, 6));
   });
 
   it("a founder that waits for a lost one reports the command for the operator", async () => {
@@ -77,6 +78,6 @@ describe("founding", () => {
   });
 });
 
-it.each([1, 4, 7, 8])("the life of a group with the seed %d violates no invariant", async (seed) => {
+it.each(sampleOf([1, 4, 7, 8]))("the life of a group with the seed %d violates no invariant", async (seed) => {
   expect((await runGroup(seed)).violation).toBeNull();
 });

@@ -25,7 +25,7 @@ describe("mutations", () => {
     expect(code.split(find)).toHaveLength(2);
   });
 
-  test("a mutation is rejected if the file does not contain its code exactly once", async () => {
+  test("a mutation is rejected if the file does not contain its code exactly once", { tags: "slow" }, async () => {
     const [first] = MUTATIONS;
     const missing = { ...first!, name: "gone", find: "missing code" };
     await expect(buildMutant(missing)).rejects.toThrow(/contains the code 0 times/);

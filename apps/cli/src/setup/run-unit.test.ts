@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { hasProc } from "@dister/testing/system";
 import { expect, onTestFinished, test } from "vitest";
 import { DRAIN_UNIT, DRAIN_UNIT_TEXT, readInstallation, runUnitText, unitName, unitPaths } from "./run-unit.ts";
 import { PORT_UNIT, PORT_UNIT_TEXT, socketUnitText } from "./socket-unit.ts";
@@ -10,6 +11,8 @@ type Unit = Parameters<typeof runUnitText>[0];
 
 const UNIT: Unit = {
   service: "shop",
+  process: "web",
+  baseDir: "/srv/shop",
   instance: "vm1",
   user: "root",
   urls: ["http://127.0.0.1:4168"],
@@ -88,7 +91,7 @@ test.each(["", "../x", "a\nUser=root", "a\n", "%h", "A", "a.b", "a@b"])("the pro
   expect(() => runUnitText({ ...UNIT, process: type })).toThrow("not a valid name for a process type");
 });
 
-test.skipIf(spawnSync("systemd-analyze", ["--version"]).status !== 0)(
+test.skipIf(!hasProc() || spawnSync("systemd-analyze", ["--version"]).status !== 0)(
   "systemd accepts the units without a warning",
   () => {
     const folder = mkdtempSync(join(tmpdir(), "dister-unit-"));
@@ -103,3 +106,7 @@ test.skipIf(spawnSync("systemd-analyze", ["--version"]).status !== 0)(
     expect({ status, output: stdout + stderr }).toEqual({ status: 0, output: "" });
   },
 );
+
+test("a unit of an unsupported release counts as somebody else's", () => {
+  expect(readInstallation('X-Dister={"service":"shop","instance":"vm1","user":"shop","urls":[]}')).toBeUndefined();
+});

@@ -1,4 +1,4 @@
-// Saves a data folder and a backup of the present state version, which every later release must read. Run by `pnpm freeze`.
+// Saves a data folder and a backup of the present state version, which every later release must read. Run by `pnpm fixtures:update`.
 import { mkdirSync, readdirSync, rmSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { basename, join } from "node:path";

@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { hasProc } from "@dister/testing/system";
 import { isDisterError } from "@dister/types";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { takeLock } from "./process-lock.ts";
@@ -36,7 +37,7 @@ describe("takeLock", () => {
     takeLock(path)();
   });
 
-  test("the lock of another process is taken over only after that process ends", async () => {
+  test.runIf(hasProc())("the lock of another process is taken over only after that process ends", async () => {
     const child = spawn(process.execPath, ["-e", "setInterval(() => {}, 1000)"], { stdio: "ignore" });
     const ended = once(child, "exit");
     await once(child, "spawn");

@@ -1,3 +1,4 @@
+import { sampleSize } from "@dister/testing/system";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ITEM_BYTES, ITEM_LENGTH_MAX, ITEM_R_MAX, ITEM_START_MAX, type Item, packItem, unpackItem } from "./item.ts";
@@ -60,7 +61,7 @@ describe("index item", () => {
         expect(hexOf(item)).toBe(naiveHex(item));
         expect(itemOf(naiveHex(item))).toEqual(r + start + length === 0 ? undefined : item);
       }),
-      { numRuns: 2000 },
+      { numRuns: sampleSize(2000) },
     );
   });
 

@@ -1,3 +1,4 @@
+import { sampleSize } from "@dister/testing/system";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { ByteWindow } from "./byte-window.ts";
@@ -38,7 +39,7 @@ describe("ByteWindow", () => {
           if (window.total !== total) throw new Error(`${window.total} instead of ${total}`);
         }
       }),
-      { numRuns: 10 },
+      { numRuns: sampleSize(10) },
     );
   });
 });

@@ -1,3 +1,4 @@
+import { sampleSize } from "@dister/testing/system";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { quorumSize, reachedByMajority, voteResult } from "./quorum.ts";
@@ -56,7 +57,7 @@ describe("quorum", () => {
         const voters = ids(matches.length);
         expect(reachedByMajority(voters, match)).toBe(naiveCommitted(voters, match));
       }),
-      { numRuns: 2_000 },
+      { numRuns: sampleSize(2_000) },
     );
   });
 
@@ -70,7 +71,7 @@ describe("quorum", () => {
         });
         expect(voteResult(ids(size), votes)).toBe(naiveResult(ids(size), votes));
       }),
-      { numRuns: 2_000 },
+      { numRuns: sampleSize(2_000) },
     );
   });
 

@@ -1,4 +1,5 @@
 import { MemoryLogStore } from "@dister/testing";
+import { sampleSize } from "@dister/testing/system";
 import { ENTRY_KIND, type LogEntry } from "@dister/types";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
@@ -192,7 +193,7 @@ describe("RaftLog", () => {
           expect(bench.log.durableIndex).toBe(expected);
         }
       }),
-      { numRuns: 500 },
+      { numRuns: sampleSize(500) },
     );
   });
 });

@@ -1,3 +1,4 @@
+import { sampleSize } from "@dister/testing/system";
 import { type KvRecord, LIMITS } from "@dister/types";
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -93,7 +94,7 @@ test("a checkpoint saves the keys of its start, whatever changes before its rows
       }
       db.close();
     }),
-    { numRuns: 30 },
+    { numRuns: sampleSize(30) },
   );
 });
 
@@ -145,7 +146,7 @@ test("frozen blocks depend neither on the order of the writes nor on later ones"
       const page = { prefix: "é", after: "", limit: 1_000 };
       expect(ofPrefix.kvPage(page)).toEqual(inOrder.kvPage(page));
     }),
-    { numRuns: 30 },
+    { numRuns: sampleSize(30) },
   );
 });
 

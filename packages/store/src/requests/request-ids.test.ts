@@ -31,7 +31,7 @@ test("a session with too many open numbers is refused until it confirms some", (
   add(`s~${last + 1}~2`);
 });
 
-test("ids without a number are refused beyond their limit, and numbered ones are not", () => {
+test("ids without a number are refused beyond their limit, and numbered ones are not", { tags: "slow" }, () => {
   const fill = () => {
     for (let at = 0; at < 300_000; at++) add(`plain${at}`);
   };
@@ -43,7 +43,7 @@ test("ids without a number are refused beyond their limit, and numbered ones are
   add("another", LIMITS.requestIdRetentionMs + 1_000);
 });
 
-test("too many sessions displace those of the oldest second, also after a restart", () => {
+test("too many sessions displace those of the oldest second, also after a restart", { tags: "slow" }, () => {
   add("oldest~1~1", 999);
   for (let at = 0; at < 300_000; at++) add(`s${at}~1~1`, 1_000);
   const restored = new RequestIds(new Ledger());

@@ -1,10 +1,10 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
-import { reservePort } from "@dister/testing/system";
+import { hasProc, reservePort } from "@dister/testing/system";
 import { expect, onTestFinished, test } from "vitest";
 import { accepts, isOpenToAll, readListeners } from "./listeners.ts";
 
-test.runIf(process.platform === "linux").for([
+test.runIf(hasProc()).for([
   { host: "127.0.0.1", openToAll: [false] },
   { host: "0.0.0.0", openToAll: [true] },
   { host: undefined, openToAll: [true] },

@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Child, eventually, until } from "@dister/testing/system";
+import { Child, eventually, hasProc, until } from "@dister/testing/system";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { temporaryFolder } from "../../test/launching.ts";
 import { startTree } from "./process-tree.ts";
@@ -25,7 +25,7 @@ async function startJob(launcher: string, onTerm: string, graceMs = 60_000) {
   return { tree, log: () => readFileSync(join(folder, "log"), "utf8") };
 }
 
-describe.runIf(process.platform === "linux")("a tree of processes", () => {
+describe.runIf(hasProc())("a tree of processes", () => {
   test.each(LAUNCHERS)("%s ends after its job, which gets one SIGTERM", async (launcher) => {
     const { tree, log } = await startJob(launcher, "echo term >> log; sleep 0.2; echo clean >> log; exit");
     void tree.stop();
@@ -66,7 +66,7 @@ test.for([
   await expect(started).rejects.toMatchObject({ exitCode, message: expect.stringMatching(message) });
 });
 
-describe.runIf(process.platform === "linux")("the signals of a tree", () => {
+describe.runIf(hasProc())("the signals of a tree", () => {
   /**
    * Starts a script, and waits for its jobs. The code in `$JOB` logs signals until SIGHUP, SIGTERM, or the end of the test.
    * `./program` is a shell that does not count as a launcher, and the other files are shells that pose as launchers.
@@ -129,7 +129,7 @@ describe.runIf(process.platform === "linux")("the signals of a tree", () => {
   });
 });
 
-test.runIf(process.platform === "linux")(
+test.runIf(hasProc())(
   "when its owner is killed, a tree gets SIGTERM, can still print, and is killed after the grace",
   async () => {
     const path = temporaryFolder();

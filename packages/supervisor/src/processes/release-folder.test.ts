@@ -8,6 +8,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from "node:fs";
+import { hasProc } from "@dister/testing/system";
 import { expect, test } from "vitest";
 import { temporaryFolder } from "../../test/launching.ts";
 import { ReleaseFolder, writeDurably } from "./release-folder.ts";
@@ -18,18 +19,21 @@ function setUp() {
   return { path, folder: new ReleaseFolder(path("v1")) };
 }
 
-test("a release is complete only between the end of its fetch and the next one, and leaves no record", async () => {
-  const { path, folder } = setUp();
-  const stateOf = () => [folder.state, folder.fetchId];
-  expect(stateOf()).toEqual(["unknown", undefined]);
-  await folder.create();
-  writeFileSync(path("v1", "file"), "");
-  await folder.complete("first");
-  expect(stateOf()).toEqual(["complete", "first"]);
-  await folder.create();
-  expect([stateOf(), readdirSync(folder.path)]).toEqual([["partial", undefined], []]);
-  expect([await folder.remove(), readdirSync(path(), { recursive: true })]).toEqual([true, [".dister"]]);
-});
+test.runIf(hasProc())(
+  "a release is complete only between the end of its fetch and the next one, and leaves no record",
+  async () => {
+    const { path, folder } = setUp();
+    const stateOf = () => [folder.state, folder.fetchId];
+    expect(stateOf()).toEqual(["unknown", undefined]);
+    await folder.create();
+    writeFileSync(path("v1", "file"), "");
+    await folder.complete("first");
+    expect(stateOf()).toEqual(["complete", "first"]);
+    await folder.create();
+    expect([stateOf(), readdirSync(folder.path)]).toEqual([["partial", undefined], []]);
+    expect([await folder.remove(), readdirSync(path(), { recursive: true })]).toEqual([true, [".dister"]]);
+  },
+);
 
 test("a release whose folder is gone is not complete, and a link in its place is not removed", async () => {
   const { path, folder } = setUp();

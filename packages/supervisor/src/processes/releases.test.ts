@@ -1,4 +1,5 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
+import { hasProc } from "@dister/testing/system";
 import { expect, test } from "vitest";
 import { NEVER, proposalOf, temporaryFolder } from "../../test/launching.ts";
 import type { Proposal } from "../core/program.ts";
@@ -55,7 +56,7 @@ test("without a fetch command, an unknown folder is ready, and nothing is record
   expect([readdirSync(path()), logged]).toEqual([[], []]);
 });
 
-test("only an instance with a fetch command removes old releases, and it logs that", async () => {
+test.runIf(hasProc())("only an instance with a fetch command removes old releases, and it logs that", async () => {
   const { releases, folder, left, logged } = await setUp("v1", "v2");
   await releases.keepSaved(folder("v2"), COPYING);
   expect(left()).toEqual(["v1", "v2"]);
@@ -63,7 +64,7 @@ test("only an instance with a fetch command removes old releases, and it logs th
   expect([left(), logged]).toEqual([["v2"], [expect.stringContaining(folder("v1").path)]]);
 });
 
-test("a release that somebody has locked is not removed", async () => {
+test.runIf(hasProc())("a release that somebody has locked is not removed", async () => {
   const { releases, folder, left } = await setUp("v1", "v2", "v3");
   using _lock = await folder("v1").tryLock();
   await releases.keepSaved(folder("v3"), FETCHING);
@@ -107,11 +108,14 @@ test("a release counts as running until its last process has ended", async () =>
   await expect.poll(() => uses()["running"]).toEqual([]);
 });
 
-test("a later deploy fetches a release again that others only want, pin, or have saved under another name", async () => {
-  const { writeOther, fetch } = await setUp("v1");
-  writeOther('{"wanted":["v1"],"pinned":["v1"],"saved":["v0"],"running":["v0"]}');
-  expect((await fetch("v1", LATER))?.reason).toBe("get");
-});
+test.runIf(hasProc())(
+  "a later deploy fetches a release again that others only want, pin, or have saved under another name",
+  async () => {
+    const { writeOther, fetch } = await setUp("v1");
+    writeOther('{"wanted":["v1"],"pinned":["v1"],"saved":["v0"],"running":["v0"]}');
+    expect((await fetch("v1", LATER))?.reason).toBe("get");
+  },
+);
 
 test("one instance's record is enough to keep a release from being fetched again, even an incomplete record", async () => {
   const { writeOther, fetch } = await setUp("v1");
@@ -121,16 +125,19 @@ test("one instance's record is enough to keep a release from being fetched again
   expect(await fetch("v1", LATER)).toBeUndefined();
 });
 
-test("a partly fetched release needs a fetch command, and is not emptied before an orphaned fetch has ended", async () => {
-  const { folder, fetch, path, writeOther } = await setUp("v1");
-  await folder("v1").create();
-  writeFileSync(path("v1", "half"), "");
-  await expect(fetch("v1", COPYING)).rejects.toThrow("no fetch command");
-  await expect(fetch("v1", FETCHING, AbortSignal.abort())).rejects.toThrow("aborted");
-  expect(existsSync(path("v1", "half"))).toBe(true);
-  writeOther('{"running":["v2"]}');
-  expect((await fetch("v2"))?.reason).toBe("get");
-});
+test.runIf(hasProc())(
+  "a partly fetched release needs a fetch command, and is not emptied before an orphaned fetch has ended",
+  async () => {
+    const { folder, fetch, path, writeOther } = await setUp("v1");
+    await folder("v1").create();
+    writeFileSync(path("v1", "half"), "");
+    await expect(fetch("v1", COPYING)).rejects.toThrow("no fetch command");
+    await expect(fetch("v1", FETCHING, AbortSignal.abort())).rejects.toThrow("aborted");
+    expect(existsSync(path("v1", "half"))).toBe(true);
+    writeOther('{"running":["v2"]}');
+    expect((await fetch("v2"))?.reason).toBe("get");
+  },
+);
 
 test("an abort ends the wait for a lock, and the wait for the processes of an earlier deploy", async () => {
   const { folder, fetch, writeOther } = await setUp("v1", "v2");

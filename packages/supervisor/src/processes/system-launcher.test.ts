@@ -4,7 +4,7 @@ import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, wr
 import { createServer as createHttpServer } from "node:http";
 import { createServer } from "node:net";
 import type { Variables } from "@dister/model";
-import { Child, reservePort, until } from "@dister/testing/system";
+import { Child, hasProc, reservePort, until } from "@dister/testing/system";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { launcherOf, NEVER, proposalOf, temporaryFolder } from "../../test/launching.ts";
 import type { Program, Proposal } from "../core/program.ts";
@@ -203,7 +203,7 @@ describe("a check", () => {
     expect([(await running.check(NEVER)).outcome, seen]).toEqual(["failed", ["1", "2"]]);
   });
 
-  test.runIf(process.platform === "linux").for([
+  test.runIf(hasProc()).for([
     { host: "127.0.0.1", warningCount: 0 },
     { host: "0.0.0.0", warningCount: 1 },
   ])("first passes only when the port is open, with $warningCount warnings for $host", async (row) => {
@@ -226,7 +226,7 @@ describe("a check", () => {
     expect(logged).toHaveLength(row.warningCount);
   });
 
-  test.runIf(process.platform === "linux" && process.geteuid?.() === 0).for([
+  test.runIf(hasProc() && process.geteuid?.() === 0).for([
     { user: 0, outcome: "unreachable" },
     { user: 54_321, outcome: "passed" },
   ])("is $outcome if the user 54321 listens at the port of a program of the user $user", async ({ user, outcome }) => {

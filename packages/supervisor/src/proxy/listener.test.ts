@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { ManualClock } from "@dister/testing";
-import { isOpen, reservePort, until } from "@dister/testing/system";
+import { isLocalAddress, isOpen, reservePort, until } from "@dister/testing/system";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { Listener } from "./listener.ts";
 
@@ -26,7 +26,7 @@ async function setUp(...hosts: string[]) {
   return { listener, clock, logged, port, occupy, openAt };
 }
 
-describe.runIf(process.platform === "linux")("the port of the proxy", () => {
+describe.runIf(await isLocalAddress("127.0.0.2"))("the port of the proxy", () => {
   test("opens and closes at all addresses, and skips a further one that the machine lacks", async () => {
     const { listener, openAt, logged } = await setUp(FIRST, MISSING, SECOND);
     await listener.listen();

@@ -2,6 +2,7 @@ import { createServer } from "node:http";
 import { Duplex } from "node:stream";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { SeededRng } from "@dister/testing";
+import { sampleSize } from "@dister/testing/system";
 import { expect, test } from "vitest";
 import { lastHeader, nextBytes, requestText } from "./headers.ts";
 import { BadMessage, parseRequest } from "./message-head.ts";
@@ -101,12 +102,12 @@ test("a flood of tiny chunks is decoded a part at a time", () => {
   expect([reader.readBody().length, reader.needsBytes]).toEqual([128, false]);
 });
 
-test("in 3,000 damaged streams, the parser of Node.js never finds other requests than the proxy", async () => {
+test("in damaged streams, the parser of Node.js never finds other requests than the proxy", async () => {
   const rng = new SeededRng(1);
   const below = (count: number): number => Math.floor(rng.next() * count);
   const insertions = [...HOSTILE, ...HOSTILE_LINES, ""];
   let comparedCount = 0;
-  for (let round = 0; round < 3_000; round++) {
+  for (let round = 0; round < sampleSize(3_000); round++) {
     let text = STREAM;
     for (let edits = 1 + below(2); edits > 0; edits--) {
       const at = below(text.length);
@@ -122,5 +123,5 @@ test("in 3,000 damaged streams, the parser of Node.js never finds other requests
       comparedCount += received.length;
     }
   }
-  expect(comparedCount).toBeGreaterThan(2_000);
+  expect(comparedCount).toBeGreaterThan(sampleSize(2_000));
 });

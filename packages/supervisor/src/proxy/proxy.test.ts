@@ -86,28 +86,32 @@ test("the headers of a stream leave at once, and each side sees when the other b
   expect(staying.errorCode).toBe("ECONNRESET");
 });
 
-test.each(["http", "tcp"] as const)("with %s, a caller that does not read slows the program down", async (protocol) => {
-  const [chunk, chunkCount] = [Buffer.alloc(1_000_000), 100];
-  let writtenCount = 0;
-  const writeAll = async (response: ServerResponse): Promise<void> => {
-    for (; writtenCount < chunkCount; writtenCount++) if (!response.write(chunk)) await once(response, "drain");
-    response.end();
-  };
-  const { call } = await setUp(
-    ({ url }, response) => void (url === "/large" ? writeAll(response) : response.end()),
-    protocol,
-  );
-  const { socket } = call(get("/large", "Connection: close\r\n"));
-  socket.removeAllListeners("data").pause();
-  // Without backpressure, the program would write more during each of these requests.
-  for (let before = -1; writtenCount > before || before === 0; ) {
-    before = writtenCount;
-    for (let count = 0; count < 5; count++) await call(get()).gets("200 OK");
-  }
-  expect(writtenCount).toBeLessThan(chunkCount / 2);
-  await once(socket.resume(), "close");
-  expect(socket.bytesRead).toBeGreaterThan(chunk.length * chunkCount);
-});
+test.each(["http", "tcp"] as const)(
+  "with %s, a caller that does not read slows the program down",
+  { tags: "slow" },
+  async (protocol) => {
+    const [chunk, chunkCount] = [Buffer.alloc(1_000_000), 100];
+    let writtenCount = 0;
+    const writeAll = async (response: ServerResponse): Promise<void> => {
+      for (; writtenCount < chunkCount; writtenCount++) if (!response.write(chunk)) await once(response, "drain");
+      response.end();
+    };
+    const { call } = await setUp(
+      ({ url }, response) => void (url === "/large" ? writeAll(response) : response.end()),
+      protocol,
+    );
+    const { socket } = call(get("/large", "Connection: close\r\n"));
+    socket.removeAllListeners("data").pause();
+    // Without backpressure, the program would write more during each of these requests.
+    for (let before = -1; writtenCount > before || before === 0; ) {
+      before = writtenCount;
+      for (let count = 0; count < 5; count++) await call(get()).gets("200 OK");
+    }
+    expect(writtenCount).toBeLessThan(chunkCount / 2);
+    await once(socket.resume(), "close");
+    expect(socket.bytesRead).toBeGreaterThan(chunk.length * chunkCount);
+  },
+);
 
 test("with tcp, a caller that has finished sending still gets its reply", async () => {
   const { call, proxy } = await setUp(echo, "tcp");

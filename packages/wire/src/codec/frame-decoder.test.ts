@@ -1,4 +1,5 @@
 import { crc32 } from "node:zlib";
+import { hasProc, sampleSize } from "@dister/testing/system";
 import { type DisterError, isDisterError, LIMITS } from "@dister/types";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -155,7 +156,7 @@ describe("memory", () => {
     expect(frame!.body.buffer).toBe(chunk.buffer);
   });
 
-  test("X1: a decoder allocates memory for received bytes, not for the length in a header", () => {
+  test.runIf(hasProc())("X1: a decoder allocates memory for received bytes, not for the length in a header", () => {
     const before = process.memoryUsage().arrayBuffers;
     const decoders = Array.from({ length: 64 }, () => {
       const decoder = new FrameDecoder();
@@ -216,7 +217,7 @@ describe("properties", () => {
           expect(isDisterError(error, "DISTER_ERR_FRAME")).toBe(true);
         }
       }),
-      { numRuns: 2_000 },
+      { numRuns: sampleSize(2_000) },
     );
   });
 });

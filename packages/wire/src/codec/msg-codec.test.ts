@@ -1,3 +1,4 @@
+import { sampleSize } from "@dister/testing/system";
 import { isDisterError, type Msg, type NodeInfo } from "@dister/types";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -101,6 +102,6 @@ test("X1: random and mutated bytes cause only message errors, and accepted ones 
     fc.property(fc.oneof(mutated, fc.uint8Array({ maxLength: 150 })), (bytes) => {
       if (reason(bytes) === "accepted") expect(show(encodeMsg(decodeMsg(bytes)))).toBe(show(bytes));
     }),
-    { numRuns: 2_000 },
+    { numRuns: sampleSize(2_000) },
   );
 });

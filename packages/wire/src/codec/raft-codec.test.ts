@@ -1,3 +1,4 @@
+import { sampleSize } from "@dister/testing/system";
 import { isDisterError, LIMITS, type RaftMessage } from "@dister/types";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -226,7 +227,7 @@ describe("properties", () => {
         expect(bytes.length).toBe(raftMessageBytes(given));
         expect(decodeRaftMessage(bytes)).toEqual(given);
       }),
-      { numRuns: 500 },
+      { numRuns: sampleSize(500) },
     );
   });
 
@@ -240,7 +241,7 @@ describe("properties", () => {
       fc.property(fc.oneof(mutated, fc.uint8Array({ maxLength: 120 })), (bytes) => {
         if (reason(bytes) === "accepted") expect(show(encodeRaftMessage(decodeRaftMessage(bytes)))).toBe(show(bytes));
       }),
-      { numRuns: 3_000 },
+      { numRuns: sampleSize(3_000) },
     );
   });
 });

@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { connect, createServer, type Server, type Socket } from "node:net";
+import { isLocalAddress } from "@dister/testing/system";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { Chance } from "../chance.ts";
 import { between, Links } from "./link.ts";
@@ -68,7 +69,7 @@ async function roundTrip(): Promise<void> {
   socket.destroy();
 }
 
-describe.runIf(process.platform === "linux")("PeerProxy", () => {
+describe.runIf(await isLocalAddress("127.0.0.2"))("PeerProxy", () => {
   it("the proxy passes bytes in both directions", async () => {
     const { socket, receives } = await connectNode();
     await receives("hello;");

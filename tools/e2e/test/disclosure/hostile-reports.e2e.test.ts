@@ -17,7 +17,7 @@ import {
   type Version,
 } from "@dister/deploy";
 import { deployKeys, instanceReportKey } from "@dister/model";
-import { reservePort } from "@dister/testing/system";
+import { reservePort, sampleOf } from "@dister/testing/system";
 import { afterAll, expect, test } from "vitest";
 import { run } from "../../../../apps/cli/src/index.ts";
 import { Capture } from "../../../../apps/cli/test/capture.ts";
@@ -283,7 +283,7 @@ test.each(Object.entries(GOOD))(
   "no field of the %s crashes a command, or controls or floods a terminal",
   async (part, good) => {
     const faults: string[] = [];
-    for (const [path, mutated] of mutations(good)) {
+    for (const [path, mutated] of sampleOf([...mutations(good)])) {
       if (!(await publish({ ...BASE, [part]: mutated }, "command"))) continue;
       for (const command of COMMANDS) {
         const output = await dister(command);
@@ -301,7 +301,7 @@ test.runIf(hasBrowser).each(Object.entries(GOOD))("no field of the %s breaks the
   await open(url, "#/services/shop?instance=vm1", secret);
   await see("Registered by");
   const crash = page.waitForEvent("pageerror", { timeout: 0 }).catch(() => undefined);
-  for (const [number, [path, mutated]] of [...mutations(good)].entries()) {
+  for (const [number, [path, mutated]] of sampleOf([...mutations(good)]).entries()) {
     if (!(await publish({ ...BASE, [part]: mutated }, `case ${number}.`))) continue;
     expect(await Promise.race([see(`case ${number}.`), crash]), path).toBeUndefined();
   }

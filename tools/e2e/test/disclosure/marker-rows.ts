@@ -1,4 +1,4 @@
-// What the marker test runs for each command, in this order. Each line runs in a shell, once for text and once with `--json`.
+// What the marker test runs for each command, in this order. Each line runs in a shell, for text and with `--json`, or in a sample for one of them.
 // `$N` is another number in each run. `$FLAG` is empty, except in further runs with `--show-values`, which must show the marker.
 
 export interface Row {

@@ -5,6 +5,7 @@ import { join, relative } from "node:path";
 import { inspect } from "node:util";
 import { DEPLOY_PREFIX } from "@dister/model";
 import type { Child } from "@dister/testing/system";
+import { sampleOf } from "@dister/testing/system";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { z } from "zod";
 import { run } from "../../../../apps/cli/src/index.ts";
@@ -71,7 +72,7 @@ test("every command has a row, and every --show-values is tried", () => {
 test.each(Object.entries(ROWS))("dister %s shows a value only if it is asked to", async (_name, rows) => {
   for (const row of rows.map((one) => (typeof one === "string" ? { line: one } : one))) {
     for (const FLAG of row.line.includes("$FLAG") ? ["", "--show-values"] : [""]) {
-      for (const FORMAT of ["", "--json"]) await runRow(row, { FORMAT, FLAG });
+      for (const FORMAT of sampleOf(["", "--json"], 1, runCount)) await runRow(row, { FORMAT, FLAG });
     }
   }
 });
@@ -155,7 +156,11 @@ test.runIf(hasBrowser)("no page or dialog that the links of the console lead to 
       "[...document.querySelectorAll('a[href^=\"#/\"]')].map((link) => link.hash)",
     );
     // The results of a search are also in their folders.
-    for (const link of links) if (!link.includes("search=")) hashes.add(link);
+    const followed = links.filter((link) => !link.includes("search="));
+    // Each numbered version or rollout has a page like the others.
+    const isNumbered = (link: string): boolean => /\/\d{9}\b/.test(link);
+    const sample = sampleOf(followed.filter(isNumbered));
+    for (const link of followed) if (!isNumbered(link) || sample.includes(link)) hashes.add(link);
     pressed.push(...(await pressButtons(hash)));
   }
   expect([...hashes].join()).toMatch(/key=%40deploy\/cart\/now\/trial/);

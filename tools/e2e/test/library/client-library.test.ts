@@ -127,7 +127,7 @@ for (const transport of ["http", "websocket"] as const) {
   });
 }
 
-it("a watch has every change once and in order while nodes stop and start", async () => {
+it("a watch has every change once and in order while nodes stop and start", { tags: "slow" }, async () => {
   // Each node has a new port after its restart.
   const client = connect({
     urls: ["http://node0.invalid", "http://node1.invalid", "http://node2.invalid"],

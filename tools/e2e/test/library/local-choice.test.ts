@@ -1,5 +1,6 @@
 import { encodeCommand, openStore } from "@dister/store";
 import { SeededRng } from "@dister/testing";
+import { sampleOf } from "@dister/testing/system";
 import { type Command, ENTRY_KIND, isDisterError, NO_LOGGER, type WatchEvent } from "@dister/types";
 import { ServiceConfigSchema } from "@dister/types/schemas";
 import { expect, onTestFinished, test } from "vitest";
@@ -100,7 +101,7 @@ function anyCommand({ state }: Awaited<ReturnType<typeof open>>, rng: SeededRng)
   );
 }
 
-test.each([1, 2, 3])("a client chooses as a node does throughout the random history %i", async (seed) => {
+test.each(sampleOf([1, 2, 3]))("a client chooses as a node does throughout the random history %i", async (seed) => {
   const scene = await open();
   const { state, watched, rng, balancers, apply, sweep } = scene;
   const client = watched.connect({}, { rng });

@@ -3,7 +3,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { Backend } from "../../../../packages/server/test/backend.ts";
 import { MemoryCluster, request } from "../../../../packages/server/test/memory-cluster.ts";
 
-it("a balancer keeps using the unreachable instances of a protected service", async () => {
+it("a balancer keeps using the unreachable instances of a protected service", { tags: "slow" }, async () => {
   const cluster = new MemoryCluster();
   onTestFinished(async () => {
     await cluster.close();

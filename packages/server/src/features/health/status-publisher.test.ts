@@ -239,7 +239,7 @@ describe("StatusPublisher", () => {
     }
   });
 
-  it("changes beyond the maximum of one write are published in several writes", async () => {
+  it("changes beyond the maximum of one write are published in several writes", { tags: "slow" }, async () => {
     const ids = Array.from({ length: LIMITS.serviceNodesMax + 2_500 }, (_, n) => `i${n}`);
     const bench = new Bench(ids.slice(0, LIMITS.serviceNodesMax));
     const all = ids.slice(0, LIMITS.serviceNodesMax);

@@ -167,44 +167,48 @@ test("thousands of watches that one change wakes continue in several turns", asy
 test.each<[string, WatchQuery]>([
   ["keys", { target: { type: "prefix", name: "" }, previous: false }],
   ["services", { target: { type: "services" }, previous: false }],
-])("the first state of %s is that of one log id, whatever changes between its parts", async (_name, query) => {
-  const { state, apply, write, source, watches } = await open();
-  const rng = new SeededRng(5);
-  const names = busyKeys(2_000).map((key) => key.replace("/", "-"));
-  const existing = names.filter((_, at) => at % 4 > 0);
-  await write(existing);
-  for (const name of existing) await apply({ type: "serviceSet", services: [serviceConfig(name, ["1"], 1)] });
-  const logid = state.appliedLogId();
-  const expected: WatchEvent[] = [];
-  for (let after: string | null | undefined; after !== null; ) {
-    const part: WatchState = await source(new AbortController().signal).state(query, after);
-    expected.push(...part.events);
-    after = part.next;
-  }
+])(
+  "the first state of %s is that of one log id, whatever changes between its parts",
+  { tags: "slow" },
+  async (_name, query) => {
+    const { state, apply, write, source, watches } = await open();
+    const rng = new SeededRng(5);
+    const names = busyKeys(2_000).map((key) => key.replace("/", "-"));
+    const existing = names.filter((_, at) => at % 4 > 0);
+    await write(existing);
+    for (const name of existing) await apply({ type: "serviceSet", services: [serviceConfig(name, ["1"], 1)] });
+    const logid = state.appliedLogId();
+    const expected: WatchEvent[] = [];
+    for (let after: string | null | undefined; after !== null; ) {
+      const part: WatchState = await source(new AbortController().signal).state(query, after);
+      expected.push(...part.events);
+      after = part.next;
+    }
 
-  const received: WatchEvent[] = [];
-  const batches = follow(source, query, { room: queueRoom(Number.POSITIVE_INFINITY) });
-  for (let port = 2; received.at(-1)?.type !== "progress"; port++) {
-    received.push(...(await batches.next()).value.events);
-    const some = () => names.filter(() => rng.next() < 0.01);
-    await write(some());
-    await apply({ type: "kvDelete", keys: some() });
-    await apply({ type: "serviceSet", services: some().map((name) => serviceConfig(name, [`${port % 2}`], port)) });
-    await apply({ type: "serviceDelete", names: some() });
-  }
-  expect(received).toEqual([...expected, { type: "progress", logid }]);
+    const received: WatchEvent[] = [];
+    const batches = follow(source, query, { room: queueRoom(Number.POSITIVE_INFINITY) });
+    for (let port = 2; received.at(-1)?.type !== "progress"; port++) {
+      received.push(...(await batches.next()).value.events);
+      const some = () => names.filter(() => rng.next() < 0.01);
+      await write(some());
+      await apply({ type: "kvDelete", keys: some() });
+      await apply({ type: "serviceSet", services: some().map((name) => serviceConfig(name, [`${port % 2}`], port)) });
+      await apply({ type: "serviceDelete", names: some() });
+    }
+    expect(received).toEqual([...expected, { type: "progress", logid }]);
 
-  const changes: WatchEvent[] = [];
-  for (let at = logid; at < state.appliedLogId(); ) {
-    const found = await watches.changes(query, at, 0);
-    changes.push(...(found.compacted ? [] : found.events));
-    at = found.logid;
-  }
-  const later: WatchEvent[] = [];
-  while (later.length < changes.length)
-    later.push(...(await batches.next()).value.events.filter(({ type }) => type !== "progress"));
-  expect(later).toEqual(changes);
-});
+    const changes: WatchEvent[] = [];
+    for (let at = logid; at < state.appliedLogId(); ) {
+      const found = await watches.changes(query, at, 0);
+      changes.push(...(found.compacted ? [] : found.events));
+      at = found.logid;
+    }
+    const later: WatchEvent[] = [];
+    while (later.length < changes.length)
+      later.push(...(await batches.next()).value.events.filter(({ type }) => type !== "progress"));
+    expect(later).toEqual(changes);
+  },
+);
 
 test("a watch keeps changes for a busy consumer only within its room, and releases it at its end", async () => {
   const { apply, write, source } = await open();
@@ -274,7 +278,9 @@ test.each<[string, (lease: number) => Command[]]>([
   expect(state.kvVersions(BYSTANDER)).toHaveLength(2);
 });
 
-test("a deletion for which the history has no room restarts only the watches of what it has deleted", async () => {
+test("a deletion for which the history has no room restarts only the watches of what it has deleted", {
+  tags: "slow",
+}, async () => {
   const { state, apply, write, received } = await openWithBystander();
   const keys = [...DOOMED.slice(1), "z/1"].map((key) => key.padEnd(1_000, "x"));
   await apply({ type: "leaseAdd", lease: { ttlMs: 0 } });

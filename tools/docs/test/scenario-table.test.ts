@@ -2,7 +2,8 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 
-const ROOT = join(import.meta.dirname, "../../../..");
+const ROOT = join(import.meta.dirname, "../../..");
+const TRANSCRIPTS = join(ROOT, "packages/raft/test/scenarios");
 const PAGE = readFileSync(join(ROOT, "docs/internals/scenarios.md"), "utf8");
 
 /** Number of scenarios per letter. */
@@ -14,7 +15,7 @@ const rows = [...PAGE.matchAll(/^\| ([A-Z]\d+) \| ([^|]+) \| (.+) \|$/gm)].map((
   where: where!,
 }));
 
-const transcripts = readdirSync(import.meta.dirname).filter((name) => name.endsWith(".txt"));
+const transcripts = readdirSync(TRANSCRIPTS).filter((name) => name.endsWith(".txt"));
 
 /** Returns the paths of tests in backticks. */
 function references(text: string): string[] {
@@ -22,7 +23,7 @@ function references(text: string): string[] {
 }
 
 function fileOf(path: string): string {
-  return path.endsWith(".txt") ? join(import.meta.dirname, path) : join(ROOT, path);
+  return path.endsWith(".txt") ? join(TRANSCRIPTS, path) : join(ROOT, path);
 }
 
 describe("scenario table", () => {

@@ -1,13 +1,11 @@
 import { mkdtempSync, rmSync } from "node:fs";
-import { networkInterfaces, tmpdir } from "node:os";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { reservePorts, until } from "@dister/testing/system";
+import { isLocalAddress, reservePorts, until } from "@dister/testing/system";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { api, type Daemon, startDaemon } from "./daemons.ts";
 
-const hasIpv6 = Object.values(networkInterfaces()).some((addresses) =>
-  addresses?.some(({ address }) => address === "::1"),
-);
+const hasIpv6 = await isLocalAddress("::1");
 
 let folder: string;
 let running: Daemon[];

@@ -73,7 +73,7 @@ describe.each(SUPPORTED_VERSIONS)("the saved data of state version %i", (version
   });
 });
 
-describe("the saved data of the present state version, which `pnpm freeze` writes", () => {
+describe("the saved data of the present state version, which `pnpm fixtures:update` writes", () => {
   test("has every type of command", async () => {
     const types = (await savedEntries(STATE_VERSION)).flatMap(
       (entry) => decodeEntry(entry).command?.command.type ?? [],

@@ -17,7 +17,12 @@ const inRoot = (path: string) => join(import.meta.dirname, path);
 /** A time limit only ends a test that hangs. That of a poll is shorter, so that it reports the value that it has found. */
 const limit = (ms: number) => ({ testTimeout: ms, hookTimeout: ms, expect: { poll: { timeout: 0.8 * ms } } });
 const group = (groupOrder: number, maxWorkers: number) => ({ sequence: { groupOrder }, maxWorkers });
-const unit = { ...limit(300_000), isolate: false, exclude: [E2E, DEEP], setupFiles: "tools/ci/src/fixed-seed.ts" };
+const unit = {
+  ...limit(300_000),
+  isolate: false,
+  exclude: [E2E, DEEP],
+  setupFiles: "tools/ci/src/before-unit-file.ts",
+};
 const deep = { ...limit(1_800_000), env: { TEST_EXHAUSTIVE: "1" } };
 
 export default defineConfig({

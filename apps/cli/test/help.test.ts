@@ -85,7 +85,7 @@ const WITH_LISTS = [
   ...["recover", "node reset", "token reset", "snapshot restore"],
 ];
 
-test("every other command refuses a surplus argument", async () => {
+test("every other command refuses a surplus argument", { tags: "slow" }, async () => {
   const accepting: string[] = [];
   for (const path of leaves(program)) {
     const io = new Capture();

@@ -16,7 +16,7 @@ import { displayText } from "../src/model/value.ts";
 
 const instance = (id: string, state = "passing") => ({ id, state, status: 1 }) as Instance;
 
-test("an address preserves any key", () => {
+test("an address preserves any key", { tags: "slow" }, () => {
   fc.assert(
     fc.property(
       fc.string({ unit: "binary", minLength: 1 }),

@@ -45,21 +45,25 @@ it("a node with ports of 0 has its data after a restart, and records its new por
   await expect.poll(() => memberPorts(second)).toEqual([second.ports]);
 });
 
-it.each(["server", "monitor", "client"] as const)("a %s with ports of 0 joins a node with ports of 0", async (Role) => {
-  const first = await start("first");
-  const second = await start("second", { Role, Peers: [`127.0.0.1:${first.ports.raft}`] });
-  await until(async () => (await api(second.url, "POST", "/kv", { a: "1" })).status === 200);
-  expect(second.url).toBe(`http://127.0.0.1:${second.ports.api}`);
-  expect(await memberPorts(first)).toHaveLength(Role === "client" ? 1 : 2);
-  if (Role !== "client") expect(await memberPorts(first)).toContainEqual(second.ports);
-});
+it.each(["server", "monitor", "client"] as const)(
+  "a %s with ports of 0 joins a node with ports of 0",
+  { tags: "slow" },
+  async (Role) => {
+    const first = await start("first");
+    const second = await start("second", { Role, Peers: [`127.0.0.1:${first.ports.raft}`] });
+    await until(async () => (await api(second.url, "POST", "/kv", { a: "1" })).status === 200);
+    expect(second.url).toBe(`http://127.0.0.1:${second.ports.api}`);
+    expect(await memberPorts(first)).toHaveLength(Role === "client" ? 1 : 2);
+    if (Role !== "client") expect(await memberPorts(first)).toContainEqual(second.ports);
+  },
+);
 
 it("a node with a MinNode of its own waits for the others", async () => {
   const node = await start("waiting", { MinNode: 2 });
   expect(await api(node.url, "GET", "/kv")).toMatchObject({ code: "DISTER_ERR_NOT_FORMED" });
 });
 
-it("a node with a wrong Group says so, and joins with the same id after the correction", async () => {
+it("a node with a wrong Group says so, and joins with the same id after the correction", { tags: "slow" }, async () => {
   const Secret = "a secret that is long enough for a test";
   const first = await start("first", { Group: "shop", Secret });
   const options = { Secret, MinNode: 1, Peers: [`127.0.0.1:${first.ports.raft}`] };

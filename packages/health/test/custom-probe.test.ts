@@ -121,7 +121,7 @@ describe("X10 a script", () => {
     expect(names.filter((name) => !["PATH", "LANG", "PWD", "OLDPWD", "_", "SHLVL"].includes(name!))).toEqual(["/"]);
   });
 
-  test("a script is killed at its timeout, with all its child processes", async () => {
+  test("a script is killed at its timeout, with all its child processes", { tags: "slow" }, async () => {
     const pids = join(folder, "pids");
     const path = script(`sleep 1000 & echo $! > ${pids}; sleep 1000 & echo $! >> ${pids}; echo $$ >> ${pids}; wait`);
     const probing = run(path, "", 2_000);
@@ -137,7 +137,9 @@ describe("X10 a script", () => {
     await allEnd(pids);
   });
 
-  test("output after the end of a check is ignored, even from a process that has left the process group", async () => {
+  test("output after the end of a check is ignored, even from a process that has left the process group", {
+    tags: "slow",
+  }, async () => {
     const pids = join(folder, "away-pids");
     // The remaining process prints until its output has no reader.
     const path = script(`setsid sh -c 'echo $$ > ${pids}; while echo 1; do sleep 0.05; done' & wait`);

@@ -118,7 +118,9 @@ describe("check assignment", () => {
     expect(bench.targets).toBe(0);
   });
 
-  it("many checks are started and stopped in slices, also if the leader changes in between", async () => {
+  it("many checks are started and stopped in slices, also if the leader changes in between", {
+    tags: "slow",
+  }, async () => {
     const node = Array.from({ length: 1_100 }, (_, n) => ({ ...tcp, id: `i${n}` }));
     const bench = new Bench(serviceOf({ name: "web", type: "tcp", node }), [member("A"), member("B")], {
       observers: 1,

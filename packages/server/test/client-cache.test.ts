@@ -101,7 +101,7 @@ describe("a client node with the watches of three tokens", () => {
     await setMode("active");
   });
 
-  it("serves each token only what it had read when the servers are gone", async () => {
+  it("serves each token only what it had read when the servers are gone", { tags: "slow" }, async () => {
     await warm(readsOf("red"), red, 5);
     await Promise.all(nodes.map((node) => node.kill()));
     await until(() => client.node.notReady !== undefined);

@@ -277,7 +277,9 @@ describe("a client node whose servers fail", () => {
     }
   });
 
-  it("returns the last known services as stale and rejects writes if no server is reachable", async () => {
+  it("returns the last known services as stale and rejects writes if no server is reachable", {
+    tags: "slow",
+  }, async () => {
     const { servers, client } = await withClient({ holdMs: 300 });
     const db = { name: "db", type: "tcp", node: [{ host: "127.0.0.1", port: String(new URL(client.url).port) }] };
     await request(client, "POST", "/service", [db]);
@@ -316,7 +318,7 @@ describe("a client node whose servers fail", () => {
 });
 
 describe("a client node whose cluster was replaced by another in the same place", () => {
-  it("follows the new cluster and discards the data of the old one", async () => {
+  it("follows the new cluster and discards the data of the old one", { tags: "slow" }, async () => {
     const { servers, client } = await withClient();
     const service = (name: string) => ({ name, type: "tcp", node: [{ host: "127.0.0.1", port: 9 }] });
     for (const value of ["1", "2", "3"]) await request(client, "POST", "/kv", { a: value });

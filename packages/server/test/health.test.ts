@@ -90,7 +90,9 @@ describe("three observers", () => {
     node: [{ id: "a", script: "/usr/bin/printf 1", interval: 100, timeout: 10_000 }],
   };
 
-  it("keep an instance in use if only one cannot reach it, also if that one is the leader", async () => {
+  it("keep an instance in use if only one cannot reach it, also if that one is the leader", {
+    tags: "slow",
+  }, async () => {
     const nodes = await cluster.found(3, checksOf(3));
     await register(nodes[0]!, scripts);
     await everywhere("scripts", "1");
@@ -221,7 +223,9 @@ describe("mass-failure protection", () => {
     for (const backend of backends) backend.hangs = hangs;
   };
 
-  it("keeps all instances in use if three of four fail at once, marks replies, and ends after their recovery", async () => {
+  it("keeps all instances in use if three of four fail at once, marks replies, and ends after their recovery", {
+    tags: "slow",
+  }, async () => {
     const nodes = await cluster.found(3, () => ({ dampingMs: 0 }));
     const client = await cluster.startClient(9, { peers: [2] });
     await until(() => client.node.notReady === undefined);
@@ -295,7 +299,9 @@ describe("mass-failure protection", () => {
     }
   });
 
-  it("ends after its limit if one instance is passing, which is then the only one in use", async () => {
+  it("ends after its limit if one instance is passing, which is then the only one in use", {
+    tags: "slow",
+  }, async () => {
     const [node] = await cluster.found(1, () => ({ dampingMs: 0 }));
     const backends = await Backend.some(3);
     const web = { name: "web", type: "web", protect: { limit: 1_000 }, node: backends.map(({ port }) => entry(port)) };
@@ -318,7 +324,9 @@ describe("mass-failure protection", () => {
     expect([reply.status, reply.body.code]).toEqual([503, "DISTER_ERR_NO_HEALTHY_NODE"]);
   });
 
-  it("does not apply to instances that refuse connections, immediately or after a timeout", async () => {
+  it("does not apply to instances that refuse connections, immediately or after a timeout", {
+    tags: "slow",
+  }, async () => {
     const [node] = await cluster.found(1, () => ({ dampingMs: 0 }));
     const backends = await Backend.some(4);
     await register(node!, { name: "web", type: "web", node: backends.map(({ port }) => entry(port)) });

@@ -29,7 +29,7 @@ describe("large values", () => {
     for (const key of keys) expect((await request(node, "POST", "/kv", { [key]: value })).status).toBe(200);
   });
 
-  it("are returned in pages limited by size, with a cursor", async () => {
+  it("are returned in pages limited by size, with a cursor", { tags: "slow" }, async () => {
     const pages: string[][] = [];
     for (let after: string | null = ""; after !== null; ) {
       const { status, body }: Reply<Page> = await request(node, "GET", `/kv?prefix=large/&after=${after}`);

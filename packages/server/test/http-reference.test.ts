@@ -20,7 +20,7 @@ async function documentOf({ url }: { readonly url: string }): Promise<ApiDocumen
 }
 
 describe("/openapi.json", () => {
-  it("passes the recommended rules of Redocly's linter", async () => {
+  it("passes the recommended rules of Redocly's linter", { tags: "slow" }, async () => {
     const config = await createConfig({ extends: ["recommended"] });
     const problems = await lintFromString({ source: JSON.stringify(await documentOf(node)), config });
     expect(problems.map(({ ruleId, message, location }) => `${ruleId}: ${message} ${location[0]?.pointer}`)).toEqual(

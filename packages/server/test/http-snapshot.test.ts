@@ -59,7 +59,7 @@ describe("GET /cluster/snapshot", () => {
     }
   });
 
-  it("returns the local state without a leader only with consistency=local", async () => {
+  it("returns the local state without a leader only with consistency=local", { tags: "slow" }, async () => {
     const nodes = await cluster.found(3);
     await request(nodes[0]!, "POST", "/kv", { a: "1" });
     await Promise.all(nodes.slice(1).map((node) => node.kill()));

@@ -54,7 +54,7 @@ describe("a monitor", () => {
     expect(memberOf(servers[0]!, monitor.id)).toMatchObject({ voter: false, role: ROLE.monitor });
   });
 
-  it("does not count towards the majority", async () => {
+  it("does not count towards the majority", { tags: "slow" }, async () => {
     const { servers, monitor } = await withMonitor();
     const [first, second, third] = servers as [TestNode, TestNode, TestNode];
     await third.kill();

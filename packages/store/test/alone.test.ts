@@ -27,7 +27,9 @@ async function node(...args: string[]): Promise<string> {
   return stdout.trim();
 }
 
-test("an open database is refused to this process, also through a link, and to another process until it is closed", async () => {
+test("an open database is refused to this process, also through a link, and to another process until it is closed", {
+  tags: "slow",
+}, async () => {
   const folder = temporaryFolder();
   const path = folder.file("state.db");
   const store = await open(path);

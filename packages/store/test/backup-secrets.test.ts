@@ -135,7 +135,7 @@ describe("the secrets of checks in a backup", () => {
     expect(await stateHash(await restored(bytes, "s3cret"))).toBe(await stateHash(from));
   });
 
-  test("secrets of a backup are not decrypted for a changed address or service", async () => {
+  test("secrets of a backup are not decrypted for a changed address or service", { tags: "slow" }, async () => {
     const salt = Buffer.from(SALT, "hex");
     const definition = JSON.stringify(instance("a", { pass: "hunter2" }));
     const encrypted = (await secretsEncryption("s3cret", salt))(definition, "db");

@@ -151,7 +151,9 @@ describe("the history", () => {
   });
 });
 
-test("every registration that the schema accepts is stored, and is equal after a snapshot", async () => {
+test("every registration that the schema accepts is stored, and is equal after a snapshot", {
+  tags: "slow",
+}, async () => {
   const text = fc.string({ unit: "binary", maxLength: 20 });
   const id = fc.oneof(text, fc.constantFrom("a/b", "__proto__", "字".repeat(300), "\uD800"));
   const number = fc.constantFrom(60_000, "60000", " 000000000060000 ");

@@ -241,7 +241,9 @@ describe("P5: opening refuses", () => {
 });
 
 describe("P5: a failure of the store", () => {
-  test("P5: a failed checkpoint stops the store, keeps the applied state readable, and leaves the old state on the disk", async () => {
+  test("P5: a failed checkpoint stops the store, keeps the applied state readable, and leaves the old state on the disk", {
+    tags: "slow",
+  }, async () => {
     const path = folder.file("state.db");
     const store = await open(path);
     await store.apply([setEntry(1, ["a", "1"])]);

@@ -210,7 +210,9 @@ class ModeledStore {
   }
 }
 
-test("a store equals its model after each wrong call and in a random sequence of calls, also when reopened", async () => {
+test("a store equals its model after each wrong call and in a random sequence of calls, also when reopened", {
+  tags: "slow",
+}, async () => {
   const store = new ModeledStore();
   await store.reopen();
   for (const name of WITH_ARGUMENTS) {

@@ -69,6 +69,7 @@ describe.runIf(hasProc())("a worker", () => {
 
   test.for(["sleep 600 | $W", "trap exit TERM; $W & wait"])(
     "gets the signal after a while if the rest of %s has ended without it",
+    { tags: "slow" },
     async (script) => {
       const { tree, log } = await start("sh", script, 8_000);
       await tree.stop("SIGTERM");

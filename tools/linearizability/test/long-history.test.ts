@@ -44,7 +44,7 @@ function calm(count: number): RegisterOperation[] {
 }
 
 describe("long histories", () => {
-  test("the verdict for long histories matches that of their zones", () => {
+  test("the verdict for long histories matches that of their zones", { tags: "slow" }, () => {
     const seen = { linearizable: 0, violation: 0, undecided: 0 };
     const property = fc.property(executed, fc.array(fc.nat(), { maxLength: 2 }), (raw, choices) => {
       const history = withSwappedReads(simplified(raw), choices);

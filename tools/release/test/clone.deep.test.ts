@@ -48,7 +48,7 @@ test("turbo builds one package so that it can be imported, with its types", asyn
 });
 
 test.each([
-  ["test", ["vitest.config.ts", "tools/ci/src/fixed-seed.ts", "packages/types/src/index.ts"]],
+  ["test", ["vitest.config.ts", "tools/ci/src/before-unit-file.ts", "packages/types/src/index.ts"]],
   ["typecheck", ["tsconfig.base.json", "packages/types/src/index.ts"]],
 ])("turbo repeats the task %s of one package only after a change that concerns it", async (task, inputs) => {
   const clone = await freshClone();

@@ -78,6 +78,10 @@ describe("founding", () => {
   });
 });
 
-it.each(sampleOf([1, 4, 7, 8]))("the life of a group with the seed %d violates no invariant", async (seed) => {
-  expect((await runGroup(seed)).violation).toBeNull();
-});
+it.each(sampleOf([1, 4, 7, 8]))(
+  "the life of a group with the seed %d violates no invariant",
+  { tags: "slow" },
+  async (seed) => {
+    expect((await runGroup(seed)).violation).toBeNull();
+  },
+);

@@ -101,33 +101,38 @@ function anyCommand({ state }: Awaited<ReturnType<typeof open>>, rng: SeededRng)
   );
 }
 
-test.each(sampleOf([1, 2, 3]))("a client chooses as a node does throughout the random history %i", async (seed) => {
-  const scene = await open();
-  const { state, watched, rng, balancers, apply, sweep } = scene;
-  const client = watched.connect({}, { rng });
-  const local = await Promise.all(SELECTIONS.map((selection) => client.balancer(NAME, selection)));
-  const random = new SeededRng(seed);
-  const summaries = new Set<string>();
-  for (let step = 0; step < 150; step++) {
-    await watched.pass(1_000 * (1 + Math.floor(random.next() * 4)));
-    await apply(anyCommand(scene, random));
-    const service = state.service(NAME);
-    if (service === undefined || service.node.length === 0) continue;
-    for (const [at, { policy, ...filters }] of SELECTIONS.entries()) {
-      const atNode = balancers.of(service, { policy: policy === "weighted" ? "priority" : policy, ...filters });
-      const expected = sweep((key) => atNode.pick(key));
-      const got = sweep((key) => local[at]!.pick(key));
-      if (policy !== "round-robin" || expected.length !== PICKS) expect(got, `step ${step}, ${at}`).toBe(expected);
-      // Each process has its own turns.
-      else for (const id of IDS) expect(Math.abs(got.split(id).length - expected.split(id).length)).toBeLessThan(3);
+test.each(sampleOf([1, 2, 3]))(
+  "a client chooses as a node does throughout the random history %i",
+  { tags: "slow" },
+  async (seed) => {
+    const scene = await open();
+    const { state, watched, rng, balancers, apply, sweep } = scene;
+    const client = watched.connect({}, { rng });
+    const local = await Promise.all(SELECTIONS.map((selection) => client.balancer(NAME, selection)));
+    const random = new SeededRng(seed);
+    const summaries = new Set<string>();
+    for (let step = 0; step < 150; step++) {
+      await watched.pass(1_000 * (1 + Math.floor(random.next() * 4)));
+      await apply(anyCommand(scene, random));
+      const service = state.service(NAME);
+      if (service === undefined || service.node.length === 0) continue;
+      for (const [at, { policy, ...filters }] of SELECTIONS.entries()) {
+        const atNode = balancers.of(service, { policy: policy === "weighted" ? "priority" : policy, ...filters });
+        const expected = sweep((key) => atNode.pick(key));
+        const got = sweep((key) => local[at]!.pick(key));
+        if (policy !== "round-robin" || expected.length !== PICKS) expect(got, `step ${step}, ${at}`).toBe(expected);
+        // Each process has its own turns.
+        else for (const id of IDS) expect(Math.abs(got.split(id).length - expected.split(id).length)).toBeLessThan(3);
+      }
+      const { candidates } = balancers.of(service, { policy: "priority" }).explain();
+      for (const { summary, candidate } of candidates)
+        summaries.add(candidate.instance.retained ? "retained" : summary);
     }
-    const { candidates } = balancers.of(service, { policy: "priority" }).explain();
-    for (const { summary, candidate } of candidates) summaries.add(candidate.instance.retained ? "retained" : summary);
-  }
-  for (const rule of ["slow start", "retained", "duplicate", "draining", "critical", "weight 0"]) {
-    expect([...summaries].join()).toContain(rule);
-  }
-});
+    for (const rule of ["slow start", "retained", "duplicate", "draining", "critical", "weight 0"]) {
+      expect([...summaries].join()).toContain(rule);
+    }
+  },
+);
 
 test("a client that starts during a slow start gives the new instance its share", async () => {
   const { state, watched, rng, apply, sweep } = await open();

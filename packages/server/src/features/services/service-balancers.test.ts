@@ -213,7 +213,7 @@ describe("beyond their memory, the least recently used balancers are removed", (
     return { balancers, use, kept: () => [use("idle") === idle, use("busy") === busy] };
   }
 
-  it("with many instances, also if they are not eligible", () => {
+  it("with many instances, also if they are not eligible", { tags: "slow" }, () => {
     const { balancers, use, kept } = withTwoBalancers();
     const large = service(Array.from({ length: 1_000 }, () => 1));
     for (let at = 0; at < 100; at++) {

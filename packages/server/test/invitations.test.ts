@@ -113,7 +113,7 @@ it("after an hour no node gets the secrets, and only members get certificates of
   expect((await use(nodes[0]!, unused, "late", "server")).status).toBe(401);
 });
 
-it("a new invitation removes the expired ones, and a new CA all", { tags: "slow" }, async () => {
+it("a new invitation removes the expired ones, and a new CA all", async () => {
   const invitations = () =>
     [...cluster.leader!.state.access().tokens.values()].filter(({ node }) => node?.joinedMs === 0);
   await invite("client");
@@ -126,9 +126,7 @@ it("a new invitation removes the expired ones, and a new CA all", { tags: "slow"
   expect(invitations()).toEqual([]);
 });
 
-it("a server that has missed a removal gives the client node no certificate, but still one to a member", {
-  tags: "slow",
-}, async () => {
+it("a server that has missed a removal gives the client node no certificate, but still one to a member", async () => {
   const web = await join("web2", "client");
   const member = await join("node3", "server");
   const alone = nodes.find((node) => node !== cluster.leader)!;

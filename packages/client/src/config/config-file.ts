@@ -17,8 +17,7 @@ export class ConfigFile {
   constructor(core: Core, folder: string, key: string) {
     this.#core = core;
     this.#key = key;
-    // Of the characters that Windows forbids in a file name, `encodeURIComponent` leaves only the asterisk.
-    const name = encodeURIComponent(key).replaceAll("*", "%2A");
+    const name = (core.platform.fileNameOf ?? encodeURIComponent)(key);
     this.#path = `${folder}/${name.slice(-NAME_CHARS_MAX)}.json`;
   }
 

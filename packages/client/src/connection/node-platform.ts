@@ -54,6 +54,10 @@ export const platform: Platform = {
   verifiedFetch,
   readFile: (path, options) => (options?.isPrivate ? readPrivateFile(path) : readFileSync(path, "utf8")),
   writeFile: replaceFile,
+  // Of the characters that Windows forbids in a file name, `encodeURIComponent` leaves only the asterisk.
+  ...(process.platform === "win32" && {
+    fileNameOf: (text: string) => encodeURIComponent(text).replaceAll("*", "%2A"),
+  }),
   localAddress: async (host, isIpv4Only) =>
     (await routeTo(host, "udp4")) ?? (isIpv4Only ? undefined : routeTo(host, "udp6")),
   ownAddresses() {

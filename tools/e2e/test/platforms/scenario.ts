@@ -130,7 +130,7 @@ async function useLibraryThroughClientNode(): Promise<void> {
   await client.kv.set("flags:*", "2");
   await waitFor(() => config.value === 2);
   await client.close();
-  assert.deepEqual(readdirSync("cache"), ["flags%3A%2A.json"]);
+  assert.deepEqual(readdirSync("cache"), [process.platform === "win32" ? "flags%3A%2A.json" : "flags%3A*.json"]);
   await kill(CLIENT_NODE);
 }
 

@@ -909,9 +909,6 @@ importers:
 
   tools/ci:
     dependencies:
-      '@dister/build':
-        specifier: workspace:*
-        version: link:../build
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2

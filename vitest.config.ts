@@ -9,7 +9,8 @@ const COMPUTING =
 /** An attack runs alone, because its test asserts that ordinary callers are still served in time. */
 const ATTACKS = "**/{hostile-*,attacks}.deep.test.ts";
 /** The end-to-end tests that take a sample of their cases. */
-const SAMPLED = "**/{hostile-reports,marker,workloads}.e2e.test.ts";
+const SAMPLED =
+  "**/{agent-outage,fallback,files,hostile-reports,lock-overlap,many-watchers,marker,other-users,signals,workloads}.e2e.test.ts";
 /** Quick tests share the modules that they load. The modules of the console read the browser when they load, so they cannot. */
 const CONSOLE = "apps/console/**/*.test.ts";
 
@@ -33,16 +34,17 @@ export default defineConfig({
       { test: { name: "unit:computing", ...unit, ...group(1, 2), include: [COMPUTING] } },
       { test: { name: "unit", ...unit, ...group(2, 5), exclude: [E2E, DEEP, COMPUTING, CONSOLE] } },
       { test: { name: "unit:console", ...unit, ...group(2, 5), isolate: true, dir: inRoot("apps/console") } },
-      { test: { name: "e2e", ...limit(600_000), ...group(3, 5), include: [E2E] } },
+      { test: { name: "e2e", ...limit(600_000), ...group(3, 6), include: [E2E] } },
       { test: { name: "deep:attacks", ...deep, ...group(4, 1), include: [ATTACKS] } },
       { test: { name: "deep", ...deep, ...group(5, 3), include: [DEEP, SAMPLED], exclude: [ATTACKS] } },
       { test: { name: "deep:unit", ...deep, ...group(6, 4), isolate: false, exclude: [E2E, DEEP, CONSOLE] } },
+      { test: { name: "deep:console", ...deep, ...group(6, 4), include: [CONSOLE] } },
     ],
     tags: [{ name: "slow", description: "A unit test that takes seconds, such as one that fills a limit." }],
     // In the directory of a package, only the tests of that package are found.
     dir: process.cwd(),
     exclude: defaultExclude,
-    globalSetup: ["tools/ci/src/before-tests.ts", "tools/release/test/before-tests.ts"],
+    globalSetup: "tools/release/test/before-tests.ts",
     // Not threads: a process that one thread starts holds the sockets and file locks of all others until it runs its program.
     pool: "forks",
     // Node.js runs the sources itself. Vite would turn each use of an import into the call of a getter.

@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:https";
 import { join } from "node:path";
 import { type ClientOptions, connect } from "@dister/client";
-import { eventually, until } from "@dister/testing/system";
+import { eventually, sampleOf, until } from "@dister/testing/system";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { Site, type TestMachine } from "./machines.ts";
 
@@ -48,7 +48,7 @@ async function workingCluster() {
 }
 
 describe.each(["websocket", "http"] as const)("a program with the transport %s", (transport) => {
-  test.each(["is down", "hangs"])(
+  test.each(sampleOf(["is down", "hangs"], 1, transport.length))(
     "uses a server while its node %s, also from its start, and returns",
     async (fault) => {
       const { site, server, agent, program, errors } = await workingCluster();

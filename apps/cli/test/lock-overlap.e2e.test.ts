@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type Client, connect } from "@dister/client";
 import { startTestNode } from "@dister/daemon/testing";
-import { until } from "@dister/testing/system";
+import { sampleOf, until } from "@dister/testing/system";
 import { beforeAll, describe, expect, test } from "vitest";
 
 const MAIN = fileURLToPath(new URL("../dist/dister.cjs", import.meta.url));
@@ -41,8 +41,8 @@ const ENDINGS: Record<string, (holder: ChildProcess, name: string) => unknown> =
   SIGSTOP: (holder) => holder.kill("SIGSTOP"),
   release: (_holder, name) => client.releaseLock(name),
 };
-const CASES = Object.entries(LAUNCHERS).flatMap(([start, script]) =>
-  Object.keys(ENDINGS).map((ending) => ({ start, script, ending })),
+const CASES = Object.keys(ENDINGS).flatMap((ending, at) =>
+  sampleOf(Object.entries(LAUNCHERS), 1, at).map(([start, script]) => ({ start, script, ending })),
 );
 
 describe.runIf(process.platform === "linux")("lock", () => {

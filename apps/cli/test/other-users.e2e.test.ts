@@ -6,7 +6,7 @@ import { createKey, publicKeyOf } from "@dister/certificates";
 import { firstAuthority, issueCredentials } from "@dister/certificates/signing";
 import { type ClientOptions, connect } from "@dister/client";
 import { startTestNode } from "@dister/daemon/testing";
-import { Child, eventually, until } from "@dister/testing/system";
+import { Child, eventually, sampleOf, until } from "@dister/testing/system";
 import { SOCKET_PROTOCOL } from "@dister/types";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { freeBase } from "./free-base.ts";
@@ -121,7 +121,7 @@ describe.skipIf(!CAN_SWITCH_USER)("a node from dister init or dister join serves
     return { node, expectRefused: () => expectRefused("consul", "dns") };
   }
 
-  test.each(["root.token", "first-token", "dister.json", "started process"])(
+  test.each(sampleOf(["root.token", "first-token", "dister.json", "started process"], 1))(
     "when init is killed after the step %s, and is repeated",
     async (step) => {
       const { site, one } = newSite();
@@ -140,14 +140,17 @@ describe.skipIf(!CAN_SWITCH_USER)("a node from dister init or dister join serves
     },
   );
 
-  test.each(["server", "client"])("while a joined %s has no data and reaches no other node", async (role) => {
-    const { site, one } = await newCluster();
-    const two = site.add("two");
-    expect(await two.setUp("join", await site.invite(one, "--role", role))).toMatchObject({ code: 0 });
-    await Promise.all([one.stop(), two.stop()]);
-    rmSync(join(two.dir, "data/dister.db"), { recursive: true });
-    await (await startUnderAttack(two)).expectRefused();
-  });
+  test.each(sampleOf(["server", "client"], 1))(
+    "while a joined %s has no data and reaches no other node",
+    async (role) => {
+      const { site, one } = await newCluster();
+      const two = site.add("two");
+      expect(await two.setUp("join", await site.invite(one, "--role", role))).toMatchObject({ code: 0 });
+      await Promise.all([one.stop(), two.stop()]);
+      rmSync(join(two.dir, "data/dister.db"), { recursive: true });
+      await (await startUnderAttack(two)).expectRefused();
+    },
+  );
 
   test("after the restore of a backup without tokens, before and after dister token reset", async () => {
     const { site, one } = await newCluster();

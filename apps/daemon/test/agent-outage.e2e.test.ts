@@ -8,7 +8,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "@dister/client";
-import { reservePorts, until } from "@dister/testing/system";
+import { reservePorts, sampleOf, until } from "@dister/testing/system";
 import { expect, onTestFinished, test } from "vitest";
 import { api, DaemonCluster } from "./daemons.ts";
 
@@ -47,7 +47,7 @@ async function start() {
   return { cluster, asRoot, root, token, folder, call, put, passes, isListed, register };
 }
 
-test.each(["SIGKILL", "SIGSTOP"] as const)(
+test.each(sampleOf(["SIGKILL", "SIGSTOP"] as const, 1))(
   "after a %s of the server, an agent keeps requests through its own crash, and applies them later",
   async (signal) => {
     const { cluster, call, put, passes, register } = await start();

@@ -26,5 +26,5 @@ it("the deep tier repeats every end-to-end test that takes a sample", () => {
     (test) => test.endsWith(".e2e.test.ts") && /sample(Of|Size)\(/.test(read(test)),
   );
   const names = sampling.map((test) => basename(test, ".e2e.test.ts")).sort();
-  expect(read("vitest.config.ts")).toContain(`SAMPLED = "**/{${names.join()}}.e2e.test.ts"`);
+  expect(read("vitest.config.ts")).toContain(`"**/{${names.join()}}.e2e.test.ts"`);
 });

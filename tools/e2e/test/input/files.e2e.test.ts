@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { startTestNode, type TestNode } from "@dister/daemon/testing";
+import { sampleOf } from "@dister/testing/system";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { DISTER, start } from "../programs.ts";
 import { ALONE, folderWith, startLine } from "./stage.ts";
@@ -74,7 +75,7 @@ const FORMATS: Readonly<Record<string, readonly (readonly [content: string, erro
 };
 
 describe.each(Object.entries(FORMATS))("%s", (line, mistakes) => {
-  test.each(mistakes)("refuses the file %j", async (content, error) => {
+  test.each(sampleOf(mistakes, 1, line.length))("refuses the file %j", async (content, error) => {
     const { code, stdout, stderr } = await run(line, folderWith({ f: content }));
     expect(stderr + stdout).toMatch(error);
     expect(code).not.toBe(0);

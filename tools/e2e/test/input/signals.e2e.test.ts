@@ -1,6 +1,6 @@
 // Every program of dister that keeps running, with every signal that people and scripts send.
 import { startTestNode, type TestNode } from "@dister/daemon/testing";
-import { type Child, until } from "@dister/testing/system";
+import { type Child, sampleOf, until } from "@dister/testing/system";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { DISTER, start } from "../programs.ts";
 import { ALONE, folderWith, startLine } from "./stage.ts";
@@ -81,7 +81,7 @@ describe.each([
   ["watch --key shop/env", /shop\/env/],
   ["up --nodes 1 --host HOST --base-port 10900", /http:\/\/127/],
 ])("dister %s", (words, ready) => {
-  test.each(["SIGTERM", "SIGINT", "SIGHUP"] as const)(
+  test.each(sampleOf(["SIGTERM", "SIGINT", "SIGHUP"] as const, 1))(
     "ignores harmless signals, and ends well at %s",
     async (ending) => {
       const line = `dister ${words.replace("HOST", OWN_HOST)}`;

@@ -1,7 +1,7 @@
 import { on, once } from "node:events";
 import type { WatchEvent } from "@dister/client";
 import { connect } from "@dister/client";
-import { until } from "@dister/testing/system";
+import { sampleOf, until } from "@dister/testing/system";
 import { LIMITS } from "@dister/types";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { WebSocket } from "ws";
@@ -109,32 +109,36 @@ describe.each([
     },
   );
 
-  it.each(Object.entries(FOLLOWERS))("other keys do not overtake a slow watcher by %s", async (_name, open) => {
-    const prefix = `${++prefixCount}/`;
-    const writeOthers = async (): Promise<void> => {
-      const pairs = Object.fromEntries(Array.from({ length: 500 }, (_, at) => [`other/${at}`, ""]));
-      for (let count = 0; count <= LIMITS.changesRetainedMax; count += 500) await request(member, "POST", "/kv", pairs);
-    };
-    // More than the buffers of a connection hold.
-    const keys = Array.from({ length: 30 }, (_, at) => `${prefix}${at + 10}`);
-    let logid = 0;
-    for (const key of keys) logid = await put(key, "v".repeat(LARGE_CHARS));
-    const events = open(url(), prefix);
-    await events.next();
-    await put(keys.at(-1)!, "during the state");
-    await writeOthers();
-    const state = await takeUntil(events, ({ type }) => type === "progress");
-    expect(state.map((event) => [event.type, event.logid, "version" in event && event.version])).toEqual([
-      ...keys.slice(1).map(() => ["put", logid, 1]),
-      ["progress", logid, false],
-    ]);
-    await writeOthers();
-    await put(keys[0]!, "later");
-    const changes = await takeUntil(events, (event) => event.type === "put" && event.value === "later");
-    expect(changes).toMatchObject([{ value: "during the state" }, { value: "later" }]);
-    expect(changes[0]).not.toHaveProperty("previous");
-    await events.return();
-  });
+  it.each(sampleOf(Object.entries(FOLLOWERS), 1, nodeCount))(
+    "other keys do not overtake a slow watcher by %s",
+    async (_name, open) => {
+      const prefix = `${++prefixCount}/`;
+      const writeOthers = async (): Promise<void> => {
+        const pairs = Object.fromEntries(Array.from({ length: 500 }, (_, at) => [`other/${at}`, ""]));
+        for (let count = 0; count <= LIMITS.changesRetainedMax; count += 500)
+          await request(member, "POST", "/kv", pairs);
+      };
+      // More than the buffers of a connection hold.
+      const keys = Array.from({ length: 30 }, (_, at) => `${prefix}${at + 10}`);
+      let logid = 0;
+      for (const key of keys) logid = await put(key, "v".repeat(LARGE_CHARS));
+      const events = open(url(), prefix);
+      await events.next();
+      await put(keys.at(-1)!, "during the state");
+      await writeOthers();
+      const state = await takeUntil(events, ({ type }) => type === "progress");
+      expect(state.map((event) => [event.type, event.logid, "version" in event && event.version])).toEqual([
+        ...keys.slice(1).map(() => ["put", logid, 1]),
+        ["progress", logid, false],
+      ]);
+      await writeOthers();
+      await put(keys[0]!, "later");
+      const changes = await takeUntil(events, (event) => event.type === "put" && event.value === "later");
+      expect(changes).toMatchObject([{ value: "during the state" }, { value: "later" }]);
+      expect(changes[0]).not.toHaveProperty("previous");
+      await events.return();
+    },
+  );
 
   it.each(["/kv?k=KEY", "/kv?k=KEY&meta=1", "/kv?prefix=KEY", "/kv/KEY?", "/kv/KEY?meta=1"])(
     "a value is not encoded for each long poll of %s",

@@ -23,7 +23,7 @@ it("no test in the folder test has the name of a module that it imports", () => 
 it("the deep tier repeats every end-to-end test that takes a sample", () => {
   const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");
   const sampling = testsIn("test").filter(
-    (test) => test.endsWith(".e2e.test.ts") && /sample(Of|Size)\(/.test(read(test)),
+    (test) => test.endsWith(".e2e.test.ts") && /(sampleOf|sampleSize|expectAccessible)\(/.test(read(test)),
   );
   const names = sampling.map((test) => basename(test, ".e2e.test.ts")).sort();
   expect(read("vitest.config.ts")).toContain(`"**/{${names.join()}}.e2e.test.ts"`);

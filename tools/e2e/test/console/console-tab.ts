@@ -1,4 +1,6 @@
 // The browser of the tests of the console, and the tab of the running test.
+
+import { sampleOf } from "@dister/testing/system";
 import axe from "axe-core";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, onTestFinished } from "vitest";
@@ -52,9 +54,11 @@ export async function act(name: string, trigger = button(name)): Promise<string 
   return command;
 }
 
+let auditCount = 0;
+
 export async function expectAccessible(): Promise<void> {
   if (await page.evaluate("!window.axe")) await page.evaluate(axe.source);
-  for (const colorScheme of ["light", "dark"] as const) {
+  for (const colorScheme of sampleOf(["light", "dark"] as const, 1, ++auditCount)) {
     await page.emulateMedia({ colorScheme });
     const found = await page.evaluate<axe.Result[]>(
       "axe.run({ preload: false, resultTypes: ['violations'] }).then((all) => all.violations)",

@@ -18,6 +18,9 @@ catalogs:
     '@types/ws':
       specifier: ^8.18.2
       version: 8.18.2
+    better-sqlite3:
+      specifier: ^13.2.0
+      version: 13.2.0
     dns-packet:
       specifier: ^5.6.1
       version: 5.6.1
@@ -39,6 +42,9 @@ catalogs:
     pg:
       specifier: ^8.23.1
       version: 8.23.1
+    pino:
+      specifier: ^10.4.0
+      version: 10.4.0
     tsup:
       specifier: ^9.0.0
       version: 9.0.0
@@ -262,7 +268,7 @@ importers:
         specifier: 'catalog:'
         version: 3.3.1
       pino:
-        specifier: ^10.4.0
+        specifier: 'catalog:'
         version: 10.4.0
       zod:
         specifier: 'catalog:'
@@ -323,6 +329,15 @@ importers:
       '@dister/log':
         specifier: workspace:*
         version: link:../packages/log
+      '@dister/raft':
+        specifier: workspace:*
+        version: link:../packages/raft
+      '@dister/wire':
+        specifier: workspace:*
+        version: link:../packages/wire
+      better-sqlite3:
+        specifier: 'catalog:'
+        version: 13.2.0
       zod:
         specifier: 'catalog:'
         version: 4.6.7
@@ -724,7 +739,7 @@ importers:
         specifier: workspace:*
         version: link:../types
       better-sqlite3:
-        specifier: ^13.2.0
+        specifier: 'catalog:'
         version: 13.2.0
       zod:
         specifier: 'catalog:'
@@ -942,9 +957,15 @@ importers:
       '@dister/deploy':
         specifier: workspace:*
         version: link:../../packages/deploy
+      '@dister/log':
+        specifier: workspace:*
+        version: link:../../packages/log
       '@dister/model':
         specifier: workspace:*
         version: link:../../packages/model
+      '@dister/raft':
+        specifier: workspace:*
+        version: link:../../packages/raft
       '@dister/store':
         specifier: workspace:*
         version: link:../../packages/store
@@ -954,6 +975,9 @@ importers:
       '@dister/types':
         specifier: workspace:*
         version: link:../../packages/types
+      '@dister/wire':
+        specifier: workspace:*
+        version: link:../../packages/wire
       '@openfeature/core':
         specifier: 'catalog:'
         version: 1.12.0
@@ -972,6 +996,9 @@ importers:
       express:
         specifier: 'catalog:'
         version: 5.3.0
+      pino:
+        specifier: 'catalog:'
+        version: 10.4.0
       playwright-core:
         specifier: ^1.66.1
         version: 1.66.1

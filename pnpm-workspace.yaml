@@ -9,6 +9,7 @@ catalog:
   "@openfeature/server-sdk": ^1.23.0
   "@types/dns-packet": ^5.6.5
   "@types/ws": ^8.18.2
+  better-sqlite3: ^13.2.0
   dns-packet: ^5.6.1
   esbuild: ^0.28.2
   express: ^5.3.0
@@ -16,6 +17,7 @@ catalog:
   jsonc-parser: ^3.3.1
   mysql2: ^3.24.6
   pg: ^8.23.1
+  pino: ^10.4.0
   tsup: ^9.0.0
   typescript: npm:@typescript/typescript6@6.0.2
   typescript-native: npm:typescript@7.0.2

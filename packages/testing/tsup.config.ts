@@ -1,4 +1,4 @@
 import { library } from "@dister/build";
 import { defineConfig } from "tsup";
 
-export default defineConfig(library("src/index.ts", "src/conformance/index.ts", "src/system/index.ts"));
+export default defineConfig(library("src/index.ts", "src/conformance/index.ts", "src/internal.ts"));

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { eventually } from "@dister/testing/system";
+import { eventually } from "@dister/testing/internal";
 import { afterAll, expect, test } from "vitest";
 import { Site, type TestMachine } from "./machines.ts";
 

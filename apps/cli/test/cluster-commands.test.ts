@@ -1,4 +1,4 @@
-import { byResource } from "@dister/types";
+import { byResource } from "@dister/types/internal";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { run } from "../src/index.ts";
 import { Capture } from "./capture.ts";

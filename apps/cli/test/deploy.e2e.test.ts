@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { until, WITHOUT_ROOT } from "@dister/testing/system";
+import { until, WITHOUT_ROOT } from "@dister/testing/internal";
 import { describe, test } from "vitest";
 import { ask, MAIN, SOAK, supervisedServices } from "./supervised.ts";
 

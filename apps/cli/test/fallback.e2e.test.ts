@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:https";
 import { join } from "node:path";
 import { type ClientOptions, connect } from "@dister/client";
-import { eventually, sampleOf, until } from "@dister/testing/system";
+import { eventually, sampleOf, until } from "@dister/testing/internal";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { Site, type TestMachine } from "./machines.ts";
 

@@ -3,8 +3,8 @@
 import { existsSync, mkdirSync, readdirSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Readable } from "node:stream";
-import { eventually, until } from "@dister/testing/system";
-import { RIGHTS, ROLE } from "@dister/types";
+import { eventually, until } from "@dister/testing/internal";
+import { RIGHTS, ROLE } from "@dister/types/internal";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { run } from "../src/run.ts";
 import { Capture } from "./capture.ts";

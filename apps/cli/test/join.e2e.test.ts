@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { createServer } from "node:tls";
 import { createKey, formatJoinToken, parseJoinToken, publicKeyOf, requestCertificate } from "@dister/certificates";
 import { firstAuthority, issueCredentials } from "@dister/certificates/signing";
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { Site, type TestMachine } from "./machines.ts";
 

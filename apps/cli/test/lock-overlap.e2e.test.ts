@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type Client, connect } from "@dister/client";
 import { startTestNode } from "@dister/daemon/testing";
-import { sampleOf, until } from "@dister/testing/system";
+import { sampleOf, until } from "@dister/testing/internal";
 import { beforeAll, describe, expect, test } from "vitest";
 
 const MAIN = fileURLToPath(new URL("../dist/dister.cjs", import.meta.url));

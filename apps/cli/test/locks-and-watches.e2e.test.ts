@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { connect } from "@dister/client";
 import { startTestNode } from "@dister/daemon/testing";
-import { eventually, isRunning } from "@dister/testing/system";
+import { eventually, isRunning } from "@dister/testing/internal";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { run } from "../src/index.ts";
 import { Capture } from "./capture.ts";

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { fileURLToPath } from "node:url";
 import { fingerprintOf, formatJoinToken, parseJoinToken } from "@dister/certificates";
-import { until, withFlags } from "@dister/testing/system";
+import { until, withFlags } from "@dister/testing/internal";
 import { expect } from "vitest";
 import { run } from "../src/run.ts";
 import { Capture } from "./capture.ts";

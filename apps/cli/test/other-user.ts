@@ -1,6 +1,6 @@
 // Runs attacks as a second, unprivileged user of this machine. Only root can become another user.
 
-import { Child } from "@dister/testing/system";
+import { Child } from "@dister/testing/internal";
 import { onTestFinished } from "vitest";
 
 /** The user and group of the attacker. No account is needed for them. */

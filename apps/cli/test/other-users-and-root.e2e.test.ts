@@ -19,7 +19,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { Child } from "@dister/testing/system";
+import { Child } from "@dister/testing/internal";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { System } from "../src/setup/system.ts";
 import { chosenOwner, createUserFolder, removeUserFolder } from "../src/setup/user-folders.ts";

@@ -2,7 +2,7 @@
 
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Child, reservePorts, until } from "@dister/testing/system";
+import { Child, reservePorts, until } from "@dister/testing/internal";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { Site, type TestMachine } from "./machines.ts";
 import { asOtherUser, CAN_SWITCH_USER, OTHER_UID } from "./other-user.ts";

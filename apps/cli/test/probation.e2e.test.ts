@@ -2,7 +2,7 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 import { expect, test } from "vitest";
 import { ask, SOAK, supervisedServices } from "./supervised.ts";
 

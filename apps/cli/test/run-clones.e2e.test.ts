@@ -5,7 +5,7 @@ import { writeFileSync } from "node:fs";
 import { type AddressInfo, connect, createServer } from "node:net";
 import { join } from "node:path";
 import { pipeline } from "node:stream";
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 import { expect, test } from "vitest";
 import { supervisedServices } from "./supervised.ts";
 

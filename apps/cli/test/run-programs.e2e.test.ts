@@ -3,7 +3,7 @@
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { Child, until } from "@dister/testing/system";
+import { Child, until } from "@dister/testing/internal";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { waitForUnit } from "../src/setup/install-wait.ts";
 import type { Installation } from "../src/setup/run-unit.ts";

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { deploy, RolloutError } from "@dister/deploy";
 import { parseEnvironment } from "@dister/model";
-import { isRunning, until } from "@dister/testing/system";
+import { isRunning, until } from "@dister/testing/internal";
 import { describe, test } from "vitest";
 import { ask, supervisedServices } from "./supervised.ts";
 

@@ -1,7 +1,7 @@
 import { mkdirSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { reservePorts } from "@dister/daemon/testing";
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 import { describe, test } from "vitest";
 import type { Capture } from "./capture.ts";
 import { ask, SOAK, supervisedServices } from "./supervised.ts";

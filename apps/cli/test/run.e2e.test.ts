@@ -7,8 +7,8 @@ import { reservePorts } from "@dister/daemon/testing";
 import { openState, SupervisedInstance } from "@dister/deploy/instance";
 import { type CheckResult, HEALTH_PATH } from "@dister/supervisor";
 import { ScriptedLauncher } from "@dister/supervisor/testing";
-import { eventually, isOpen, isRunning, until } from "@dister/testing/system";
-import { systemClock } from "@dister/types/system";
+import { eventually, isOpen, isRunning, until } from "@dister/testing/internal";
+import { systemClock } from "@dister/types/internal/system";
 import { describe, test } from "vitest";
 import { ask, supervisedServices } from "./supervised.ts";
 

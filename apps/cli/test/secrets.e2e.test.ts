@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { startTestNode } from "@dister/daemon/testing";
 import { isSealed } from "@dister/model";
-import { Child, until, WITHOUT_ROOT } from "@dister/testing/system";
+import { Child, until, WITHOUT_ROOT } from "@dister/testing/internal";
 import { expect, test } from "vitest";
 import { ask, MAIN, SOAK, supervisedServices } from "./supervised.ts";
 

@@ -3,7 +3,7 @@ import { createServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { startTestCluster, type TestCluster } from "@dister/daemon/testing";
-import { eventually } from "@dister/testing/system";
+import { eventually } from "@dister/testing/internal";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { run } from "../src/index.ts";
 import { Capture } from "./capture.ts";

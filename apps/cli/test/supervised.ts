@@ -10,7 +10,7 @@ import { fileURLToPath } from "node:url";
 import { startTestNode } from "@dister/daemon/testing";
 import { deploy, type ProcessReport, readApplication } from "@dister/deploy";
 import { parseEnvironment } from "@dister/model";
-import { until, withFlags } from "@dister/testing/system";
+import { until, withFlags } from "@dister/testing/internal";
 import { afterAll } from "vitest";
 import { run } from "../src/index.ts";
 import { Capture } from "./capture.ts";

@@ -3,7 +3,7 @@ import { mkdtemp, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { eventually, isRunning, withFlags } from "@dister/testing/system";
+import { eventually, isRunning, withFlags } from "@dister/testing/internal";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { EXIT } from "../src/index.ts";
 import { run } from "../src/run.ts";

@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import type { Instance, NodeView } from "@dister/client";
 import { commandLine, grantedPrefixes } from "@dister/model";
-import { byResource } from "@dister/types";
+import { byResource } from "@dister/types/internal";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { hrefOf, parseAddress } from "../src/model/address.ts";

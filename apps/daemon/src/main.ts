@@ -1,6 +1,6 @@
-import { type DisterError, isDisterError, ROLE } from "@dister/types";
-import type { Config } from "@dister/types/schemas";
-import { assertNodeVersion, keepDebuggerClosed, shrinkHeap } from "@dister/types/system";
+import { type DisterError, isDisterError, ROLE } from "@dister/types/internal";
+import type { Config } from "@dister/types/internal/schemas";
+import { assertNodeVersion, keepDebuggerClosed, shrinkHeap } from "@dister/types/internal/system";
 import { parseCommandLine } from "./config/command-line.ts";
 import { fileWithSecret, loadConfig, unknownVariables } from "./config/config.ts";
 import { helpText } from "./config/help.ts";

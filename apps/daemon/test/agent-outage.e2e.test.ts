@@ -8,7 +8,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "@dister/client";
-import { reservePorts, sampleOf, until } from "@dister/testing/system";
+import { reservePorts, sampleOf, until } from "@dister/testing/internal";
 import { expect, onTestFinished, test } from "vitest";
 import { api, DaemonCluster } from "./daemons.ts";
 

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { reservePorts, until } from "@dister/testing/system";
+import { reservePorts, until } from "@dister/testing/internal";
 import { expect, onTestFinished, test } from "vitest";
 import { api, DaemonCluster } from "./daemons.ts";
 

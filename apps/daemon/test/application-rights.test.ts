@@ -1,7 +1,7 @@
 // Attacks the rules `run APP` and `deploy APP` with the token of the machine vm2, and with the token of a pipeline.
 
 import { deployKeys } from "@dister/model";
-import type { Rule } from "@dister/types";
+import type { Rule } from "@dister/types/internal";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { type Caller, ENTRANCES, securedPair } from "./secured-pair.ts";
 

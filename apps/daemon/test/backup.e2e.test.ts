@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { type AddressInfo, createServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 import { afterEach, describe, expect, it, onTestFinished } from "vitest";
 import { api, DaemonCluster, startDaemon } from "./daemons.ts";
 

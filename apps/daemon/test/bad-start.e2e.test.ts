@@ -3,7 +3,7 @@ import { copyFileSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSy
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { reservePorts, until, withFlags } from "@dister/testing/system";
+import { reservePorts, until, withFlags } from "@dister/testing/internal";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { api, type Daemon, type Ended, startDaemon } from "./daemons.ts";
 

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createKey, publicKeyOf, replaceFile } from "@dister/certificates";
 import { firstAuthority, issueCredentials } from "@dister/certificates/signing";
-import { CONFIG_DEFAULTS } from "@dister/types/schemas";
+import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
 
 const DAY_MS = 86_400_000;
 /** Validity of the certificates that a CA of dister signs. */

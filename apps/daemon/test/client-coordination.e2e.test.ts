@@ -4,8 +4,8 @@ import { createServer, request } from "node:http";
 import type { AddressInfo } from "node:net";
 import { promisify } from "node:util";
 import { type Client, type ClientOptions, connect } from "@dister/client";
-import { eventually } from "@dister/testing/system";
-import { logIdIndex } from "@dister/types";
+import { eventually } from "@dister/testing/internal";
+import { logIdIndex } from "@dister/types/internal";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { startTestCluster } from "../src/testing/test-cluster.ts";
 

@@ -2,7 +2,7 @@ import { Resolver } from "node:dns/promises";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { reservePorts, until } from "@dister/testing/system";
+import { reservePorts, until } from "@dister/testing/internal";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { createNode, type RunningNode } from "../src/node/node.ts";
 

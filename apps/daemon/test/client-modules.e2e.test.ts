@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { reservePorts, until } from "@dister/testing/system";
+import { reservePorts, until } from "@dister/testing/internal";
 import { expect, onTestFinished, test } from "vitest";
 import { TestFolder } from "../src/testing/test-folder.ts";
 
@@ -25,6 +25,11 @@ test("a client node loads neither Raft, nor the log, nor the state machine, nor 
     () => daemon.output,
   );
   expect(new Set(daemon.output.match(/(?<=^imported @dister\/)(raft|log|store|server)\b.*/gm))).toEqual(
-    new Set(["log/file-system", "store/any-role", "server/any-role"]),
+    new Set([
+      "raft/internal/identity",
+      "log/internal/file-system",
+      "store/internal/any-role",
+      "server/internal/any-role",
+    ]),
   );
 });

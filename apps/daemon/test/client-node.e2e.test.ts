@@ -1,6 +1,6 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 import { afterEach, describe, expect, it } from "vitest";
 import { type ApiAnswer, api, DaemonCluster } from "./daemons.ts";
 import { measure, measuredEnv } from "./measurements.ts";

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { reservePorts } from "@dister/testing/system";
+import { reservePorts } from "@dister/testing/internal";
 import { expect, onTestFinished, test } from "vitest";
 import { differencesOf } from "./consul-comparison/compare.ts";
 import { DIFFERENCES } from "./consul-comparison/differences.ts";

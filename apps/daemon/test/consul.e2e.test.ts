@@ -2,7 +2,7 @@ import { Resolver } from "node:dns/promises";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { reservePorts, until } from "@dister/testing/system";
+import { reservePorts, until } from "@dister/testing/internal";
 import { expect, onTestFinished, test } from "vitest";
 import { api, DaemonCluster, startDaemon } from "./daemons.ts";
 

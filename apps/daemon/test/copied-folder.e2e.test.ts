@@ -1,6 +1,6 @@
 import { cpSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { reservePorts } from "@dister/testing/system";
+import { reservePorts } from "@dister/testing/internal";
 import { afterEach, expect, it } from "vitest";
 import { api, DaemonCluster, startDaemon } from "./daemons.ts";
 

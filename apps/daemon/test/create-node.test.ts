@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { until } from "@dister/testing/system";
-import { type Logger, NO_LOGGER } from "@dister/types";
+import { until } from "@dister/testing/internal";
+import { type Logger, NO_LOGGER } from "@dister/types/internal";
 import { afterEach, expect, it } from "vitest";
 import { type CreateNodeOptions, createNode, type RunningNode } from "../src/index.ts";
 import { api } from "./daemons.ts";
@@ -79,7 +79,7 @@ it("a node with a wrong Group says so, and joins with the same id after the corr
 
 it("a full state is a problem in the status, and is logged once", async () => {
   const errors: string[] = [];
-  const logger: Logger = { ...NO_LOGGER, error: (message) => errors.push(message), child: () => logger };
+  const logger: Logger = { ...NO_LOGGER, error: (message) => errors.push(message) };
   const { url } = await start("full", { State: { bytesMax: 1_048_576 }, logger });
   const statuses = [];
   for (const key of "abcde") statuses.push((await api(url, "POST", "/kv", { [key]: "x".repeat(400_000) })).status);

@@ -1,8 +1,8 @@
 import { type IncomingMessage, request } from "node:http";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
-import { Child, type Ended } from "@dister/testing/system";
-import type { ConfigInput } from "@dister/types/schemas";
+import { Child, type Ended } from "@dister/testing/internal";
+import type { ConfigInput } from "@dister/types/internal/schemas";
 import { DaemonGroup } from "../src/testing/daemon-group.ts";
 import { daemonCommand } from "../src/testing/test-folder.ts";
 

@@ -13,8 +13,8 @@ import {
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { crc32 } from "node:zlib";
-import { until } from "@dister/testing/system";
-import type { NodeView } from "@dister/types";
+import { until } from "@dister/testing/internal";
+import type { NodeView } from "@dister/types/internal";
 import { afterEach, describe, expect, it } from "vitest";
 import { api, DaemonCluster } from "./daemons.ts";
 

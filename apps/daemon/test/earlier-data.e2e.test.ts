@@ -1,7 +1,8 @@
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
-import { decodeEntry, encodeCommand, inspectBackup, restoreBackup, STATE_VERSION, stateHash } from "@dister/store";
-import type { LogEntry } from "@dister/types";
+import { encodeCommand, stateHash } from "@dister/store";
+import { decodeEntry, inspectBackup, restoreBackup, STATE_VERSION } from "@dister/store/internal";
+import type { LogEntry } from "@dister/types/internal";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { offlineParts } from "../src/offline/offline-parts.ts";
 import { api, DaemonCluster } from "./daemons.ts";

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { isLocalAddress, reservePorts, until } from "@dister/testing/system";
+import { isLocalAddress, reservePorts, until } from "@dister/testing/internal";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { api, type Daemon, startDaemon } from "./daemons.ts";
 

@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 import { expect, it, onTestFinished } from "vitest";
 import { api, DaemonCluster } from "./daemons.ts";
 import { PROMETHEUS, Prometheus } from "./real-prometheus.ts";

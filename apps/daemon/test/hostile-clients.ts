@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { reservePorts, until } from "@dister/testing/system";
+import { reservePorts, until } from "@dister/testing/internal";
 import { type ApiAnswer, api, type Daemon, startDaemon } from "./daemons.ts";
 import { measure, measuredEnv } from "./measurements.ts";
 

@@ -1,4 +1,4 @@
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type Attack, type Attacks, TestedElsewhere } from "./hostile-tenant/attack.ts";
 import { AttackedCluster } from "./hostile-tenant/attacked-cluster.ts";

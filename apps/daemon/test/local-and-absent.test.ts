@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Balancer, type Client, connect, type InstanceDefinition } from "@dister/client";
-import { reservePorts, until } from "@dister/testing/system";
+import { reservePorts, until } from "@dister/testing/internal";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { createNode, type RunningNode } from "../src/node/node.ts";
 

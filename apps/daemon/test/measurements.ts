@@ -1,4 +1,4 @@
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 import type { Daemon } from "./daemons.ts";
 
 const PROBE = new URL("measuring-probe.ts", import.meta.url).href;

@@ -1,6 +1,6 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { reservePorts, until } from "@dister/testing/system";
+import { reservePorts, until } from "@dister/testing/internal";
 import { expect, onTestFinished, test } from "vitest";
 import { api, DaemonCluster } from "./daemons.ts";
 

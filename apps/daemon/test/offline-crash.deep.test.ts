@@ -3,8 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { NodeFileSystem, openLog } from "@dister/log";
 import { IdentityFile } from "@dister/server";
-import { backupStream, encodeCommand, openStore, STATE_VERSION, takeFileLock } from "@dister/store";
-import { reservePorts } from "@dister/testing/system";
+import { encodeCommand, openStore, takeFileLock } from "@dister/store";
+import { backupStream, STATE_VERSION } from "@dister/store/internal";
+import { reservePorts } from "@dister/testing/internal";
 import {
   type Command,
   ENTRY_KIND,
@@ -13,8 +14,8 @@ import {
   membershipOf,
   NO_LOGGER,
   ROLE,
-} from "@dister/types";
-import { CONFIG_DEFAULTS, type Config } from "@dister/types/schemas";
+} from "@dister/types/internal";
+import { CONFIG_DEFAULTS, type Config } from "@dister/types/internal/schemas";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { createNode } from "../src/index.ts";
 import { assertFinished, dataFolders, hasData } from "../src/offline/data-folders.ts";

@@ -1,7 +1,7 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { IdentityFile } from "@dister/server";
-import { DEFAULT_PORTS, ENTRY_KIND, encodeMembership, type LogEntry, membershipOf, ROLE } from "@dister/types";
+import { DEFAULT_PORTS, ENTRY_KIND, encodeMembership, type LogEntry, membershipOf, ROLE } from "@dister/types/internal";
 import { expect, onTestFinished, test } from "vitest";
 import { offlineParts } from "../src/offline/offline-parts.ts";
 import { DaemonCluster } from "./daemons.ts";

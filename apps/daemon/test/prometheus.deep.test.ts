@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { api, DaemonCluster } from "./daemons.ts";
 import { PROMETHEUS, Prometheus, type Target } from "./real-prometheus.ts";

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
-import type { Child } from "@dister/testing/system";
-import { reservePorts, until } from "@dister/testing/system";
+import type { Child } from "@dister/testing/internal";
+import { reservePorts, until } from "@dister/testing/internal";
 import { TestFolder } from "../src/testing/test-folder.ts";
 
 /** The version that `.ci/run` installs. Another one has other differences. */

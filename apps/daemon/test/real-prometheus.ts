@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { reservePorts, until } from "@dister/testing/system";
+import { reservePorts, until } from "@dister/testing/internal";
 
 /** Path of an installed Prometheus; without one, its tests are skipped. */
 export const PROMETHEUS = ["/usr/bin/prometheus", "/usr/local/bin/prometheus"].find((path) => existsSync(path));

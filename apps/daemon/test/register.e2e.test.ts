@@ -5,7 +5,7 @@ import { type AddressInfo, createServer as createTcpServer } from "node:net";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { type Client, type ClientOptions, connect, type Instance } from "@dister/client";
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { startTestCluster, startTestNode, type TestCluster } from "../src/testing/index.ts";
 

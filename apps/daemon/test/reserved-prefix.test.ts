@@ -1,7 +1,8 @@
 // Walks every way in which a request for a prefix can return or touch keys, with keys below the reserved prefix `@deploy/`.
 
-import { openStore, restoreBackup } from "@dister/store";
-import { NO_LOGGER } from "@dister/types";
+import { openStore } from "@dister/store";
+import { restoreBackup } from "@dister/store/internal";
+import { NO_LOGGER } from "@dister/types/internal";
 import { afterAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { ENTRANCES, securedPair } from "./secured-pair.ts";
 

@@ -1,4 +1,4 @@
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 import { expect, it, onTestFinished } from "vitest";
 import { type ApiAnswer, api, DaemonCluster } from "./daemons.ts";
 

@@ -3,9 +3,17 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { NodeFileSystem, openLog } from "@dister/log";
 import { isAvailable, stateOf } from "@dister/model";
-import { backupStream, encodeCommand, openStore, STATE_VERSION } from "@dister/store";
-import { type Command, ENTRY_KIND, encodeMembership, type LogEntry, membershipOf, NO_LOGGER } from "@dister/types";
-import { CONFIG_DEFAULTS, type Config, ServiceConfigSchema } from "@dister/types/schemas";
+import { encodeCommand, openStore } from "@dister/store";
+import { backupStream, STATE_VERSION } from "@dister/store/internal";
+import {
+  type Command,
+  ENTRY_KIND,
+  encodeMembership,
+  type LogEntry,
+  membershipOf,
+  NO_LOGGER,
+} from "@dister/types/internal";
+import { CONFIG_DEFAULTS, type Config, ServiceConfigSchema } from "@dister/types/internal/schemas";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { offlineParts } from "../src/offline/offline-parts.ts";
 import { restore } from "../src/offline/restore.ts";

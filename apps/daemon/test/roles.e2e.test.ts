@@ -1,4 +1,4 @@
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 import { afterEach, describe, expect, it } from "vitest";
 import { api, DaemonCluster } from "./daemons.ts";
 

@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Client, connect } from "@dister/client";
-import { reservePorts, until } from "@dister/testing/system";
-import type { Rule } from "@dister/types";
+import { reservePorts, until } from "@dister/testing/internal";
+import type { Rule } from "@dister/types/internal";
 import { createNode, type RunningNode } from "../src/node/node.ts";
 
 export const ENTRANCES = ["server", "client node"] as const;

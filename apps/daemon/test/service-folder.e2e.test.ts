@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { until } from "@dister/testing/system";
-import type { InstanceView } from "@dister/types";
+import { until } from "@dister/testing/internal";
+import type { InstanceView } from "@dister/types/internal";
 import { expect, onTestFinished, test } from "vitest";
 import { api, DaemonCluster } from "./daemons.ts";
 

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Child, eventually, until } from "@dister/testing/system";
+import { Child, eventually, until } from "@dister/testing/internal";
 import { build } from "esbuild";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from "vitest";
 import { TestFolder } from "../src/testing/test-folder.ts";

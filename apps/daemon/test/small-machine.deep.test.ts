@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { reservePorts, until } from "@dister/testing/system";
+import { reservePorts, until } from "@dister/testing/internal";
 import { expect, onTestFinished, test } from "vitest";
 import { daemonCommand, TestFolder } from "../src/testing/test-folder.ts";
 import { api } from "./daemons.ts";

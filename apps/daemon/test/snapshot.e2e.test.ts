@@ -2,11 +2,11 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type DiskLog, NodeFileSystem, openLog } from "@dister/log";
-import { RaftNode } from "@dister/raft";
+import { RaftNode } from "@dister/raft/internal";
 import { encodeCommand, openStore, type Store, stateHash } from "@dister/store";
-import { reservePorts, until } from "@dister/testing/system";
-import { type CommandOutcome, type Membership, membershipOf, NO_LOGGER, type NodeInfo } from "@dister/types";
-import { systemClock as clock, systemRng as rng } from "@dister/types/system";
+import { reservePorts, until } from "@dister/testing/internal";
+import { type CommandOutcome, type Membership, membershipOf, NO_LOGGER, type NodeInfo } from "@dister/types/internal";
+import { systemClock as clock, systemRng as rng } from "@dister/types/internal/system";
 import { TcpPeers } from "@dister/wire";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 

@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Child, isRunning, until } from "@dister/testing/system";
+import { Child, isRunning, until } from "@dister/testing/internal";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { reservePorts, startTestCluster, startTestNode, type TestNode } from "../src/testing/index.ts";
 import { api } from "./daemons.ts";

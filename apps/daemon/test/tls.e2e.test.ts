@@ -1,7 +1,7 @@
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { reservePorts, until, withFlags } from "@dister/testing/system";
+import { reservePorts, until, withFlags } from "@dister/testing/internal";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { writeCertificate } from "./certificates.ts";
 import { api, type Daemon, DaemonCluster, startDaemon } from "./daemons.ts";

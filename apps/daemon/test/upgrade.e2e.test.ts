@@ -1,9 +1,9 @@
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { STATE_VERSION } from "@dister/store";
-import { until } from "@dister/testing/system";
-import { BACKUP, type MemberStatus } from "@dister/types";
+import { STATE_VERSION } from "@dister/store/internal";
+import { until } from "@dister/testing/internal";
+import { BACKUP, type MemberStatus } from "@dister/types/internal";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { TestFolder } from "../src/testing/test-folder.ts";
 import { type ApiAnswer, api, DaemonCluster } from "./daemons.ts";

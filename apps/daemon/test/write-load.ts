@@ -1,4 +1,4 @@
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 import { api, type DaemonCluster } from "./daemons.ts";
 
 /** The rate while a test only waits, for example for the start of a node. */

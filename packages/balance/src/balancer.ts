@@ -9,7 +9,7 @@ import {
   checkObject,
   checkOneOf,
   type Rng,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { type Candidate, type CandidateId, checkTags, idText } from "./candidate.ts";
 import { CandidatePool } from "./candidate-pool.ts";
 import { buildExplanation, type Explanation } from "./explanation.ts";

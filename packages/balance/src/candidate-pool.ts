@@ -1,4 +1,4 @@
-import { checkArray, DisterError, invalidArgument, LIMITS } from "@dister/types";
+import { checkArray, DisterError, invalidArgument, LIMITS } from "@dister/types/internal";
 import { type Candidate, type CandidateId, checkCandidate, checkFinite, exclusionOf, idText } from "./candidate.ts";
 import type { Entries, Entry, Strategy } from "./policies/strategy.ts";
 import { SLOW_START_STEPS, type SlowStart, slowStartShare } from "./slow-start.ts";

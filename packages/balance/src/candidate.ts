@@ -1,4 +1,11 @@
-import { checkArray, checkBoolean, checkInteger, checkObject, checkString, invalidArgument } from "@dister/types";
+import {
+  checkArray,
+  checkBoolean,
+  checkInteger,
+  checkObject,
+  checkString,
+  invalidArgument,
+} from "@dister/types/internal";
 
 /** An object to choose from. It can have any other fields, and needs none of these. */
 export type Candidate = object & CandidateFields;

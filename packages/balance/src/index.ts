@@ -1,5 +1,5 @@
 /** Load balancing over any list. No I/O; the caller can replace the clock and the random source. */
-export { BALANCE_POLICIES, type BalancePolicy } from "@dister/types";
+export { BALANCE_POLICIES, type BalancePolicy, DisterError, isDisterError } from "@dister/types/internal";
 export {
   type Balancer,
   type BalancerComponents,
@@ -8,6 +8,6 @@ export {
 } from "./balancer.ts";
 export { type Candidate, type CandidateId, WEIGHT_MAX } from "./candidate.ts";
 export type { CandidateReport, Explanation } from "./explanation.ts";
-export { BOUND_FACTOR, type LoadBound } from "./policies/bounded-hash.ts";
+export type { LoadBound } from "./policies/bounded-hash.ts";
 export { rankByKey } from "./rendezvous.ts";
-export { SLOW_START_FLOOR, type SlowStart } from "./slow-start.ts";
+export type { SlowStart } from "./slow-start.ts";

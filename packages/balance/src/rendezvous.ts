@@ -1,4 +1,4 @@
-import { checkArray, checkFunction, checkString } from "@dister/types";
+import { checkArray, checkFunction, checkString } from "@dister/types/internal";
 import { type CandidateId, idText } from "./candidate.ts";
 
 /**

@@ -1,4 +1,4 @@
-import { checkFields, checkNumber, invalidArgument } from "@dister/types";
+import { checkFields, checkNumber, invalidArgument } from "@dister/types/internal";
 
 /** After a candidate becomes healthy, its weight grows linearly to the full weight. */
 export interface SlowStart {

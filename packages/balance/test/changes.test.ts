@@ -1,4 +1,4 @@
-import { sampleSize } from "@dister/testing/system";
+import { sampleSize } from "@dister/testing/internal";
 import fc from "fast-check";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { BALANCE_POLICIES } from "../src/index.ts";

@@ -1,4 +1,4 @@
-import { sampleSize } from "@dister/testing/system";
+import { sampleSize } from "@dister/testing/internal";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { rankByKey } from "../src/index.ts";

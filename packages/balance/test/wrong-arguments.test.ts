@@ -1,6 +1,7 @@
 // Calls every public function with the wrong values that JavaScript allows.
-import { drawWrongCall, SeededRng, WRONG_VALUES, worksOrIsRefused, wrongCalls } from "@dister/testing";
-import { BALANCE_POLICIES, type BalancePolicy } from "@dister/types";
+import { SeededRng } from "@dister/testing";
+import { drawWrongCall, publicFunctions, WRONG_VALUES, worksOrIsRefused, wrongCalls } from "@dister/testing/internal";
+import { BALANCE_POLICIES, type BalancePolicy } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import * as api from "../src/index.ts";
 import { type Balancer, type Candidate, createBalancer, rankByKey } from "../src/index.ts";
@@ -44,8 +45,7 @@ const METHODS: Record<string, unknown[]> = {
 };
 
 test("every exported function and every method of a balancer is in the tables of this test", () => {
-  const functions = Object.entries(api).filter(([, value]) => typeof value === "function");
-  expect(functions.map(([name]) => name).sort()).toEqual(Object.keys(FUNCTIONS).sort());
+  expect(publicFunctions(api)).toEqual(Object.keys(FUNCTIONS).sort());
   const methods = Object.getOwnPropertyNames(Object.getPrototypeOf(createBalancer({}, { policy: "first" })));
   expect(methods.sort()).toEqual(["constructor", ...Object.keys(METHODS)].sort());
 });

@@ -1,5 +1,5 @@
 import { X509Certificate } from "node:crypto";
-import type { Authority } from "@dister/types";
+import type { Authority } from "@dister/types/internal";
 import { decrypt, encrypt } from "./authority-key.ts";
 import type { Credentials } from "./files.ts";
 import {

@@ -12,7 +12,7 @@ import {
   type OperationBody,
   type OperationReply,
   ROUTES,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { fingerprintOf, publicKeyOf } from "./certificate.ts";
 
 /** The time limit for one server. It must exceed the four seconds for which a server holds a request while it has no leader. */

@@ -1,4 +1,4 @@
-import { DisterError, ROLE, type RoleName } from "@dister/types";
+import { DisterError, ROLE, type RoleName } from "@dister/types/internal";
 
 /** What a new node needs to join. */
 export interface JoinToken {

@@ -7,7 +7,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { checkServerIdentity } from "node:tls";
-import type { Authority } from "@dister/types";
+import type { Authority } from "@dister/types/internal";
 import { describe, expect, onTestFinished, test } from "vitest";
 import {
   createKey,

@@ -1,4 +1,4 @@
-import { type AuditView, type FollowerList, joinMeta, joinTags, type OperationReply } from "@dister/types";
+import { type AuditView, type FollowerList, joinMeta, joinTags, type OperationReply } from "@dister/types/internal";
 import { platform } from "#platform";
 import { accessClients, type OwnersClient, type RolesClient, type TokensClient } from "./admin/access.ts";
 import { type Followed, listFollowers } from "./admin/followers.ts";

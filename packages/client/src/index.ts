@@ -24,8 +24,8 @@ export type {
   Right,
   Rule,
   TokenView,
-} from "@dister/types";
-export { DisterError, ERRORS, isDisterError } from "@dister/types";
+} from "@dister/types/internal";
+export { DisterError, ERRORS, isDisterError } from "@dister/types/internal";
 export type { NewToken, OwnerHoldings, OwnersClient, RolesClient, TokenRequest, TokensClient } from "./admin/access.ts";
 export type { Followed } from "./admin/followers.ts";
 export type { Invitation, InviteOptions, MachineView, NodesClient } from "./admin/nodes.ts";

@@ -1,4 +1,4 @@
-import type { LockView } from "@dister/types";
+import type { LockView } from "@dister/types/internal";
 import { type Config, type ConfigOptions, openConfig } from "./config/config.ts";
 import type { StandardSchema } from "./config/config-schema.ts";
 import { CALL_OPTIONS, type CallOptions, type WriteOptions } from "./connection/caller.ts";

@@ -1,6 +1,6 @@
 import { getEventListeners } from "node:events";
 import { ManualClock } from "@dister/testing";
-import { type DisterError, ERRORS, type ErrorCode, isDisterError } from "@dister/types";
+import { type DisterError, ERRORS, type ErrorCode, isDisterError } from "@dister/types/internal";
 import { describe, expect, test } from "vitest";
 import { type Client, connect, ReplyError } from "../src/index.ts";
 import { deadUrl, fakeNode, fastClient } from "./fake-node.ts";

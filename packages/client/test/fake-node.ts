@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { reservePort } from "@dister/testing/system";
+import { reservePort } from "@dister/testing/internal";
 import { onTestFinished } from "vitest";
 import { type ClientOptions, connect, type Platform } from "../src/index.ts";
 

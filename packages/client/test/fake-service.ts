@@ -1,6 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 import { ManualClock, SeededRng } from "@dister/testing";
-import type { BalancingState, InstanceView, WatchEvent } from "@dister/types";
+import type { BalancingState, InstanceView, WatchEvent } from "@dister/types/internal";
 import { onTestFinished } from "vitest";
 import { type ClientOptions, connect, type Platform } from "../src/index.ts";
 

@@ -1,4 +1,4 @@
-import type { OperationBody } from "@dister/types";
+import type { OperationBody } from "@dister/types/internal";
 import { expectTypeOf, test } from "vitest";
 import type * as client from "../src/index.ts";
 import type { FromApi } from "../src/services/instances.ts";

@@ -14,7 +14,7 @@ import {
   LIMITS,
   type Logger,
   type Rng,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { ConsulError, errorReply, unsupported } from "./base/errors.ts";
 import { Fields, parseJson } from "./base/fields.ts";
 import { decodedPath } from "./base/ids.ts";

@@ -6,7 +6,7 @@ import {
   type HttpAdapter,
   LIMITS,
   type RelayedRequest,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { errorReply } from "./base/errors.ts";
 import { decodedPath } from "./base/ids.ts";
 import { WAIT_MS_MAX, waitMsOf } from "./calls/blocking-queries.ts";

@@ -1,6 +1,6 @@
 import { encodeCommand, openStore, type Store } from "@dister/store";
 import { ManualClock } from "@dister/testing";
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 import {
   type Backend,
   type Command,
@@ -11,7 +11,7 @@ import {
   type Member,
   NO_LOGGER,
   ROLE,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { onTestFinished } from "vitest";
 import { ConsulApi, type ConsulOptions } from "../src/index.ts";
 import { rightsOf } from "./rights.ts";

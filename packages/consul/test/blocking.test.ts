@@ -1,4 +1,4 @@
-import { ServiceConfigSchema } from "@dister/types/schemas";
+import { ServiceConfigSchema } from "@dister/types/internal/schemas";
 import { expect, test } from "vitest";
 import { Agent } from "./agent.ts";
 

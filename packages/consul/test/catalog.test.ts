@@ -1,5 +1,5 @@
 import { isDependencyMet } from "@dister/model";
-import { ServiceConfigSchema } from "@dister/types/schemas";
+import { ServiceConfigSchema } from "@dister/types/internal/schemas";
 import { expect, test } from "vitest";
 import { servicesOfFile } from "../src/index.ts";
 import { Agent } from "./agent.ts";

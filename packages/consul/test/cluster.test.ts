@@ -1,4 +1,4 @@
-import { DEFAULT_PORTS } from "@dister/types";
+import { DEFAULT_PORTS } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import { Agent } from "./agent.ts";
 

@@ -1,5 +1,5 @@
 import { ManualClock } from "@dister/testing";
-import { type AdapterReply, DisterError, NO_LOGGER, type RelayedRequest } from "@dister/types";
+import { type AdapterReply, DisterError, NO_LOGGER, type RelayedRequest } from "@dister/types/internal";
 import { onTestFinished } from "vitest";
 import { CANNOT_JOIN, ConsulError, errorReply } from "../src/base/errors.ts";
 import { KeepingRelay } from "../src/index.ts";

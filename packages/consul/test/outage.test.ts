@@ -1,6 +1,6 @@
 import { SeededRng } from "@dister/testing";
-import { sampleSize } from "@dister/testing/system";
-import { RIGHTS, type Rule } from "@dister/types";
+import { sampleSize } from "@dister/testing/internal";
+import { RIGHTS, type Rule } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import { hasRight } from "../src/outage/briefing.ts";
 import { Agent } from "./agent.ts";

@@ -1,5 +1,5 @@
-import { RIGHTS } from "@dister/types";
-import { ServiceConfigSchema } from "@dister/types/schemas";
+import { RIGHTS } from "@dister/types/internal";
+import { ServiceConfigSchema } from "@dister/types/internal/schemas";
 import { expect, test } from "vitest";
 import { Agent } from "./agent.ts";
 

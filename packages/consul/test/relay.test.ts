@@ -1,4 +1,4 @@
-import type { RelayedRequest } from "@dister/types";
+import type { RelayedRequest } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import { type ConsulOptions, ConsulRelay } from "../src/index.ts";
 

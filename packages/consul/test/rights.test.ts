@@ -1,4 +1,4 @@
-import { RIGHTS, type Rule } from "@dister/types";
+import { RIGHTS, type Rule } from "@dister/types/internal";
 import { expect, test, vi } from "vitest";
 import { Agent } from "./agent.ts";
 

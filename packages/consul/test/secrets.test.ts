@@ -1,6 +1,6 @@
 import { viewService } from "@dister/model";
-import { REDACTED } from "@dister/types";
-import { ServiceConfigSchema } from "@dister/types/schemas";
+import { REDACTED } from "@dister/types/internal";
+import { ServiceConfigSchema } from "@dister/types/internal/schemas";
 import { expect, test } from "vitest";
 import { Agent } from "./agent.ts";
 

@@ -4,7 +4,7 @@ import type { Variables } from "@dister/model";
 import { type Proposal, type RoutedRequest, Router, type Task, type Visit } from "@dister/supervisor";
 import { ScriptedLauncher } from "@dister/supervisor/testing";
 import { ManualClock, SeededRng } from "@dister/testing";
-import type { Clock, Rng } from "@dister/types";
+import type { Clock, Rng } from "@dister/types/internal";
 import type { Destination } from "../src/browser.ts";
 import * as api from "../src/index.ts";
 import {

@@ -8,7 +8,7 @@ import {
   SortedList,
   weightsOf,
 } from "@dister/model";
-import { type InstanceChange, instanceAddress, type Service, type ServiceInstance } from "@dister/types";
+import { type InstanceChange, instanceAddress, type Service, type ServiceInstance } from "@dister/types/internal";
 import { type Host, HostSet, hostOf } from "./host.ts";
 
 const WEIGHT_MAX = 65_535;

@@ -1,5 +1,5 @@
 // The public types of a zone. They are apart from zone.ts, so that users of the package need no types of dns-packet.
-import type { Backend, BackendState } from "@dister/types";
+import type { Backend, BackendState } from "@dister/types/internal";
 
 /**
  * What the DNS server reads from the node that it runs in. `self` is absent on a client node, which is not a member of the

@@ -7,7 +7,7 @@ import {
   ServiceCache,
   ServiceIndex,
 } from "@dister/model";
-import { instanceAddress, logIdIndex, type Rng, type Service } from "@dister/types";
+import { instanceAddress, logIdIndex, type Rng, type Service } from "@dister/types/internal";
 import type { Answer } from "dns-packet";
 import { canBeAnswer, Endpoints } from "./endpoints.ts";
 import { type Host, HostSet, hostOf, hostOfHex, isDnsName, reverseHex } from "./host.ts";

@@ -5,7 +5,7 @@ import { connect } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { NODE_CHECKS_SERVICE } from "@dister/model";
 import { ManualClock, SeededRng } from "@dister/testing";
-import { isLocalAddress, sampleSize } from "@dister/testing/system";
+import { isLocalAddress, sampleSize } from "@dister/testing/internal";
 import {
   type ChangeEvent,
   DEFAULT_PORTS,
@@ -15,7 +15,7 @@ import {
   ROLE,
   type Service,
   type ServiceInstance,
-} from "@dister/types";
+} from "@dister/types/internal";
 import packet, { type Answer, type Packet } from "dns-packet";
 import fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";

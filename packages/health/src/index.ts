@@ -1,29 +1,18 @@
 /** Health checks of services, usable without a cluster. */
-export { type AllowAddress, allowAddress, allowChecks, allowTargets, type NameLookup } from "./probes/address-guard.ts";
-export {
-  type CustomChecks,
-  type CustomProbeOptions,
-  customProbe,
-  SCRIPT_OUTPUT_CHARS_MAX,
-} from "./probes/custom-probe.ts";
+
+export { DisterError, isDisterError } from "@dister/types/internal";
+export { type AllowAddress, allowAddress, allowTargets, type NameLookup } from "./probes/address-guard.ts";
+export { type CustomChecks, type CustomProbeOptions, customProbe } from "./probes/custom-probe.ts";
 export type { DatabaseProbeOptions } from "./probes/database-probe.ts";
-export { type HostOptions, TARGET_BYTES_MAX } from "./probes/driver-socket.ts";
+export type { HostOptions } from "./probes/driver-socket.ts";
 export { type GrpcProbeOptions, grpcProbe } from "./probes/grpc-probe.ts";
 export { mysqlProbe } from "./probes/mysql-probe.ts";
 export { pgsqlProbe } from "./probes/pgsql-probe.ts";
-export {
-  OUTPUT_CHARS_MAX,
-  type Probe,
-  type ProbeComponents,
-  type ProbeFailure,
-  type ProbeOptions,
-  type ProbeResult,
-} from "./probes/probe.ts";
-export { type ProbedType, type ProbeSettings, probeFor } from "./probes/probe-for.ts";
+export type { Probe, ProbeComponents, ProbeFailure, ProbeOptions, ProbeResult } from "./probes/probe.ts";
 export { type RedisProbeOptions, redisProbe } from "./probes/redis-probe.ts";
 export { sharedLookup } from "./probes/shared-lookup.ts";
 export { type TcpProbeOptions, tcpProbe } from "./probes/tcp-probe.ts";
-export { ANSWER_BYTES_MAX, BODY_BYTES_MAX, type WebProbeOptions, webProbe } from "./probes/web-probe.ts";
+export { type WebProbeOptions, webProbe } from "./probes/web-probe.ts";
 export {
   CheckScheduler,
   type CheckSchedulerComponents,

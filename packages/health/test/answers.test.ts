@@ -1,8 +1,8 @@
 // Every probe says whether its target answered, because mass-failure protection keeps only silent instances in use.
 import { ManualClock } from "@dister/testing";
-import { CHECK_TYPE_NAMES } from "@dister/types";
+import { CHECK_TYPE_NAMES } from "@dister/types/internal";
 import { describe, expect, test } from "vitest";
-import { type ProbedType, type ProbeSettings, probeFor } from "../src/index.ts";
+import { type ProbedType, type ProbeSettings, probeFor } from "../src/internal.ts";
 import { answering, deadPort, listen } from "./servers.ts";
 
 /** The types that connect to an address. Scripts are tested in custom-probe.test.ts. */

@@ -1,4 +1,4 @@
-import { STATUS } from "@dister/types";
+import { STATUS } from "@dister/types/internal";
 import { describe, expect, test } from "vitest";
 import type { CheckTarget } from "../src/scheduler/check-target.ts";
 import { down, scene, targetOf, up } from "./scheduler-scene.ts";

@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { isRunning, until } from "@dister/testing/system";
+import { isRunning, until } from "@dister/testing/internal";
 import { afterAll, describe, expect, test } from "vitest";
 import { customProbe } from "../src/index.ts";
 

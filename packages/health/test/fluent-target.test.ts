@@ -1,16 +1,8 @@
 import type { Socket } from "node:net";
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import {
-  ANSWER_BYTES_MAX,
-  BODY_BYTES_MAX,
-  grpcProbe,
-  mysqlProbe,
-  type ProbeResult,
-  pgsqlProbe,
-  TARGET_BYTES_MAX,
-  webProbe,
-} from "../src/index.ts";
+import { grpcProbe, mysqlProbe, type ProbeResult, pgsqlProbe, webProbe } from "../src/index.ts";
+import { ANSWER_BYTES_MAX, BODY_BYTES_MAX, TARGET_BYTES_MAX } from "../src/internal.ts";
 import { listen } from "./servers.ts";
 
 // Targets that use valid parts of their protocol for an attack.

@@ -1,9 +1,10 @@
 import type { Socket } from "node:net";
 import { SeededRng } from "@dister/testing";
-import { until } from "@dister/testing/system";
-import { ServiceConfigSchema } from "@dister/types/schemas";
+import { until } from "@dister/testing/internal";
+import { ServiceConfigSchema } from "@dister/types/internal/schemas";
 import { describe, expect, test, vi } from "vitest";
-import { OUTPUT_CHARS_MAX, type ProbedType, type ProbeResult, probeFor, TARGET_BYTES_MAX } from "../src/index.ts";
+import type { ProbeResult } from "../src/index.ts";
+import { OUTPUT_CHARS_MAX, type ProbedType, probeFor, TARGET_BYTES_MAX } from "../src/internal.ts";
 import { listen, type TestServer } from "./servers.ts";
 
 const PASS = "p4ssw0rd";

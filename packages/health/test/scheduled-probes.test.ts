@@ -1,9 +1,10 @@
-import { until } from "@dister/testing/system";
-import { NO_LOGGER, type ServiceNode, type ServiceType, STATUS } from "@dister/types";
-import { ServiceConfigSchema } from "@dister/types/schemas";
-import { systemClock, systemRng } from "@dister/types/system";
+import { until } from "@dister/testing/internal";
+import { NO_LOGGER, type ServiceNode, type ServiceType, STATUS } from "@dister/types/internal";
+import { ServiceConfigSchema } from "@dister/types/internal/schemas";
+import { systemClock, systemRng } from "@dister/types/internal/system";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { CheckScheduler, type CheckTarget, type ProbedType, probeFor, type StatusDecision } from "../src/index.ts";
+import { CheckScheduler, type CheckTarget, type StatusDecision } from "../src/index.ts";
+import { type ProbedType, probeFor } from "../src/internal.ts";
 import { answering, deadPort, listen } from "./servers.ts";
 
 interface ServiceTarget extends CheckTarget {

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
-import { reservePort } from "@dister/testing/system";
+import { reservePort } from "@dister/testing/internal";
 import { onTestFinished } from "vitest";
 
 /** A server on 127.0.0.1 that is closed with all its connections when the test ends. */

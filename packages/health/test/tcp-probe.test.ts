@@ -1,7 +1,7 @@
 import { getEventListeners } from "node:events";
 import { ManualClock } from "@dister/testing";
-import { until } from "@dister/testing/system";
-import { DisterError } from "@dister/types";
+import { until } from "@dister/testing/internal";
+import { DisterError } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import { type NameLookup, tcpProbe } from "../src/index.ts";
 import { deadPort, listen } from "./servers.ts";

@@ -1,11 +1,12 @@
 import type { Socket } from "node:net";
 import { createSecureContext, TLSSocket } from "node:tls";
-import { until } from "@dister/testing/system";
-import { ServiceConfigSchema } from "@dister/types/schemas";
+import { until } from "@dister/testing/internal";
+import { ServiceConfigSchema } from "@dister/types/internal/schemas";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
 import { HealthImplementation } from "grpc-health-check";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { grpcProbe, type ProbedType, type ProbeResult, type ProbeSettings, probeFor } from "../src/index.ts";
+import { grpcProbe, type ProbeResult } from "../src/index.ts";
+import { type ProbedType, type ProbeSettings, probeFor } from "../src/internal.ts";
 import { CERTIFICATE, CERTIFICATE_KEY } from "./certificate.ts";
 import { listen } from "./servers.ts";
 

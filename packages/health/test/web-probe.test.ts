@@ -3,9 +3,10 @@ import { createServer } from "node:https";
 import type { AddressInfo, Socket } from "node:net";
 import { createSecureContext } from "node:tls";
 import { ManualClock } from "@dister/testing";
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { BODY_BYTES_MAX, OUTPUT_CHARS_MAX, webProbe } from "../src/index.ts";
+import { webProbe } from "../src/index.ts";
+import { BODY_BYTES_MAX, OUTPUT_CHARS_MAX } from "../src/internal.ts";
 import { CERTIFICATE, CERTIFICATE_KEY } from "./certificate.ts";
 import { answering, deadPort, listen } from "./servers.ts";
 

@@ -2,9 +2,9 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
-import { ServiceConfigSchema } from "@dister/types/schemas";
+import { ServiceConfigSchema } from "@dister/types/internal/schemas";
 import { expect, onTestFinished, test } from "vitest";
-import { type ProbeSettings, probeFor } from "../src/index.ts";
+import { type ProbeSettings, probeFor } from "../src/internal.ts";
 import { redirected } from "../src/probes/web-request.ts";
 
 const REQUEST = { method: "POST", headers: "x-key: s3cret", body: "ä" };

@@ -1,4 +1,4 @@
-import { sampleOf } from "@dister/testing/system";
+import { sampleOf } from "@dister/testing/internal";
 import { afterAll, expect, test } from "vitest";
 import { type CrashCounts, CrashLab, type Effort } from "./crash-lab.ts";
 import { WORKLOADS } from "./crash-workloads.ts";

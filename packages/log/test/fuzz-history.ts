@@ -1,5 +1,5 @@
 import { MemoryFileSystem, SeededRng } from "@dister/testing";
-import type { HardState, LogEntry } from "@dister/types";
+import type { HardState, LogEntry } from "@dister/types/internal";
 import type { DiskLog, LogTuning } from "../src/index.ts";
 import { damagedBy, drawDamage } from "./fuzz-damage.ts";
 import { Dice, diskOf, FOLDER, type Image, imageOf, openOn } from "./fuzz-disk.ts";

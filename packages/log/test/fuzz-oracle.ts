@@ -1,5 +1,5 @@
 import type { MemoryFileSystem } from "@dister/testing";
-import { isDisterError, type LogEntry } from "@dister/types";
+import { isDisterError, type LogEntry } from "@dister/types/internal";
 import type { DiskLog } from "../src/index.ts";
 import { type Damage, damagedBy, looksLikeTornBatch } from "./fuzz-damage.ts";
 import { diskOf, FOLDER, openOn } from "./fuzz-disk.ts";

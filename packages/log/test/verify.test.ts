@@ -1,4 +1,5 @@
-import { inlineFiles, type MemoryFileSystem } from "@dister/testing";
+import type { MemoryFileSystem } from "@dister/testing";
+import { inlineFiles } from "@dister/testing/internal";
 import {
   type BackgroundFiles,
   DisterError,
@@ -6,7 +7,7 @@ import {
   type FileSystem,
   type Logger,
   NO_LOGGER,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { describe, expect, test } from "vitest";
 import { type DiskLog, openLog } from "../src/index.ts";
 import { DATA_OFFSET, FIRST_RECORDS_END, IDENTITY, LogLab } from "./log-lab.ts";

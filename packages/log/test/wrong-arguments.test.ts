@@ -2,16 +2,23 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { MemoryFileSystem, SeededRng } from "@dister/testing";
 import {
   drawWrongCall,
-  MemoryFileSystem,
-  SeededRng,
+  faultsOfEdge,
+  sampleOf,
   type WrongCall,
   worksOrIsRefused,
   wrongCalls,
-} from "@dister/testing";
-import { sampleOf } from "@dister/testing/system";
-import { HARD_STATE_START, type HardState, LOG_START, type LogEntry, type LogPosition, NO_LOGGER } from "@dister/types";
+} from "@dister/testing/internal";
+import {
+  HARD_STATE_START,
+  type HardState,
+  LOG_START,
+  type LogEntry,
+  type LogPosition,
+  NO_LOGGER,
+} from "@dister/types/internal";
 import { expect, onTestFinished, test } from "vitest";
 import * as api from "../src/index.ts";
 import { type DiskLog, type GivenWrite, LOG_DEFAULTS, NodeFileSystem, openLog } from "../src/index.ts";
@@ -32,7 +39,7 @@ const entryAt = (index: number, term = 1): LogEntry => ({
 });
 
 /** Right arguments for each method of a log that ends at `last`. */
-const METHODS: Record<keyof Omit<DiskLog, "recovery">, (last: LogPosition) => unknown[]> = {
+const METHODS: Record<string & keyof Omit<DiskLog, "recovery">, (last: LogPosition) => unknown[]> = {
   append: ({ index, term }) => [
     {
       entries: [entryAt(index + 1, term), entryAt(index + 2, term + 1)],
@@ -110,7 +117,14 @@ class ModeledLog {
 }
 
 test("every export and every method of a log is in the tables of this test", async () => {
-  expect(Object.keys(api).sort()).toEqual(["LOG_DEFAULTS", "NodeFileSystem", "openLog"]);
+  expect(Object.keys(api).sort()).toEqual([
+    "DisterError",
+    "LOG_DEFAULTS",
+    "NodeFileSystem",
+    "diskStorage",
+    "isDisterError",
+    "openLog",
+  ]);
   expect(await new LogLab().with(methodsOf)).toEqual(Object.keys(METHODS).sort());
 });
 
@@ -239,4 +253,8 @@ test("a log needs only a folder, and the caller may reuse its array and its entr
     [{ index: 1, term: 1, r: 0, kind: 0 }, "first"],
   ]);
   await again.close();
+});
+
+test("diskStorage refuses every wrong value", async () => {
+  expect(await faultsOfEdge({ args: ["data", api.LOG_DEFAULTS], call: api.diskStorage })).toEqual([]);
 });

@@ -1,4 +1,4 @@
-export { isLoopback } from "@dister/types";
+export { isLoopback } from "@dister/types/internal";
 export { isExpired, nodeOfToken, rulesOf, storedRequestId, tokenOfNode } from "./access/access.ts";
 export { applicationsOf, grantedNames, grantedPrefixes } from "./access/granted-prefixes.ts";
 export { type OpenRequest, parseRequestId, type RequestIdParts, RequestNumbers } from "./access/request-id.ts";
@@ -12,7 +12,6 @@ export { localNodeKeyPath } from "./basics/loopback.ts";
 export { mapLazily } from "./basics/map-lazily.ts";
 export { type RepeatedKey, repeatedKey, repeatedKeyText } from "./basics/repeated-key.ts";
 export { type Backoff, backoffMs, retry, withJitter } from "./basics/retry.ts";
-export { sleep } from "./basics/sleep.ts";
 export { SortedList } from "./basics/sorted-list.ts";
 export { TurnScheduler } from "./basics/turn-scheduler.ts";
 export { bytesText, countText, durationText, numberText } from "./basics/units.ts";

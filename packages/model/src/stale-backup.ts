@@ -1,4 +1,4 @@
-import type { BackupHead } from "@dister/types";
+import type { BackupHead } from "@dister/types/internal";
 
 /**
  * Returns a warning that says which writes a backup may lack. It is for a backup of a node's local state that no leader has

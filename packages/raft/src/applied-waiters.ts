@@ -1,4 +1,4 @@
-import type { DisterError } from "@dister/types";
+import type { DisterError } from "@dister/types/internal";
 
 /** Callers that wait for an index to be applied. */
 export class AppliedWaiters {

@@ -1,11 +1,9 @@
-export { COMPACTION_DEFAULTS, type CompactionOptions } from "./compactor.ts";
-export type { ComparisonResult, PeerScore } from "./core/comparison-result.ts";
-export { RAFT_DEFAULTS, type RaftOptions, raftOptions } from "./core/options.ts";
-export type { ChangeReason, CoreRole } from "./core/state.ts";
-export type { CoreStatus, PeerProgress } from "./core/status.ts";
-export type { GivenMember, GivenMembership, RaftComponents, RaftNodeOptions } from "./node-options.ts";
-export { NO_OBSERVER, type RaftObserver, type SnapshotTransfer } from "./observer.ts";
-export type { Applied } from "./proposals.ts";
-export { RaftNode } from "./raft-node.ts";
-export { SCRUB_DEFAULTS, type ScrubOptions } from "./scrubber.ts";
-export { openStateMachine, type StateFunctions } from "./simple-state-machine.ts";
+/** Replicates the state of an application over several processes, with the Raft consensus algorithm. */
+export { DisterError, isDisterError } from "@dister/types/internal";
+export type { CompactionOptions } from "./compactor.ts";
+export type { CommandResult } from "./replica/commands.ts";
+export type { Replica, ReplicaEvents, ReplicaMember, ReplicaStatus } from "./replica/replica.ts";
+export type { ReplicaOptions } from "./replica/replica-options.ts";
+export type { WaitOptions } from "./replica/requests.ts";
+export { startReplica } from "./replica/start-replica.ts";
+export type { StateFunctions } from "./simple-state-machine.ts";

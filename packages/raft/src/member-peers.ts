@@ -1,7 +1,10 @@
-import { ENTRY_KIND, type LogEntry, type NodeId, type Transport } from "@dister/types";
+import { ENTRY_KIND, type LogEntry, type NodeId, type PeerAddress, type Transport } from "@dister/types/internal";
 import type { RaftCore } from "./core/core.ts";
 
-/** Tells the transport the addresses of the members. A removed member stays a peer until its removal is applied. */
+/**
+ * Tells the transport the addresses of the members, and of other nodes that need a reply. A removed member stays a peer until its
+ * removal is applied.
+ */
 export class MemberPeers {
   readonly #self: NodeId;
   readonly #core: RaftCore;
@@ -23,10 +26,17 @@ export class MemberPeers {
       this.#peers.add(id);
     }
     for (const id of this.#peers) {
-      if (this.#core.isKnown(id)) continue;
+      if (this.#core.isKnown(id) || id === this.#core.leader) continue;
       this.#transport.removePeer(id);
       this.#peers.delete(id);
     }
+  }
+
+  /** Connects to the sender of a message. A new member, or one that was down, may not have the leader in its membership yet. */
+  heardFrom(id: NodeId, address: PeerAddress | undefined): void {
+    if (address === undefined || this.#peers.has(id)) return;
+    this.#transport.setPeer(id, address);
+    this.#peers.add(id);
   }
 
   /** Call this after the core has learned that these entries are applied. */

@@ -22,8 +22,8 @@ import {
   stateVersionOf,
   TIMER_MS_MAX,
   withDefaults,
-} from "@dister/types";
-import { systemClock, systemRng } from "@dister/types/system";
+} from "@dister/types/internal";
+import { systemClock, systemRng } from "@dister/types/internal/system";
 import { COMPACTION_DEFAULTS, type CompactionOptions } from "./compactor.ts";
 import { type RaftOptions, raftOptions } from "./core/options.ts";
 import type { GivenMember, GivenMembership, RaftComponents, RaftNodeOptions } from "./node-options.ts";
@@ -55,7 +55,7 @@ const checkComponents = accepts.fields<RaftComponents<unknown>>({
   defer: optional(checkFunction),
 });
 
-const checkCompaction: ArgumentCheck = accepts.fields<CompactionOptions>({
+export const checkCompaction: ArgumentCheck = accepts.fields<CompactionOptions>({
   checkpointEntries: optional(accepts.integer(1)),
   checkpointBytes: checkAmount,
   keepEntries: optional(accepts.integer()),
@@ -76,6 +76,7 @@ const checkOptions = accepts.fields<RaftNodeOptions<unknown>>({
       scrubPauseMs: optional(accepts.number(0, TIMER_MS_MAX)),
     }),
   ),
+  addressOf: optional(checkFunction),
   acceptsUnknown: optional(checkFunction),
   checkCommand: optional(checkFunction),
   onApplied: optional(checkFunction),

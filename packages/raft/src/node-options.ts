@@ -7,11 +7,12 @@ import type {
   Member,
   Membership,
   NodeId,
+  PeerAddress,
   Ports,
   Rng,
   StateMachine,
   Transport,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { CompactionOptions } from "./compactor.ts";
 import type { RaftOptions } from "./core/options.ts";
 import type { CoreStatus } from "./core/status.ts";
@@ -52,6 +53,8 @@ export interface RaftNodeOptions<R> {
    * another way, and call `transport.setPeer` yourself.
    */
   readonly connectsToMembers?: boolean;
+  /** Returns the address of a node that has connected to this node, so that it gets replies even if it is not a known member. */
+  readonly addressOf?: (id: NodeId) => PeerAddress | undefined;
   readonly raft?: Partial<RaftOptions>;
   readonly compaction?: Partial<CompactionOptions>;
   readonly scrub?: Partial<ScrubOptions>;

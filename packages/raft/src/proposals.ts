@@ -1,4 +1,4 @@
-import { DisterError, invariant, type LogPosition } from "@dister/types";
+import { DisterError, invariant, type LogPosition } from "@dister/types/internal";
 
 /** Position and result of an applied proposal. */
 export interface Applied<R> extends LogPosition {

@@ -14,7 +14,7 @@ import {
   type SnapshotHeader,
   type SnapshotOffer,
   type SnapshotReply,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { AppliedWaiters } from "./applied-waiters.ts";
 import { Compactor } from "./compactor.ts";
 import { RaftCore } from "./core/core.ts";
@@ -153,6 +153,7 @@ export class RaftNode<R = unknown> {
       },
       peerDown: (peer) => {
         this.#observer.peerDown(peer);
+        this.#input(() => this.#peers?.update());
         this.#input(() => this.#core.peerDown(peer, this.#clock.nowMs()));
       },
       peerProgress: this.#peerProgress,
@@ -183,6 +184,11 @@ export class RaftNode<R = unknown> {
   /** The known leader; null if there is none, and after this node has stopped. */
   get leader(): NodeId | null {
     return this.#stopped ? null : this.#core.leader;
+  }
+
+  /** The current term; cheaper than {@link RaftNode.status}. */
+  get term(): number {
+    return this.#core.term;
   }
 
   /** The current membership, which is set by the newest membership entry in the log, even if that entry is not committed. */
@@ -324,6 +330,7 @@ export class RaftNode<R = unknown> {
   #receive(from: NodeId, message: RaftMessage): void {
     if (this.#stopped || !this.#isAccepted(from)) return;
     if (message.type === "append") assertCommands(message.entries, this.#options.checkCommand);
+    this.#peers?.heardFrom(from, this.#options.addressOf?.(from));
     this.#input(() => this.#core.step(from, message, this.#clock.nowMs()));
   }
 

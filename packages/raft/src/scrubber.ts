@@ -1,4 +1,11 @@
-import { type Clock, DisterError, type Logger, type LogStore, type StateMachine, type Timer } from "@dister/types";
+import {
+  type Clock,
+  DisterError,
+  type Logger,
+  type LogStore,
+  type StateMachine,
+  type Timer,
+} from "@dister/types/internal";
 
 /** Speed of the periodic verification of old log files. */
 export interface ScrubOptions {

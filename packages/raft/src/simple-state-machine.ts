@@ -2,13 +2,11 @@
 import {
   accepts,
   CONTRACT_CHECKS,
-  checkBytes,
   checkMethods,
   checkString,
   DisterError,
   decodeMembership,
   ENTRY_KIND,
-  type FileSystem,
   invariant,
   LIMITS,
   LOG_START,
@@ -22,44 +20,68 @@ import {
   type SnapshotSink,
   type SnapshotSource,
   type StateMachine,
-} from "@dister/types";
-import { checksumOf, type Snapshot, SnapshotFile } from "./snapshot-file.ts";
+} from "@dister/types/internal";
+import { asBuffer } from "@dister/types/internal/system";
+import { bytesOf } from "./given-bytes.ts";
+import { checksumOf, type Snapshot, SnapshotFile, type SnapshotPlace } from "./snapshot-file.ts";
 
 /**
- * The state of an application. The functions may return promises, and no two calls ever run at the same time. The state
- * must be empty at the start: the node restores its last snapshot, and applies all later commands again.
+ * The state of an application, as three functions. They may return promises, and no two calls ever run at the same time. An
+ * exception from any of them stops the replica.
+ *
+ * A state in memory must be empty at the start: the replica restores its last snapshot, and applies all later commands again. A
+ * state that survives a restart needs {@link StateFunctions.appliedIndex}.
+ * @typeParam Result - what `apply` returns, and `propose` reports.
  */
-export interface StateFunctions<R> {
+export interface StateFunctions<Result> {
   /**
-   * Applies a committed command, and returns the result that `propose` reports. The effect must depend only on the state
-   * and the command. An exception stops the node, so return a rejected command as a result.
+   * Applies a committed command. The effect must depend only on the state and the arguments, and never on a clock or a random
+   * number (Raft §2). To reject a command, return that as a result: an exception would stop every replica, also after a restart.
+   * @param command - a copy that belongs to this call, and fills its own `ArrayBuffer`.
+   * @param index - the position of the command in the log. It is the same on every replica, and rises with gaps.
    */
-  apply(command: Uint8Array): R | Promise<R>;
-  /** Returns the whole state as bytes. Commands wait for this call, but not for the write of the bytes to disk. */
-  snapshot(): Uint8Array | Promise<Uint8Array>;
-  /** Replaces the whole state by the result of `snapshot` on this or another node. */
-  restore(snapshot: Uint8Array): void | Promise<void>;
+  apply(command: Buffer, index: number): Result | Promise<Result>;
+  /**
+   * Returns the whole state, at most 2 GiB. A string is stored as UTF-8, and bytes are copied. Commands wait for this call, but not
+   * for the write to disk (Raft §7).
+   */
+  snapshot(): string | Uint8Array | Promise<string | Uint8Array>;
+  /**
+   * Replaces the whole state by the result of `snapshot` on this or another replica. Its own result is ignored.
+   * @param snapshot - a copy that belongs to this call.
+   * @param index - the snapshot includes all commands up to this index.
+   */
+  restore(snapshot: Buffer, index: number): unknown;
+  /**
+   * For a state that survives a restart: the last `index` that `apply` or `restore` has stored, in one transaction with its change.
+   * It is read once at the start, and commands up to it are not applied again. Default: 0.
+   */
+  readonly appliedIndex?: number | undefined;
 }
 
-const checkStorage = accepts.fields({ fileSystem: CONTRACT_CHECKS.fileSystem, directory: checkString });
+const checkStorage = accepts.fields({
+  fileSystem: CONTRACT_CHECKS.fileSystem,
+  directory: checkString,
+  owner: accepts.optional(checkString),
+});
 
 /**
  * Returns a state machine for `RaftNode.start`, after it has restored the snapshot in the folder, if there is one.
- * @param storage - `directory` is created if it is missing, and belongs to this node alone.
+ * @param storage - `directory` is created if it is missing, and belongs to this node alone. `owner` is the id of this node.
  * @throws DisterError `DISTER_ERR_INVALID` for a missing function, `DISTER_ERR_DAMAGED` for a damaged snapshot,
- *   `DISTER_ERR_NEWER`, `DISTER_ERR_DISK`.
+ *   `DISTER_ERR_IDENTITY` for the snapshot of another owner, `DISTER_ERR_NEWER`, `DISTER_ERR_DISK`.
  */
 export async function openStateMachine<R>(
   functions: StateFunctions<R>,
-  storage: { readonly fileSystem: FileSystem; readonly directory: string },
+  storage: SnapshotPlace,
 ): Promise<StateMachine<R>> {
   // A missing `restore` would otherwise be noticed only at the first restart.
   checkMethods("functions", functions, ["apply", "snapshot", "restore"]);
   checkStorage("storage", storage);
-  const file = new SnapshotFile(storage.fileSystem, storage.directory);
+  const file = new SnapshotFile(storage);
   const stateMachine = new SimpleStateMachine(functions, file);
   const saved = file.load();
-  if (saved !== undefined) await stateMachine.switchTo(saved);
+  if (saved !== undefined) await stateMachine.startFrom(saved);
   return stateMachine;
 }
 
@@ -67,7 +89,8 @@ export async function openStateMachine<R>(
  * Implements `StateMachine` with the three functions of an application.
  *
  * All calls of these functions run one at a time in the queue `#calls`. Between two calls, the application's state includes
- * exactly the entries up to `#applied`. If `apply` or `restore` throws, the state may be half changed, so all later calls fail
+ * exactly the entries up to `#applied`, or up to `#storedIndex` if that is higher. No snapshot is taken in the second case.
+ * If `apply` or `restore` throws, the state may be half changed, so all later calls fail
  * with the same error, and the state is never saved or sent.
  *
  * Writes of the snapshot file run in the queue `#saves`. Each task there also takes or restores its snapshot, so an older
@@ -79,6 +102,8 @@ class SimpleStateMachine<R> implements StateMachine<R> {
   readonly #calls = new TaskQueue();
   readonly #saves = new TaskQueue();
   #applied = LOG_START;
+  /** The index up to which the application had stored the commands before this start. */
+  #storedIndex: number;
   #durable = LOG_START;
   #restoredFrom = LOG_START;
   #membership: Membership | undefined;
@@ -90,6 +115,7 @@ class SimpleStateMachine<R> implements StateMachine<R> {
   constructor(functions: StateFunctions<R>, file: SnapshotFile) {
     this.#functions = functions;
     this.#file = file;
+    this.#storedIndex = functions.appliedIndex ?? 0;
   }
 
   applied = (): LogPosition => this.#applied;
@@ -104,7 +130,8 @@ class SimpleStateMachine<R> implements StateMachine<R> {
         const { index, term, kind, payload } = entry;
         invariant(index === this.#applied.index + 1, `entry ${index} is applied after ${this.#applied.index}`);
         if (kind === ENTRY_KIND.membership) this.#membership = readEntry(entry, decodeMembership);
-        results.push(kind === ENTRY_KIND.command ? await this.#functions.apply(payload) : undefined);
+        const isNew = kind === ENTRY_KIND.command && index > this.#storedIndex;
+        results.push(isNew ? await this.#functions.apply(asBuffer(payload), index) : undefined);
         this.#applied = { index, term };
       }
       return results;
@@ -113,7 +140,7 @@ class SimpleStateMachine<R> implements StateMachine<R> {
 
   checkpoint(): Promise<LogPosition> {
     return this.#saves.run(async () => {
-      if (this.#durable.index === this.#applied.index) return this.#durable;
+      if (this.#durable.index === this.#applied.index || this.#isStateAhead) return this.#durable;
       const snapshot = await this.#takeSnapshot();
       await this.#file.save(snapshot);
       this.#durable = snapshot.position;
@@ -168,29 +195,45 @@ class SimpleStateMachine<R> implements StateMachine<R> {
     return this.#saves.run(async () => undefined);
   }
 
+  /** Continues from the snapshot on disk, at the start. */
+  async startFrom(snapshot: Snapshot): Promise<void> {
+    if (snapshot.position.index > this.#storedIndex) await this.#switchTo(snapshot);
+    else this.#moveTo(snapshot);
+  }
+
+  get #isStateAhead(): boolean {
+    return this.#storedIndex > this.#applied.index;
+  }
+
   /** Replaces the application's state with a snapshot. The snapshot must already be saved on disk. */
-  switchTo({ position, membership, restoredFrom, state }: Snapshot): Promise<void> {
+  #switchTo(snapshot: Snapshot): Promise<void> {
     return this.#change(async () => {
-      await this.#functions.restore(state);
-      this.#applied = position;
-      this.#durable = position;
-      this.#restoredFrom = restoredFrom;
-      this.#membership = membership;
+      await this.#functions.restore(asBuffer(snapshot.state), snapshot.position.index);
+      this.#storedIndex = 0;
+      this.#moveTo(snapshot);
     });
+  }
+
+  #moveTo({ position, membership, restoredFrom }: Snapshot): void {
+    this.#applied = position;
+    this.#durable = position;
+    this.#restoredFrom = restoredFrom;
+    this.#membership = membership;
   }
 
   /** Saves a received snapshot first, so that the old state remains in use if the disk fails. */
   #install(snapshot: Snapshot): Promise<void> {
     return this.#saves.run(async () => {
       await this.#file.save(snapshot);
-      await this.switchTo(snapshot);
+      await this.#switchTo(snapshot);
     });
   }
 
   #takeSnapshot(onTaken?: () => void): Promise<Snapshot> {
     return this.#call(async () => {
-      const bytes = await this.#functions.snapshot();
-      checkBytes("result of snapshot", bytes);
+      if (this.#isStateAhead)
+        throw new DisterError("DISTER_ERR_SNAPSHOT", { reason: "this node is still replaying its log" });
+      const bytes = bytesOf("result of snapshot", await this.#functions.snapshot());
       // The bytes are copied, because the application may change them with its next command.
       const state = Buffer.from(bytes);
       onTaken?.();

@@ -5,7 +5,13 @@
  */
 import { createHash } from "node:crypto";
 import { dirname, join } from "node:path";
-import { assertNotNewer, DisterError, type FileSystem, type LogPosition, type Membership } from "@dister/types";
+import {
+  assertNotNewer,
+  DisterError,
+  type FileSystem,
+  type LogPosition,
+  type Membership,
+} from "@dister/types/internal";
 
 const FORMAT_VERSION = 1;
 const CHECKSUM_BYTES = 32;
@@ -23,14 +29,23 @@ export interface Snapshot {
   readonly state: Uint8Array;
 }
 
+/** Where the snapshot lies, and the id of the node to which it belongs. */
+export interface SnapshotPlace {
+  readonly fileSystem: FileSystem;
+  readonly directory: string;
+  readonly owner?: string;
+}
+
 /** Loads and replaces the file `snapshot` of a folder. Only one `save` may run at a time. */
 export class SnapshotFile {
   readonly #fileSystem: FileSystem;
   readonly #directory: string;
   readonly #path: string;
+  readonly #owner: string | undefined;
 
   /** Creates the folder if it is missing. */
-  constructor(fileSystem: FileSystem, directory: string) {
+  constructor({ fileSystem, directory, owner }: SnapshotPlace) {
+    this.#owner = owner;
     this.#fileSystem = fileSystem;
     this.#directory = directory;
     this.#path = join(directory, "snapshot");
@@ -41,7 +56,7 @@ export class SnapshotFile {
 
   /**
    * Returns the saved snapshot, or undefined if there is none yet.
-   * @throws DisterError `DISTER_ERR_DAMAGED`, `DISTER_ERR_NEWER`, `DISTER_ERR_DISK`.
+   * @throws DisterError `DISTER_ERR_DAMAGED`, `DISTER_ERR_IDENTITY`, `DISTER_ERR_NEWER`, `DISTER_ERR_DISK`.
    */
   load(): Snapshot | undefined {
     if (!this.#fileSystem.exists(this.#path)) return undefined;
@@ -51,8 +66,13 @@ export class SnapshotFile {
       throw new DisterError("DISTER_ERR_DAMAGED", { path: this.#path, reason: "its checksum does not match" });
     }
     const headerEnd = body.indexOf("\n");
-    const { version, ...header } = JSON.parse(body.toString("utf8", 0, headerEnd));
+    const { version, owner, ...header } = JSON.parse(body.toString("utf8", 0, headerEnd));
     assertNotNewer(this.#path, { got: version, supported: FORMAT_VERSION });
+    if (owner !== this.#owner) {
+      throw new DisterError("DISTER_ERR_IDENTITY", {
+        reason: `${this.#path} belongs to node ${owner}, not ${this.#owner}`,
+      });
+    }
     return { ...header, state: body.subarray(headerEnd + 1) };
   }
 
@@ -63,7 +83,10 @@ export class SnapshotFile {
   async save({ state, ...header }: Snapshot): Promise<void> {
     const { background } = this.#fileSystem;
     const temporary = `${this.#path}.new`;
-    const body = Buffer.concat([Buffer.from(`${JSON.stringify({ version: FORMAT_VERSION, ...header })}\n`), state]);
+    const body = Buffer.concat([
+      Buffer.from(`${JSON.stringify({ version: FORMAT_VERSION, owner: this.#owner, ...header })}\n`),
+      state,
+    ]);
     if (this.#fileSystem.exists(temporary)) await background.remove(temporary);
     const file = await background.open(temporary, "create");
     try {
@@ -97,7 +120,7 @@ export function checksumOf(bytes: Uint8Array): Buffer {
 }
 
 /** Creates a folder and its missing parents so that they survive a power loss. */
-function makeDurableDirectory(fileSystem: FileSystem, directory: string): void {
+export function makeDurableDirectory(fileSystem: FileSystem, directory: string): void {
   const parent = dirname(directory);
   if (!fileSystem.exists(parent)) makeDurableDirectory(fileSystem, parent);
   fileSystem.makeDirectory(directory);

@@ -11,9 +11,8 @@ import {
   type RaftMessage,
   type SnapshotHeader,
   type SnapshotReply,
-} from "@dister/types";
-import { RaftCore, type ReadState } from "../src/core.ts";
-import { type RaftOptions, raftOptions } from "../src/index.ts";
+} from "@dister/types/internal";
+import { RaftCore, type RaftOptions, type ReadState, raftOptions } from "../src/internal.ts";
 
 /** Times for tests of the core, independent of the defaults. */
 export const TEST_TIMES = { heartbeatMs: 75, electionTimeoutMs: 500 } as const;

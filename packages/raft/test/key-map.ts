@@ -1,6 +1,6 @@
 import { MemoryFileSystem } from "@dister/testing";
-import type { StateMachine } from "@dister/types";
-import { openStateMachine } from "../src/index.ts";
+import type { StateMachine } from "@dister/types/internal";
+import { openStateMachine } from "../src/internal.ts";
 
 export type KeyMap = StateMachine<string> & { get(key: string): string | undefined };
 

@@ -1,4 +1,4 @@
-import { membershipOf } from "@dister/types";
+import { membershipOf } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { CoreCluster, member, nodeId, type SimNode } from "./core-cluster.ts";
 import { LoneCore } from "./lone-core.ts";

@@ -9,9 +9,15 @@ import {
   type RaftMessage,
   type Rng,
   voterIds,
-} from "@dister/types";
-import { RaftCore, type ReadState, type Ready } from "../src/core.ts";
-import { type CoreStatus, type RaftOptions, raftOptions } from "../src/index.ts";
+} from "@dister/types/internal";
+import {
+  type CoreStatus,
+  RaftCore,
+  type RaftOptions,
+  type ReadState,
+  type Ready,
+  raftOptions,
+} from "../src/internal.ts";
 import { members, nodeId, TEST_TIMES } from "./core-cluster.ts";
 import { voteReply } from "./messages.ts";
 

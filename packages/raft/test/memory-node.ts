@@ -15,8 +15,8 @@ import {
   type NodeId,
   type NodeInfo,
   type TransportReceiver,
-} from "@dister/types";
-import { RaftNode, type RaftNodeOptions } from "../src/index.ts";
+} from "@dister/types/internal";
+import { RaftNode, type RaftNodeOptions } from "../src/internal.ts";
 import { nodeId } from "./core-cluster.ts";
 import { type KeyMap, openKeyMap } from "./key-map.ts";
 

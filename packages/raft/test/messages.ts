@@ -10,7 +10,7 @@ import {
   type Membership,
   type VoteReply,
   type VoteRequest,
-} from "@dister/types";
+} from "@dister/types/internal";
 
 /** Returns a log position. */
 export function at(index: number, term: number): LogPosition {

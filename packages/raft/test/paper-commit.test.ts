@@ -1,4 +1,4 @@
-import { isDisterError } from "@dister/types";
+import { isDisterError } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { members, nodeId } from "./core-cluster.ts";
 import { LoneCore } from "./lone-core.ts";

@@ -1,8 +1,7 @@
 import { MemoryLogStore, SeededRng } from "@dister/testing";
-import { membershipOf, NO_MEMBERSHIP, type RaftMessage, voterIds } from "@dister/types";
+import { membershipOf, NO_MEMBERSHIP, type RaftMessage, voterIds } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
-import { RaftCore } from "../src/core.ts";
-import { raftOptions } from "../src/index.ts";
+import { RaftCore, raftOptions } from "../src/internal.ts";
 import { CoreCluster, member, members, nodeId, TEST_TIMES } from "./core-cluster.ts";
 import { LoneCore } from "./lone-core.ts";
 import {

@@ -7,7 +7,7 @@ import {
   membershipOf,
   NO_MEMBERSHIP,
   voterIds,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { CoreCluster, member, members, nodeId } from "./core-cluster.ts";
 import { LoneCore } from "./lone-core.ts";

@@ -1,4 +1,4 @@
-import type { RaftMessage } from "@dister/types";
+import type { RaftMessage } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { CoreCluster, nodeId } from "./core-cluster.ts";
 import { LoneCore } from "./lone-core.ts";

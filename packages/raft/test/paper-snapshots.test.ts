@@ -1,4 +1,4 @@
-import { membershipOf, type SnapshotHeader } from "@dister/types";
+import { membershipOf, type SnapshotHeader } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { member, members, nodeId } from "./core-cluster.ts";
 import { LoneCore } from "./lone-core.ts";

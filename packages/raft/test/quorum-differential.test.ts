@@ -1,6 +1,6 @@
 import { SeededRng } from "@dister/testing";
-import { sampleSize } from "@dister/testing/system";
-import { LIMITS, type Membership, membershipOf, type NodeId } from "@dister/types";
+import { sampleSize } from "@dister/testing/internal";
+import { LIMITS, type Membership, membershipOf, type NodeId } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { Configurations, membershipObjection } from "../src/core/configurations.ts";
 import { quorumSize, reachedByMajority, voteResult } from "../src/core/quorum.ts";

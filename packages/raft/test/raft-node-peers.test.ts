@@ -1,4 +1,4 @@
-import { NO_MEMBERSHIP } from "@dister/types";
+import { NO_MEMBERSHIP } from "@dister/types/internal";
 import { expect, it } from "vitest";
 import { MemoryNode, membersAt, settle, watch } from "./memory-node.ts";
 import { Trial } from "./memory-trial.ts";

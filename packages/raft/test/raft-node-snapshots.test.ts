@@ -1,5 +1,5 @@
-import type { OutgoingSnapshot } from "@dister/types";
-import { LIMITS } from "@dister/types";
+import type { OutgoingSnapshot } from "@dister/types/internal";
+import { LIMITS } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { type MemoryNode, membersAt, set, settle, watch } from "./memory-node.ts";
 import { type Trial, trial } from "./memory-trial.ts";

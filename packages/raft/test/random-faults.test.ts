@@ -1,5 +1,5 @@
 import { SeededRng } from "@dister/testing";
-import { sampleSize } from "@dister/testing/system";
+import { sampleSize } from "@dister/testing/internal";
 import { describe, expect, it } from "vitest";
 import { CoreCluster, type SimNode } from "./core-cluster.ts";
 import { Invariants } from "./invariants.ts";

@@ -1,8 +1,15 @@
 import { createHash } from "node:crypto";
 import { MemoryFileSystem } from "@dister/testing";
-import { ENTRY_KIND, encodeMembership, LIMITS, LOG_START, type LogEntry, type StateMachine } from "@dister/types";
+import {
+  ENTRY_KIND,
+  encodeMembership,
+  LIMITS,
+  LOG_START,
+  type LogEntry,
+  type StateMachine,
+} from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
-import { openStateMachine, type StateFunctions } from "../src/index.ts";
+import { openStateMachine, type StateFunctions } from "../src/internal.ts";
 import { membersAt, settle, watch } from "./memory-node.ts";
 import { trial } from "./memory-trial.ts";
 

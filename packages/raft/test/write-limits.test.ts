@@ -1,6 +1,6 @@
-import { LIMITS, type LogEntry } from "@dister/types";
+import { LIMITS, type LogEntry } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
-import type { Ready } from "../src/core.ts";
+import type { Ready } from "../src/internal.ts";
 import { nodeId } from "./core-cluster.ts";
 import { LoneCore } from "./lone-core.ts";
 import { accepted, append, at, entry, rejected } from "./messages.ts";

@@ -1,10 +1,11 @@
-// Calls everything that the package exports with wrong values, as a caller in JavaScript can.
-import { type EdgeCall, faultsOfEdge, MemoryFileSystem, MemoryLogStore, publicFunctions } from "@dister/testing";
-import { until } from "@dister/testing/system";
-import { DisterError, NO_LOGGER, type Transport, type TransportReceiver } from "@dister/types";
-import { systemClock as clock, systemRng as rng } from "@dister/types/system";
+// Calls the Raft node of the internal entry with wrong values, as a caller in JavaScript can.
+import { MemoryFileSystem, MemoryLogStore } from "@dister/testing";
+import { type EdgeCall, faultsOfEdge, publicFunctions, until } from "@dister/testing/internal";
+import { DisterError, NO_LOGGER, type Transport, type TransportReceiver } from "@dister/types/internal";
+import { systemClock as clock, systemRng as rng } from "@dister/types/internal/system";
 import { expect, onTestFinished, test } from "vitest";
-import * as raft from "../src/index.ts";
+import type { StateFunctions } from "../src/index.ts";
+import * as raft from "../src/internal.ts";
 
 const ID = "00000000000000A1";
 const OTHER = "00000000000000B2";
@@ -22,7 +23,7 @@ class Counter {
   node!: raft.RaftNode<number>;
   receiver!: TransportReceiver;
 
-  readonly functions: raft.StateFunctions<number> = {
+  readonly functions: StateFunctions<number> = {
     apply: () => ++this.count,
     snapshot: () => Buffer.from(String(this.count)),
     restore: (bytes) => {
@@ -127,7 +128,8 @@ const TABLE: Record<string, ((counter: Counter) => EdgeCall | Promise<EdgeCall>)
 };
 
 test("the table has a row for every public function", () => {
-  expect(Object.keys(TABLE).sort()).toEqual(publicFunctions(raft));
+  const { RaftNode, openStateMachine, raftOptions } = raft;
+  expect(Object.keys(TABLE).sort()).toEqual(publicFunctions({ RaftNode, openStateMachine, raftOptions }));
 });
 
 test.each(Object.keys(TABLE).filter((name) => TABLE[name]))(

@@ -1,6 +1,7 @@
+export { type FoundingProposal, type Identity, IdentityFile } from "@dister/raft/internal/identity";
+export { DisterError, isDisterError } from "@dister/types/internal";
 export type { HostNetwork, InterfaceAddress } from "./cluster/discovery/host-network.ts";
 export { type HelloAddress, parsePeerAddress } from "./cluster/discovery/peer-address.ts";
-export { type FoundingProposal, type Identity, IdentityFile } from "./cluster/identity/identity.ts";
 export { Self } from "./cluster/identity/self.ts";
 export type { CleanupPolicy } from "./cluster/membership/membership-update.ts";
 export type { AuditRecord } from "./dispatch/request-auth.ts";
@@ -13,5 +14,4 @@ export { MemberNode } from "./node/member-node.ts";
 export type { GivenComponents, GivenOptions } from "./node/node-arguments.ts";
 export type { ClientComponents, NodeComponents } from "./node/node-components.ts";
 export type { ClientNodeOptions, NodeOptions } from "./node/node-options.ts";
-export { AdapterServer } from "./transport/adapter-server.ts";
 export type { ApiOptions } from "./transport/http-api.ts";

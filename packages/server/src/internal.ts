@@ -16,6 +16,7 @@ export { LeaseKeeper } from "./features/leases/lease-keeper.ts";
 export { Gateway } from "./gateway/gateway.ts";
 export { type Answer, Reads } from "./gateway/reads.ts";
 export { Peers } from "./peers/peers.ts";
+export { AdapterServer } from "./transport/adapter-server.ts";
 export type { HttpApiParts } from "./transport/http-api.ts";
 export { Router } from "./transport/router.ts";
 export { SocketSession } from "./transport/socket-session.ts";

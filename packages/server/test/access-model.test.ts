@@ -1,7 +1,7 @@
-import { sampleOf, sampleSize, until } from "@dister/testing/system";
-import { newTokenSecret, operationsByRoute, PREFIX_RIGHTS, RIGHTS, type Rule } from "@dister/types";
-import { OPERATIONS } from "@dister/types/api";
-import { systemRng } from "@dister/types/system";
+import { sampleOf, sampleSize, until } from "@dister/testing/internal";
+import { newTokenSecret, operationsByRoute, PREFIX_RIGHTS, RIGHTS, type Rule } from "@dister/types/internal";
+import { OPERATIONS } from "@dister/types/internal/api";
+import { systemRng } from "@dister/types/internal/system";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { bearer, securedCluster, type TestToken } from "./secured-cluster.ts";

@@ -1,4 +1,4 @@
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { MemoryCluster, ready, request } from "./memory-cluster.ts";
 import { bearer, securedCluster, type TestToken } from "./secured-cluster.ts";

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
-import { until } from "@dister/testing/system";
-import { LIMITS, type NodeResource, SOCKET_PROTOCOL } from "@dister/types";
+import { until } from "@dister/testing/internal";
+import { LIMITS, type NodeResource, SOCKET_PROTOCOL } from "@dister/types/internal";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { WebSocket } from "ws";
 import { type Sent, type Started, TRANSPORTS } from "./entrances.ts";

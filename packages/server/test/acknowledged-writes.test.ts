@@ -1,5 +1,5 @@
 import { setTimeout } from "node:timers/promises";
-import type { ServiceView } from "@dister/types";
+import type { ServiceView } from "@dister/types/internal";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { MemoryCluster, ready, request, type TestClient, type TestNode } from "./memory-cluster.ts";
 

@@ -1,5 +1,5 @@
-import { until } from "@dister/testing/system";
-import { ROLE, type ServiceInstance } from "@dister/types";
+import { until } from "@dister/testing/internal";
+import { ROLE, type ServiceInstance } from "@dister/types/internal";
 import { afterEach, expect, it } from "vitest";
 import type { AgentOptions } from "../src/features/agents/agent.ts";
 import { agentIdOf } from "../src/features/agents/agent-registry.ts";

@@ -1,6 +1,14 @@
-import { sleep } from "@dister/model";
 import { ManualClock, SeededRng } from "@dister/testing";
-import { type Command, type Member, membershipOf, NO_LOGGER, type NodeId, ROLE, type Service } from "@dister/types";
+import {
+  type Command,
+  type Member,
+  membershipOf,
+  NO_LOGGER,
+  type NodeId,
+  ROLE,
+  type Service,
+  sleep,
+} from "@dister/types/internal";
 import { afterEach, describe, expect, it } from "vitest";
 import { HealthMonitor, type HealthOptions } from "../src/features/health/health-monitor.ts";
 import { OneService } from "./one-service.ts";

@@ -1,4 +1,4 @@
-import type { AuditView } from "@dister/types";
+import type { AuditView } from "@dister/types/internal";
 import { afterAll, expect, test } from "vitest";
 import { request } from "./memory-cluster.ts";
 import { bearer, securedCluster } from "./secured-cluster.ts";

@@ -1,5 +1,5 @@
 import { createServer, type Server } from "node:net";
-import { reservePort } from "@dister/testing/system";
+import { reservePort } from "@dister/testing/internal";
 
 const HEADERS = "content-length: 0\r\nconnection: close\r\n\r\n";
 

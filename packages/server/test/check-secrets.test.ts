@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { until } from "@dister/testing/system";
-import type { ServiceView } from "@dister/types";
+import { until } from "@dister/testing/internal";
+import type { ServiceView } from "@dister/types/internal";
 import { afterAll, expect, test } from "vitest";
 import { MemoryCluster, ready, request } from "./memory-cluster.ts";
 

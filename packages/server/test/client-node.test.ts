@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
-import { until } from "@dister/testing/system";
-import { type KvRecord, type Service, STATUS } from "@dister/types";
+import { until } from "@dister/testing/internal";
+import { type KvRecord, type Service, STATUS } from "@dister/types/internal";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { MemoryCluster, request, type TestClient, type TestNode } from "./memory-cluster.ts";
 

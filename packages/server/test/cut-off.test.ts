@@ -1,4 +1,4 @@
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 import { afterEach, expect, it } from "vitest";
 import { Backend } from "./backend.ts";
 import { MemoryCluster, request } from "./memory-cluster.ts";

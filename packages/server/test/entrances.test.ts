@@ -1,4 +1,4 @@
-import { sampleOf, until } from "@dister/testing/system";
+import { sampleOf, until } from "@dister/testing/internal";
 import {
   type ErrorCode,
   type Logger,
@@ -7,15 +7,15 @@ import {
   type OperationName,
   type OperationQuery,
   ROUTES,
-} from "@dister/types";
-import { operationNamed } from "@dister/types/api";
+} from "@dister/types/internal";
+import { operationNamed } from "@dister/types/internal/api";
 import { afterAll, describe, expect, it } from "vitest";
 import { type Sent, TRANSPORTS } from "./entrances.ts";
 import type { TestClient, TestNode } from "./memory-cluster.ts";
 import { securedCluster } from "./secured-cluster.ts";
 
 const errors: string[] = [];
-const logger: Logger = { ...NO_LOGGER, error: (message) => void errors.push(message), child: () => logger };
+const logger: Logger = { ...NO_LOGGER, error: (message) => void errors.push(message) };
 const { cluster, nodes, client, root, asRoot, tokenWith } = await securedCluster({ loggerOf: () => logger });
 afterAll(() => cluster.close());
 const member = nodes.find((one) => one !== cluster.leader)!;

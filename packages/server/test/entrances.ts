@@ -1,6 +1,6 @@
 import { once } from "node:events";
-import { type ApiReply, type OperationName, ROUTES, SOCKET_PROTOCOL } from "@dister/types";
-import { operationNamed } from "@dister/types/api";
+import { type ApiReply, type OperationName, ROUTES, SOCKET_PROTOCOL } from "@dister/types/internal";
+import { operationNamed } from "@dister/types/internal/api";
 import { WebSocket } from "ws";
 
 /** A call as every entrance can send it. */

@@ -1,5 +1,5 @@
-import { until } from "@dister/testing/system";
-import { type FollowerList, LIMITS, type Propagation } from "@dister/types";
+import { until } from "@dister/testing/internal";
+import { type FollowerList, LIMITS, type Propagation } from "@dister/types/internal";
 import { afterAll, describe, expect, it } from "vitest";
 import { request } from "./memory-cluster.ts";
 import { bearer, securedCluster } from "./secured-cluster.ts";

@@ -7,7 +7,7 @@ import {
   type Membership,
   membershipOf,
   type StampedCommand,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { expect } from "vitest";
 import { decodeBatch, encodeResults } from "../src/gateway/forwarded-writes.ts";
 import { Gateway } from "../src/gateway/gateway.ts";

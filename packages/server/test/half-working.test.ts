@@ -1,6 +1,6 @@
-import { inspectBackup } from "@dister/store";
-import { until } from "@dister/testing/system";
-import { type OperationName, ROUTES } from "@dister/types";
+import { inspectBackup } from "@dister/store/internal";
+import { until } from "@dister/testing/internal";
+import { type OperationName, ROUTES } from "@dister/types/internal";
 import { afterEach, describe, expect, it } from "vitest";
 import { type Sent, TRANSPORTS } from "./entrances.ts";
 import { MemoryCluster, ready, request, type TestNode } from "./memory-cluster.ts";

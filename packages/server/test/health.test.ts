@@ -1,4 +1,4 @@
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 import type {
   BalanceExplanation,
   ChangeEvent,
@@ -6,7 +6,7 @@ import type {
   InstanceView,
   ServiceChecks,
   ServiceView,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { NodeOptions } from "../src/index.ts";
 import { Backend } from "./backend.ts";

@@ -1,7 +1,7 @@
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
-import { until } from "@dister/testing/system";
-import { type BalanceExplanation, type InstanceView, type ServiceView, STATUS } from "@dister/types";
+import { until } from "@dister/testing/internal";
+import { type BalanceExplanation, type InstanceView, type ServiceView, STATUS } from "@dister/types/internal";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { MemoryCluster, type Reply, request, type TestClient, type TestNode } from "./memory-cluster.ts";
 

@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import { text } from "node:stream/consumers";
-import { until } from "@dister/testing/system";
-import { LIMITS, type Logger, NO_LOGGER } from "@dister/types";
+import { until } from "@dister/testing/internal";
+import { LIMITS, type Logger, NO_LOGGER } from "@dister/types/internal";
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
 import { MemoryCluster, request, type TestNode } from "./memory-cluster.ts";
 import { exchange, exchangeAll, jsonOf, RawConnection, type RawReply } from "./raw-http.ts";
@@ -10,7 +10,7 @@ import { exchange, exchangeAll, jsonOf, RawConnection, type RawReply } from "./r
 let cluster: MemoryCluster;
 let node: TestNode;
 const errors: string[] = [];
-const logger: Logger = { ...NO_LOGGER, error: (message) => void errors.push(message), child: () => logger };
+const logger: Logger = { ...NO_LOGGER, error: (message) => void errors.push(message) };
 beforeAll(async () => {
   cluster = new MemoryCluster({ loggerOf: () => logger });
   [node] = (await cluster.found(1)) as [TestNode];

@@ -1,5 +1,5 @@
-import { until } from "@dister/testing/system";
-import type { LockView } from "@dister/types";
+import { until } from "@dister/testing/internal";
+import type { LockView } from "@dister/types/internal";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { MemoryCluster, ready, request, type TestNode } from "./memory-cluster.ts";
 

@@ -1,5 +1,5 @@
-import { until } from "@dister/testing/system";
-import type { NodeInfo } from "@dister/types";
+import { until } from "@dister/testing/internal";
+import type { NodeInfo } from "@dister/types/internal";
 import { afterEach, describe, expect, it } from "vitest";
 import { MemoryCluster, type Reply, request, type TestNode } from "./memory-cluster.ts";
 

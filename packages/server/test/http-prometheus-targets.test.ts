@@ -1,4 +1,4 @@
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { MemoryCluster, request, type TestNode } from "./memory-cluster.ts";
 

@@ -1,5 +1,5 @@
 import { readFile } from "node:fs/promises";
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 import { createConfig, lintFromString } from "@redocly/openapi-core";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { type ApiDocument, assertDocumented } from "./api-document.ts";

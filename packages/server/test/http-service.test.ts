@@ -1,5 +1,5 @@
-import { until } from "@dister/testing/system";
-import type { StatusChange } from "@dister/types";
+import { until } from "@dister/testing/internal";
+import type { StatusChange } from "@dister/types/internal";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { Backend } from "./backend.ts";
 import { MemoryCluster, type Reply, request, type TestNode } from "./memory-cluster.ts";

@@ -1,9 +1,9 @@
 import { X509Certificate } from "node:crypto";
 import { createKey, newNodeToken, parseJoinToken, publicKeyOf } from "@dister/certificates";
 import { firstAuthority } from "@dister/certificates/signing";
-import { until } from "@dister/testing/system";
-import { newTokenSecret, type OperationReply, type RoleName } from "@dister/types";
-import { systemRng } from "@dister/types/system";
+import { until } from "@dister/testing/internal";
+import { newTokenSecret, type OperationReply, type RoleName } from "@dister/types/internal";
+import { systemRng } from "@dister/types/internal/system";
 import { afterAll, expect, it } from "vitest";
 import { Policy } from "../src/dispatch/policy.ts";
 import { tokenOf } from "../src/dispatch/token-secret.ts";

@@ -1,8 +1,8 @@
 import { TurnScheduler } from "@dister/model";
 import { openStore, type Store } from "@dister/store";
 import { ManualClock, SeededRng } from "@dister/testing";
-import { type Command, DisterError, ENTRY_KIND, type LogEntry, membershipOf, NO_LOGGER } from "@dister/types";
-import { ServiceConfigSchema, ServiceReportsSchema } from "@dister/types/schemas";
+import { type Command, DisterError, ENTRY_KIND, type LogEntry, membershipOf, NO_LOGGER } from "@dister/types/internal";
+import { ServiceConfigSchema, ServiceReportsSchema } from "@dister/types/internal/schemas";
 import { onTestFinished } from "vitest";
 import { HealthMonitor } from "../src/features/health/health-monitor.ts";
 import { LeaseKeeper } from "../src/features/leases/lease-keeper.ts";

@@ -1,4 +1,4 @@
-import type { LogFields, Logger } from "@dister/types";
+import type { LogFields, Logger } from "@dister/types/internal";
 
 /** Collects log lines. */
 export class LogLines {
@@ -16,7 +16,6 @@ export class LogLines {
       info: at("info"),
       warn: at("warn"),
       error: at("error"),
-      child: () => logger,
     };
     this.logger = logger;
   }

@@ -1,5 +1,5 @@
-import { until } from "@dister/testing/system";
-import { stateVersionOf } from "@dister/types";
+import { until } from "@dister/testing/internal";
+import { stateVersionOf } from "@dister/types/internal";
 import { afterEach, describe, expect, it } from "vitest";
 import { MemoryCluster, ready, request, type TestNode } from "./memory-cluster.ts";
 

@@ -1,7 +1,8 @@
 import { TurnScheduler } from "@dister/model";
-import { openStore, STATE_VERSION, type Store } from "@dister/store";
+import { openStore, type Store } from "@dister/store";
+import { STATE_VERSION } from "@dister/store/internal";
 import { MemoryFileSystem, MemoryLogStore, MemoryNetwork, type MemoryPeer, SeededRng } from "@dister/testing";
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 import {
   type Clock,
   type Logger,
@@ -12,8 +13,8 @@ import {
   type Rng,
   ROLE,
   type Role,
-} from "@dister/types";
-import { systemRng } from "@dister/types/system";
+} from "@dister/types/internal";
+import { systemRng } from "@dister/types/internal/system";
 import {
   type AgentOptions,
   type AuditRecord,
@@ -380,5 +381,5 @@ export async function request<T = unknown>(
 
 function showLog(name: string): Logger {
   const line = (message: string, fields?: object): void => console.log(name, message, fields ?? "");
-  return { debug: line, info: line, warn: line, error: line, child: () => showLog(name) };
+  return { debug: line, info: line, warn: line, error: line };
 }

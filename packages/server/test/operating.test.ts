@@ -1,6 +1,6 @@
 import { ManualClock } from "@dister/testing";
-import { until } from "@dister/testing/system";
-import type { LogFields, Logger } from "@dister/types";
+import { until } from "@dister/testing/internal";
+import type { LogFields, Logger } from "@dister/types/internal";
 import { afterEach, describe, expect, it } from "vitest";
 import { MemoryCluster, request, type TestNode } from "./memory-cluster.ts";
 
@@ -169,7 +169,7 @@ describe("log lines", () => {
     const lines: Line[] = [];
     const loggerOf = (node: string): Logger => {
       const line = (message: string, fields: LogFields = {}): void => void lines.push({ node, message, fields });
-      return { debug: () => {}, info: line, warn: line, error: line, child: () => loggerOf(node) };
+      return { debug: () => {}, info: line, warn: line, error: line };
     };
     return { lines, loggerOf };
   }

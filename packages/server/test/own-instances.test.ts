@@ -1,4 +1,4 @@
-import type { ServiceView } from "@dister/types";
+import type { ServiceView } from "@dister/types/internal";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { MemoryCluster, request, type TestNode } from "./memory-cluster.ts";
 

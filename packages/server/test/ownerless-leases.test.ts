@@ -1,4 +1,4 @@
-import type { Rule } from "@dister/types";
+import type { Rule } from "@dister/types/internal";
 import { afterAll, expect, test } from "vitest";
 import { MemoryCluster, request } from "./memory-cluster.ts";
 import { bearer, type TestToken } from "./secured-cluster.ts";

@@ -1,5 +1,5 @@
-import { until } from "@dister/testing/system";
-import type { ServiceView } from "@dister/types";
+import { until } from "@dister/testing/internal";
+import type { ServiceView } from "@dister/types/internal";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { Backend } from "./backend.ts";
 import { LogLines } from "./log-lines.ts";

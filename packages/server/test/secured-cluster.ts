@@ -1,5 +1,5 @@
-import { until } from "@dister/testing/system";
-import type { Rule } from "@dister/types";
+import { until } from "@dister/testing/internal";
+import type { Rule } from "@dister/types/internal";
 import { MemoryCluster, type MemoryClusterParts, type Reply, ready, request } from "./memory-cluster.ts";
 
 export interface TestToken {

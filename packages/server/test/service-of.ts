@@ -1,5 +1,11 @@
-import { checksOf, type Service, type ServiceChange, type ServiceInstance, type ServiceRecord } from "@dister/types";
-import { ServiceConfigSchema } from "@dister/types/schemas";
+import {
+  checksOf,
+  type Service,
+  type ServiceChange,
+  type ServiceInstance,
+  type ServiceRecord,
+} from "@dister/types/internal";
+import { ServiceConfigSchema } from "@dister/types/internal/schemas";
 
 /**
  * Converts a registration to a service of the state machine.

@@ -1,8 +1,8 @@
 import { TurnScheduler } from "@dister/model";
 import { encodeCommand, openStore } from "@dister/store";
 import { ManualClock } from "@dister/testing";
-import { type Command, ENTRY_KIND, NO_LOGGER } from "@dister/types";
-import { ServiceConfigSchema } from "@dister/types/schemas";
+import { type Command, ENTRY_KIND, NO_LOGGER } from "@dister/types/internal";
+import { ServiceConfigSchema } from "@dister/types/internal/schemas";
 import { expect, onTestFinished, test } from "vitest";
 import { Instances } from "../src/features/health/instances.ts";
 import { type Decision, StatusPublisher } from "../src/features/health/status-publisher.ts";

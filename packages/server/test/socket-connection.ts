@@ -1,4 +1,4 @@
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 
 type Message = Record<string, unknown> & { id: unknown };
 

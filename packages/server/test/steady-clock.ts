@@ -1,5 +1,5 @@
-import type { Clock, Timer } from "@dister/types";
-import { systemClock } from "@dister/types/system";
+import type { Clock, Timer } from "@dister/types/internal";
+import { systemClock } from "@dister/types/internal/system";
 
 /** Interval between samples of the time. */
 const SAMPLE_MS = 10;

@@ -1,20 +1,15 @@
 // Calls everything that the package exports with wrong values, as a caller in JavaScript can.
 import { TurnScheduler } from "@dister/model";
 import { openStore } from "@dister/store";
-import {
-  type EdgeCall,
-  faultsOfEdge,
-  MemoryFileSystem,
-  MemoryLogStore,
-  MemoryNetwork,
-  publicFunctions,
-  SeededRng,
-} from "@dister/testing";
-import { until } from "@dister/testing/system";
-import { type Command, DEFAULT_PORTS, NO_LOGGER as logger, membershipOf, ROLE } from "@dister/types";
-import { systemClock as clock, systemRng as rng } from "@dister/types/system";
+import { MemoryFileSystem, MemoryLogStore, MemoryNetwork, SeededRng } from "@dister/testing";
+import { type EdgeCall, faultsOfEdge, publicFunctions, until } from "@dister/testing/internal";
+import { type Command, DEFAULT_PORTS, NO_LOGGER as logger, membershipOf, ROLE } from "@dister/types/internal";
+import { systemClock as clock, systemRng as rng } from "@dister/types/internal/system";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import * as server from "../src/index.ts";
+import * as entry from "../src/index.ts";
+import * as internal from "../src/internal.ts";
+
+const server = { ...entry, AdapterServer: internal.AdapterServer };
 
 const { AdapterServer, ClientNode, IdentityFile, MemberNode, Self } = server;
 const ID = "00000000000000A1";
@@ -45,12 +40,12 @@ const disk = { fileSystem: new MemoryFileSystem(), folder: "/data", group: "g" }
 const log = new MemoryLogStore();
 const state = await openStore({ components: { logger }, options: { path: ":memory:" } });
 const fatal: unknown[] = [];
-let member: server.MemberNode;
+let member: entry.MemberNode;
 
-const newIdentity = (): server.IdentityFile => IdentityFile.open({ ...disk, fileSystem: new MemoryFileSystem() });
+const newIdentity = (): entry.IdentityFile => IdentityFile.open({ ...disk, fileSystem: new MemoryFileSystem() });
 
 /** Only the components that have no default, on a network of their own. */
-function partsOf(identity: server.IdentityFile, role: 0 | 1) {
+function partsOf(identity: entry.IdentityFile, role: 0 | 1) {
   const self = new Self({ identity, role, ip: "127.0.0.1" });
   const peer = new MemoryNetwork({ clock, rng: new SeededRng(1) }).join(() => self.info());
   return { identity, self, transport: peer, rpc: peer };
@@ -82,7 +77,7 @@ afterAll(async () => {
 /** Changes a new identity file, and reads it again. */
 function changeOfIdentity(
   value: unknown,
-  change: (identity: server.IdentityFile, value: never) => Promise<void>,
+  change: (identity: entry.IdentityFile, value: never) => Promise<void>,
 ): EdgeCall {
   return {
     args: [value],
@@ -120,7 +115,11 @@ const TABLE: Record<string, (() => EdgeCall) | undefined> = {
   "IdentityFile#setCluster": () => changeOfIdentity(ID, (identity, id) => identity.setCluster(id)),
   "IdentityFile#setAgentKey": () => changeOfIdentity("key", (identity, key) => identity.setAgentKey(key)),
   "IdentityFile#forgetOrigin": NO_ARGUMENTS,
-  "IdentityFile#setLogMade": NO_ARGUMENTS,
+  "IdentityFile#setAddress": () => changeOfIdentity("a:1", (identity, address) => identity.setAddress(address)),
+  "IdentityFile#openLog": () => ({
+    args: [async () => new MemoryLogStore()],
+    call: (open) => newIdentity().openLog(open),
+  }),
   "new Self": () => ({
     args: [
       { identity: newIdentity(), name: "a", ip: "", role: 0, version: "1", ports: DEFAULT_PORTS, stateVersion: 1, rng },

@@ -13,7 +13,7 @@ import {
   type Membership,
   readEntry,
   type StampedCommand,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { authorizedCaller } from "./access/commands.ts";
 import { commandGrowth, decodeCommand, definitionOf } from "./commands.ts";
 import { Rejection } from "./core/command.ts";

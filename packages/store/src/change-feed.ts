@@ -1,6 +1,6 @@
-import type { ChangeEvent, Logger, LogId } from "@dister/types";
+import type { ChangeEvent, Logger, LogId } from "@dister/types/internal";
 
-/** Notifies listeners of changes. */
+/** Notifies listeners of changes. An exception of a listener is logged, and disturbs neither the store nor other listeners. */
 export class ChangeFeed {
   readonly #logger: Logger;
   /** This array is replaced and never modified, so that it can be iterated during a delivery without a copy. */
@@ -8,6 +8,7 @@ export class ChangeFeed {
   readonly #pending: ChangeEvent[] = [];
   #delivering = false;
   readonly #resetListeners = new Set<(logId: LogId) => void>();
+  readonly #commandListeners = new Set<() => void>();
 
   constructor(logger: Logger) {
     this.#logger = logger;
@@ -26,6 +27,15 @@ export class ChangeFeed {
     const own = (logId: LogId) => listener(logId);
     this.#resetListeners.add(own);
     return () => this.#resetListeners.delete(own);
+  }
+
+  listenCommands(listener: () => void): () => void {
+    this.#commandListeners.add(listener);
+    return () => this.#commandListeners.delete(listener);
+  }
+
+  commandsApplied(logId: LogId): void {
+    for (const listener of this.#commandListeners) this.#guard(listener, undefined, logId);
   }
 
   /**

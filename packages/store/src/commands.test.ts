@@ -1,4 +1,4 @@
-import { sampleSize } from "@dister/testing/system";
+import { sampleSize } from "@dister/testing/internal";
 import {
   CHECK_STATUSES,
   type Command,
@@ -7,7 +7,7 @@ import {
   LIMITS,
   type ServiceConfig,
   type StampedCommand,
-} from "@dister/types";
+} from "@dister/types/internal";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { txn } from "../test/history.ts";

@@ -7,7 +7,7 @@ import {
   DisterError,
   LIMITS,
   type StampedCommand,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { ACCESS_COMMANDS } from "./access/commands.ts";
 import { TOKEN_ID_BYTES } from "./access/table.ts";
 import { ByteReader, BytesError, ByteWriter } from "./codec/bytes.ts";

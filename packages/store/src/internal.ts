@@ -1,2 +1,9 @@
-/** What dister's server asks about each command that it has already validated. These functions trust their arguments. */
+/** What only dister's own packages use. It can change in any release. */
+
+export { decodeEntry } from "./apply.ts";
+export { type OldNumbers, startIndex } from "./backup/renumber.ts";
+export { type BackupTarget, inspectBackup, restoreBackup, type VerifiedBackup } from "./backup/restore.ts";
+export { type BackupFacts, backupStream } from "./backup/stream.ts";
 export { changesAccess, commandGrowth, commandStateVersion, restampCommand } from "./commands.ts";
+export { moveDatabaseAside } from "./sqlite/database-file.ts";
+export { olderStateError, STATE_VERSION, STATE_VERSION_MIN } from "./state-version.ts";

@@ -1,5 +1,6 @@
 import { TurnScheduler } from "@dister/model";
-import { checkFields, NO_LOGGER } from "@dister/types";
+import { checkFields } from "@dister/types/internal";
+import { guardedLogger } from "@dister/types/internal/system";
 import { MEMORY_PATH } from "./sqlite/database.ts";
 import { lockPath, prepareFile } from "./sqlite/database-file.ts";
 import { takeFileLock } from "./sqlite/file-lock.ts";
@@ -18,8 +19,10 @@ export async function openStore(given: { components?: StoreComponents; options: 
   const { components = {} } = given;
   checkComponents(components);
   checkOptions(given.options);
-  const options = { ...given.options };
-  const { logger = NO_LOGGER, scheduler = new TurnScheduler({ nowMs: () => performance.now() }) } = components;
+  const { image } = given.options;
+  const options = { ...given.options, ...(image && { image: Buffer.from(image) }) };
+  const logger = guardedLogger(components.logger);
+  const { scheduler = new TurnScheduler({ nowMs: () => performance.now() }) } = components;
   assertInstalled(options.path);
   // Lock first, because `prepareFile` removes files that another store may be writing.
   const unlock = options.path === MEMORY_PATH ? () => {} : takeFileLock(await lockPath(options.path));

@@ -27,7 +27,7 @@ import {
   type StateDigest,
   type StateReader,
   type TxnCommand,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { getAccess } from "./access/table.ts";
 import { ChangeFeed } from "./change-feed.ts";
 import { encodeCommand } from "./commands.ts";
@@ -42,7 +42,6 @@ export class StoreReader implements StateReader {
   protected state: State;
   protected isClosed = false;
   protected readonly feed: ChangeFeed;
-  protected readonly commandListeners: Set<() => void> = new Set();
   protected readonly stateDigests: StateDigests;
 
   protected constructor(state: State, { logger, scheduler }: { logger: Logger; scheduler: Scheduler }) {
@@ -233,8 +232,7 @@ export class StoreReader implements StateReader {
 
   onCommands(listener: () => void): () => void {
     checkFunction("listener", listener);
-    this.commandListeners.add(listener);
-    return () => this.commandListeners.delete(listener);
+    return this.feed.listenCommands(listener);
   }
 
   onReset(listener: (logId: LogId) => void): () => void {

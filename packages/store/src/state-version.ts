@@ -6,7 +6,7 @@ import {
   type Membership,
   parseMembership,
   stateVersionOf,
-} from "@dister/types";
+} from "@dister/types/internal";
 
 /**
  * The newest state version that this release supports. Increase it once per release in which a command, a table, or a rule of

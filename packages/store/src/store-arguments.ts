@@ -9,7 +9,7 @@ import {
   LIMITS,
   type Logger,
   type Scheduler,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { ByteWriter } from "./codec/bytes.ts";
 import { checkedEncode } from "./codec/codec.ts";
 import { SNAPSHOT_META, type SnapshotMeta } from "./snapshot/chunk-list.ts";
@@ -32,7 +32,7 @@ export interface StoreOptions {
 }
 
 export interface StoreComponents {
-  /** Default: nothing is logged. */
+  /** For example `console` or `pino()`. Default: warnings and errors go to standard error. */
   readonly logger?: Logger;
   /** Divides checkpoints, snapshots, and digests into turns of the event loop; default: one for this store alone. */
   readonly scheduler?: Scheduler;

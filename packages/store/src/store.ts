@@ -18,7 +18,7 @@ import {
   type SnapshotSink,
   type SnapshotSource,
   type StateMachine,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { applyEntries } from "./apply.ts";
 import { renumber } from "./backup/renumber.ts";
 import { StoreReader } from "./reader.ts";
@@ -147,7 +147,7 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
       throw invalidArgument(`entries[${at}].index`, entries[at]!.index, `${applied.index + 1 + at}, the next index`);
     try {
       const { outcomes, events } = applyEntries(this.state, entries, this.stateDigests);
-      if (outcomes.some(Boolean)) for (const listener of this.commandListeners) listener();
+      if (outcomes.some(Boolean)) this.feed.commandsApplied(this.state.appliedLogId);
       this.feed.publish(events);
       return outcomes;
     } catch (error) {
@@ -284,8 +284,13 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
   async snapshot(onTaken?: () => void): Promise<SnapshotSource> {
     if (onTaken !== undefined) checkFunction("onTaken", onTaken);
     const source = this.#source();
-    onTaken?.();
-    return source;
+    try {
+      onTaken?.();
+      return source;
+    } catch (error) {
+      source.close();
+      throw error;
+    }
   }
 
   async outgoing(from: number): Promise<OutgoingSnapshot> {
@@ -368,6 +373,11 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
     if (this.#closing !== undefined) return this.#closing.catch(() => undefined);
     this.#closing = this.#close().finally(this.#unlock);
     return this.#closing;
+  }
+
+  /** Calls `close`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
   }
 
   async #close(): Promise<void> {

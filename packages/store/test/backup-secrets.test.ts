@@ -1,15 +1,8 @@
-import { DisterError, type InstanceConfig, LIMITS, membershipOf, type ServiceConfig } from "@dister/types";
+import { DisterError, type InstanceConfig, LIMITS, membershipOf, type ServiceConfig } from "@dister/types/internal";
 import { describe, expect, test } from "vitest";
 import { secretsDecryption, secretsEncryption } from "../src/backup/secrets.ts";
-import {
-  type BackupFacts,
-  backupStream,
-  inspectBackup,
-  restoreBackup,
-  STATE_VERSION,
-  type Store,
-  stateHash,
-} from "../src/index.ts";
+import { type Store, stateHash } from "../src/index.ts";
+import { type BackupFacts, backupStream, inspectBackup, restoreBackup, STATE_VERSION } from "../src/internal.ts";
 import { commandEntry, membershipEntry, open, setEntry, TIME_MS } from "./harness.ts";
 
 const SALT = "00112233445566778899aabbccddeeff";

@@ -1,8 +1,9 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { sampleOf } from "@dister/testing/system";
-import { type InstanceConfig, type Membership, membershipOf } from "@dister/types";
+import { sampleOf } from "@dister/testing/internal";
+import { type InstanceConfig, type Membership, membershipOf } from "@dister/types/internal";
 import { describe, expect, test } from "vitest";
-import { backupStream, inspectBackup, restoreBackup, STATE_VERSION, type Store, stateHash } from "../src/index.ts";
+import { type Store, stateHash } from "../src/index.ts";
+import { backupStream, inspectBackup, restoreBackup, STATE_VERSION } from "../src/internal.ts";
 import { commandEntry, membershipEntry, open, setEntry, TIME_MS, textOf } from "./harness.ts";
 
 const MEMBERS: Membership = membershipOf(

@@ -1,4 +1,4 @@
-import { type Command, LIMITS, type PutOperation } from "@dister/types";
+import { type Command, LIMITS, type PutOperation } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import { commandEntry, open, transfer } from "./harness.ts";
 import { temporaryFolder } from "./temporary-folder.ts";

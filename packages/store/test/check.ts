@@ -1,5 +1,5 @@
 import { crc32 } from "node:zlib";
-import { sampleOf } from "@dister/testing/system";
+import { sampleOf } from "@dister/testing/internal";
 import {
   type Command,
   ENTRY_KIND,
@@ -11,7 +11,7 @@ import {
   type ServiceConfig,
   type Status,
   type StatusChange,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { test } from "vitest";
 import type { Store } from "../src/index.ts";
 import { commandEntry, membershipEntry, open, TIME_MS } from "./harness.ts";

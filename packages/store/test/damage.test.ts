@@ -1,12 +1,13 @@
 import { copyFileSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { sampleOf } from "@dister/testing/system";
-import { type Command, ENTRY_KIND, type LogEntry, membershipOf } from "@dister/types";
+import { sampleOf } from "@dister/testing/internal";
+import { type Command, ENTRY_KIND, type LogEntry, membershipOf } from "@dister/types/internal";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { applyEntries } from "../src/apply.ts";
 import type { Table } from "../src/core/table.ts";
 import { StateDigests } from "../src/digest.ts";
 import { HISTORY_TABLE } from "../src/history/table.ts";
-import { moveDatabaseAside, type Store, stateHash } from "../src/index.ts";
+import { type Store, stateHash } from "../src/index.ts";
+import { moveDatabaseAside } from "../src/internal.ts";
 import { openForWriting } from "../src/sqlite/database.ts";
 import { HEAD_TABLE } from "../src/sqlite/schema.ts";
 import { emptyState, type State } from "../src/state.ts";

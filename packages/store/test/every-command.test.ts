@@ -1,5 +1,4 @@
-import { wrongCalls } from "@dister/testing";
-import { sampleSize } from "@dister/testing/system";
+import { sampleSize, wrongCalls } from "@dister/testing/internal";
 import {
   CHECK_STATUSES,
   type Command,
@@ -9,7 +8,7 @@ import {
   MACHINE_MODES,
   type Rule,
   type StampedCommand,
-} from "@dister/types";
+} from "@dister/types/internal";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Variant } from "../src/codec/composite.ts";

@@ -4,8 +4,8 @@ import { mkdtempSync, readdirSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { takeFileLock } from "@dister/store";
-import { hasProc } from "@dister/testing/system";
-import { isDisterError } from "@dister/types";
+import { hasProc } from "@dister/testing/internal";
+import { isDisterError } from "@dister/types/internal";
 import { afterEach, beforeEach, expect, test } from "vitest";
 
 let folder: string;

@@ -9,7 +9,7 @@ import {
   type SnapshotSink,
   type SnapshotSource,
   type StateMachine,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { expect, onTestFinished } from "vitest";
 import { encodeCommand, openStore, type Store } from "../src/index.ts";
 import { openForWriting } from "../src/sqlite/database.ts";

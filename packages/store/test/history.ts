@@ -10,7 +10,7 @@ import {
   type ServiceConfig,
   type StatusChange,
   type TxnOperation,
-} from "@dister/types";
+} from "@dister/types/internal";
 import fc from "fast-check";
 import { result } from "./check.ts";
 import { commandEntry, membershipEntry, TIME_MS } from "./harness.ts";

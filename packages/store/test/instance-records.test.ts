@@ -1,6 +1,13 @@
-import { sampleSize } from "@dister/testing/system";
-import type { Authorization, ChangeEvent, CheckStatus, Command, InstanceConfig, ServiceConfig } from "@dister/types";
-import { ServiceConfigSchema } from "@dister/types/schemas";
+import { sampleSize } from "@dister/testing/internal";
+import type {
+  Authorization,
+  ChangeEvent,
+  CheckStatus,
+  Command,
+  InstanceConfig,
+  ServiceConfig,
+} from "@dister/types/internal";
+import { ServiceConfigSchema } from "@dister/types/internal/schemas";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decodeCommand, encodeCommand, type Store, stateHash } from "../src/index.ts";

@@ -5,7 +5,7 @@ import {
   type ModeChange,
   REDACTED,
   type ServiceConfig,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { describe, expect } from "vitest";
 import type { Store } from "../src/index.ts";
 import { check, type EntryMaker, result, someNode, someService } from "./check.ts";

@@ -1,6 +1,6 @@
 import { isAvailable, isLastResort, listed } from "@dister/model";
-import { sampleOf } from "@dister/testing/system";
-import type { Command, InstanceConfig, MachineJoinCommand, StatusChange } from "@dister/types";
+import { sampleOf } from "@dister/testing/internal";
+import type { Command, InstanceConfig, MachineJoinCommand, StatusChange } from "@dister/types/internal";
 import { expect } from "vitest";
 import { type Store, stateHash } from "../src/index.ts";
 import { check, type EntryMaker, someNode } from "./check.ts";

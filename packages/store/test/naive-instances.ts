@@ -8,7 +8,7 @@ import {
   type Service,
   type ServiceConfig,
   type ServiceInstance,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { NO_RESULT, targetsOf, unchecked } from "./naive-records.ts";
 
 /** The entry that is being applied. */

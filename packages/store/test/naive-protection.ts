@@ -1,4 +1,4 @@
-import type { Service, ServiceInstance } from "@dister/types";
+import type { Service, ServiceInstance } from "@dister/types/internal";
 import { isMissing } from "./naive-instances.ts";
 
 /** A service after its mass-failure protection was started, continued, or ended. */

@@ -10,7 +10,7 @@ import type {
   ServiceRecord,
   StateReader,
   Status,
-} from "@dister/types";
+} from "@dister/types/internal";
 
 // The parts of the naive state that need no state.
 

@@ -27,7 +27,7 @@ import {
   type StatusChange,
   type TxnCommand,
   type TxnOperation,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { decodeCommand } from "../src/index.ts";
 import {
   afterModeChange,

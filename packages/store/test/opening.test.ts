@@ -10,7 +10,7 @@ import {
 } from "node:fs";
 import { dirname } from "node:path";
 import { setImmediate } from "node:timers/promises";
-import { NO_MEMBERSHIP } from "@dister/types";
+import { NO_MEMBERSHIP } from "@dister/types/internal";
 import { beforeEach, describe, expect, test } from "vitest";
 import { encode } from "../src/codec/codec.ts";
 import type { RowChange } from "../src/core/table.ts";

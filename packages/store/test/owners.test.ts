@@ -1,4 +1,4 @@
-import type { Command, LogEntry } from "@dister/types";
+import type { Command, LogEntry } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import { decode } from "../src/codec/codec.ts";
 import { encodeCommand, type Store } from "../src/index.ts";

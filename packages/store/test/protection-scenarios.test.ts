@@ -1,5 +1,5 @@
 import { isAvailable } from "@dister/model";
-import type { Command, InstanceMode, ServiceConfig } from "@dister/types";
+import type { Command, InstanceMode, ServiceConfig } from "@dister/types/internal";
 import { describe, expect } from "vitest";
 import type { Store } from "../src/index.ts";
 import { check, type EntryMaker, result, someNode, someService } from "./check.ts";

@@ -1,6 +1,6 @@
 import { isAvailable, protectionOf } from "@dister/model";
-import { sampleSize } from "@dister/testing/system";
-import type { Command, Service, ServiceConfig } from "@dister/types";
+import { sampleSize } from "@dister/testing/internal";
+import type { Command, Service, ServiceConfig } from "@dister/types/internal";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { result } from "./check.ts";

@@ -1,4 +1,4 @@
-import { type Command, logIdOf, NEW_LEASE } from "@dister/types";
+import { type Command, logIdOf, NEW_LEASE } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import { stateHash } from "../src/index.ts";
 import { EntryMaker, filling, someNode } from "./check.ts";

@@ -1,5 +1,5 @@
 import { statSync } from "node:fs";
-import { type Command, LIMITS, type ServiceConfig } from "@dister/types";
+import { type Command, LIMITS, type ServiceConfig } from "@dister/types/internal";
 import { beforeEach, expect, test } from "vitest";
 import { encodeCommand, stateHash } from "../src/index.ts";
 import { openForWriting } from "../src/sqlite/database.ts";

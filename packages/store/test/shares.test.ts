@@ -1,4 +1,4 @@
-import { sampleSize } from "@dister/testing/system";
+import { sampleSize } from "@dister/testing/internal";
 import {
   type Amounts,
   ANONYMOUS,
@@ -9,7 +9,7 @@ import {
   RESOURCES,
   type Resource,
   type TxnOperation,
-} from "@dister/types";
+} from "@dister/types/internal";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { encodeCommand, type Store, stateHash } from "../src/index.ts";

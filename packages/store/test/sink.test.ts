@@ -1,6 +1,6 @@
 import { existsSync, rmSync, symlinkSync } from "node:fs";
 import { setImmediate } from "node:timers/promises";
-import { NO_MEMBERSHIP } from "@dister/types";
+import { NO_MEMBERSHIP } from "@dister/types/internal";
 import { beforeEach, expect, test } from "vitest";
 import { KEY_TABLE, VERSION_TABLE } from "../src/keys/table.ts";
 import { LEASE_TABLE, LOCK_TABLE } from "../src/leases/table.ts";

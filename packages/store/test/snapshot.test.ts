@@ -1,5 +1,5 @@
 import { statSync } from "node:fs";
-import { LIMITS, NO_MEMBERSHIP } from "@dister/types";
+import { LIMITS, NO_MEMBERSHIP } from "@dister/types/internal";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { stateHash } from "../src/index.ts";
 import { commandEntry, drain, membershipEntry, open, setEntry, TIME_MS, textOf, transfer } from "./harness.ts";

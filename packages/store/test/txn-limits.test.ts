@@ -1,4 +1,4 @@
-import { type Command, LIMITS, type TxnOperation } from "@dister/types";
+import { type Command, LIMITS, type TxnOperation } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import { commandEntry, drain, open, setEntry } from "./harness.ts";
 

@@ -1,20 +1,18 @@
 // Calls every public function with the wrong values that JavaScript allows.
-import { drawWrongCall, SeededRng, type WrongCall, worksOrIsRefused, wrongCalls } from "@dister/testing";
-import { type Command, type GivenEntry, isDisterError, NO_LOGGER, type TxnCommand } from "@dister/types";
+import { SeededRng } from "@dister/testing";
+import { drawWrongCall, publicFunctions, type WrongCall, worksOrIsRefused, wrongCalls } from "@dister/testing/internal";
+import { type Command, type GivenEntry, isDisterError, NO_LOGGER, type TxnCommand } from "@dister/types/internal";
 import { expect, test } from "vitest";
-import * as api from "../src/index.ts";
-import {
-  backupStream,
-  decodeCommand,
-  encodeCommand,
-  openStore,
-  STATE_VERSION,
-  type Store,
-  stateHash,
-} from "../src/index.ts";
+import * as entry from "../src/index.ts";
+import { decodeCommand, encodeCommand, openStore, type Store, stateHash } from "../src/index.ts";
+import * as internal from "../src/internal.ts";
+import { backupStream, STATE_VERSION } from "../src/internal.ts";
 import { someMembership } from "./check.ts";
 import { drain, membershipEntry, open, setEntry } from "./harness.ts";
 import { temporaryFolder } from "./temporary-folder.ts";
+
+// These four get only commands that the server has validated, and trust their arguments.
+const { changesAccess, commandGrowth, commandStateVersion, restampCommand, ...api } = { ...entry, ...internal };
 
 const MEMBERSHIP = { ...someMembership(1), stateVersion: STATE_VERSION };
 const ID = "00000000000000AB";
@@ -41,7 +39,7 @@ const call = (owner: object, name: string, args: readonly unknown[]): unknown =>
   Reflect.apply(Reflect.get(owner, name), owner, args);
 
 /** Right arguments for each method of a store whose next entry has the index `next`. */
-const methodsAt = (next: number): Record<keyof Store, unknown[]> => ({
+const methodsAt = (next: number): Record<string & keyof Store, unknown[]> => ({
   apply: [[setEntry(next, [`key ${next % 7}`, `${next}`]), setEntry(next + 1, ["a", `${next}`])]],
   renumber: [next + 10],
   restore: [{ index: next, term: 1 }, MEMBERSHIP, { digest: "d", chunkCount: 1, byteCount: 1 }],
@@ -96,7 +94,7 @@ const methodsAt = (next: number): Record<keyof Store, unknown[]> => ({
   stateBytes: [],
 });
 const WITH_ARGUMENTS = Object.entries(methodsAt(1)).flatMap(([name, args]) =>
-  args.length > 0 ? [name as keyof Store] : [],
+  args.length > 0 ? [name as string & keyof Store] : [],
 );
 
 async function backupOf(args: readonly unknown[]): Promise<Uint8Array[]> {
@@ -143,8 +141,7 @@ async function use(name: string, args: readonly unknown[]): Promise<void> {
 }
 
 test("every exported function and every method of a store is in the tables of this test", async () => {
-  const functions = Object.entries(api).filter(([, value]) => typeof value === "function");
-  expect(functions.map(([name]) => name).sort()).toEqual(Object.keys(FUNCTIONS).sort());
+  expect(publicFunctions(api)).toEqual(Object.keys(FUNCTIONS).sort());
   const own = Object.getPrototypeOf(await open());
   const methods = new Set([own, Object.getPrototypeOf(own)].flatMap((one) => Object.getOwnPropertyNames(one)));
   expect([...methods].sort()).toEqual(["assertOpen", "constructor", ...Object.keys(methodsAt(1))].sort());
@@ -176,7 +173,7 @@ class ModeledStore {
     this.#compare("reopened");
   }
 
-  async step(name: keyof Store, { args, change }: WrongCall): Promise<void> {
+  async step(name: string & keyof Store, { args, change }: WrongCall): Promise<void> {
     let isStopped = false;
     const run = async (): Promise<void> => {
       try {
@@ -194,7 +191,7 @@ class ModeledStore {
     if (isStopped) await this.reopen();
   }
 
-  #repeat(name: keyof Store, argument: unknown): void {
+  #repeat(name: string & keyof Store, argument: unknown): void {
     if (name === "renumber") this.next = (argument as number) + 1;
     if (name !== "apply") return;
     for (const { index, payload } of argument as GivenEntry[]) {

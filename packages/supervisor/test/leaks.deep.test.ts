@@ -4,7 +4,7 @@ import { connect } from "node:net";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { ManualClock } from "@dister/testing";
-import { reservePorts } from "@dister/testing/system";
+import { reservePorts } from "@dister/testing/internal";
 import { expect, test } from "vitest";
 import { REUSE_PERIOD_MS } from "../src/proxy/idle-pool.ts";
 import { startProxy } from "../src/proxy/proxy.ts";

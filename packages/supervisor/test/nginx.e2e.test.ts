@@ -6,7 +6,7 @@ import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { Child, reservePorts, until } from "@dister/testing/system";
+import { Child, reservePorts, until } from "@dister/testing/internal";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { type LocalProxy, startProxy } from "../src/proxy/proxy.ts";
 import { setUp } from "./proxy-stage.ts";

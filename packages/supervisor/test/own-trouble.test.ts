@@ -2,7 +2,7 @@
 
 import { spawnSync } from "node:child_process";
 import { chmodSync, existsSync, linkSync, mkdirSync, readdirSync, statSync, symlinkSync, writeFileSync } from "node:fs";
-import { Child, hasProc } from "@dister/testing/system";
+import { Child, hasProc } from "@dister/testing/internal";
 import { describe, expect, test } from "vitest";
 import { temporaryFolder } from "./launching.ts";
 

@@ -1,6 +1,6 @@
 // How the proxy closes, moves, and ends its connections.
 
-import { isLocalAddress, isOpen, until } from "@dister/testing/system";
+import { isLocalAddress, isOpen, until } from "@dister/testing/internal";
 import { describe, expect, test } from "vitest";
 import { HEALTH_PATH } from "../src/index.ts";
 import { echo, get, post, setUp } from "./proxy-stage.ts";

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type RequestListener } from "node:http";
 import { type AddressInfo, connect, type Socket } from "node:net";
 import { ManualClock } from "@dister/testing";
-import { reservePort, until } from "@dister/testing/system";
+import { reservePort, until } from "@dister/testing/internal";
 import { onTestFinished } from "vitest";
 import { type ProxyOptions, startProxy } from "../src/index.ts";
 import { JUDGING } from "./stage.ts";

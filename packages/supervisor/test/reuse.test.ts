@@ -1,7 +1,7 @@
 // When the proxy uses a connection to the program again, and why no caller can be harmed by that.
 
 import type { RequestListener } from "node:http";
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 import { expect, test } from "vitest";
 import { BUSY_GET_COUNT, REUSE_PERIOD_MS } from "../src/proxy/idle-pool.ts";
 import { get, post, setUp } from "./proxy-stage.ts";

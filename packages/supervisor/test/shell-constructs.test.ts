@@ -1,7 +1,7 @@
 // A worker below each construct of a shell gets one stop signal and finishes its job, and the rest of the command runs as written.
 
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { hasProc, until } from "@dister/testing/system";
+import { hasProc, until } from "@dister/testing/internal";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { startTree } from "../src/processes/process-tree.ts";
 import { temporaryFolder } from "./launching.ts";

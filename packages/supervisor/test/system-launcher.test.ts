@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { getPriority, tmpdir } from "node:os";
 import { join } from "node:path";
 import { Writable } from "node:stream";
-import { eventually, hasProc, until } from "@dister/testing/system";
+import { eventually, hasProc, until } from "@dister/testing/internal";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { lossySink, type Program, type Proposal, type ReleaseRules } from "../src/index.ts";
 import { launcherOf, NEVER, proposalOf } from "./launching.ts";

@@ -1,12 +1,9 @@
 /** In-memory implementations of the contracts for tests and simulations; they pass the conformance suites. */
 
-export { inlineFiles } from "./inline-files.ts";
 export { ManualClock } from "./manual-clock.ts";
 export { type FileOperation, type InjectedFault, MemoryFileSystem } from "./memory-file-system.ts";
 export { type CrashChoice, type NameChange, SECTOR_BYTES } from "./memory-inode.ts";
 export { MemoryLogStore } from "./memory-log-store.ts";
 export { type LinkBehavior, MemoryNetwork } from "./memory-network.ts";
 export { MemoryPeer } from "./memory-peer.ts";
-export { type EdgeCall, faultsOfEdge, publicFunctions } from "./public-edge.ts";
 export { SeededRng } from "./seeded-rng.ts";
-export { drawWrongCall, WRONG_VALUES, type WrongCall, worksOrIsRefused, wrongCalls } from "./wrong-values.ts";

@@ -10,7 +10,7 @@ import {
   type LogRecovery,
   type LogStore,
   type LogWrite,
-} from "@dister/types";
+} from "@dister/types/internal";
 
 /**
  * An in-memory log. Durable data survives {@link MemoryLogStore.crash}; by default every append is durable at once.

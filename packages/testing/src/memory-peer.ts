@@ -18,7 +18,7 @@ import {
   type Timer,
   type Transport,
   type TransportReceiver,
-} from "@dister/types";
+} from "@dister/types/internal";
 
 /** A simulated one-way connection between two nodes, which carries one kind of traffic and delivers it in order. */
 export interface MemoryLane {

@@ -1,5 +1,5 @@
 // Lets a test walk all public functions of a package with wrong arguments.
-import { isDisterError } from "@dister/types";
+import { DisterError, isDisterError } from "@dister/types/internal";
 import { worksOrIsRefused, wrongCalls } from "./wrong-values.ts";
 
 /** How to call one public function. */
@@ -12,10 +12,10 @@ export interface EdgeCall {
   readonly alsoRight?: RegExp;
 }
 
-/** Lists the functions that a module exports, as `name`, `new Class`, `Class.staticMethod`, and `Class#method`. */
+/** Lists the own functions that a module exports, as `name`, `new Class`, `Class.staticMethod`, and `Class#method`. */
 export function publicFunctions(exports: object): string[] {
   const names = Object.entries(exports).flatMap(([name, value]) => {
-    if (typeof value !== "function") return [];
+    if (typeof value !== "function" || value === DisterError || value === isDisterError) return [];
     if (!String(value).startsWith("class")) return [name];
     const statics = methodsOf(value).map((method) => `${name}.${method}`);
     return [`new ${name}`, ...statics, ...methodsOf(value.prototype).map((method) => `${name}#${method}`)];

@@ -1,4 +1,4 @@
-import type { Rng } from "@dister/types";
+import type { Rng } from "@dister/types/internal";
 
 /** Reproducible random numbers from a seed (Mulberry32, which has 32 bits of state). */
 export class SeededRng implements Rng {

@@ -1,4 +1,6 @@
 /** Frames, messages, handshakes, and connections between dister nodes. */
+
+export { DisterError, isDisterError } from "@dister/types/internal";
 export {
   encodeFrame,
   FRAME_FLAG,
@@ -10,18 +12,7 @@ export {
 } from "./codec/frame.ts";
 export { FrameDecoder } from "./codec/frame-decoder.ts";
 export { decodeMsg, encodeMsg, type OutgoingMsg } from "./codec/msg-codec.ts";
-export { decodeRaftMessage, encodeRaftFrame, encodeRaftMessage } from "./codec/raft-codec.ts";
-export {
-  decodeSnapshotEnd,
-  decodeSnapshotFrom,
-  decodeSnapshotHeader,
-  decodeSnapshotReply,
-  encodeSnapshotEnd,
-  encodeSnapshotFrom,
-  encodeSnapshotHeader,
-  encodeSnapshotReply,
-  type SnapshotEnd,
-} from "./codec/snapshot-codec.ts";
+export type { CallHandler } from "./connection/call-server.ts";
 export { type ReceiveOptions, receive, type SendOptions, send } from "./connection/one-shot.ts";
 export type {
   SelfInfo,
@@ -30,6 +21,7 @@ export type {
   TcpPeersOptions,
   WireAddress,
 } from "./peers/peers-config.ts";
+export { type TcpNetworkOptions, tcpNetwork } from "./peers/tcp-network.ts";
 export { TcpPeers } from "./peers/tcp-peers.ts";
 export type { PeerTls } from "./tls/peer-tls.ts";
 export { TlsCredentials, type TlsPem, type TlsUse } from "./tls/tls-credentials.ts";

@@ -1,7 +1,7 @@
 import { connect, createServer, type Socket } from "node:net";
-import { until } from "@dister/testing/system";
-import { MSG_HEAD, type RaftMessage, type TransportReceiver } from "@dister/types";
-import { systemRng } from "@dister/types/system";
+import { until } from "@dister/testing/internal";
+import { MSG_HEAD, type RaftMessage, type TransportReceiver } from "@dister/types/internal";
+import { systemRng } from "@dister/types/internal/system";
 import { afterEach, describe, expect, test } from "vitest";
 import { encodeFrame, FRAME_KIND, type Frame } from "../src/codec/frame.ts";
 import { FrameDecoder } from "../src/codec/frame-decoder.ts";

@@ -1,5 +1,5 @@
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, randomBytes, sign } from "node:crypto";
-import { groupUri } from "@dister/types";
+import { groupUri } from "@dister/types/internal";
 import type { TlsPem } from "@dister/wire";
 
 /** Fields of a test certificate. */

@@ -1,8 +1,8 @@
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { ManualClock } from "@dister/testing";
-import { until } from "@dister/testing/system";
-import { LIMITS, MSG_HEAD, NO_LOGGER, type NodeInfo } from "@dister/types";
-import { systemClock, systemRng } from "@dister/types/system";
+import { until } from "@dister/testing/internal";
+import { LIMITS, MSG_HEAD, NO_LOGGER, type NodeInfo } from "@dister/types/internal";
+import { systemClock, systemRng } from "@dister/types/internal/system";
 import { afterEach, describe, expect, test } from "vitest";
 import { encodeFrame, FRAME_KIND } from "../src/codec/frame.ts";
 import { FrameDecoder } from "../src/codec/frame-decoder.ts";

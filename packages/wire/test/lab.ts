@@ -1,7 +1,7 @@
 import type { PeerLab, PeerNode } from "@dister/testing/conformance";
-import { until } from "@dister/testing/system";
-import { isDisterError, type LogFields, type Logger, NO_LOGGER, type NodeInfo } from "@dister/types";
-import { systemClock, systemRng } from "@dister/types/system";
+import { until } from "@dister/testing/internal";
+import { isDisterError, type LogFields, type Logger, NO_LOGGER, type NodeInfo } from "@dister/types/internal";
+import { systemClock, systemRng } from "@dister/types/internal/system";
 import {
   type PeerTls,
   TcpPeers,
@@ -107,10 +107,6 @@ export class Lines implements Logger {
 
   error(message: string, fields: LogFields = {}): void {
     this.lines.push(`error ${message} ${JSON.stringify(fields)}`);
-  }
-
-  child(): Logger {
-    return this;
   }
 }
 

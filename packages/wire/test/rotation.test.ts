@@ -1,4 +1,4 @@
-import { ROLE } from "@dister/types";
+import { ROLE } from "@dister/types/internal";
 import type { TcpPeersOptions } from "@dister/wire";
 import { expect, test } from "vitest";
 import { authority, nodePem } from "./certificates.ts";

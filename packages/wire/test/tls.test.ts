@@ -7,8 +7,8 @@ import {
   type TLSSocket,
 } from "node:tls";
 import { ManualClock } from "@dister/testing";
-import { until } from "@dister/testing/system";
-import { LIMITS } from "@dister/types";
+import { until } from "@dister/testing/internal";
+import { LIMITS } from "@dister/types/internal";
 import { type PeerTls, type TcpPeers, TlsCredentials, type TlsPem } from "@dister/wire";
 import { afterEach, describe, expect, test } from "vitest";
 import { authority, certificate, nodePem } from "./certificates.ts";

@@ -1,14 +1,16 @@
 // Calls everything that the package exports with wrong values, as a caller in JavaScript can.
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, Socket } from "node:net";
-import { type EdgeCall, faultsOfEdge, publicFunctions } from "@dister/testing";
-import { until } from "@dister/testing/system";
-import { membershipOf, NO_LOGGER, type RaftMessage, type TransportReceiver } from "@dister/types";
-import { systemClock as clock, systemRng as rng } from "@dister/types/system";
-import * as wire from "@dister/wire";
+import { type EdgeCall, faultsOfEdge, publicFunctions, until } from "@dister/testing/internal";
+import { membershipOf, NO_LOGGER, type RaftMessage, type TransportReceiver } from "@dister/types/internal";
+import { systemClock as clock, systemRng as rng } from "@dister/types/internal/system";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import * as entry from "../src/index.ts";
+import * as internal from "../src/internal.ts";
 import { authority, nodePem } from "./certificates.ts";
 import { A, B, C, infoOf, open, tlsOf } from "./lab.ts";
+
+const wire = { ...entry, ...internal };
 
 const host = "127.0.0.1";
 const BYTES = Uint8Array.of(1, 2, 3);
@@ -43,8 +45,8 @@ const RECEIVER: TransportReceiver = {
   snapshot: async () => REPLY,
 };
 
-let a: wire.TcpPeers;
-let b: wire.TcpPeers;
+let a: entry.TcpPeers;
+let b: entry.TcpPeers;
 /** Sends one message to everyone who connects, and discards what they send. */
 const greeter = createServer((socket) => socket.on("error", nothing).resume().end(FRAME));
 const greeterPort = (): number => (greeter.address() as AddressInfo).port;
@@ -82,6 +84,7 @@ const NO_ARGUMENTS = undefined;
 const PRIVATE = undefined;
 
 const TABLE: Record<string, (() => EdgeCall) | undefined> = {
+  tcpNetwork: () => ({ args: [{ host: "127.0.0.1", group: "g", insecure: false }], call: wire.tcpNetwork }),
   encodeFrame: () => ({
     args: [{ kind: 6, flags: 0, correlation: 1 }, BYTES],
     call: (head, body) => new wire.FrameDecoder().push(wire.encodeFrame(head, body)),

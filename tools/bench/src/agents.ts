@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { connect } from "@dister/client";
-import { reservePorts, until } from "@dister/testing/system";
+import { reservePorts, until } from "@dister/testing/internal";
 import { createNode, type RunningNode } from "../../../apps/daemon/src/index.ts";
 import { cpuUsOf, memoryMibOf, System } from "./systems.ts";
 

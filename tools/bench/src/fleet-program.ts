@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { SOCKET_PROTOCOL, type WatchBatch, type WatchEvent } from "@dister/types";
+import { SOCKET_PROTOCOL, type WatchBatch, type WatchEvent } from "@dister/types/internal";
 
 export interface InstanceName {
   readonly name: string;

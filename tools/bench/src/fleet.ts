@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import type { WatchEvent } from "@dister/types";
+import type { WatchEvent } from "@dister/types/internal";
 import { FleetProgram, type InstanceName } from "./fleet-program.ts";
 import { System } from "./systems.ts";
 

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { Child, reservePorts, until } from "@dister/testing/system";
+import { Child, reservePorts, until } from "@dister/testing/internal";
 import { DAEMON_SETTINGS } from "../../../apps/cli/src/setup/unit.ts";
 import { withMemory } from "../../../apps/daemon/test/small-machine.ts";
 import { consulLibrary } from "./libraries.ts";

@@ -2,7 +2,7 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { reservePorts } from "@dister/testing/system";
+import { reservePorts } from "@dister/testing/internal";
 import { System } from "./systems.ts";
 
 /**

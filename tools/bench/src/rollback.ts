@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { ROOT } from "@dister/build";
-import { Child, reservePorts } from "@dister/testing/system";
+import { Child, reservePorts } from "@dister/testing/internal";
 import { median } from "./load.ts";
 import { System } from "./systems.ts";
 

@@ -6,7 +6,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs, promisify } from "node:util";
-import { Child, reservePorts, until } from "@dister/testing/system";
+import { Child, reservePorts, until } from "@dister/testing/internal";
 import { alternate, median, tableRow } from "./load.ts";
 import { memoryMibOf, System } from "./systems.ts";
 

@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { reservePorts } from "@dister/testing/system";
+import { reservePorts } from "@dister/testing/internal";
 import { fill, keyAt, load, median, VALUE } from "./load.ts";
 import { System } from "./systems.ts";
 

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { ROOT, rebuildDaemon } from "@dister/build";
-import { reservePorts } from "@dister/testing/system";
+import { reservePorts } from "@dister/testing/internal";
 import { type BenchClient, HOST, HttpClient } from "./client.ts";
 import { EtcdClient } from "./etcd-client.ts";
 

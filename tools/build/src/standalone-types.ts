@@ -26,18 +26,23 @@ const SPELLED =
  */
 export function standaloneTypes(entry: string, declarations: string): string {
   const folder = mkdtempSync(join(declarations, "bundle-"));
-  const paths = Object.fromEntries(
-    INLINED_PACKAGES.flatMap((name) => [
-      [`@dister/${name}`, [`./packages/${name}/src/index.d.ts`]],
-      [`@dister/${name}/*`, [`./packages/${name}/src/*/index.d.ts`]],
-    ]),
-  );
+  const paths = Object.fromEntries(INLINED_PACKAGES.flatMap(pathsOf));
   // tsup bundles the `paths` of the configuration, and leaves all other packages as imports.
   const config = join(declarations, `${basename(folder)}.json`);
   writeFileSync(config, JSON.stringify({ compilerOptions: { module: "NodeNext", paths } }));
   const args = [`--entry.bundle=${entry}`, "--no-config", "--format=esm", "--dts-only", `--out-dir=${folder}`];
   runTool("tsup", [...args, `--tsconfig=${config}`], declarations);
   return withoutZod(readFileSync(join(folder, "bundle.d.mts"), "utf8"));
+}
+
+/** Maps each entry of a package to its compiled declarations, as the option `paths` of TypeScript does. */
+function pathsOf(name: string): [string, string[]][] {
+  const { exports } = JSON.parse(readFileSync(join(ROOT, "packages", name, "package.json"), "utf8"));
+  return Object.keys(exports).flatMap((entry): [string, string[]][] => {
+    const source: string | undefined = exports[entry]["@dister/source"];
+    if (source === undefined) return [];
+    return [[`@dister/${name}${entry.slice(1)}`, [`./packages/${name}${source.slice(1).replace(/\.ts$/, ".d.ts")}`]]];
+  });
 }
 
 function withoutZod(text: string): string {

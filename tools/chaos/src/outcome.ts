@@ -1,5 +1,5 @@
 import type { Outcome } from "@dister/linearizability";
-import { ERRORS } from "@dister/types";
+import { ERRORS } from "@dister/types/internal";
 
 /** The end of a call: a reply, whose `result` and `code` are undefined if it is not in the form of the API, or a failure. */
 export type CallEvent =

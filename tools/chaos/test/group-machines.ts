@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import type { MemberStatus } from "@dister/types";
+import type { MemberStatus } from "@dister/types/internal";
 import { Links } from "../src/network/link.ts";
 import { NamespaceNetwork } from "../src/network/namespaces.ts";
 

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { connect } from "@dister/client";
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 import { expect, onTestFinished, test } from "vitest";
 import { DaemonCluster } from "../../../apps/daemon/test/daemons.ts";
 

@@ -1,7 +1,7 @@
 // Finds and runs the programs of end-to-end tests: `dister` itself, and programs that are installed on the machine.
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { Child, type ChildOptions } from "@dister/testing/system";
+import { Child, type ChildOptions } from "@dister/testing/internal";
 
 export const ROOT = join(import.meta.dirname, "../../..");
 export const EXAMPLES = join(ROOT, "examples");

@@ -5,7 +5,7 @@ import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { Child, until } from "@dister/testing/system";
+import { Child, until } from "@dister/testing/internal";
 import { expect, onTestFinished, test } from "vitest";
 import { freeBase } from "../../../apps/cli/test/free-base.ts";
 import { environment, run } from "../src/run.ts";

@@ -1,6 +1,6 @@
 // A small company: three servers with sshd, and a laptop. vm3 also has PostgreSQL and the Git repository of a Django site.
 
-import type { Ended } from "@dister/testing/system";
+import type { Ended } from "@dister/testing/internal";
 import { DJANGO_SHOP } from "./django-shop.ts";
 import { blocksOf } from "./page-blocks.ts";
 import { installPackages, Network, type SystemdMachine } from "./systemd-machines.ts";

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Child, until } from "@dister/testing/system";
+import { Child, until } from "@dister/testing/internal";
 import { afterAll, expect, inject, it, onTestFinished } from "vitest";
 import { reservePorts, startTestCluster, startTestNode } from "../../../apps/daemon/src/testing/index.ts";
 import { readmeExample } from "../src/readme-example.ts";

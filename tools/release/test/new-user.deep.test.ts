@@ -5,7 +5,7 @@
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
-import { type Ended, eventually, until } from "@dister/testing/system";
+import { type Ended, eventually, until } from "@dister/testing/internal";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { run } from "../src/run.ts";
 import { pack, ROOT, type Staged, stage } from "../src/staged.ts";

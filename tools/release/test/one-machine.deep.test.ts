@@ -3,7 +3,7 @@
 import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
-import { eventually } from "@dister/testing/system";
+import { eventually } from "@dister/testing/internal";
 import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
 import { run } from "../src/run.ts";
 import { blocksOf } from "./page-blocks.ts";

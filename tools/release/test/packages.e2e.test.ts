@@ -1,15 +1,14 @@
 // The packed packages, all in one project. registry.deep.test.ts publishes them, and installs each alone.
 
-import { existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { publint } from "publint";
 import { formatMessage } from "publint/utils";
 import { describe, expect, inject, it } from "vitest";
-import { readmeExample } from "../src/readme-example.ts";
-import { run } from "../src/run.ts";
 import { deadLinks } from "../src/staged.ts";
 import { install } from "./application-project.ts";
 import { compileTypes, writeEntries } from "./entry-types.ts";
+import { runExample } from "./run-example.ts";
 
 const { repository, packages, tarballs } = inject("released");
 // The package dister contains only programs, so its README has no example to import.
@@ -41,11 +40,7 @@ describe.each(packages)("$name", ({ folder }) => {
   });
 });
 
-it.each(libraries)("the example in the README of $name runs", async ({ folder }) => {
-  const directory = mkdtempSync(join(project, "example-"));
-  writeFileSync(join(directory, "example.mjs"), readmeExample(folder));
-  expect((await run(process.execPath, ["example.mjs"], directory)).trim()).not.toBe("");
-});
+it.each(libraries)("the example in the README of $name runs", (staged) => runExample(staged, project));
 
 it("the types of all entries compile without skipLibCheck", async () => {
   await compileTypes([writeEntries(project, libraries)], "nodenext");

@@ -3,7 +3,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Child, eventually, reservePorts, until } from "@dister/testing/system";
+import { Child, eventually, reservePorts, until } from "@dister/testing/internal";
 import { afterAll, expect, inject, it, onTestFinished } from "vitest";
 import { freeBase } from "../../../apps/cli/test/free-base.ts";
 import { run } from "../src/run.ts";

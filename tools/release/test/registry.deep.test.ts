@@ -7,10 +7,11 @@ import { join } from "node:path";
 import { afterAll, describe, expect, inject, it } from "vitest";
 import { freeBase } from "../../../apps/cli/test/free-base.ts";
 import { startRegistry } from "../src/local-registry.ts";
-import { readmeExample, readmePackages } from "../src/readme-example.ts";
+import { readmePackages } from "../src/readme-example.ts";
 import { environment, pathWith, run } from "../src/run.ts";
 import { publish, ROOT, type Staged } from "../src/staged.ts";
 import { compileTypes, writeEntries } from "./entry-types.ts";
+import { runExample } from "./run-example.ts";
 
 const WITHOUT_ZOD = ["raft", "log", "wire", "balance", "health", "testing", "certificates", "dns", "model"].map(
   (name) => `@dister/${name}`,
@@ -58,16 +59,11 @@ function projectOf(staged: Staged): Promise<string> {
 }
 
 describe.each(packages)("$name from a registry", (staged) => {
-  const { folder } = staged;
-
   // The package dister contains only programs, so its README has no example to import.
   if (staged.entries.length === 0) return;
   it("runs its README's example in an empty project, also on Node.js 20 if it allows that", async () => {
     const project = await projectOf(staged);
-    writeFileSync(join(project, "example.js"), readmeExample(folder));
-    for (const env of new Set([oldestNode(staged), registry.env])) {
-      expect((await run("node", ["example.js"], project, env)).trim()).not.toBe("");
-    }
+    for (const env of new Set([oldestNode(staged), registry.env])) await runExample(staged, project, env);
   });
 });
 

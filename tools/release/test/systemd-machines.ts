@@ -14,7 +14,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
-import { Child, type Ended, eventually, until } from "@dister/testing/system";
+import { Child, type Ended, eventually, until } from "@dister/testing/internal";
 import { inject } from "vitest";
 import { run } from "../src/run.ts";
 

@@ -4,7 +4,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { eventually, until } from "@dister/testing/system";
+import { eventually, until } from "@dister/testing/internal";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { canBootMachines, installPackages, Network, type SystemdMachine } from "./systemd-machines.ts";
 

@@ -5,7 +5,7 @@ import { spawnSync } from "node:child_process";
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Child, until } from "@dister/testing/system";
+import { Child, until } from "@dister/testing/internal";
 
 const UNSHARE = ["unshare", "--net", "--pid", "--mount-proc", "--kill-child"] as const;
 

@@ -2,7 +2,7 @@
 
 import { existsSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 import { describe, expect, test } from "vitest";
 import { isInstalled } from "../../e2e/test/programs.ts";
 import { ROOT } from "../src/staged.ts";

@@ -4,7 +4,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { eventually } from "@dister/testing/system";
+import { eventually } from "@dister/testing/internal";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { Company, DB_PASSWORD, GUIDE } from "./company.ts";
 import { migration } from "./django-shop.ts";

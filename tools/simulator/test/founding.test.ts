@@ -1,4 +1,4 @@
-import { sampleOf, sampleSize } from "@dister/testing/system";
+import { sampleOf, sampleSize } from "@dister/testing/internal";
 import { describe, expect, it } from "vitest";
 import { FoundingRun, type FoundingSettings } from "../src/founding/founding-run.ts";
 import { runGroup } from "../src/founding/group-run.ts";

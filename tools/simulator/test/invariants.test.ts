@@ -1,6 +1,13 @@
-import type { CoreStatus } from "@dister/raft";
+import type { CoreStatus } from "@dister/raft/internal";
 import { encodeCommand } from "@dister/store";
-import { ENTRY_KIND, encodeMembership, LIMITS, type LogEntry, membershipOf, type RaftMessage } from "@dister/types";
+import {
+  ENTRY_KIND,
+  encodeMembership,
+  LIMITS,
+  type LogEntry,
+  membershipOf,
+  type RaftMessage,
+} from "@dister/types/internal";
 import { beforeEach, describe, expect, test } from "vitest";
 import { Histories } from "../src/clients/histories.ts";
 import { ElectionSafety } from "../src/invariants/01-election-safety.ts";

@@ -1,4 +1,4 @@
-import { sampleSize } from "@dister/testing/system";
+import { sampleSize } from "@dister/testing/internal";
 import { expect, test } from "vitest";
 import { runRestores } from "../src/restores/restore-run.ts";
 

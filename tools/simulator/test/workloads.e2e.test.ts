@@ -1,6 +1,6 @@
 // Each workload with whole nodes. The deep tests and `pnpm sim --clients` run many more.
 
-import { sampleSize } from "@dister/testing/system";
+import { sampleSize } from "@dister/testing/internal";
 import { expect, test } from "vitest";
 import { runClients, WORKLOADS } from "../src/applications/client-run.ts";
 

@@ -1,6 +1,6 @@
 // The rules of `dister token create --run` and `--deploy`. docs/reference/access.md lists what they allow.
 
-import type { Rule } from "@dister/types";
+import type { Rule } from "@dister/types/internal";
 
 /** Returns the rule with which a machine runs a service. */
 export function runRule(service: string): Rule {

@@ -1,5 +1,5 @@
 import { bytesText } from "@dister/model";
-import { type AccountUse, fullness, type OwnerUsage, RESOURCE_NAMES } from "@dister/types";
+import { type AccountUse, fullness, type OwnerUsage, RESOURCE_NAMES } from "@dister/types/internal";
 import { formatTable } from "../terminal/table.ts";
 
 /** A resource of a node is shown only if at least this fraction of it is in use. */

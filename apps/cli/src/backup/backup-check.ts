@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
-import { assertNotNewer, BACKUP, DisterError } from "@dister/types";
-import { type BackupHead, BackupHeadSchema } from "@dister/types/schemas";
+import { assertNotNewer, BACKUP, DisterError } from "@dister/types/internal";
+import { type BackupHead, BackupHeadSchema } from "@dister/types/internal/schemas";
 
 /**
  * Verifies the header and the checksum of a backup file while it is transferred. The records in the file are not decoded;

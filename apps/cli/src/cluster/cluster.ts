@@ -1,7 +1,7 @@
 import type { Client, WriteOptions } from "@dister/client";
 import { type Problem, problemsOf } from "@dister/deploy/browser";
 import { commandLine } from "@dister/model";
-import { DisterError, isHexId, STATUS } from "@dister/types";
+import { DisterError, isHexId, STATUS } from "@dister/types/internal";
 import { readAllLocally } from "../service/applications.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import type { Reply } from "../terminal/output.ts";

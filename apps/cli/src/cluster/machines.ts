@@ -2,7 +2,7 @@
 
 import type { Client, MachineView, WriteOptions } from "@dister/client";
 import { countText, lastInstancesWarning, machineServices } from "@dister/model";
-import { isDisterError } from "@dister/types";
+import { isDisterError } from "@dister/types/internal";
 import { propagatedReply } from "../service/instances.ts";
 import { confirm } from "../terminal/confirm.ts";
 import type { Io } from "../terminal/io.ts";

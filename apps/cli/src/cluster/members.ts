@@ -1,6 +1,6 @@
 import type { NodeView } from "@dister/client";
 import { durationText } from "@dister/model";
-import { ROLE, roleName, STATUS } from "@dister/types";
+import { ROLE, roleName, STATUS } from "@dister/types/internal";
 import type { Column } from "../terminal/table.ts";
 
 /** Columns of `node ls` and `status`. */

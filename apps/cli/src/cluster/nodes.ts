@@ -1,5 +1,5 @@
 import type { Client, WriteOptions } from "@dister/client";
-import { RAFT_ROLE, raftRoleName, roleName, STATUS } from "@dister/types";
+import { RAFT_ROLE, raftRoleName, roleName, STATUS } from "@dister/types/internal";
 import { repeatable } from "../session/repeatable.ts";
 import { done, type Reply } from "../terminal/output.ts";
 import { type Column, formatTable, printable } from "../terminal/table.ts";

@@ -1,6 +1,6 @@
 import type { Problem } from "@dister/deploy/browser";
 import { bytesText, countText, durationText, UNITS_MS } from "@dister/model";
-import { type ClientStatus, type MemberStatus, STATUS } from "@dister/types";
+import { type ClientStatus, type MemberStatus, STATUS } from "@dister/types/internal";
 import { callersTable, ownersTable } from "../access/usage-table.ts";
 import { type Column, formatTable, printable } from "../terminal/table.ts";
 import { MEMBER_COLUMNS, memberRow } from "./members.ts";

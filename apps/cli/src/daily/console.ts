@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pipeline } from "node:stream";
 import type { Client } from "@dister/client";
-import { LIMITS } from "@dister/types";
+import { LIMITS } from "@dister/types/internal";
 import { authorOf } from "../deploy/change.ts";
 import type { Connection } from "../session/connection.ts";
 import type { Tunnel } from "../ssh/tunnel.ts";

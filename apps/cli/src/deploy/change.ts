@@ -22,7 +22,7 @@ import {
 } from "@dister/deploy/browser";
 import { commandLine, shellQuoted, type Variables } from "@dister/model";
 import { shellCommand, startTree } from "@dister/supervisor/processes";
-import { isDisterError } from "@dister/types";
+import { isDisterError } from "@dister/types/internal";
 import { clientName } from "../session/connection.ts";
 import type { Session } from "../session/session.ts";
 import { EXIT } from "../terminal/exit-code.ts";

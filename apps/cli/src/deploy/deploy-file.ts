@@ -2,7 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { type DeployFile, parseDeployFile } from "@dister/deploy/file";
-import { isDisterError } from "@dister/types";
+import { isDisterError } from "@dister/types/internal";
 import type { Project } from "../session/session.ts";
 import { isRoot } from "../setup/installed-units.ts";
 import { usageError } from "../terminal/failure.ts";

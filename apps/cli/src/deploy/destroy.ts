@@ -3,7 +3,7 @@
 import type { Client } from "@dister/client";
 import { namesText, type RunningInstance, readWithLists, versionText } from "@dister/deploy/browser";
 import { commandLine, countText, deployKeys, publicKeyKey, serviceOfProcess } from "@dister/model";
-import { DisterError } from "@dister/types";
+import { DisterError } from "@dister/types/internal";
 import { deployRule, runRule } from "../access/run-rules.ts";
 import { deletePrefix } from "../kv/delete-prefix.ts";
 import type { Session } from "../session/session.ts";

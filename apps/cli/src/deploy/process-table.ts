@@ -13,7 +13,7 @@ import {
   type Totals,
 } from "@dister/deploy/browser";
 import { bytesText, commandLine, durationText, numberText } from "@dister/model";
-import { DisterError } from "@dister/types";
+import { DisterError } from "@dister/types/internal";
 import { readAllLocally, readLocally } from "../service/applications.ts";
 import type { Reply } from "../terminal/output.ts";
 import type { Column } from "../terminal/table.ts";

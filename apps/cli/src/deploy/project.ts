@@ -3,7 +3,7 @@
 import { constants, existsSync, lstatSync, statSync } from "node:fs";
 import { userInfo } from "node:os";
 import { dirname } from "node:path";
-import { pathProblem } from "@dister/types/system";
+import { pathProblem } from "@dister/types/internal/system";
 import { readValue } from "../kv/value.ts";
 import type { Project } from "../session/session.ts";
 import { installedUnits, isRoot, unitsOf } from "../setup/installed-units.ts";

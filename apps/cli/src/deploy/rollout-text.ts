@@ -18,7 +18,7 @@ import {
   versionText,
 } from "@dister/deploy/browser";
 import { countText, durationText, formatDuration } from "@dister/model";
-import { writtenAddress } from "@dister/types";
+import { writtenAddress } from "@dister/types/internal";
 import { printable, simpleTable } from "../terminal/table.ts";
 import { timeText } from "../terminal/units.ts";
 import { lastOutputLines, retryLines } from "./failure-text.ts";

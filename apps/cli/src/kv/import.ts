@@ -1,7 +1,7 @@
 import { stat } from "node:fs/promises";
 import type { Client, Condition, KvRecord, Operation } from "@dister/client";
 import { countText, isDeployKey } from "@dister/model";
-import { DisterError, LIMITS } from "@dister/types";
+import { DisterError, LIMITS } from "@dister/types/internal";
 import { repeatable } from "../session/repeatable.ts";
 import type { Session } from "../session/session.ts";
 import { confirm } from "../terminal/confirm.ts";

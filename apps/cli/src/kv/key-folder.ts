@@ -3,7 +3,7 @@
 import { mkdir, readdir, readFile, realpath, stat, unlink, writeFile } from "node:fs/promises";
 import { isAbsolute, join, relative, sep } from "node:path";
 import type { Value } from "@dister/client";
-import { DisterError, LIMITS } from "@dister/types";
+import { DisterError, LIMITS } from "@dister/types/internal";
 import { type ImportedKey, invalidInput, textOrBytes } from "./value.ts";
 
 /** In the folder `a`, the file with the value of the key `a`. */
@@ -21,7 +21,7 @@ export function assertFolderPrefix(prefix: string): void {
  * @throws DisterError `DISTER_ERR_INVALID` if anything cannot be read. Skipping it would make `--prune` delete its key.
  */
 export async function* readFolder(folder: string, prefix: string): AsyncGenerator<ImportedKey> {
-  const { KeySchema, parseOrThrow } = await import("@dister/types/schemas");
+  const { KeySchema, parseOrThrow } = await import("@dister/types/internal/schemas");
   const root = await realpath(folder);
   async function* keysIn(path: string, start: string): AsyncGenerator<ImportedKey> {
     for (const entry of await readdir(path, { withFileTypes: true }).catch(fileError(path))) {

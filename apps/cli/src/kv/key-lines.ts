@@ -1,8 +1,8 @@
 import { isUtf8 } from "node:buffer";
 import type { Value } from "@dister/client";
 import { repeatedKey } from "@dister/model";
-import { DisterError, LIMITS } from "@dister/types";
-import { Base64ValueSchema, FlagsSchema, KeySchema, parseOrThrow, ValueSchema } from "@dister/types/schemas";
+import { DisterError, LIMITS } from "@dister/types/internal";
+import { Base64ValueSchema, FlagsSchema, KeySchema, parseOrThrow, ValueSchema } from "@dister/types/internal/schemas";
 import type { Io } from "../terminal/io.ts";
 import { readJson } from "../terminal/json-text.ts";
 import { type ImportedKey, inputAt, invalidInput } from "./value.ts";

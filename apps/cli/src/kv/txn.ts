@@ -1,5 +1,5 @@
-import { DisterError, isDisterError, LIMITS, type OperationBody } from "@dister/types";
-import { parseOrThrow, TxnSchema } from "@dister/types/schemas";
+import { DisterError, isDisterError, LIMITS, type OperationBody } from "@dister/types/internal";
+import { parseOrThrow, TxnSchema } from "@dister/types/internal/schemas";
 import type { Connection } from "../session/connection.ts";
 import type { Session } from "../session/session.ts";
 import { EXIT } from "../terminal/exit-code.ts";

@@ -2,7 +2,7 @@ import { isUtf8 } from "node:buffer";
 import { createReadStream } from "node:fs";
 import type { Value } from "@dister/client";
 import { repeatedKey, repeatedKeyText } from "@dister/model";
-import { DisterError, LIMITS } from "@dister/types";
+import { DisterError, LIMITS } from "@dister/types/internal";
 import type { Io } from "../terminal/io.ts";
 import { printable } from "../terminal/table.ts";
 

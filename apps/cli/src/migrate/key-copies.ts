@@ -1,7 +1,7 @@
 import type { Client, KvRecord } from "@dister/client";
 import { isDeployKey } from "@dister/model";
-import { LIMITS } from "@dister/types";
-import { KeySchema } from "@dister/types/schemas";
+import { LIMITS } from "@dister/types/internal";
+import { KeySchema } from "@dister/types/internal/schemas";
 import { type Batch, batchesOf, planImport } from "../kv/import.ts";
 import { type ImportedKey, textOrBytes } from "../kv/value.ts";
 import type { ConsulKey } from "./consul-source.ts";

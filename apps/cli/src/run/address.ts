@@ -13,8 +13,8 @@ import {
   type ProxyOptions,
   startProxy,
 } from "@dister/supervisor";
-import { DisterError, isDisterError, writtenAddress } from "@dister/types";
-import { systemClock, systemRng } from "@dister/types/system";
+import { DisterError, isDisterError, writtenAddress } from "@dister/types/internal";
+import { systemClock, systemRng } from "@dister/types/internal/system";
 import { LOOPBACK, OWN_ADDRESS, type RunRequest } from "../setup/run-request.ts";
 import { FAILING_MS_MAX } from "../setup/socket-unit.ts";
 import type { SystemdPort } from "./held-port.ts";

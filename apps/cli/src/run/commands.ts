@@ -1,6 +1,6 @@
 import { isIP } from "node:net";
 import { PROCESS_SETTINGS, PROCESS_TYPE, PROCESS_TYPE_RULE, RELEASE_SETTINGS } from "@dister/deploy/browser";
-import { LIMITS, SERVICE_NAME } from "@dister/types";
+import { LIMITS, SERVICE_NAME } from "@dister/types/internal";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { readService } from "../deploy/service-argument.ts";
 import { addSettings } from "../deploy/setting-options.ts";

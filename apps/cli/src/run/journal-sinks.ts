@@ -4,7 +4,7 @@
 import { connect } from "node:net";
 import { RELEASE_VARIABLE } from "@dister/model";
 import { type LauncherOptions, type LineSink, lossySink, type Proposal } from "@dister/supervisor";
-import { isJournalStream } from "@dister/types/system";
+import { isJournalStream } from "@dister/types/internal/system";
 import type { Io } from "../terminal/io.ts";
 
 const SOCKET = "/run/systemd/journal/stdout";

@@ -20,8 +20,8 @@ import { durationText, RUN_VARIABLE, type RunInstance, releasePart, serviceOfPro
 import { keyFolders, openVariables } from "@dister/secrets";
 import { type Launcher, type LauncherOptions, lossySink, SystemLauncher } from "@dister/supervisor";
 import { codeOfSignal, StartError } from "@dister/supervisor/processes";
-import { DisterError } from "@dister/types";
-import { keepHeapSmall, shrinkHeap, systemClock, systemRng } from "@dister/types/system";
+import { DisterError } from "@dister/types/internal";
+import { keepHeapSmall, shrinkHeap, systemClock, systemRng } from "@dister/types/internal/system";
 import { stateFolder } from "../files/state-folder.ts";
 import { DAY_MS } from "../session/arguments.ts";
 import { type Connection, inheritedVariables } from "../session/connection.ts";

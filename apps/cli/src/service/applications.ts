@@ -9,7 +9,7 @@ import {
   readApplication,
 } from "@dister/deploy/browser";
 import { processOfService } from "@dister/model";
-import { isDisterError } from "@dister/types";
+import { isDisterError } from "@dister/types/internal";
 
 /** Reads one application, and the metadata that says whether a leader has confirmed that data lately. */
 export async function readLocally(

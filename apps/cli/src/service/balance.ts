@@ -1,6 +1,6 @@
 import type { BalanceOptions, Client } from "@dister/client";
 import { toApi } from "@dister/client";
-import { type BalanceCandidate, writtenAddress } from "@dister/types";
+import { type BalanceCandidate, writtenAddress } from "@dister/types/internal";
 import { InvalidArgumentError } from "commander";
 import { withMetadata } from "../session/with-metadata.ts";
 import { EXIT } from "../terminal/exit-code.ts";

@@ -1,6 +1,6 @@
 import type { Client, InstanceChecks, ServiceChecks } from "@dister/client";
 import { toApi } from "@dister/client";
-import type { NodeId } from "@dister/types";
+import type { NodeId } from "@dister/types/internal";
 import { withMetadata } from "../session/with-metadata.ts";
 import type { Reply } from "../terminal/output.ts";
 import type { Column } from "../terminal/table.ts";

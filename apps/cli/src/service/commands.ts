@@ -9,7 +9,7 @@ import {
   splitMeta,
   splitTags,
   writtenAddress,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { listFollowers } from "../kv/followers.ts";
 import {

@@ -1,7 +1,7 @@
 import type { Client, Instance, InstanceChecks, Service } from "@dister/client";
 import { toApi } from "@dister/client";
 import { addressKey } from "@dister/model";
-import { instanceAddress, isInUse, writtenAddress } from "@dister/types";
+import { instanceAddress, isInUse, writtenAddress } from "@dister/types/internal";
 import type { Reply } from "../terminal/output.ts";
 import type { Column } from "../terminal/table.ts";
 import { tableReply } from "../terminal/table-reply.ts";

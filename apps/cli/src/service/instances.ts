@@ -1,8 +1,8 @@
 import type { Client, ModeResult, WriteOptions } from "@dister/client";
 import type { RunningInstance } from "@dister/deploy/browser";
 import { formatDuration, serviceOfProcess } from "@dister/model";
-import type { InstanceMode } from "@dister/types";
-import { writtenAddress } from "@dister/types";
+import type { InstanceMode } from "@dister/types/internal";
+import { writtenAddress } from "@dister/types/internal";
 import { EXIT } from "../terminal/exit-code.ts";
 import { done, type Reply, removed } from "../terminal/output.ts";
 import { printable } from "../terminal/table.ts";

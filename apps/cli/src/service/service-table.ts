@@ -1,5 +1,5 @@
 import type { Client, Service } from "@dister/client";
-import type { InstanceState } from "@dister/types";
+import type { InstanceState } from "@dister/types/internal";
 import { withMetadata } from "../session/with-metadata.ts";
 import type { Reply } from "../terminal/output.ts";
 import type { Column } from "../terminal/table.ts";

@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import type { Client, Service, ServiceDefinition, WriteOptions } from "@dister/client";
 import { toApi } from "@dister/client";
-import { DisterError } from "@dister/types";
+import { DisterError } from "@dister/types/internal";
 import { assertNoRepeatedKey } from "../kv/value.ts";
 import { type WithMetadata, withMetadata } from "../session/with-metadata.ts";
 import { EXIT } from "../terminal/exit-code.ts";

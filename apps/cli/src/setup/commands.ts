@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import { DEFAULT_PORTS, LIMITS, NODE_NAME, ROLE, type RoleName } from "@dister/types";
+import { DEFAULT_PORTS, LIMITS, NODE_NAME, ROLE, type RoleName } from "@dister/types/internal";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { type WaitFlags, withWait } from "../service/commands.ts";
 import { durationOption, readInteger, readPath } from "../session/arguments.ts";

@@ -12,8 +12,8 @@ import {
 } from "@dister/certificates";
 import { firstAuthority } from "@dister/certificates/signing";
 import type { Client } from "@dister/client";
-import { isDisterError, NODE_ROLE, newTokenSecret, nodeTokenName, tokenIdOf } from "@dister/types";
-import { systemRng } from "@dister/types/system";
+import { isDisterError, NODE_ROLE, newTokenSecret, nodeTokenName, tokenIdOf } from "@dister/types/internal";
+import { systemRng } from "@dister/types/internal/system";
 import { exists, readText } from "../files/files.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Reply } from "../terminal/output.ts";

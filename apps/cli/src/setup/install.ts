@@ -13,7 +13,7 @@ import {
 } from "@dister/deploy";
 import { commandLine, durationText, isLoopback, serviceOfProcess } from "@dister/model";
 import { keyFiles, SYSTEM_KEY_FOLDER } from "@dister/secrets";
-import { isDisterError } from "@dister/types";
+import { isDisterError } from "@dister/types/internal";
 import { ownKeys, readKeyLine } from "../secrets/key-line.ts";
 import { clientName, type GlobalOptions } from "../session/connection.ts";
 import type { Io } from "../terminal/io.ts";

@@ -2,7 +2,7 @@
 
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { onDisk } from "@dister/types/system";
+import { onDisk } from "@dister/types/internal/system";
 import { exists, readText } from "../files/files.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError, refused } from "../terminal/failure.ts";

@@ -9,7 +9,7 @@ import {
   saveCredentials,
   useInvitation,
 } from "@dister/certificates";
-import { DisterError, isDisterError, ROLE, type RoleName, tokenIdOf } from "@dister/types";
+import { DisterError, isDisterError, ROLE, type RoleName, tokenIdOf } from "@dister/types/internal";
 import { TWO_SERVERS } from "../cluster/cluster.ts";
 import { exists, readText } from "../files/files.ts";
 import type { Io } from "../terminal/io.ts";

@@ -5,7 +5,7 @@ import type { Client } from "@dister/client";
 import { publishedKeys, readApplication } from "@dister/deploy";
 import { parseSealed, publicKeyKey } from "@dister/model";
 import { createPrivateKey, keyFiles, keyFolders, keyIdOf, publicKeyOf, SYSTEM_KEY_FOLDER } from "@dister/secrets";
-import { onDisk } from "@dister/types/system";
+import { onDisk } from "@dister/types/internal/system";
 import type { Command } from "commander";
 import { keyLine, readKeyLine, storeKey } from "../secrets/key-line.ts";
 import { filled } from "../session/arguments.ts";

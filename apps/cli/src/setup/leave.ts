@@ -2,8 +2,8 @@
 
 import { renameSync } from "node:fs";
 import type { Client } from "@dister/client";
-import { DEFAULT_PORTS, isDisterError, nodeTokenName, REMOVED_REASON } from "@dister/types";
-import { onDisk } from "@dister/types/system";
+import { DEFAULT_PORTS, isDisterError, nodeTokenName, REMOVED_REASON } from "@dister/types/internal";
+import { onDisk } from "@dister/types/internal/system";
 import { confirmDrain, type DrainRequest, drainMachine } from "../cluster/machines.ts";
 import { exists, readText } from "../files/files.ts";
 import { confirm } from "../terminal/confirm.ts";

@@ -15,8 +15,8 @@ import {
   type Ports,
   type RoleName,
   writtenAddress,
-} from "@dister/types";
-import { assertPrivatePath, onDisk } from "@dister/types/system";
+} from "@dister/types/internal";
+import { assertPrivatePath, onDisk } from "@dister/types/internal/system";
 import { applyEdits, modify, parse } from "jsonc-parser";
 import { exists, readText } from "../files/files.ts";
 import type { Io } from "../terminal/io.ts";

@@ -2,7 +2,7 @@
 
 import type { Client } from "@dister/client";
 import { deployKeys, grantedPrefixes } from "@dister/model";
-import { isDisterError, LIMITS, type Right, type Rule } from "@dister/types";
+import { isDisterError, LIMITS, type Right, type Rule } from "@dister/types/internal";
 import { runRule } from "../access/run-rules.ts";
 import { EXIT } from "../terminal/exit-code.ts";
 import { CommandError } from "../terminal/failure.ts";

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { hasProc } from "@dister/testing/system";
+import { hasProc } from "@dister/testing/internal";
 import { expect, onTestFinished, test } from "vitest";
 import { DRAIN_UNIT, DRAIN_UNIT_TEXT, readInstallation, runUnitText, unitName, unitPaths } from "./run-unit.ts";
 import { PORT_UNIT, PORT_UNIT_TEXT, socketUnitText } from "./socket-unit.ts";

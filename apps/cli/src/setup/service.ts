@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { closeSync, openSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Client, connect } from "@dister/client";
-import { onDisk } from "@dister/types/system";
+import { onDisk } from "@dister/types/internal/system";
 import { exists } from "../files/files.ts";
 import type { Io } from "../terminal/io.ts";
 import type { Account } from "./as-user.ts";

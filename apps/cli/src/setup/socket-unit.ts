@@ -1,6 +1,6 @@
 // The systemd units that hold the port of `--listen` while `dister run` restarts. See docs/internals/systemd.md.
 
-import { writtenAddress } from "@dister/types";
+import { writtenAddress } from "@dister/types/internal";
 import { shellLine } from "./unit.ts";
 
 /** The time for which connections wait for a `dister run` that does not get started. Then the port refuses them. */

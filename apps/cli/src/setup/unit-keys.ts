@@ -5,7 +5,7 @@ import { chmodSync, chownSync, readdirSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { parseSealed, type Variables } from "@dister/model";
 import { keyFileName, SYSTEM_KEY_FOLDER } from "@dister/secrets";
-import { onDisk } from "@dister/types/system";
+import { onDisk } from "@dister/types/internal/system";
 import { exists, readText } from "../files/files.ts";
 import { ownKeys, type PrivateKey, storeKey } from "../secrets/key-line.ts";
 import type { Io } from "../terminal/io.ts";

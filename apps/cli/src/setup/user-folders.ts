@@ -3,7 +3,7 @@
 
 import { chmodSync, lchownSync, lstatSync, mkdirSync, rmdirSync, type Stats } from "node:fs";
 import { dirname } from "node:path";
-import { onDisk, pathProblem } from "@dister/types/system";
+import { onDisk, pathProblem } from "@dister/types/internal/system";
 import type { Account } from "./as-user.ts";
 import type { System } from "./system.ts";
 

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { ReplyError } from "@dister/client";
 import { isEnvironment, isLoopback, localNodeKeyPath } from "@dister/model";
 import { StartError } from "@dister/supervisor/processes";
-import { DEFAULT_PORTS, DisterError, type ErrorCode, isDisterError } from "@dister/types";
+import { DEFAULT_PORTS, DisterError, type ErrorCode, isDisterError } from "@dister/types/internal";
 import { CommanderError } from "commander";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { printable } from "./table.ts";

@@ -1,5 +1,5 @@
 import { fileURLToPath } from "node:url";
-import { assertNodeVersion } from "@dister/types/system";
+import { assertNodeVersion } from "@dister/types/internal/system";
 import { PACKAGE_FOLDER } from "../version.ts";
 
 /**

@@ -1,5 +1,5 @@
 import type { LockView, WatchEvent } from "@dister/client";
-import { type Member, ROLE, roleName } from "@dister/types";
+import { type Member, ROLE, roleName } from "@dister/types/internal";
 import type { ShowFlag } from "../kv/hidden.ts";
 import { pairText } from "../kv/kv.ts";
 import { stateText } from "../service/instance-table.ts";

@@ -1,6 +1,6 @@
 import type { Instance, Service } from "@dister/client";
 import { commandLine, countText, shellQuoted } from "@dister/model";
-import { isInUse } from "@dister/types";
+import { isInUse } from "@dister/types/internal";
 import { client, denied, prefixes } from "../live/session.ts";
 import type { Action } from "./action.ts";
 

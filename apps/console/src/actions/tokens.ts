@@ -1,5 +1,5 @@
 import { commandLine, shellQuoted } from "@dister/model";
-import type { Rule, TokenView } from "@dister/types";
+import type { Rule, TokenView } from "@dister/types/internal";
 import { caller, client, denied } from "../live/session.ts";
 import type { Action } from "./action.ts";
 

@@ -1,6 +1,6 @@
 import { connect, type HealthReport } from "@dister/client";
 import { grantedNames, grantedPrefixes } from "@dister/model";
-import { ANONYMOUS, isDisterError, RIGHTS, type Right, type Rule } from "@dister/types";
+import { ANONYMOUS, isDisterError, RIGHTS, type Right, type Rule } from "@dister/types/internal";
 import { signal } from "@preact/signals";
 import { missingRight } from "../model/rights.ts";
 

@@ -1,7 +1,7 @@
 import type { HealthReport, NodeView, Service } from "@dister/client";
 import { type Application, problemsOf } from "@dister/deploy/browser";
 import { bytesText, countText, durationText, numberText } from "@dister/model";
-import { fullness, isInUse, type OwnerUsage } from "@dister/types";
+import { fullness, isInUse, type OwnerUsage } from "@dister/types/internal";
 import { hrefOf } from "./address.ts";
 import { isDown, isProtected, stateCounts } from "./services.ts";
 import type { Status } from "./status.ts";

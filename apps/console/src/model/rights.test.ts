@@ -1,4 +1,4 @@
-import type { Rule } from "@dister/types";
+import type { Rule } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import { missingRight } from "./rights.ts";
 

@@ -1,5 +1,5 @@
 import { grantedNames, grantedPrefixes } from "@dister/model";
-import type { Right, Rule } from "@dister/types";
+import type { Right, Rule } from "@dister/types/internal";
 
 /**
  * Returns a message if the rules do not grant a right for `name`, and otherwise undefined. Without `name`, a right for any name

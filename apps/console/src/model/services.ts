@@ -1,5 +1,5 @@
 import type { Instance, Service } from "@dister/client";
-import { instanceAddress, isInUse, writtenAddress } from "@dister/types";
+import { instanceAddress, isInUse, writtenAddress } from "@dister/types/internal";
 
 /** The states of instances, most urgent first. */
 export const STATES = [

@@ -1,5 +1,5 @@
 import type { NodeStatus, NodeView } from "@dister/client";
-import { type MemberStatus, ROLE } from "@dister/types";
+import { type MemberStatus, ROLE } from "@dister/types/internal";
 
 export type Leadership = MemberStatus["leaders"][number];
 

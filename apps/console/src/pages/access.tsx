@@ -1,4 +1,4 @@
-import type { AuditView, TokenView } from "@dister/types";
+import type { AuditView, TokenView } from "@dister/types/internal";
 import { createToken, revokeToken } from "../actions/tokens.ts";
 import { route } from "../live/route.ts";
 import { caller, client, denied } from "../live/session.ts";

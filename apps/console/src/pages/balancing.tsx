@@ -1,6 +1,6 @@
 import { BALANCE_POLICIES, type BalancePolicy, type Service } from "@dister/client";
 import { numberText } from "@dister/model";
-import { isInUse } from "@dister/types";
+import { isInUse } from "@dister/types/internal";
 import { useEffect } from "preact/hooks";
 import { route } from "../live/route.ts";
 import { client } from "../live/session.ts";

@@ -1,6 +1,6 @@
 import type { Instance, InstanceChecks, Service } from "@dister/client";
 import { countText, numberText } from "@dister/model";
-import { isInUse } from "@dister/types";
+import { isInUse } from "@dister/types/internal";
 import { removeInstance, toggleDrain } from "../actions/services.ts";
 import type { InstanceEvent } from "../model/events.ts";
 import { visible } from "../model/format.ts";

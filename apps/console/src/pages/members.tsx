@@ -1,6 +1,6 @@
 import type { MachineView, NodeView } from "@dister/client";
 import { countText, durationText, machineServices, numberText } from "@dister/model";
-import { writtenAddress } from "@dister/types";
+import { writtenAddress } from "@dister/types/internal";
 import { removeMember, saveBackup, toggleMachine, transferLeadership } from "../actions/members.ts";
 import { client, denied, health } from "../live/session.ts";
 import type { Cluster } from "../live/use-cluster.ts";

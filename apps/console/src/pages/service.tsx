@@ -1,6 +1,6 @@
 import type { Instance, InstanceChecks, Service } from "@dister/client";
 import { countText, durationText, numberText, processOfService } from "@dister/model";
-import { isInUse } from "@dister/types";
+import { isInUse } from "@dister/types/internal";
 import { useEffect, useRef } from "preact/hooks";
 import { register, removeService } from "../actions/services.ts";
 import { hrefWith, route } from "../live/route.ts";

@@ -1,5 +1,11 @@
 import { bytesText, numberText } from "@dister/model";
-import { type AccountUse, type NodeResource, type OwnerUsage, RESOURCE_NAMES, type Resource } from "@dister/types";
+import {
+  type AccountUse,
+  type NodeResource,
+  type OwnerUsage,
+  RESOURCE_NAMES,
+  type Resource,
+} from "@dister/types/internal";
 import { client, denied } from "../live/session.ts";
 import type { Cluster } from "../live/use-cluster.ts";
 import { REFRESH_MS, useRead } from "../live/use-read.ts";

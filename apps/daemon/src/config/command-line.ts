@@ -1,4 +1,4 @@
-import { DisterError } from "@dister/types";
+import { DisterError } from "@dister/types/internal";
 import { CONFIG_FLAGS, isBooleanFlag, nestedFlagAdvice } from "./config.ts";
 import { nearest } from "./nearest.ts";
 

@@ -1,8 +1,8 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { isDisterError } from "@dister/types";
-import { CONFIG_DEFAULTS, ConfigSchema } from "@dister/types/schemas";
+import { isDisterError } from "@dister/types/internal";
+import { CONFIG_DEFAULTS, ConfigSchema } from "@dister/types/internal/schemas";
 import { afterAll, describe, expect, it } from "vitest";
 import { parseCommandLine } from "./command-line.ts";
 import { loadConfig, unknownVariables } from "./config.ts";

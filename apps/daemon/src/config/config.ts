@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { resolve, sep } from "node:path";
 import { parseDuration, repeatedKey, repeatedKeyText } from "@dister/model";
-import { DisterError, ROLE } from "@dister/types";
-import { CONFIG_DEFAULTS, type Config, ConfigSchema, firstProblem } from "@dister/types/schemas";
-import { assertPrivatePath } from "@dister/types/system";
+import { DisterError, ROLE } from "@dister/types/internal";
+import { CONFIG_DEFAULTS, type Config, ConfigSchema, firstProblem } from "@dister/types/internal/schemas";
+import { assertPrivatePath } from "@dister/types/internal/system";
 import { type ParseError, parse, printParseErrorCode } from "jsonc-parser";
 import { assertApiSecured, assertReachable, assertSecured } from "./listen-rules.ts";
 import { nearest } from "./nearest.ts";

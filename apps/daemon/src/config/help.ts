@@ -1,4 +1,4 @@
-import { CONFIG_DEFAULTS, ConfigSchema } from "@dister/types/schemas";
+import { CONFIG_DEFAULTS, ConfigSchema } from "@dister/types/internal/schemas";
 
 /** The output of `disterd --help`, with all keys of the configuration schema. */
 export function helpText(): string {

@@ -1,5 +1,5 @@
-import { type LogFields, type Logger, NO_LOGGER } from "@dister/types";
-import { CONFIG_DEFAULTS, ConfigSchema } from "@dister/types/schemas";
+import { type LogFields, type Logger, NO_LOGGER } from "@dister/types/internal";
+import { CONFIG_DEFAULTS, ConfigSchema } from "@dister/types/internal/schemas";
 import { expect, it } from "vitest";
 import { advertisedIp, assertApiSecured, assertReachable, dialsUnencrypted, warnIfNoIpv4 } from "./listen-rules.ts";
 

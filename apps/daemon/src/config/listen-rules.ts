@@ -1,9 +1,9 @@
 import { isIP, isIPv4, isIPv6 } from "node:net";
 import { isLoopback } from "@dister/model";
 import type { HostNetwork } from "@dister/server";
-import { parsePeerAddress } from "@dister/server/any-role";
-import { DisterError, type Logger, ROLE } from "@dister/types";
-import { CONFIG_DEFAULTS, type Config } from "@dister/types/schemas";
+import { parsePeerAddress } from "@dister/server/internal/any-role";
+import { DisterError, type Logger, ROLE } from "@dister/types/internal";
+import { CONFIG_DEFAULTS, type Config } from "@dister/types/internal/schemas";
 import { requiresCredentials } from "./secrets.ts";
 
 /**

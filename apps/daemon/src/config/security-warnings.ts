@@ -1,7 +1,7 @@
 import { isLoopback } from "@dister/model";
-import type { Logger } from "@dister/types";
-import type { Config } from "@dister/types/schemas";
-import { pathProblem } from "@dister/types/system";
+import type { Logger } from "@dister/types/internal";
+import type { Config } from "@dister/types/internal/schemas";
+import { pathProblem } from "@dister/types/internal/system";
 import { exposedApis } from "./listen-rules.ts";
 import { requiresCredentials, SECRET_KEYS, secretList } from "./secrets.ts";
 

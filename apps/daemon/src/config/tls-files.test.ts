@@ -2,8 +2,8 @@ import { mkdtempSync, readFileSync, renameSync, rmSync, statSync, utimesSync, wr
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ManualClock } from "@dister/testing";
-import type { LogFields, Logger } from "@dister/types";
-import { CONFIG_DEFAULTS } from "@dister/types/schemas";
+import type { LogFields, Logger } from "@dister/types/internal";
+import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { writeCertificate } from "../../test/certificates.ts";
 import { TlsFiles } from "./tls-files.ts";
@@ -30,9 +30,6 @@ class Lines implements Logger {
   }
   error(message: string): void {
     this.lines.push(`error ${message}`);
-  }
-  child(): Logger {
-    return this;
   }
 }
 

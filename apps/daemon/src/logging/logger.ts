@@ -2,8 +2,8 @@ import { write, writeSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import { promisify } from "node:util";
 import type { AuditRecord } from "@dister/server";
-import { DisterError, LIMITS, type LogFields, type Logger } from "@dister/types";
-import { isJournalStream } from "@dister/types/system";
+import { DisterError, LIMITS, type LogFields, type Logger } from "@dister/types/internal";
+import { isJournalStream } from "@dister/types/internal/system";
 import { type Logger as Pino, pino, stdSerializers, stdTimeFunctions } from "pino";
 import { LogQueue, type Output } from "./log-queue.ts";
 import { LineLimiter } from "./rate-limited-logger.ts";
@@ -132,6 +132,5 @@ function adapt(log: Pino): Logger {
     info: (message, fields) => log.info(fields ?? {}, message),
     warn: (message, fields) => log.warn(fields ?? {}, message),
     error: (message, fields) => log.error(fields ?? {}, message),
-    child: (fields) => adapt(log.child(fields)),
   };
 }

@@ -1,6 +1,7 @@
 import { ManualClock } from "@dister/testing";
-import type { LogFields, Logger } from "@dister/types";
+import type { LogFields, Logger } from "@dister/types/internal";
 import { beforeEach, expect, it } from "vitest";
+import { partLogger } from "./part-logger.ts";
 import { rateLimitedLogger } from "./rate-limited-logger.ts";
 
 let clock: ManualClock;
@@ -11,7 +12,7 @@ beforeEach(() => {
   clock = new ManualClock();
   lines = [];
   const line = (message: string, fields?: LogFields): void => void lines.push([message, fields]);
-  const sink: Logger = { debug: line, info: line, warn: line, error: line, child: () => sink };
+  const sink: Logger = { debug: line, info: line, warn: line, error: line };
   logger = rateLimitedLogger(sink, clock);
 });
 
@@ -33,8 +34,8 @@ it("more than 20 equal messages in ten seconds are suppressed and counted", () =
 });
 
 it("the limit applies per message, across all child loggers", () => {
-  const a = logger.child({ part: "a" });
-  const b = logger.child({ part: "b" });
+  const a = partLogger(logger, "a");
+  const b = partLogger(logger, "b");
   for (let i = 0; i < 15; i++) {
     a.info("one");
     b.info("one");

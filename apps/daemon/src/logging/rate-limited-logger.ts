@@ -1,4 +1,4 @@
-import type { Clock, LogFields, Logger } from "@dister/types";
+import type { Clock, LogFields, Logger } from "@dister/types/internal";
 
 /** Maximum number of lines per message within {@link WINDOW_MS}. */
 const LINES_MAX = 20;
@@ -15,10 +15,7 @@ interface Window {
  * has the number of suppressed lines. Debug lines are not limited.
  */
 export function rateLimitedLogger(logger: Logger, clock: Pick<Clock, "nowMs">): Logger {
-  return bounded(logger, clock, new LineLimiter(LINES_MAX));
-}
-
-function bounded(logger: Logger, clock: Pick<Clock, "nowMs">, limiter: LineLimiter): Logger {
+  const limiter = new LineLimiter(LINES_MAX);
   const at =
     (level: "info" | "warn" | "error") =>
     (message: string, fields?: LogFields): void => {
@@ -31,7 +28,6 @@ function bounded(logger: Logger, clock: Pick<Clock, "nowMs">, limiter: LineLimit
     info: at("info"),
     warn: at("warn"),
     error: at("error"),
-    child: (fields) => bounded(logger.child(fields), clock, limiter),
   };
 }
 

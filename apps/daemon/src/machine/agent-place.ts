@@ -1,6 +1,6 @@
 import { statSync } from "node:fs";
-import type { AgentPlace } from "@dister/types";
-import { bootId } from "@dister/types/system";
+import type { AgentPlace } from "@dister/types/internal";
+import { bootId } from "@dister/types/internal/system";
 
 /** Identifies a data folder and the running system, so that the cluster can tell a restart of an agent from a copy of its folder. */
 export function agentPlace(folder: string): AgentPlace {

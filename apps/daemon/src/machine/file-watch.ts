@@ -1,5 +1,5 @@
 import { stat } from "node:fs/promises";
-import { type Clock, DisterError, type Timer, untilTick } from "@dister/types";
+import { type Clock, DisterError, type Timer, untilTick } from "@dister/types/internal";
 
 /** Interval between checks, in milliseconds. */
 const CHECK_MS = 1_000;

@@ -6,7 +6,7 @@ import type { Daemon } from "@dister/consul";
 import type { DnsBackend } from "@dister/dns";
 import { retry } from "@dister/model";
 import type { ApiOptions, ClientNode, MemberNode } from "@dister/server";
-import { AdapterServer } from "@dister/server/any-role";
+import { AdapterServer } from "@dister/server/internal/any-role";
 import {
   type Clock,
   DisterError,
@@ -15,8 +15,8 @@ import {
   type Rng,
   type Scheduler,
   writtenAddress,
-} from "@dister/types";
-import type { Config } from "@dister/types/schemas";
+} from "@dister/types/internal";
+import type { Config } from "@dister/types/internal/schemas";
 import { dataFolders } from "../offline/data-folders.ts";
 
 interface AdapterParts {

@@ -3,10 +3,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { NodeFileSystem } from "@dister/log";
-import { backupStream, encodeCommand, openStore, STATE_VERSION, takeFileLock } from "@dister/store";
+import { encodeCommand, openStore, takeFileLock } from "@dister/store";
+import { backupStream, STATE_VERSION } from "@dister/store/internal";
 import { ManualClock } from "@dister/testing";
-import { until } from "@dister/testing/system";
-import { ENTRY_KIND, encodeMembership, membershipOf, NO_LOGGER } from "@dister/types";
+import { until } from "@dister/testing/internal";
+import { ENTRY_KIND, encodeMembership, membershipOf, NO_LOGGER } from "@dister/types/internal";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { BackupSchedule } from "./backup-schedule.ts";
 

@@ -1,10 +1,10 @@
 import { createReadStream } from "node:fs";
 import { mkdir, readdir, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { sleep } from "@dister/model";
-import { inspectBackup } from "@dister/store";
-import type { Clock, FileSystem, Logger } from "@dister/types";
-import type { Config } from "@dister/types/schemas";
+import { inspectBackup } from "@dister/store/internal";
+import type { Clock, FileSystem, Logger } from "@dister/types/internal";
+import { sleep } from "@dister/types/internal";
+import type { Config } from "@dister/types/internal/schemas";
 
 /** Longest time between two checks of the folder, in milliseconds. A failed backup is also repeated after this time. */
 const LOOK_MS = 60_000;

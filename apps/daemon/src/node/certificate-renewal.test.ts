@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { authorityPath, createKey, withFirstSecret } from "@dister/certificates";
 import { firstAuthority, nextAuthority } from "@dister/certificates/signing";
-import { until } from "@dister/testing/system";
-import { type Authority, type Clock, NO_LOGGER } from "@dister/types";
-import { ConfigSchema } from "@dister/types/schemas";
+import { until } from "@dister/testing/internal";
+import { type Authority, type Clock, NO_LOGGER } from "@dister/types/internal";
+import { ConfigSchema } from "@dister/types/internal/schemas";
 import { expect, onTestFinished, test } from "vitest";
 import { CertificateRenewal } from "./certificate-renewal.ts";
 

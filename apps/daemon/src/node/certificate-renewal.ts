@@ -13,10 +13,19 @@ import {
   saveCredentials,
   withFirstSecret,
 } from "@dister/certificates";
-import { type Backoff, backoffMs, sleep } from "@dister/model";
+import { type Backoff, backoffMs } from "@dister/model";
 import type { HostNetwork } from "@dister/server";
-import { type Authority, type Clock, DisterError, type Logger, type Rng, ROLE, untilTick } from "@dister/types";
-import type { Config } from "@dister/types/schemas";
+import {
+  type Authority,
+  type Clock,
+  DisterError,
+  type Logger,
+  type Rng,
+  ROLE,
+  sleep,
+  untilTick,
+} from "@dister/types/internal";
+import type { Config } from "@dister/types/internal/schemas";
 import { TlsCredentials } from "@dister/wire";
 import { secretList } from "../config/secrets.ts";
 import { FallbackFile } from "./fallback-file.ts";

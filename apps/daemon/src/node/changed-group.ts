@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { IdentityFile } from "@dister/server/any-role";
-import type { FileSystem } from "@dister/types";
+import { IdentityFile } from "@dister/server/internal/any-role";
+import type { FileSystem } from "@dister/types/internal";
 
 /**
  * Moves the data folder of a node that has never belonged to a cluster to the configured group, so that an operator can correct

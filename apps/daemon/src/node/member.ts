@@ -3,9 +3,11 @@
 import { join } from "node:path";
 import { openLog } from "@dister/log";
 import { MemberNode, type NodeComponents, type NodeOptions } from "@dister/server";
-import { moveDatabaseAside, openStore, type Store } from "@dister/store";
-import { DisterError, type FileSystem, isDisterError } from "@dister/types";
-import { systemClock as clock, systemRng as rng } from "@dister/types/system";
+import { openStore, type Store } from "@dister/store";
+import { moveDatabaseAside } from "@dister/store/internal";
+import { type DisterError, type FileSystem, isDisterError } from "@dister/types/internal";
+import { systemClock as clock, systemRng as rng } from "@dister/types/internal/system";
+import { partLogger } from "../logging/part-logger.ts";
 import { FileWatch } from "../machine/file-watch.ts";
 import { type DamagedStart, isDamage } from "../offline/damaged-start.ts";
 import { LOCK_NAME } from "../offline/data-folders.ts";
@@ -90,22 +92,13 @@ export function moveDataAside(savePath: string): ReturnType<typeof reset> {
 /** Opens the log and the database of a member. */
 async function openData(parts: Parts & Pick<Start, "fileSystem" | "folder">, closers: (() => unknown)[]) {
   const { fileSystem, folder, identity, logger } = parts;
-  const { nodeId, clusterId, group } = identity.current;
-  const logFolder = join(folder, "log");
-  if (identity.current.logMade && !fileSystem.exists(logFolder)) {
-    const reason = `${logFolder} is missing, including the votes of this node`;
-    throw new DisterError("DISTER_ERR_DAMAGED", { path: folder, reason });
-  }
-  const log = await openLog({
-    components: { fileSystem, logger: logger.child({ part: "log" }) },
-    options: { directory: logFolder, identity: { group, nodeId, clusterId } },
-  });
+  const components = { fileSystem, logger: partLogger(logger, "log") };
+  const log = await identity.openLog((options) => openLog({ components, options }));
   closers.push(() => log.close());
-  identity.setLogMade();
   const path = join(folder, "state.db");
   const open = (): Promise<Store> =>
     openStore({
-      components: { scheduler: parts.scheduler, logger: logger.child({ part: "store" }) },
+      components: { scheduler: parts.scheduler, logger: partLogger(logger, "store") },
       options: { path },
     });
   const store = await open().catch(async (error: unknown) => {

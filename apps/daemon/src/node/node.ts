@@ -1,14 +1,19 @@
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { consoleFolder } from "@dister/console";
-import { NodeFileSystem } from "@dister/log/file-system";
-import { sleep, TurnScheduler } from "@dister/model";
+import { NodeFileSystem } from "@dister/log/internal/file-system";
+import { TurnScheduler } from "@dister/model";
 import type { AgentOptions, ApiOptions, ClientComponents, HelloAddress, MemberNode, NodeOptions } from "@dister/server";
-import { ClientNode, IdentityFile, machineNetwork, parsePeerAddress, Self } from "@dister/server/any-role";
-import { STATE_VERSION, takeFileLock } from "@dister/store/any-role";
-import { DisterError, type FileSystem, type Logger, NO_LOGGER, type Ports, ROLE } from "@dister/types";
-import { type Config, type ConfigInput, ConfigSchema, parseOrThrow } from "@dister/types/schemas";
-import { assertNodeVersion, systemClock as clock, systemRng as rng } from "@dister/types/system";
+import { ClientNode, IdentityFile, machineNetwork, parsePeerAddress, Self } from "@dister/server/internal/any-role";
+import { STATE_VERSION, takeFileLock } from "@dister/store/internal/any-role";
+import { DisterError, type FileSystem, type Logger, NO_LOGGER, type Ports, ROLE, sleep } from "@dister/types/internal";
+import { type Config, type ConfigInput, ConfigSchema, parseOrThrow } from "@dister/types/internal/schemas";
+import {
+  assertNodeVersion,
+  systemClock as clock,
+  guardedLogger,
+  systemRng as rng,
+} from "@dister/types/internal/system";
 import { TcpPeers } from "@dister/wire";
 import { checkOptions } from "../config/check-options.ts";
 import { assertPossible } from "../config/config.ts";
@@ -17,6 +22,7 @@ import { peerCredentials, secretList, withSecretFiles } from "../config/secrets.
 import { warnInsecureConfig, warnOpenPaths } from "../config/security-warnings.ts";
 import { readServiceFiles } from "../config/service-files.ts";
 import { TlsFiles } from "../config/tls-files.ts";
+import { partLogger } from "../logging/part-logger.ts";
 import { rateLimitedLogger } from "../logging/rate-limited-logger.ts";
 import { agentPlace } from "../machine/agent-place.ts";
 import { hostStats, openFilesMax } from "../machine/host-stats.ts";
@@ -86,7 +92,10 @@ export interface CreateNodeOptions extends ConfigInput {
 export async function createNode({ logger = NO_LOGGER, audit, ...keys }: CreateNodeOptions = {}): Promise<RunningNode> {
   const config = parseOrThrow(ConfigSchema, keys, "config");
   const isAlone = config.Role === ROLE.server && config.Peers.length === 0 && !config.Scan && (keys.MinNode ?? 1) === 1;
-  const running = await openNode(isAlone ? { ...config, MinNode: 1 } : config, { logger, audit });
+  const running = await openNode(isAlone ? { ...config, MinNode: 1 } : config, {
+    logger: guardedLogger(logger),
+    audit,
+  });
   const endMs = clock.nowMs() + FOUNDING_MS;
   while (isAlone && !(running.node instanceof ClientNode) && running.node.status === null && clock.nowMs() < endMs)
     await sleep(clock, 5);
@@ -145,7 +154,7 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
   const damagedStart = new DamagedStart(clusterId);
   const handshakes = new Handshakes(damagedStart);
   const peers = await TcpPeers.listen({
-    components: { clock, rng, logger: logger.child({ part: "peers" }) },
+    components: { clock, rng, logger: partLogger(logger, "peers") },
     options: {
       host: config.Listen,
       ports: config.Ports,
@@ -192,7 +201,7 @@ async function compose(config: Config, outputs: Outputs, closers: (() => unknown
 }
 
 async function openCertificates(config: Config, name: string, outputs: Outputs, closers: (() => unknown)[]) {
-  const parts = { name, logger: outputs.logger.child({ part: "tls" }) };
+  const parts = { name, logger: partLogger(outputs.logger, "tls") };
   const isRenewed = config.Tls.issuers.length > 0;
   const renewal = isRenewed
     ? new CertificateRenewal(config, { ...parts, network: machineNetwork, clock, rng })

@@ -1,5 +1,5 @@
 import { exportLine, isExported } from "@dister/model";
-import { restoreBackup } from "@dister/store";
+import { restoreBackup } from "@dister/store/internal";
 import type { OfflineParts } from "./offline-parts.ts";
 
 const PAGE_KEYS = 1_000;

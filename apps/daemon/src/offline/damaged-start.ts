@@ -1,4 +1,3 @@
-import { sleep } from "@dister/model";
 import {
   type Clock,
   DisterError,
@@ -6,8 +5,9 @@ import {
   type NodeInfo,
   type PeerRpc,
   RAFT_ROLE,
+  sleep,
   writtenAddress,
-} from "@dister/types";
+} from "@dister/types/internal";
 
 /**
  * How long to wait before looking for a leader, in milliseconds. Members dial a node at least once a second. Within a few more

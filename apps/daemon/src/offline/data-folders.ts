@@ -1,7 +1,7 @@
 import { rmdirSync } from "node:fs";
 import { join } from "node:path";
-import { DisterError, type FileSystem, isDisterError } from "@dister/types";
-import { onDisk } from "@dister/types/system";
+import { DisterError, type FileSystem, isDisterError } from "@dister/types/internal";
+import { onDisk } from "@dister/types/internal/system";
 import type { OfflineParts } from "./offline-parts.ts";
 
 /** The data folder of a node, and the temporary folders of offline commands next to it. */

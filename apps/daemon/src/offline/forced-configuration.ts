@@ -14,8 +14,8 @@ import {
   type Rng,
   ROLE,
   withMembers,
-} from "@dister/types";
-import type { Config } from "@dister/types/schemas";
+} from "@dister/types/internal";
+import type { Config } from "@dister/types/internal/schemas";
 import { advertisedIp } from "../config/listen-rules.ts";
 
 /** Entries that make a node the only member of a new cluster, without an election. */

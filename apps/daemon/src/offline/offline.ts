@@ -1,7 +1,7 @@
 import { pipeline } from "node:stream/promises";
-import { inspectBackup } from "@dister/store";
-import { DisterError, isDisterError, type LogId, NO_LOGGER } from "@dister/types";
-import type { Config } from "@dister/types/schemas";
+import { inspectBackup } from "@dister/store/internal";
+import { DisterError, isDisterError, type LogId, NO_LOGGER } from "@dister/types/internal";
+import type { Config } from "@dister/types/internal/schemas";
 import type { CommandLine, OfflineCommand } from "../config/command-line.ts";
 import { assertNoDash, loadConfig } from "../config/config.ts";
 import { withSecretFiles } from "../config/secrets.ts";

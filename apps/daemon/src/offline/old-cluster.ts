@@ -1,6 +1,6 @@
 import { hostname } from "node:os";
 import { type HelloAddress, parsePeerAddress } from "@dister/server";
-import { STATE_VERSION } from "@dister/store";
+import { STATE_VERSION } from "@dister/store/internal";
 import {
   DisterError,
   drawHexId,
@@ -11,9 +11,9 @@ import {
   ROLE,
   STATUS,
   writtenAddress,
-} from "@dister/types";
-import type { BackupHead, Config } from "@dister/types/schemas";
-import { systemClock as clock, systemRng as rng } from "@dister/types/system";
+} from "@dister/types/internal";
+import type { BackupHead, Config } from "@dister/types/internal/schemas";
+import { systemClock as clock, systemRng as rng } from "@dister/types/internal/system";
 import { TcpPeers } from "@dister/wire";
 import { peerCredentials } from "../config/secrets.ts";
 import { TlsFiles } from "../config/tls-files.ts";

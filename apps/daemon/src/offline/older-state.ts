@@ -1,5 +1,6 @@
-import { decodeEntry, olderStateError, type Store } from "@dister/store";
-import { LIMITS, type LogStore } from "@dister/types";
+import type { Store } from "@dister/store";
+import { decodeEntry, olderStateError } from "@dister/store/internal";
+import { LIMITS, type LogStore } from "@dister/types/internal";
 
 /**
  * Refuses a data folder whose state is older than this release supports. Call it before any entry is applied, because the rules

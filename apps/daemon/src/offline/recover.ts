@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import type { DiskLog } from "@dister/log";
 import { type Identity, IdentityFile } from "@dister/server";
-import { decodeEntry, startIndex } from "@dister/store";
+import { decodeEntry, startIndex } from "@dister/store/internal";
 import {
   DisterError,
   drawHexId,
@@ -14,8 +14,8 @@ import {
   logIdOf,
   type Membership,
   ROLE,
-} from "@dister/types";
-import type { Config } from "@dister/types/schemas";
+} from "@dister/types/internal";
+import type { Config } from "@dister/types/internal/schemas";
 import {
   allowMove,
   backupName,

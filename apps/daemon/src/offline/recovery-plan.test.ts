@@ -1,4 +1,4 @@
-import { type Member, membershipOf } from "@dister/types";
+import { type Member, membershipOf } from "@dister/types/internal";
 import { describe, expect, test } from "vitest";
 import { planRecovery, type RecoverableData, type RecoveryPlan } from "./recovery-plan.ts";
 

@@ -1,4 +1,11 @@
-import { type HardState, type LogPosition, type Member, type Membership, type NodeId, voterIds } from "@dister/types";
+import {
+  type HardState,
+  type LogPosition,
+  type Member,
+  type Membership,
+  type NodeId,
+  voterIds,
+} from "@dister/types/internal";
 
 /** The log, the state, and the identity of a stopped node. */
 export interface RecoverableData {

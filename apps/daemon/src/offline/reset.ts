@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { type Identity, IdentityFile } from "@dister/server";
-import { isDisterError } from "@dister/types";
+import { isDisterError } from "@dister/types/internal";
 import { allowMove, backupName, dataFolders, LOCK_NAME, moveFolder, unusable } from "./data-folders.ts";
 import type { OfflineParts } from "./offline-parts.ts";
 

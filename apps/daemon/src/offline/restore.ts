@@ -1,7 +1,8 @@
 import { dirname, join, resolve } from "node:path";
 import { IdentityFile } from "@dister/server";
-import { machineNetwork } from "@dister/server/any-role";
-import { encodeCommand, inspectBackup, restoreBackup, startIndex } from "@dister/store";
+import { machineNetwork } from "@dister/server/internal/any-role";
+import { encodeCommand } from "@dister/store";
+import { inspectBackup, restoreBackup, startIndex } from "@dister/store/internal";
 import {
   DisterError,
   drawHexId,
@@ -13,8 +14,8 @@ import {
   ROLE,
   type Service,
   type StatusChange,
-} from "@dister/types";
-import type { BackupHead, Config } from "@dister/types/schemas";
+} from "@dister/types/internal";
+import type { BackupHead, Config } from "@dister/types/internal/schemas";
 import { secretList } from "../config/secrets.ts";
 import { allowMove, dataFolders, hasData, moveFolder, prepareFolder, unusable } from "./data-folders.ts";
 import { forceConfiguration, onlyVoter } from "./forced-configuration.ts";

@@ -1,5 +1,5 @@
 import { createInterface } from "node:readline/promises";
-import { DisterError, type ErrorCode } from "@dister/types";
+import { DisterError, type ErrorCode } from "@dister/types/internal";
 
 /** Input and output of an offline command. */
 export interface Terminal {

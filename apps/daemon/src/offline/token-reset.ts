@@ -11,7 +11,7 @@ import {
   isDisterError,
   type Logger,
   type Rng,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { dataFolders, LOCK_NAME, unusable } from "./data-folders.ts";
 import type { OfflineParts } from "./offline-parts.ts";
 

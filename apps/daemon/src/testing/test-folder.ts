@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { mkdirSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Child } from "@dister/testing/system";
+import { Child } from "@dister/testing/internal";
 
 /** The bundle of `disterd` lies in `dist`. This module runs either from there or from its source file. */
 const DISTERD = import.meta.filename.endsWith(".ts")

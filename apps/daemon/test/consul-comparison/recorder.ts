@@ -1,7 +1,7 @@
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { connect } from "node:net";
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 import packet, { type Answer, type RecordType, type StringAnswer } from "dns-packet";
 
 /** A request with its reply, without what differs between any two clusters. */

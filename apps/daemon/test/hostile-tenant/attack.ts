@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
-import { until } from "@dister/testing/system";
-import { type ErrorCode, LIMITS } from "@dister/types";
+import { until } from "@dister/testing/internal";
+import { type ErrorCode, LIMITS } from "@dister/types/internal";
 import { expect } from "vitest";
 import {
   type Answer,

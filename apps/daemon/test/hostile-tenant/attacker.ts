@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { Agent, request as httpRequest } from "node:http";
 import { connect, type Socket } from "node:net";
 import { text } from "node:stream/consumers";
-import { LIMITS, logIdIndex, SOCKET_PROTOCOL } from "@dister/types";
+import { LIMITS, logIdIndex, SOCKET_PROTOCOL } from "@dister/types/internal";
 import { WebSocket } from "ws";
 import { isDelay } from "./delays.ts";
 

@@ -1,4 +1,4 @@
-import { LIMITS } from "@dister/types";
+import { LIMITS } from "@dister/types/internal";
 import { expect } from "vitest";
 import { type AttacksByLimit, expectRefusal, KIB, largest, MIB, nameOf, pairs, sendAll, times } from "./attack.ts";
 import { API_ENTRANCES, get, HTTP_ENTRANCES, post, put, remove } from "./attacker.ts";

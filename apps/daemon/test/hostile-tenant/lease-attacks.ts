@@ -1,4 +1,4 @@
-import { LIMITS } from "@dister/types";
+import { LIMITS } from "@dister/types/internal";
 import { expect } from "vitest";
 import {
   type AttacksByLimit,

@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
-import { until } from "@dister/testing/system";
-import { LIMITS } from "@dister/types";
-import { CONFIG_DEFAULTS } from "@dister/types/schemas";
+import { until } from "@dister/testing/internal";
+import { LIMITS } from "@dister/types/internal";
+import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
 import { expect, onTestFinished } from "vitest";
 import { checkOptions } from "../../src/config/check-options.ts";
 import { openFilesMax } from "../../src/machine/host-stats.ts";

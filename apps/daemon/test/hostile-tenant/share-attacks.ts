@@ -1,5 +1,5 @@
 import { Resolver } from "node:dns/promises";
-import { LIMITS, type OwnerUsage, type Resource } from "@dister/types";
+import { LIMITS, type OwnerUsage, type Resource } from "@dister/types/internal";
 import { expect } from "vitest";
 import {
   type Attack,

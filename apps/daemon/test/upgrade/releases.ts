@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { ROOT, rebuildDaemon } from "@dister/build";
-import { STATE_VERSION } from "@dister/store";
+import { STATE_VERSION } from "@dister/store/internal";
 
 /** The commit of each release. Its formats are frozen, and a cluster must roll from it to the present and back. */
 export const RELEASES = {

@@ -1,4 +1,4 @@
-import type { Command, InstanceConfig, Token } from "@dister/types";
+import type { Command, InstanceConfig, Token } from "@dister/types/internal";
 
 /** Encrypts the secrets of checks in the saved backups. */
 export const SECRET = "the secret of the saved backups";

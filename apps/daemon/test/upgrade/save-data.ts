@@ -3,7 +3,8 @@ import { mkdirSync, readdirSync, rmSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { IdentityFile } from "@dister/server";
-import { backupStream, encodeCommand, STATE_VERSION, type Store } from "@dister/store";
+import { encodeCommand, type Store } from "@dister/store";
+import { backupStream, STATE_VERSION } from "@dister/store/internal";
 import {
   type Command,
   DEFAULT_PORTS,
@@ -12,7 +13,7 @@ import {
   type LogEntry,
   membershipOf,
   ROLE,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { offlineParts } from "../../src/offline/offline-parts.ts";
 import { VERSION } from "../../src/version.ts";
 import { SAMPLES, SECRET } from "./samples.ts";

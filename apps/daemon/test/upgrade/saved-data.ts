@@ -2,8 +2,9 @@ import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import type { DiskLog } from "@dister/log";
-import { STATE_VERSION, STATE_VERSION_MIN, type Store, stateHash } from "@dister/store";
-import { LIMITS, type LogEntry, type StateDigest } from "@dister/types";
+import { type Store, stateHash } from "@dister/store";
+import { STATE_VERSION, STATE_VERSION_MIN } from "@dister/store/internal";
+import { LIMITS, type LogEntry, type StateDigest } from "@dister/types/internal";
 import { offlineParts } from "../../src/offline/offline-parts.ts";
 
 /** The only member of the saved clusters. */

@@ -1,4 +1,4 @@
-import { invalidArgument, type Rng } from "@dister/types";
+import { invalidArgument, type Rng } from "@dister/types/internal";
 import { PositionTree } from "./position-tree.ts";
 import { type Draw, type Entries, type Entry, formatNumber, type Strategy } from "./strategy.ts";
 

@@ -1,4 +1,4 @@
-import type { BalancingState } from "@dister/types";
+import type { BalancingState } from "@dister/types/internal";
 
 type Timing = { readonly [Field in "interval" | "rise" | "timeout"]?: string | number | undefined };
 

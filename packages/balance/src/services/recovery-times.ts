@@ -1,5 +1,5 @@
 import { isAvailable } from "@dister/model";
-import { type Clock, STATUS } from "@dister/types";
+import { type Clock, STATUS } from "@dister/types/internal";
 import type { BalancedInstance } from "./balanced-instance.ts";
 
 /** Maximum delay until a stable status is published. */

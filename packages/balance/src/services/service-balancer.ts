@@ -1,5 +1,5 @@
 import { addressKey, isAvailable, isLastResort, SortedList, stateOf } from "@dister/model";
-import { type BalancePolicy, DisterError, type InstanceChange } from "@dister/types";
+import { type BalancePolicy, DisterError, type InstanceChange } from "@dister/types/internal";
 import { type Balancer, type BalancerComponents, createBalancer } from "../balancer.ts";
 import { type Candidate, exclusionOf } from "../candidate.ts";
 import type { Explanation } from "../explanation.ts";

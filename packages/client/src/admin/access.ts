@@ -1,4 +1,4 @@
-import type { AccessRole, Amounts, OperationReply, OwnerUsage, Rule, TokenView } from "@dister/types";
+import type { AccessRole, Amounts, OperationReply, OwnerUsage, Rule, TokenView } from "@dister/types/internal";
 import type { Caller, CallOptions, WriteOptions } from "../connection/caller.ts";
 import { assertOptions } from "../connection/settings.ts";
 import type { WriteResult } from "../kv/kv.ts";

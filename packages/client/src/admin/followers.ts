@@ -1,4 +1,4 @@
-import type { FollowerList } from "@dister/types";
+import type { FollowerList } from "@dister/types/internal";
 import type { Caller, CallOptions } from "../connection/caller.ts";
 import { checkedName } from "../connection/settings.ts";
 

@@ -1,4 +1,4 @@
-import type { NodeView, OperationReply, RoleName } from "@dister/types";
+import type { NodeView, OperationReply, RoleName } from "@dister/types/internal";
 import { CALL_OPTIONS, type Caller, type CallOptions, type WriteOptions } from "../connection/caller.ts";
 import { MODE_OPTIONS, type ModeOptions, type ModeResult, modeWait } from "../services/services.ts";
 

@@ -1,4 +1,3 @@
-import { sleep } from "@dister/model";
 import {
   DisterError,
   isDisterError,
@@ -6,8 +5,9 @@ import {
   type LogId,
   logIdIndex,
   type OperationReply,
+  sleep,
   type WatchEvent,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { CallOptions } from "../connection/caller.ts";
 import type { Core } from "../connection/core.ts";
 import { isRetryable } from "../connection/tasks.ts";

@@ -1,5 +1,4 @@
-import { sleep } from "@dister/model";
-import { isDisterError, type LogId } from "@dister/types";
+import { isDisterError, type LogId, sleep } from "@dister/types/internal";
 import { CALL_OPTIONS, type CallOptions } from "../connection/caller.ts";
 import type { Core } from "../connection/core.ts";
 import { Listeners } from "../connection/listeners.ts";

@@ -10,7 +10,7 @@ import {
   type OperationReply,
   type ReplyMetadata,
   ROUTES,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { Download } from "./http-transport.ts";
 import { Listeners } from "./listeners.ts";
 import type { Platform } from "./platform.ts";

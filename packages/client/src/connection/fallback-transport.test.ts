@@ -1,5 +1,5 @@
 import { ManualClock } from "@dister/testing";
-import type { OperationName } from "@dister/types";
+import type { OperationName } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import { FallbackTransport } from "./fallback-transport.ts";
 import type { Attempt, Outcome } from "./transport.ts";

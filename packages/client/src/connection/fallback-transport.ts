@@ -1,4 +1,4 @@
-import { DisterError, isDisterError, ROUTES, type Timer } from "@dister/types";
+import { DisterError, isDisterError, ROUTES, type Timer } from "@dister/types/internal";
 import { isNodeFailure } from "./caller.ts";
 import type { Platform } from "./platform.ts";
 import { type Attempt, type Cancel, type EncodedCall, type Outcome, ReplyError, type Transport } from "./transport.ts";

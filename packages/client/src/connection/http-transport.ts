@@ -1,4 +1,4 @@
-import { DisterError, ROUTES } from "@dister/types";
+import { DisterError, ROUTES } from "@dister/types/internal";
 import { type Attempt, type Cancel, decodeReply, type Outcome, parseJson, type Transport } from "./transport.ts";
 
 /** `data` of a reply that is a stream of bytes. */

@@ -1,4 +1,11 @@
-import { DisterError, isDisterError, LIMITS, type LogId, type OperationReply, type Timer } from "@dister/types";
+import {
+  DisterError,
+  isDisterError,
+  LIMITS,
+  type LogId,
+  type OperationReply,
+  type Timer,
+} from "@dister/types/internal";
 import type { CallOptions, CallParts, Schedule } from "./caller.ts";
 import { assertOptions, checkedInteger } from "./settings.ts";
 import { closedError, isRetryable } from "./tasks.ts";

@@ -1,5 +1,5 @@
 import type { RunInstance } from "@dister/model";
-import type { Clock, Rng } from "@dister/types";
+import type { Clock, Rng } from "@dister/types/internal";
 
 /** Everything that differs between Node.js, browsers, and the simulator. The rest of the client uses nothing else. */
 export interface Platform {

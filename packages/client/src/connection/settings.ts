@@ -1,5 +1,5 @@
 import { isLoopback } from "@dister/model";
-import { DEFAULT_PORTS, DisterError, FOLLOWER_NAME, LIMITS } from "@dister/types";
+import { DEFAULT_PORTS, DisterError, FOLLOWER_NAME, LIMITS } from "@dister/types/internal";
 import type { Platform } from "./platform.ts";
 import { type TokenSource, tokenFromEnvironment } from "./token-source.ts";
 

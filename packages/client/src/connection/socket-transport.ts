@@ -1,4 +1,4 @@
-import { DisterError, isDisterError, LIMITS, SOCKET_PROTOCOL, type Timer } from "@dister/types";
+import { DisterError, isDisterError, LIMITS, SOCKET_PROTOCOL, type Timer } from "@dister/types/internal";
 import { HttpTransport } from "./http-transport.ts";
 import type { Platform, Socket, SocketListener } from "./platform.ts";
 import type { Settings } from "./settings.ts";

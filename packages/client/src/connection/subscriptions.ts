@@ -7,7 +7,7 @@ import {
   type WatchEvent,
   type WatchQuery,
   watchParameters,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { CallParts } from "./caller.ts";
 import type { Task } from "./tasks.ts";
 

@@ -1,5 +1,5 @@
-import { retry, sleep } from "@dister/model";
-import { DisterError, isDisterError } from "@dister/types";
+import { retry } from "@dister/model";
+import { DisterError, isDisterError, sleep } from "@dister/types/internal";
 import type { Platform } from "./platform.ts";
 import type { Settings } from "./settings.ts";
 

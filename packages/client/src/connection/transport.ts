@@ -1,4 +1,4 @@
-import { type ApiReply, DisterError, ERRORS, type OperationName } from "@dister/types";
+import { type ApiReply, DisterError, ERRORS, type OperationName } from "@dister/types/internal";
 
 /** A call as it is sent, the same for all attempts. */
 export interface EncodedCall {

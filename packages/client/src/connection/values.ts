@@ -3,7 +3,7 @@
  * `encoding`.
  */
 import { fromBase64, toBase64 } from "@dister/model";
-import type { KvRecord as EncodedRecord } from "@dister/types";
+import type { KvRecord as EncodedRecord } from "@dister/types/internal";
 import { invalid } from "./settings.ts";
 
 /** Text or bytes. A key returns the kind that was written. */

@@ -8,8 +8,8 @@ import { Agent, type RequestOptions, request } from "node:https";
 import type { Duplex } from "node:stream";
 import { connect, type TLSSocket } from "node:tls";
 import { isLoopback, localNodeKeyPath } from "@dister/model";
-import { DisterError, memberProblem } from "@dister/types";
-import { lightFetch } from "@dister/types/system";
+import { DisterError, memberProblem } from "@dister/types/internal";
+import { lightFetch } from "@dister/types/internal/system";
 import { isUnconnected } from "./http-transport.ts";
 import { invalid } from "./settings.ts";
 

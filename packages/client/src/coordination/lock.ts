@@ -6,7 +6,7 @@ import {
   type LogId,
   type Timer,
   type WatchEvent,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { CALL_OPTIONS, type CallOptions } from "../connection/caller.ts";
 import type { Core } from "../connection/core.ts";
 import { checkedTtl, type HeldLease, type Lease, type LeaseOptions } from "../connection/lease.ts";

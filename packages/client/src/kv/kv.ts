@@ -1,4 +1,4 @@
-import { type KvRecord as EncodedRecord, isDisterError, LIMITS, type OperationReply } from "@dister/types";
+import { type KvRecord as EncodedRecord, isDisterError, LIMITS, type OperationReply } from "@dister/types/internal";
 import {
   type Caller,
   METADATA_OPTIONS,

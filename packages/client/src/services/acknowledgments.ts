@@ -1,5 +1,4 @@
-import { sleep } from "@dister/model";
-import { LIMITS, type LogId } from "@dister/types";
+import { LIMITS, type LogId, sleep } from "@dister/types/internal";
 import type { Core } from "../connection/core.ts";
 import type { Scope } from "../connection/tasks.ts";
 

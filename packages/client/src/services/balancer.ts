@@ -1,5 +1,5 @@
 import type { Selection } from "@dister/balance/internal";
-import { DisterError } from "@dister/types";
+import { DisterError } from "@dister/types/internal";
 import type { Core } from "../connection/core.ts";
 import { Listeners } from "../connection/listeners.ts";
 import { assertFunction, assertOptions, checkedName, invalid } from "../connection/settings.ts";

@@ -1,5 +1,5 @@
 import type { BalancedInstance } from "@dister/balance/internal";
-import type { WatchEvent } from "@dister/types";
+import type { WatchEvent } from "@dister/types/internal";
 import { fromApi, type Instance } from "./instances.ts";
 
 /** An instance in the form that the balancer needs. `shown` is the same instance in the form that the application gets. */

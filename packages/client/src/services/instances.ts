@@ -1,6 +1,6 @@
 // The HTTP API keeps the field names of the original Go project. This file converts between those and the names of the library.
 
-import * as api from "@dister/types";
+import * as api from "@dister/types/internal";
 
 /** The library's name for each field that is named differently in the HTTP API. */
 const FIELDS = {

@@ -1,4 +1,4 @@
-import { backoffMs, sleep } from "@dister/model";
+import { backoffMs } from "@dister/model";
 import {
   DisterError,
   isDisterError,
@@ -7,8 +7,9 @@ import {
   LIMITS,
   type LogId,
   type Propagation,
+  sleep,
   writtenAddress,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { CallOptions } from "../connection/caller.ts";
 import { type Core, closeCore } from "../connection/core.ts";
 import { checkedTtl, type HeldLease } from "../connection/lease.ts";

@@ -1,4 +1,4 @@
-import { DisterError, isOwnMachine } from "@dister/types";
+import { DisterError, isOwnMachine } from "@dister/types/internal";
 import type { CallOptions } from "../connection/caller.ts";
 import type { Core } from "../connection/core.ts";
 import { checkedInteger, invalid } from "../connection/settings.ts";

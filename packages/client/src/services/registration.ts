@@ -1,6 +1,6 @@
 // The public types of `register`.
 
-import type { LogId, Propagation } from "@dister/types";
+import type { LogId, Propagation } from "@dister/types/internal";
 import type { CallOptions } from "../connection/caller.ts";
 import type { CheckDefinition, InstanceDefinition } from "./instances.ts";
 

@@ -1,7 +1,7 @@
 // What `fetch` and the HTTP agent have in common: their options, how a URL names a service, and what counts as a failure.
 
 import type { Selection } from "@dister/balance/internal";
-import { instanceAddress } from "@dister/types";
+import { instanceAddress } from "@dister/types/internal";
 import { checkedInteger, invalid } from "../connection/settings.ts";
 import { CHOICE_OPTIONS, type ChoiceOptions, selectionOf } from "./balancer.ts";
 import type { FollowedInstance } from "./followed-instance.ts";

@@ -1,6 +1,6 @@
 import { RecoveryTimes, type Selection, selectionKey } from "@dister/balance/internal";
-import { isAvailable, sleep } from "@dister/model";
-import { DisterError, LIMITS, type LogId, type WatchEvent } from "@dister/types";
+import { isAvailable } from "@dister/model";
+import { DisterError, LIMITS, type LogId, sleep, type WatchEvent } from "@dister/types/internal";
 import type { Core } from "../connection/core.ts";
 import { checkedName, invalid } from "../connection/settings.ts";
 import { closedError, isRetryable, whenAborted } from "../connection/tasks.ts";

@@ -1,5 +1,11 @@
 import { compareText, grantedNames, grantedPrefixes } from "@dister/model";
-import { type InstanceMode, isDisterError, LIMITS, type OperationBody, type OperationReply } from "@dister/types";
+import {
+  type InstanceMode,
+  isDisterError,
+  LIMITS,
+  type OperationBody,
+  type OperationReply,
+} from "@dister/types/internal";
 import {
   type Caller,
   METADATA_OPTIONS,

@@ -1,5 +1,5 @@
-import type * as api from "@dister/types";
-import { DisterError } from "@dister/types";
+import type * as api from "@dister/types/internal";
+import { DisterError } from "@dister/types/internal";
 import { type Decoded, decodeRecord, type KvRecord } from "../connection/values.ts";
 import { fromApi, type ServiceEvent } from "../services/instances.ts";
 

@@ -1,6 +1,6 @@
 // Turns the events of a watch into complete states, so that no consumer has to handle `compacted` or a half-received state.
 
-import type * as api from "@dister/types";
+import type * as api from "@dister/types/internal";
 import type { Core } from "../connection/core.ts";
 import { assertOptions } from "../connection/settings.ts";
 import { isRetryable } from "../connection/tasks.ts";

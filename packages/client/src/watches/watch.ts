@@ -8,7 +8,7 @@ import {
   type WatchState,
   type WatchTarget,
   watchParameters,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { Core } from "../connection/core.ts";
 import { assertOptions, checkedName, invalid } from "../connection/settings.ts";
 import type { Subscriber } from "../connection/subscriptions.ts";

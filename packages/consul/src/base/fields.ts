@@ -1,4 +1,4 @@
-import { DisterError } from "@dister/types";
+import { DisterError } from "@dister/types/internal";
 import { durationMs, NS_PER_MS } from "./duration.ts";
 import { ConsulError } from "./errors.ts";
 

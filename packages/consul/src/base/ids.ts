@@ -1,5 +1,5 @@
 import { CATALOG_META, escapedId, nodeNameOf } from "@dister/model";
-import { type InstanceConfig, SERVICE_NAME } from "@dister/types";
+import { type InstanceConfig, SERVICE_NAME } from "@dister/types/internal";
 import { ConsulError } from "./errors.ts";
 
 /**

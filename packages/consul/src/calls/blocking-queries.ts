@@ -1,5 +1,5 @@
 import { WaitingWatches } from "@dister/model";
-import type { AdapterReply, AdapterRequest, Backend, Clock, Rng } from "@dister/types";
+import type { AdapterReply, AdapterRequest, Backend, Clock, Rng } from "@dister/types/internal";
 import { durationMs } from "../base/duration.ts";
 import { ConsulError } from "../base/errors.ts";
 import { foldedName } from "../base/ids.ts";

@@ -17,7 +17,7 @@ import {
   instanceAddress,
   type Service,
   type ServiceInstance,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { CANNOT_JOIN, ConsulError } from "../base/errors.ts";
 import { foldedName, serviceIdOf } from "../base/ids.ts";
 import { allCheckIdsOf, type Entry } from "../definitions/checks.ts";

@@ -8,7 +8,7 @@ import {
   prefixIncludes,
   SERVERS_SERVICE,
 } from "@dister/model";
-import { type BackendState, type ChangeEvent, logIdIndex, type ServiceChange } from "@dister/types";
+import { type BackendState, type ChangeEvent, logIdIndex, type ServiceChange } from "@dister/types/internal";
 import { foldedName } from "../base/ids.ts";
 import { checksOfEntry } from "../definitions/checks.ts";
 

@@ -1,5 +1,5 @@
 import type { CatalogNode, WaitTarget } from "@dister/model";
-import type { AdapterReply, Backend, BackendCall, Permission, Right } from "@dister/types";
+import type { AdapterReply, Backend, BackendCall, Permission, Right } from "@dister/types/internal";
 import type { Fields } from "../base/fields.ts";
 import type { Catalog } from "./catalog.ts";
 import type { ChangeIndexes } from "./change-indexes.ts";

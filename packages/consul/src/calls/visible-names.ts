@@ -1,5 +1,5 @@
 import { compareText, prefixIncludes } from "@dister/model";
-import type { BackendCall, Right } from "@dister/types";
+import type { BackendCall, Right } from "@dister/types/internal";
 
 /** The names that a caller can see in a list. The rights are captured at construction, because the reply is generated later. */
 export class VisibleNames {

@@ -1,5 +1,5 @@
 import { escapedId } from "@dister/model";
-import { LIMITS } from "@dister/types";
+import { LIMITS } from "@dister/types/internal";
 import { ConsulError, unsupported } from "../base/errors.ts";
 import type { Fields } from "../base/fields.ts";
 import { defaultCheckId } from "../base/ids.ts";

@@ -1,5 +1,5 @@
 import { CATALOG_META, reportedNote } from "@dister/model";
-import type { InstanceConfig, Service, ServiceInstance, ServiceNode } from "@dister/types";
+import type { InstanceConfig, Service, ServiceInstance, ServiceNode } from "@dister/types/internal";
 import { defaultCheckId, serviceIdOf, serviceNameOf, unescapedId } from "../base/ids.ts";
 
 /** The statuses of a check, from best to worst. */

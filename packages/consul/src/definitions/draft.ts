@@ -8,8 +8,8 @@ import {
   redactNode,
 } from "@dister/model";
 
-import { DisterError, LIMITS, type ServiceConfig, type ServiceInstance } from "@dister/types";
-import { firstProblem, ServiceConfigSchema } from "@dister/types/schemas";
+import { DisterError, LIMITS, type ServiceConfig, type ServiceInstance } from "@dister/types/internal";
+import { firstProblem, ServiceConfigSchema } from "@dister/types/internal/schemas";
 import { ConsulError, unsupported } from "../base/errors.ts";
 import { Fields } from "../base/fields.ts";
 import { foldedName, instanceIdOf } from "../base/ids.ts";

@@ -1,5 +1,5 @@
 import { isLoopback } from "@dister/model";
-import { DisterError, isDisterError, type ServiceConfig, writtenAddress } from "@dister/types";
+import { DisterError, isDisterError, type ServiceConfig, writtenAddress } from "@dister/types/internal";
 import { ConsulError } from "../base/errors.ts";
 import { Fields } from "../base/fields.ts";
 import { type CheckDefinition, type CheckInput, checkDefinitionOf, checksIn } from "./check-definition.ts";

@@ -1,6 +1,6 @@
 import { CATALOG_META, type CatalogNode, NODE_CHECKS_SERVICE } from "@dister/model";
-import { DisterError, type FolderContent, isDisterError, type ServiceConfig } from "@dister/types";
-import { InstancesSchema, parseServices } from "@dister/types/schemas";
+import { DisterError, type FolderContent, isDisterError, type ServiceConfig } from "@dister/types/internal";
+import { InstancesSchema, parseServices } from "@dister/types/internal/schemas";
 import { Fields } from "../base/fields.ts";
 import { instanceIdOf } from "../base/ids.ts";
 import { assertKnownFields } from "../base/known-fields.ts";

@@ -1,4 +1,4 @@
-import { LIMITS } from "@dister/types";
+import { LIMITS } from "@dister/types/internal";
 import { unsupported } from "../base/errors.ts";
 import { booleanOf, type Call } from "../calls/route.ts";
 import { type Comparison, type Expression, FilterParser, invalidFilter } from "./filter-parser.ts";

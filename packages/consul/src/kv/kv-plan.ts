@@ -1,6 +1,6 @@
 import { isUtf8 } from "node:buffer";
 import { compareText, DEPLOY_PREFIX, prefixIncludes, skipsDeployKeys } from "@dister/model";
-import { type BackendState, type Comparison, type KvRecord, LIMITS, type TxnOperation } from "@dister/types";
+import { type BackendState, type Comparison, type KvRecord, LIMITS, type TxnOperation } from "@dister/types/internal";
 import { ConsulError } from "../base/errors.ts";
 import { leaseIdOf } from "../base/session-id.ts";
 

@@ -7,7 +7,7 @@ import {
   leaseNeeds,
   logIdIndex,
   type Permission,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { leaseIdOf } from "../base/session-id.ts";
 import { type KvError, type KvOperation, KvPlan, PENDING, VERBS } from "./kv-plan.ts";
 

@@ -8,7 +8,7 @@ import {
   leaseNeeds,
   logIdIndex,
   type Permission,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { NS_PER_MS } from "../base/duration.ts";
 import { ConsulError, unsupported } from "../base/errors.ts";
 import type { Fields } from "../base/fields.ts";

@@ -8,7 +8,7 @@ import {
   DisterError,
   LIMITS,
   type Logger,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { Inventory, ListedCheck, Rights } from "./briefing.ts";
 import { LocalCall, type LocalRequest } from "./local-call.ts";
 

@@ -2,7 +2,7 @@
 // while no server is reachable.
 
 import { type CatalogNode, NODE_CHECKS_SERVICE, NODES_SCOPE } from "@dister/model";
-import { machineNeeds, RIGHTS, type Right, tokenIdOf } from "@dister/types";
+import { machineNeeds, RIGHTS, type Right, tokenIdOf } from "@dister/types/internal";
 import { json, type RouteParts, type Routes } from "../calls/route.ts";
 import { checkIdsOf, type Entry, SERF_CHECK } from "../definitions/checks.ts";
 import { viewSelf } from "../services/status-routes.ts";

@@ -1,5 +1,11 @@
-import { sleep } from "@dister/model";
-import { type AdapterRelay, type AdapterReply, DisterError, LIMITS, type RelayedRequest } from "@dister/types";
+import {
+  type AdapterRelay,
+  type AdapterReply,
+  DisterError,
+  LIMITS,
+  type RelayedRequest,
+  sleep,
+} from "@dister/types/internal";
 import { CANNOT_JOIN, errorReply, RETRYABLE_HEADER } from "../base/errors.ts";
 import { AgentMemory, keyOf, type MemoryComponents, type Sent } from "./agent-memory.ts";
 import type { Briefing } from "./briefing.ts";

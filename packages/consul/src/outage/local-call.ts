@@ -2,7 +2,7 @@
 // `test/outage.test.ts` compares the two.
 
 import type { CatalogNode } from "@dister/model";
-import { type AdapterReply, DisterError, type Right, registrationNeeds } from "@dister/types";
+import { type AdapterReply, DisterError, type Right, registrationNeeds } from "@dister/types/internal";
 import { ConsulError } from "../base/errors.ts";
 import { Fields, parseJson } from "../base/fields.ts";
 import { decodedPath, foldedName } from "../base/ids.ts";

@@ -1,5 +1,5 @@
 import { CATALOG_META, NODE_CHECKS_SERVICE, NODES_SCOPE } from "@dister/model";
-import { type AdapterReply, checksOf } from "@dister/types";
+import { type AdapterReply, checksOf } from "@dister/types/internal";
 import { ConsulError } from "../base/errors.ts";
 import type { Fields } from "../base/fields.ts";
 import { assertKnownFields } from "../base/known-fields.ts";

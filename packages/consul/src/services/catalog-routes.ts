@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { CATALOG_META, type CatalogNode, NODES_SCOPE } from "@dister/model";
-import { type BackendCall, machineNeeds, type Permission } from "@dister/types";
+import { type BackendCall, machineNeeds, type Permission } from "@dister/types/internal";
 import { ConsulError } from "../base/errors.ts";
 import type { Fields } from "../base/fields.ts";
 import { serviceIdOf } from "../base/ids.ts";

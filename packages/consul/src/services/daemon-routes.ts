@@ -2,7 +2,7 @@
 // catalog; `ConsulRelay` then acts on the daemon.
 
 import { isAway, isLoopback } from "@dister/model";
-import { type Backend, machineNeeds } from "@dister/types";
+import { type Backend, machineNeeds } from "@dister/types/internal";
 import { ConsulError } from "../base/errors.ts";
 import { type Call, EMPTY, type RouteParts, type Routes } from "../calls/route.ts";
 

@@ -11,8 +11,8 @@ import {
   registrationNeeds,
   type ServiceConfig,
   type ServiceInstance,
-} from "@dister/types";
-import type { ServiceReport } from "@dister/types/schemas";
+} from "@dister/types/internal";
+import type { ServiceReport } from "@dister/types/internal/schemas";
 import { serviceIdOf } from "../base/ids.ts";
 import type { Lookup } from "../calls/catalog.ts";
 import type { Call, RouteParts } from "../calls/route.ts";

@@ -1,5 +1,5 @@
 import { type CatalogNode, isAway, NODES_SCOPE } from "@dister/model";
-import { type Member, ROLE, writtenAddress } from "@dister/types";
+import { type Member, ROLE, writtenAddress } from "@dister/types/internal";
 import { NS_PER_MS } from "../base/duration.ts";
 import { json, jsonList, type RouteParts, type Routes } from "../calls/route.ts";
 import { VisibleNames } from "../calls/visible-names.ts";

@@ -1,5 +1,5 @@
 import { CATALOG_META, type CatalogNode, isAway, NODE_CHECKS_SERVICE, publicMeta, weightsOf } from "@dister/model";
-import { HOST_NAME, instanceAddress, type ServiceInstance } from "@dister/types";
+import { HOST_NAME, instanceAddress, type ServiceInstance } from "@dister/types/internal";
 import { serviceIdOf, serviceNameOf } from "../base/ids.ts";
 import type { Catalog } from "../calls/catalog.ts";
 import {

@@ -1,7 +1,7 @@
 // Ends a probation early, or waits for its end.
 
 import type { Client } from "@dister/client";
-import { DisterError } from "@dister/types";
+import { DisterError } from "@dister/types/internal";
 import { type Application, readApplication } from "../records/application.ts";
 import { readWithLists } from "../records/history.ts";
 import { assertAgreement } from "../records/problems.ts";

@@ -2,7 +2,7 @@
 
 import type { Client, Operation } from "@dister/client";
 import { CURRENT_LINK, commandLine, deployKeys, durationText, releasePart, releaseProblem } from "@dister/model";
-import { checkFields, checkFunction, DisterError, isDisterError } from "@dister/types";
+import { checkFields, checkFunction, DisterError, isDisterError } from "@dister/types/internal";
 import type { Application, RunningInstance } from "../records/application.ts";
 import { awaitsJob, checkApplication, readApplication, releaseJobOf } from "../records/application.ts";
 import { readWithLists } from "../records/history.ts";

@@ -3,7 +3,7 @@
 import type { Client } from "@dister/client";
 import { deployKeys } from "@dister/model";
 import { integer, list, object, parse, text } from "@dister/model/shape";
-import { checkInteger } from "@dister/types";
+import { checkInteger } from "@dister/types/internal";
 import { checkApplication } from "../records/application.ts";
 import { Context, type OperationOptions } from "../rollout/operation.ts";
 

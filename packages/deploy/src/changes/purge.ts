@@ -1,6 +1,6 @@
 import type { Client, Operation } from "@dister/client";
 import { deployKeys } from "@dister/model";
-import { DisterError } from "@dister/types";
+import { DisterError } from "@dister/types/internal";
 import { listKey, readWithLists } from "../records/history.ts";
 import { assertAgreement } from "../records/problems.ts";
 import { purged, type Version } from "../records/version.ts";

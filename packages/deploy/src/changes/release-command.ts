@@ -2,7 +2,7 @@
 
 import type { Client, Operation } from "@dister/client";
 import { commandLine, deployKeys } from "@dister/model";
-import { DisterError } from "@dister/types";
+import { DisterError } from "@dister/types/internal";
 import { type Application, awaitsJob, readApplication, releaseJobOf } from "../records/application.ts";
 import { UNKNOWN_JOB_ADVICE } from "../records/problems.ts";
 import { jobText, pendingJob } from "../records/release-job.ts";

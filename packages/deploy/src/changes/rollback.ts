@@ -1,7 +1,7 @@
 // A rollback is a decision, and not a trial: it stores the earlier version first, and then only reports who has followed.
 
 import type { Client } from "@dister/client";
-import { checkInteger, checkString, DisterError } from "@dister/types";
+import { checkInteger, checkString, DisterError } from "@dister/types/internal";
 import { readWithLists } from "../records/history.ts";
 import { assertAgreement } from "../records/problems.ts";
 import type { Rollout } from "../records/rollout.ts";

@@ -1,6 +1,6 @@
 import type { Client } from "@dister/client";
 import { deployKeys } from "@dister/model";
-import { checkInteger, checkObject, DisterError } from "@dister/types";
+import { checkInteger, checkObject, DisterError } from "@dister/types/internal";
 import { type Application, readApplication } from "../records/application.ts";
 import { assertAgreement, namesText } from "../records/problems.ts";
 import { type Counts, NO_VERSION } from "../records/version.ts";

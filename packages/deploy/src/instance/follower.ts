@@ -1,9 +1,10 @@
 // Decides what one `dister run` should run, from its memory, the cluster's head, and the orders of `dister rollback --local`.
 
 import type { Client, KvRecord } from "@dister/client";
-import { deployKeys, sleep } from "@dister/model";
+import { deployKeys } from "@dister/model";
 import type { Judging, Proposal, Wanted } from "@dister/supervisor";
-import type { Clock, Rng, Timer } from "@dister/types";
+import type { Clock, Rng, Timer } from "@dister/types/internal";
+import { sleep } from "@dister/types/internal";
 import { NO_INQUIRY } from "../judge/inquiry.ts";
 import { type Now, nowOf, readApplication } from "../records/application.ts";
 import { OLD_PAGES_MS } from "../records/probation.ts";

@@ -4,7 +4,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { head as headAt } from "../../test/rollout-samples.ts";
 import type { RollbackResult } from "../changes/rollback.ts";

@@ -1,9 +1,9 @@
 // `dister rollback --local`: returns the instances of this machine to a saved version, without the cluster.
 
 import { randomUUID } from "node:crypto";
-import { durationText, sleep, WEB } from "@dister/model";
-import { DisterError } from "@dister/types";
-import { systemClock } from "@dister/types/system";
+import { durationText, WEB } from "@dister/model";
+import { DisterError, sleep } from "@dister/types/internal";
+import { systemClock } from "@dister/types/internal/system";
 import type { RollbackPlan, RollbackResult } from "../changes/rollback.ts";
 import { type Destination, furtherBack, restoredVersion } from "../changes/way-back.ts";
 import { changesBetween, NO_VERSION, type Version } from "../records/version.ts";

@@ -1,5 +1,5 @@
-import { sleep } from "@dister/model";
 import type { Launcher, Proposal } from "@dister/supervisor";
+import { sleep } from "@dister/types/internal";
 import { versionText } from "../records/version.ts";
 import type { ClusterParts } from "./follower.ts";
 import type { Notice } from "./probation-judge.ts";

@@ -1,8 +1,8 @@
 // The instance that holds a lock judges the version on probation for all instances. See docs/internals/judging.md.
 
 import type { KvRecord, Operation } from "@dister/client";
-import { deployKeys, retry, sleep } from "@dister/model";
-import { isDisterError, logIdIndex } from "@dister/types";
+import { deployKeys, retry } from "@dister/model";
+import { isDisterError, logIdIndex, sleep } from "@dister/types/internal";
 import type { TypedCounts } from "../judge/sums.ts";
 import type { Now } from "../records/application.ts";
 import { listKey } from "../records/history.ts";

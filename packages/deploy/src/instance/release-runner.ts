@@ -2,8 +2,9 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { Condition, Operation } from "@dister/client";
-import { deployKeys, sleep } from "@dister/model";
+import { deployKeys } from "@dister/model";
 import type { Launcher, Proposal, RunningTask } from "@dister/supervisor";
+import { sleep } from "@dister/types/internal";
 import type { Now } from "../records/application.ts";
 import { DEFAULT_RELEASE_TIMEOUT_MS, JOB_LINES_MAX, jobText, type ReleaseJob } from "../records/release-job.ts";
 import type { Version } from "../records/version.ts";

@@ -7,8 +7,8 @@ import { unescape as decodePercents } from "node:querystring";
 import { processOfService, serviceOfProcess } from "@dister/model";
 import { parse } from "@dister/model/shape";
 import { writeDurably } from "@dister/supervisor";
-import { isDisterError } from "@dister/types";
-import { assertPrivatePath, readPrivateFile, systemClock } from "@dister/types/system";
+import { isDisterError } from "@dister/types/internal";
+import { assertPrivatePath, readPrivateFile, systemClock } from "@dister/types/internal/system";
 import { ORDER, type Order } from "./memory.ts";
 import { parseRunState, type RunState, StateKeeper } from "./state-keeper.ts";
 

@@ -1,7 +1,7 @@
-import { sleep } from "@dister/model";
 import { integer, object, optional, orNothing, parse, text } from "@dister/model/shape";
 import { SAVED_TABLE, type SavedTable } from "@dister/supervisor";
-import type { Clock } from "@dister/types";
+import type { Clock } from "@dister/types/internal";
+import { sleep } from "@dister/types/internal";
 import type { Version } from "../records/version.ts";
 import { MEMORY, type Memory, NO_MEMORY, type Order } from "./memory.ts";
 

@@ -1,6 +1,6 @@
 import { setMaxListeners } from "node:events";
 import type { CheckDefinition, RegisterOptions, Registration } from "@dister/client";
-import { backoffMs, instanceReportKey, retry, serviceOfProcess, sleep } from "@dister/model";
+import { backoffMs, instanceReportKey, retry, serviceOfProcess } from "@dister/model";
 import {
   type Counting,
   type Judging,
@@ -10,7 +10,7 @@ import {
   type SupervisorComponents,
   type Traffic,
 } from "@dister/supervisor";
-import { isDisterError, LIMITS, type LogId, type Timer } from "@dister/types";
+import { isDisterError, LIMITS, type LogId, sleep, type Timer } from "@dister/types/internal";
 import { instanceName } from "../records/application.ts";
 import { probationProblems } from "../records/problems.ts";
 import { type InstanceReport, PROCESSES_CHECK } from "../records/report.ts";

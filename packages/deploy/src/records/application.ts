@@ -2,7 +2,7 @@
 
 import type { Client, Instance, KvRecord, ReadOptions, Service } from "@dister/client";
 import { deployKeys, instanceReportKey, processOfService, serviceOfProcess, WEB } from "@dister/model";
-import { DisterError, SERVICE_NAME } from "@dister/types";
+import { DisterError, SERVICE_NAME } from "@dister/types/internal";
 import { headAfterRejection, type Probation, parseProbation, parseVerdict, type Verdict } from "./probation.ts";
 import { parseReleaseJob, type ReleaseJob } from "./release-job.ts";
 import { type InstanceReport, PROCESSES_CHECK, parseReport } from "./report.ts";

@@ -1,7 +1,7 @@
 // What an operator must know about an application, for `dister status`, `dister ps`, and the console.
 
 import { commandLine, type ReportedProblem, serviceOfProcess, shellQuoted } from "@dister/model";
-import { DisterError } from "@dister/types";
+import { DisterError } from "@dister/types/internal";
 import type { Application, Now, RunningInstance } from "./application.ts";
 import { awaitsJob, releaseJobOf } from "./application.ts";
 import { jobText } from "./release-job.ts";

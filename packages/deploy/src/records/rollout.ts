@@ -14,7 +14,7 @@ import {
   when,
 } from "@dister/model/shape";
 import { OUTPUT, ROUTE, SUSPICIONS_MAX, type TrialStep } from "@dister/supervisor/reports";
-import { LIMITS } from "@dister/types";
+import { LIMITS } from "@dister/types/internal";
 import { TYPED_SUSPICION, type TypedSuspicion } from "../judge/inquiry.ts";
 import { SUMMARY, type Summary } from "../judge/summary.ts";
 import type { SettingChange } from "../settings/settings.ts";

@@ -1,6 +1,5 @@
 import type { Operation, Transaction } from "@dister/client";
-import { sleep } from "@dister/model";
-import { DisterError } from "@dister/types";
+import { DisterError, sleep } from "@dister/types/internal";
 import { describe, expect, test, vi } from "vitest";
 import { version } from "../../test/rollout-samples.ts";
 import { SETTINGS, Site } from "../../test/site.ts";

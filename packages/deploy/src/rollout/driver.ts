@@ -2,7 +2,7 @@
 
 import type { Condition, Lease, Operation } from "@dister/client";
 import { deployKeys } from "@dister/model";
-import { DisterError, HOST_NAME, isDisterError, logIdIndex, writtenAddress } from "@dister/types";
+import { DisterError, HOST_NAME, isDisterError, logIdIndex, writtenAddress } from "@dister/types/internal";
 import { suspicionsOf } from "../judge/inquiry.ts";
 import { type RunningInstance, readApplication, releaseJobOf } from "../records/application.ts";
 import { listKey, makeRoom, nextNumber } from "../records/history.ts";

@@ -1,7 +1,7 @@
 // What all operations on an application share: their options, and calls that wait through an outage.
 
 import type { Client, Condition, Operation } from "@dister/client";
-import { backoffMs, commandLine, sleep } from "@dister/model";
+import { backoffMs, commandLine } from "@dister/model";
 import {
   type Clock,
   checkFields,
@@ -11,7 +11,8 @@ import {
   isDisterError,
   LIMITS,
   type Rng,
-} from "@dister/types";
+  sleep,
+} from "@dister/types/internal";
 
 /** The options of every operation that changes an application. */
 export interface OperationOptions {

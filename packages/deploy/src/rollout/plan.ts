@@ -2,7 +2,7 @@
 
 import { durationText, isSealed } from "@dister/model";
 import type { TrialStep } from "@dister/supervisor/reports";
-import { DisterError } from "@dister/types";
+import { DisterError } from "@dister/types/internal";
 import { DOUBT_MS } from "../judge/judge.ts";
 import type { Names } from "../judge/summary.ts";
 import type { RunningInstance } from "../records/application.ts";

@@ -1,6 +1,6 @@
 import { lookup } from "node:dns/promises";
 import { BlockList, isIP, type LookupFunction } from "node:net";
-import { isOwnMachine } from "@dister/types";
+import { isOwnMachine } from "@dister/types/internal";
 
 /** Decides whether a connection is allowed, by its resolved address and by the host in the definition of the check. */
 export type AllowAddress = (address: string, host: string) => boolean;

@@ -1,4 +1,4 @@
-import { CHECK_TYPE_NAMES, type Check, DisterError, type ServiceType } from "@dister/types";
+import { CHECK_TYPE_NAMES, type Check, DisterError, type ServiceType } from "@dister/types/internal";
 import { type CustomChecks, customProbe } from "./custom-probe.ts";
 import { grpcProbe } from "./grpc-probe.ts";
 import { mysqlProbe } from "./mysql-probe.ts";

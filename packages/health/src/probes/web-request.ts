@@ -1,4 +1,4 @@
-import { isOwnMachine, isSafeMethod } from "@dister/types";
+import { isOwnMachine, isSafeMethod } from "@dister/types/internal";
 import type { AllowAddress } from "./address-guard.ts";
 
 export type Header = readonly [name: string, value: string];

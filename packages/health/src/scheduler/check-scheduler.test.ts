@@ -1,5 +1,5 @@
 import { ManualClock, SeededRng } from "@dister/testing";
-import { NO_LOGGER, STATUS } from "@dister/types";
+import { NO_LOGGER, STATUS } from "@dister/types/internal";
 import { describe, expect, test } from "vitest";
 import { down, scene, settled, targetOf, up } from "../../test/scheduler-scene.ts";
 import { CheckScheduler } from "./check-scheduler.ts";

@@ -1,4 +1,13 @@
-import { type Clock, DisterError, LIMITS, type Logger, type Rng, STATUS, type Status, type Timer } from "@dister/types";
+import {
+  type Clock,
+  DisterError,
+  LIMITS,
+  type Logger,
+  type Rng,
+  STATUS,
+  type Status,
+  type Timer,
+} from "@dister/types/internal";
 import type { ProbeResult } from "../probes/probe.ts";
 import { CheckQueue, type Slot } from "./check-queue.ts";
 import {

@@ -1,4 +1,4 @@
-import { DisterError, LIMITS, type Status } from "@dister/types";
+import { DisterError, LIMITS, type Status } from "@dister/types/internal";
 
 /** A target of checks and its current status. */
 export interface CheckTarget {

@@ -1,4 +1,4 @@
-import { DisterError, LIMITS } from "@dister/types";
+import { DisterError, LIMITS } from "@dister/types/internal";
 
 /** Options of a check scheduler. */
 export interface CheckSchedulerOptions {

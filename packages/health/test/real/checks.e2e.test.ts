@@ -1,10 +1,11 @@
 import { connect, type Socket } from "node:net";
 import { createSecureContext } from "node:tls";
-import { until } from "@dister/testing/system";
-import type { ServiceNode } from "@dister/types";
-import { ServiceConfigSchema } from "@dister/types/schemas";
+import { until } from "@dister/testing/internal";
+import type { ServiceNode } from "@dister/types/internal";
+import { ServiceConfigSchema } from "@dister/types/internal/schemas";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type ProbedType, type ProbeResult, type ProbeSettings, probeFor } from "../../src/index.ts";
+import type { ProbeResult } from "../../src/index.ts";
+import { type ProbedType, type ProbeSettings, probeFor } from "../../src/internal.ts";
 import { CERTIFICATE } from "../certificate.ts";
 import { listen } from "../servers.ts";
 import { installed, type RealServer, type Recipe, startServer } from "./process.ts";

@@ -1,11 +1,12 @@
 import { once } from "node:events";
 import { createServer, type Server, type ServerResponse } from "node:http";
-import { until } from "@dister/testing/system";
-import { NO_LOGGER, type ServiceNode, STATUS, type Status } from "@dister/types";
-import { ServiceConfigSchema } from "@dister/types/schemas";
-import { systemClock, systemRng } from "@dister/types/system";
+import { until } from "@dister/testing/internal";
+import { NO_LOGGER, type ServiceNode, STATUS, type Status } from "@dister/types/internal";
+import { ServiceConfigSchema } from "@dister/types/internal/schemas";
+import { systemClock, systemRng } from "@dister/types/internal/system";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { CheckScheduler, type CheckTarget, type ProbedType, probeFor, type StatusDecision } from "../../src/index.ts";
+import { CheckScheduler, type CheckTarget, type StatusDecision } from "../../src/index.ts";
+import { type ProbedType, probeFor } from "../../src/internal.ts";
 import { deadPort } from "../servers.ts";
 import { installed, type RealServer, startServer } from "./process.ts";
 import { haproxy } from "./recipes.ts";

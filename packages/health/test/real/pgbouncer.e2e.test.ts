@@ -1,6 +1,7 @@
-import { ServiceConfigSchema } from "@dister/types/schemas";
+import { ServiceConfigSchema } from "@dister/types/internal/schemas";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type ProbeResult, probeFor } from "../../src/index.ts";
+import type { ProbeResult } from "../../src/index.ts";
+import { probeFor } from "../../src/internal.ts";
 import { installed, type RealServer, startServer } from "./process.ts";
 import { LOGIN, pgbouncer, postgres } from "./recipes.ts";
 

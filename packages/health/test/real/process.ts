@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
-import { reservePort } from "@dister/testing/system";
+import { reservePort } from "@dister/testing/internal";
 
 const run = promisify(execFile);
 

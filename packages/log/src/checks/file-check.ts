@@ -1,4 +1,4 @@
-import { DisterError, HARD_STATE_START, type HardState } from "@dister/types";
+import { DisterError, HARD_STATE_START, type HardState } from "@dister/types/internal";
 import { dataOffsetOf, decodeFileHeader, type FileHeader } from "../format/file-header.ts";
 import { decodeHardState } from "../format/hard-state.ts";
 import { ITEM_BYTES, type Item, packItem, unpackItem, viewOf } from "../format/item.ts";

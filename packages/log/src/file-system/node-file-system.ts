@@ -32,8 +32,8 @@ import {
   type FilePart,
   type FileSystem,
   invalidArgument,
-} from "@dister/types";
-import { syncDirectory, syncDirectoryNow } from "@dister/types/system";
+} from "@dister/types/internal";
+import { syncDirectory, syncDirectoryNow } from "@dister/types/internal/system";
 import { takeLock } from "./process-lock.ts";
 import { WriteThread } from "./write-thread.ts";
 

@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { hasProc } from "@dister/testing/system";
-import { isDisterError } from "@dister/types";
+import { hasProc } from "@dister/testing/internal";
+import { isDisterError } from "@dister/types/internal";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { takeLock } from "./process-lock.ts";
 

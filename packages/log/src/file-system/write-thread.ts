@@ -1,6 +1,6 @@
 import { getSystemErrorName } from "node:util";
 import { Worker } from "node:worker_threads";
-import { type FilePart, invariant } from "@dister/types";
+import { type FilePart, invariant } from "@dister/types/internal";
 
 /**
  * Positions in the array of integers that is shared with the thread. `started` and `ended` count the jobs; `errno` is 0 after a

@@ -1,4 +1,4 @@
-import { assertNotNewer, type ClusterId, invariant, type LogPosition, type NodeId } from "@dister/types";
+import { assertNotNewer, type ClusterId, invariant, type LogPosition, type NodeId } from "@dister/types/internal";
 import { readHexId, writeHexId } from "./hard-state.ts";
 import { ITEM_BYTES, viewOf } from "./item.ts";
 import { getUint64, setUint64 } from "./record.ts";

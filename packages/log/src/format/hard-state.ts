@@ -1,4 +1,4 @@
-import { checkHexId, checkInteger, checkObject, type HardState } from "@dister/types";
+import { checkHexId, checkInteger, checkObject, type HardState } from "@dister/types/internal";
 import { viewOf } from "./item.ts";
 import { getUint64, setUint64 } from "./record.ts";
 

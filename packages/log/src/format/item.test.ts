@@ -1,4 +1,4 @@
-import { sampleSize } from "@dister/testing/system";
+import { sampleSize } from "@dister/testing/internal";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ITEM_BYTES, ITEM_LENGTH_MAX, ITEM_R_MAX, ITEM_START_MAX, type Item, packItem, unpackItem } from "./item.ts";

@@ -1,4 +1,4 @@
-import { invariant } from "@dister/types";
+import { invariant } from "@dister/types/internal";
 
 /*
  * One index item, 80 bits, most significant bit first (docs/formats/log-file.md):

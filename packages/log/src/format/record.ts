@@ -1,5 +1,5 @@
 import { crc32 } from "node:zlib";
-import { ENTRY_KIND, type EntryKind, invariant } from "@dister/types";
+import { ENTRY_KIND, type EntryKind, invariant } from "@dister/types/internal";
 
 /*
  * Header of one record, 64 bytes, big-endian (docs/formats/log-file.md):

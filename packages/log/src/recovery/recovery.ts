@@ -6,7 +6,7 @@ import {
   invariant,
   LOG_START,
   type LogRecovery,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { corruptAt, type FileBeginning, type FileContents } from "../checks/file-check.ts";
 import type { Tail } from "../checks/tail.ts";
 import { createFile, planFile } from "../files/file-making.ts";

@@ -12,7 +12,7 @@ import {
   type LogRecovery,
   type LogStore,
   type LogWrite,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { checkPiece } from "../checks/verify.ts";
 import { planFile } from "../files/file-making.ts";
 import type { LogContext } from "../files/log-context.ts";
@@ -25,7 +25,7 @@ import { runsBetween, TermRuns } from "../format/term-runs.ts";
 import type { RecoveredLog } from "../recovery/recovery.ts";
 import { EntryCache } from "./entry-cache.ts";
 import { readEntries } from "./entry-reader.ts";
-import { checkedWrite, type GivenWrite } from "./given-write.ts";
+import { checkedWrite, copyOf, type GivenWrite } from "./given-write.ts";
 import { LogWriter } from "./log-writer.ts";
 
 /** Error codes for too many open files, in this process or in the system. */
@@ -33,6 +33,12 @@ const OUT_OF_DESCRIPTORS = new Set(["EMFILE", "ENFILE"]);
 
 /** A read copies this many entries from the cache at a time, which limits the wasted work when it reaches its size limit. */
 const CACHED_AT_ONCE = 256;
+
+/** An entry that was read from a log. */
+export interface StoredEntry extends LogEntry {
+  /** The bytes belong to the caller, so changing them does not change the log. */
+  readonly payload: Buffer;
+}
 
 /**
  * The Raft log on disk, created by {@link openLog}. Appended entries are visible at once, from memory, and the writer makes them
@@ -103,7 +109,7 @@ export class DiskLog implements LogStore {
   }
 
   /** By default, returns all entries from `from` on. */
-  read(from: number, to: number = this.#lastIndex, bytesMax: number = Number.POSITIVE_INFINITY): LogEntry[] {
+  read(from: number, to: number = this.#lastIndex, bytesMax: number = Number.POSITIVE_INFINITY): StoredEntry[] {
     this.#checkOpen();
     checkInteger("from", from);
     if (to !== Number.POSITIVE_INFINITY) checkInteger("to", to);
@@ -111,14 +117,14 @@ export class DiskLog implements LogStore {
     if (from < this.firstIndex()) {
       throw new DisterError("DISTER_ERR_LOG_COMPACTED", { index: from, firstIndex: this.firstIndex() });
     }
-    const found: LogEntry[] = [];
+    const found: StoredEntry[] = [];
     const last = Math.min(to, this.#lastIndex);
     let bytes = 0;
     for (let index = from; index <= last && (found.length === 0 || bytes <= bytesMax); ) {
       for (const entry of this.#readSome(index, last, bytesMax - bytes)) {
         bytes += entry.payload.length;
         if (found.length > 0 && bytes > bytesMax) return found;
-        found.push(entry);
+        found.push(copyOf(entry));
         index++;
       }
     }
@@ -238,6 +244,11 @@ export class DiskLog implements LogStore {
   close(): Promise<void> {
     this.#closing ??= this.#close();
     return this.#closing;
+  }
+
+  /** Calls `close`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
   }
 
   async #close(): Promise<void> {

@@ -1,4 +1,4 @@
-import { invariant, type LogEntry } from "@dister/types";
+import { invariant, type LogEntry } from "@dister/types/internal";
 
 /** Overhead of an entry: its objects, and the unused parts of the buffers that its payload retains. */
 const ENTRY_COST_BYTES = 1_024;

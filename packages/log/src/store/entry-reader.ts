@@ -1,4 +1,4 @@
-import { type FileHandle, LIMITS, type LogEntry } from "@dister/types";
+import { type FileHandle, LIMITS, type LogEntry } from "@dister/types/internal";
 import { corruptAt, readBeginning, readContents } from "../checks/file-check.ts";
 import type { LogFile } from "../files/log-file.ts";
 import { ITEM_BYTES, type Item, unpackItem, viewOf } from "../format/item.ts";
@@ -61,8 +61,7 @@ function tryToRead(
       if (!isEntryKind(header.kind)) return index;
       previous = { end: found.end, crc: header.crc };
       bytes += payloadBytes;
-      const plain = new Uint8Array(payload.buffer, payload.byteOffset, payload.length);
-      entries.push({ index, term: header.term, r: header.r, kind: header.kind, payload: plain });
+      entries.push({ index, term: header.term, r: header.r, kind: header.kind, payload });
       index++;
     }
   }

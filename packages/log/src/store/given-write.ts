@@ -9,7 +9,7 @@ import {
   type LogEntry,
   type LogStore,
   type LogWrite,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { checkedHardState } from "../format/hard-state.ts";
 import { ITEM_R_MAX } from "../format/item.ts";
 
@@ -23,7 +23,7 @@ type LogView = Pick<LogStore, "firstIndex" | "lastIndex" | "termAt" | "repairPoi
 
 /**
  * Checks a write against the log, and returns a copy with the defaults. The writer encodes the entries later, and must not see
- * what the caller does with its objects meanwhile.
+ * what the caller does with its objects and bytes meanwhile.
  * @param commit - entries up to this index cannot be replaced.
  * @throws DisterError `DISTER_ERR_INVALID`, `DISTER_ERR_LOG_GAP`, `DISTER_ERR_TOO_LARGE`.
  */
@@ -38,7 +38,15 @@ export function checkedWrite(write: GivenWrite, log: LogView, commit: number): L
     throw invalidArgument("entries", entries, `at most ${LIMITS.appendEntriesMax} entries in one call`);
   }
   if (entries.length > 0) checkSequence(entries, log, commit);
-  return hardState === undefined ? { entries } : { entries, hardState: checkedHardState(hardState) };
+  const copies = entries.map(copyOf);
+  return hardState === undefined ? { entries: copies } : { entries: copies, hardState: checkedHardState(hardState) };
+}
+
+/** Copies an entry with its payload. The log shares no bytes with its caller, in either direction. */
+export function copyOf({ index, term, r, kind, payload }: LogEntry): LogEntry & { readonly payload: Buffer } {
+  const copy = Buffer.allocUnsafe(payload.length);
+  copy.set(payload);
+  return { index, term, r, kind, payload: copy };
 }
 
 function checkSequence(entries: readonly LogEntry[], log: LogView, commit: number): void {

@@ -5,7 +5,7 @@ import {
   type HardState,
   isDisterError,
   LOG_START,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { BATCH_BYTES_MAX } from "../checks/tail.ts";
 import { type Beginning, createFile } from "../files/file-making.ts";
 import type { LogContext } from "../files/log-context.ts";

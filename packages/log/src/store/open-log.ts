@@ -9,8 +9,8 @@ import {
   invalidArgument,
   LIMITS,
   type Logger,
-  NO_LOGGER,
-} from "@dister/types";
+} from "@dister/types/internal";
+import { guardedLogger } from "@dister/types/internal/system";
 import { NodeFileSystem } from "../file-system/node-file-system.ts";
 import type { LogContext } from "../files/log-context.ts";
 import { LOG_DEFAULTS, type LogTuning, tuningOf } from "../files/options.ts";
@@ -22,7 +22,7 @@ import { DiskLog } from "./disk-log.ts";
 export interface LogComponents {
   /** Default: the local disk. */
   readonly fileSystem?: FileSystem;
-  /** Default: nothing is logged. */
+  /** For example `console` or `pino()`. Default: warnings and errors go to standard error. */
   readonly logger?: Logger;
 }
 
@@ -79,9 +79,10 @@ async function restoreHardState(log: DiskLog): Promise<void> {
 /** Checks the arguments of {@link openLog}, and adds the defaults. */
 function contextOf(options: LogOptions, components: LogComponents = {}): LogContext {
   checkObject("components", components);
-  const { fileSystem = new NodeFileSystem(), logger = NO_LOGGER } = components;
+  const { fileSystem = new NodeFileSystem() } = components;
   checkMethods("components.fileSystem", fileSystem, FILE_SYSTEM_METHODS);
-  checkMethods("components.logger", logger, ["info", "warn", "error"]);
+  if (components.logger !== undefined) checkMethods("components.logger", components.logger, ["info", "warn", "error"]);
+  const logger = guardedLogger(components.logger);
   checkFields("options", options, ["directory", "identity", ...Object.keys(LOG_DEFAULTS)]);
   const { directory, identity = NO_IDENTITY } = options;
   checkString("options.directory", directory);

@@ -1,4 +1,4 @@
-import { type Access, type Authorization, nodeTokenName, type Rule, type Token } from "@dister/types";
+import { type Access, type Authorization, nodeTokenName, type Rule, type Token } from "@dister/types/internal";
 
 export function isExpired({ expiresMs }: Pick<Token, "expiresMs">, wallMs: number): boolean {
   return expiresMs !== 0 && wallMs >= expiresMs;

@@ -1,7 +1,7 @@
 // What rules grant, including the rules `run APP` and `deploy APP`. The writes that `run` allows depend on who owns a lease or an
 // instance, so they are missing here, and only a server can decide them.
 
-import type { ApplicationRight, Right, Rule } from "@dister/types";
+import type { ApplicationRight, Right, Rule } from "@dister/types/internal";
 import { deployKeys } from "../keys/deploy-keys.ts";
 import { publicKeyKey } from "../keys/sealed-value.ts";
 

@@ -1,4 +1,4 @@
-import { isDisterError, LIMITS } from "@dister/types";
+import { isDisterError, LIMITS } from "@dister/types/internal";
 
 /** The parts of a request id. */
 export interface RequestIdParts {

@@ -7,7 +7,7 @@ import {
   RESOURCE_NAMES,
   type Resource,
   type StateReader,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { compareText } from "../basics/compare-text.ts";
 
 /**

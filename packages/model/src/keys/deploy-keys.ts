@@ -1,7 +1,7 @@
 // The keys in which `@dister/deploy` stores its records, and the little of their content that a server reads.
 // docs/internals/rollouts.md describes the records.
 
-import type { LeaseId } from "@dister/types";
+import type { LeaseId } from "@dister/types/internal";
 import { integer, list, object, oneOf, orNothing, parse } from "../basics/shape.ts";
 
 /** The prefix of all records of deploys. Listings, watches, exports, and deletions reach them only if they name this prefix. */

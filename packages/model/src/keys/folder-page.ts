@@ -1,4 +1,4 @@
-import { type KvRecord, LIMITS, type StateReader } from "@dister/types";
+import { type KvRecord, LIMITS, type StateReader } from "@dister/types/internal";
 
 /** Selects the keys with a prefix that sort after `after`. */
 export interface KvPageQuery {

@@ -1,4 +1,4 @@
-import type { KvRecord } from "@dister/types";
+import type { KvRecord } from "@dister/types/internal";
 import { isDeployKey } from "./deploy-keys.ts";
 
 /**

@@ -10,7 +10,7 @@ import {
   type Service,
   type ServiceInstance,
   type ServiceNode,
-} from "@dister/types";
+} from "@dister/types/internal";
 
 /** The service for Consul's checks without a `ServiceID`. It has one instance for each node with such checks. */
 export const NODE_CHECKS_SERVICE = "consul.checks";

@@ -1,5 +1,5 @@
-import { REDACTED, type ServiceNode } from "@dister/types";
-import { ServiceNodeSchema } from "@dister/types/schemas";
+import { REDACTED, type ServiceNode } from "@dister/types/internal";
+import { ServiceNodeSchema } from "@dister/types/internal/schemas";
 import { describe, expect, it } from "vitest";
 import { redactNode } from "./check-secrets.ts";
 

@@ -1,4 +1,4 @@
-import { REDACTED, type ServiceNode, type ServiceType } from "@dister/types";
+import { REDACTED, type ServiceNode, type ServiceType } from "@dister/types/internal";
 
 /**
  * The fields of an instance or a check that may contain a secret. Replies, events, backups, and log lines never include these

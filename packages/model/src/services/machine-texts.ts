@@ -1,6 +1,6 @@
 // What the command line and the console say about the services of a machine.
 
-import type { OperationReply } from "@dister/types";
+import type { OperationReply } from "@dister/types/internal";
 import { NODE_CHECKS_SERVICE } from "./catalog.ts";
 
 type MachineView = OperationReply<"machine.list">[number];

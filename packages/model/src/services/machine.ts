@@ -9,7 +9,7 @@ import {
   nodeTokenName,
   type PublicMachine,
   type ServiceNode,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { CATALOG_META } from "./catalog.ts";
 import { AWAY_FORGET_MS } from "./service.ts";
 

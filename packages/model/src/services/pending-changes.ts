@@ -1,4 +1,4 @@
-import type { InstanceChange, ServiceChange, ServiceRecord } from "@dister/types";
+import type { InstanceChange, ServiceChange, ServiceRecord } from "@dister/types/internal";
 
 /**
  * The most changes that are kept. Beyond it, the reader rereads all instances, which limits memory and costs only a few instances

@@ -1,4 +1,4 @@
-import { type InstanceChange, LIMITS, type ServiceChange, type ServiceRecord } from "@dister/types";
+import { type InstanceChange, LIMITS, type ServiceChange, type ServiceRecord } from "@dister/types/internal";
 import { valueBytes } from "../watches/change-queue.ts";
 import { PendingChanges } from "./pending-changes.ts";
 

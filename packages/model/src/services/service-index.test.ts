@@ -1,5 +1,5 @@
-import type { ChangeEvent, Service } from "@dister/types";
-import { ServiceConfigSchema } from "@dister/types/schemas";
+import type { ChangeEvent, Service } from "@dister/types/internal";
+import { ServiceConfigSchema } from "@dister/types/internal/schemas";
 import { expect, test } from "vitest";
 import { ServiceIndex } from "./service-index.ts";
 

@@ -1,4 +1,4 @@
-import type { Service, ServiceInstance, ServiceRecord } from "@dister/types";
+import type { Service, ServiceInstance, ServiceRecord } from "@dister/types/internal";
 import { compareText } from "../basics/compare-text.ts";
 import { joinBlocks, SortedList } from "../basics/sorted-list.ts";
 

@@ -1,5 +1,11 @@
-import { INSTANCE_MODES, REDACTED, type Service, type ServiceConfig, type ServiceInstance } from "@dister/types";
-import { ServiceConfigSchema } from "@dister/types/schemas";
+import {
+  INSTANCE_MODES,
+  REDACTED,
+  type Service,
+  type ServiceConfig,
+  type ServiceInstance,
+} from "@dister/types/internal";
+import { ServiceConfigSchema } from "@dister/types/internal/schemas";
 import { describe, expect, it } from "vitest";
 import { secretAudience } from "./check-secrets.ts";
 import { isAvailable, isProtectionOver, nodeIdentity, protectionOf, stateOf, viewService } from "./service.ts";

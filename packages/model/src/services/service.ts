@@ -19,7 +19,7 @@ import {
   type SettingsView,
   type WithNumbers,
   writtenAddress,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { redactField, redactNode } from "./check-secrets.ts";
 
 /** Returns a key for an instance that is unique across all services, because the name of a service contains no slash. */

@@ -1,4 +1,4 @@
-import type { ClusterId, KvRecord, LogId, WatchChanges, WatchEvent } from "@dister/types";
+import type { ClusterId, KvRecord, LogId, WatchChanges, WatchEvent } from "@dister/types/internal";
 
 /** Where a watch continues. */
 export interface Cursor {

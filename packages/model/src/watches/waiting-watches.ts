@@ -1,4 +1,11 @@
-import { type ChangeEvent, type Clock, DisterError, type LogId, type Timer, type WatchTarget } from "@dister/types";
+import {
+  type ChangeEvent,
+  type Clock,
+  DisterError,
+  type LogId,
+  type Timer,
+  type WatchTarget,
+} from "@dister/types/internal";
 import { prefixIncludes } from "../keys/reserved-prefix.ts";
 
 /** What a watch or a blocking query waits for. */

@@ -1,4 +1,4 @@
-import type { WatchChanges, WatchEvent } from "@dister/types";
+import type { WatchChanges, WatchEvent } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { queueRoom } from "./change-queue.ts";
 import { follow, type Watches } from "./watches.ts";

@@ -1,4 +1,12 @@
-import type { LogId, RecordEvent, WatchBatch, WatchChanges, WatchEvent, WatchQuery, WatchState } from "@dister/types";
+import type {
+  LogId,
+  RecordEvent,
+  WatchBatch,
+  WatchChanges,
+  WatchEvent,
+  WatchQuery,
+  WatchState,
+} from "@dister/types/internal";
 import { compareText } from "../basics/compare-text.ts";
 import { ChangeQueue, type Cursor, type QueueRoom } from "./change-queue.ts";
 

@@ -1,4 +1,4 @@
-import { LIMITS, type Member, type Membership, membershipOf } from "@dister/types";
+import { LIMITS, type Member, type Membership, membershipOf } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { Configurations, membershipObjection } from "./configurations.ts";
 

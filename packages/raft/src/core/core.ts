@@ -9,7 +9,7 @@ import {
   type Rng,
   type SnapshotHeader,
   type SnapshotReply,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { campaignOnSilence, endRound, measureScore, measureSoon, onCompare, onCompareReply } from "./comparison.ts";
 import { Configurations } from "./configurations.ts";
 import { becomeCandidate, campaign, isVoteIgnored, onVoteReply, onVoteRequest } from "./election.ts";
@@ -408,6 +408,11 @@ export class RaftCore {
   /** The known leader; cheaper than {@link RaftCore.status}. */
   get leader(): NodeId | null {
     return this.#s.leader;
+  }
+
+  /** The current term. */
+  get term(): number {
+    return this.#s.term;
   }
 
   /** The current membership, which is set by the newest membership entry in the log, even if that entry is not committed. */

@@ -6,7 +6,7 @@ import {
   stateVersionOf,
   type VoteReply,
   type VoteRequest,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { sendHeartbeats } from "./heartbeat.ts";
 import { Progress } from "./progress.ts";
 import { voteResult } from "./quorum.ts";

@@ -7,7 +7,7 @@ import {
   type LogPosition,
   type Membership,
   type NodeId,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { membershipObjection } from "./configurations.ts";
 import { addProgress, campaign } from "./election.ts";
 import { sendHeartbeats } from "./heartbeat.ts";

@@ -1,4 +1,4 @@
-import { type DamagedReply, LOG_START, type LogPosition, type NodeId } from "@dister/types";
+import { type DamagedReply, LOG_START, type LogPosition, type NodeId } from "@dister/types/internal";
 import type { CoreState } from "./state.ts";
 
 /*

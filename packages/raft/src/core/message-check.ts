@@ -1,4 +1,4 @@
-import { DisterError, decodeMembership, ENTRY_KIND, type EntryKind, type LogEntry } from "@dister/types";
+import { DisterError, decodeMembership, ENTRY_KIND, type EntryKind, type LogEntry } from "@dister/types/internal";
 import type { CoreState } from "./state.ts";
 
 /*

@@ -1,4 +1,4 @@
-import { checkFields, invalidArgument, LIMITS, withDefaults } from "@dister/types";
+import { checkFields, invalidArgument, LIMITS, withDefaults } from "@dister/types/internal";
 
 /** Tuning of a Raft node. Times are milliseconds, sizes bytes. Every member should run with the same times. */
 export interface RaftOptions {

@@ -1,4 +1,4 @@
-import type { NodeId } from "@dister/types";
+import type { NodeId } from "@dister/types/internal";
 
 /** Returns the majority of `voters` configured voters: floor(n/2)+1, whether they are reachable or not. */
 export function quorumSize(voters: number): number {

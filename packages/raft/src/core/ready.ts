@@ -1,4 +1,4 @@
-import type { Envelope, HardState, LogEntry, NodeId, RaftMessage } from "@dister/types";
+import type { Envelope, HardState, LogEntry, NodeId, RaftMessage } from "@dister/types/internal";
 
 /** One write for the log store. */
 export interface Write {

@@ -10,7 +10,7 @@ import {
   LOG_START,
   type LogEntry,
   type NodeId,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { comparedIndex, noteMatched, replyDamaged } from "./log-repair.ts";
 import { assertMemberships, assertMessage } from "./message-check.ts";
 import type { Progress } from "./progress.ts";

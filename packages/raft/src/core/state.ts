@@ -7,7 +7,7 @@ import {
   type NodeId,
   type RaftMessage,
   type Rng,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { ByteWindow } from "./byte-window.ts";
 import type { ComparisonResult } from "./comparison-result.ts";
 import type { Configurations } from "./configurations.ts";

@@ -5,9 +5,8 @@ import {
   type Membership,
   NO_MEMBERSHIP,
   type NodeId,
-} from "@dister/types";
-import type { Ready } from "../../src/core.ts";
-import type { RaftOptions } from "../../src/index.ts";
+} from "@dister/types/internal";
+import type { RaftOptions, Ready } from "../../src/internal.ts";
 import { Network } from "./network.ts";
 import { type Disk, ScenarioNode } from "./node.ts";
 import { idOf } from "./parse.ts";

@@ -1,4 +1,4 @@
-import type { RaftOptions } from "../../src/index.ts";
+import type { RaftOptions } from "../../src/internal.ts";
 import { ScenarioCluster } from "./cluster.ts";
 import { runNodeCommand } from "./node-commands.ts";
 import { membershipFrom, Words } from "./parse.ts";

@@ -7,9 +7,8 @@ import {
   type NodeId,
   type Rng,
   type SnapshotHeader,
-} from "@dister/types";
-import type { Ready } from "../../src/core.ts";
-import type { RaftOptions } from "../../src/index.ts";
+} from "@dister/types/internal";
+import type { RaftOptions, Ready } from "../../src/internal.ts";
 import { LoneCore } from "../lone-core.ts";
 import { at } from "../messages.ts";
 import { idOf, numberOf } from "./parse.ts";

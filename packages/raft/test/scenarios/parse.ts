@@ -6,7 +6,7 @@ import {
   type NodeId,
   type RaftMessage,
   type SnapshotHeader,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { member, nodeId } from "../core-cluster.ts";
 import {
   accepted,

@@ -11,8 +11,8 @@ import {
   type SnapshotReply,
   type VoteReply,
   type VoteRequest,
-} from "@dister/types";
-import type { Write } from "../../src/core.ts";
+} from "@dister/types/internal";
+import type { Write } from "../../src/internal.ts";
 
 /*
  * Text form of messages and nodes in a transcript. Each message has an explicit list of printed fields, so that a new

@@ -1,15 +1,16 @@
-import { follow, queueRoom, sleep, type Watches, withJitter } from "@dister/model";
+import { follow, queueRoom, type Watches, withJitter } from "@dister/model";
 import {
   type Clock,
   isDisterError,
   type LogId,
   type NodeId,
   type Rng,
+  sleep,
   type WatchBatch,
   type WatchEvent,
   type WatchQuery,
   watchParameters,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { classifyError } from "../gateway/retry.ts";
 import { type Forwarder, replyData } from "./forwarder.ts";
 import type { Heartbeat } from "./heartbeat.ts";

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import type { Freshness, Logger, LogId, Member } from "@dister/types";
+import type { Freshness, Logger, LogId, Member } from "@dister/types/internal";
 import type { CachedWatch } from "./cached-watch.ts";
 import type { ClientReads } from "./client-reads.ts";
 import type { ServicesCopy } from "./copies.ts";

@@ -1,4 +1,4 @@
-import type { ClientStatus, NodeProblem } from "@dister/types";
+import type { ClientStatus, NodeProblem } from "@dister/types/internal";
 import type { Self } from "../cluster/identity/self.ts";
 import type { Accounts } from "../dispatch/accounts.ts";
 import type { Health } from "../features/admin/node-handlers.ts";

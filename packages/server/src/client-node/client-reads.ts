@@ -6,7 +6,7 @@ import {
   LIMITS,
   type LogId,
   type Service,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { ServiceListener, ServiceReads } from "../features/services/service-reads.ts";
 import type { Answer } from "../gateway/reads.ts";
 import { HEARTBEAT_SILENT_MS_MAX } from "../peers/client-messages.ts";

@@ -1,5 +1,13 @@
 import { compareText, ServiceState, valueBytes } from "@dister/model";
-import type { KvRecord, LogId, PublicMachine, RecordEvent, Service, ServiceChange, WatchEvent } from "@dister/types";
+import type {
+  KvRecord,
+  LogId,
+  PublicMachine,
+  RecordEvent,
+  Service,
+  ServiceChange,
+  WatchEvent,
+} from "@dister/types/internal";
 import type { Copy } from "./cached-watch.ts";
 
 /** The cached copy of one key. */

@@ -6,7 +6,7 @@ import {
   type WatchQuery,
   type WatchState,
   watchParameters,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { type Forwarder, replyData } from "./forwarder.ts";
 import { SharedReads, SharedRequest } from "./shared-requests.ts";
 

@@ -11,8 +11,8 @@ import {
   onlyReads,
   ROUTES,
   type TxnCommand,
-} from "@dister/types";
-import { operationNamed } from "@dister/types/api";
+} from "@dister/types/internal";
+import { operationNamed } from "@dister/types/internal/api";
 import { decodeBody } from "../dispatch/dispatcher.ts";
 import type { ApiRequest, Reply } from "../dispatch/request.ts";
 import { classifyError, retryUntilKnown } from "../gateway/retry.ts";

@@ -1,5 +1,5 @@
-import { sleep } from "@dister/model";
-import type { Clock, Logger, LogId, NodeId, NodeProblem, Timer } from "@dister/types";
+import type { Clock, Logger, LogId, NodeId, NodeProblem, Timer } from "@dister/types/internal";
+import { sleep } from "@dister/types/internal";
 import { HEARTBEAT_SILENT_MS_MAX, type HeartbeatReply } from "../peers/client-messages.ts";
 import type { Servers } from "./servers.ts";
 

@@ -1,5 +1,11 @@
-import { type InstanceConfig, instanceAddress, isDisterError, isOwnMachine, type ServiceConfig } from "@dister/types";
-import { operationNamed } from "@dister/types/api";
+import {
+  type InstanceConfig,
+  instanceAddress,
+  isDisterError,
+  isOwnMachine,
+  type ServiceConfig,
+} from "@dister/types/internal";
+import { operationNamed } from "@dister/types/internal/api";
 import type { HostNetwork } from "../cluster/discovery/host-network.ts";
 import type { Self } from "../cluster/identity/self.ts";
 import type { Call } from "../dispatch/call.ts";

@@ -1,6 +1,6 @@
 import { TurnScheduler } from "@dister/model";
 import { ManualClock } from "@dister/testing";
-import { DisterError, type HttpAdapter, type NodeInfo } from "@dister/types";
+import { DisterError, type HttpAdapter, type NodeInfo } from "@dister/types/internal";
 import { expect, it, vi } from "vitest";
 import { Accounts } from "../dispatch/accounts.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";

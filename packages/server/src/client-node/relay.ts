@@ -1,5 +1,11 @@
-import { sleep } from "@dister/model";
-import { type AdapterReply, type Clock, DisterError, type NodeId, type RelayedRequest } from "@dister/types";
+import {
+  type AdapterReply,
+  type Clock,
+  DisterError,
+  type NodeId,
+  type RelayedRequest,
+  sleep,
+} from "@dister/types/internal";
 import type { AgentLink } from "../features/agents/agent.ts";
 import { classifyError, RETRY_MS, unknownOutcome } from "../gateway/retry.ts";
 import type { AgentCredentials } from "../peers/agent-messages.ts";

@@ -1,5 +1,5 @@
 import { ManualClock } from "@dister/testing";
-import { NO_LOGGER, type NodeInfo } from "@dister/types";
+import { NO_LOGGER, type NodeInfo } from "@dister/types/internal";
 import { beforeEach, expect, it } from "vitest";
 import { peersOver } from "../../test/peers-over.ts";
 import type { KnownPeer } from "../cluster/discovery/peer-directory.ts";

@@ -9,7 +9,7 @@ import {
   type NodeId,
   type NodeInfo,
   ROLE,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { Discovery } from "../cluster/discovery/discovery.ts";
 import type { KnownPeer, PeerDirectory } from "../cluster/discovery/peer-directory.ts";
 import { classifyError } from "../gateway/retry.ts";

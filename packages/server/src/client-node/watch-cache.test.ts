@@ -7,7 +7,7 @@ import {
   type OperationReply,
   serviceTarget,
   type WatchEvent,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { serviceOf } from "../../test/service-of.ts";
 import type { Reply } from "../dispatch/request.ts";
@@ -43,7 +43,7 @@ class Bench {
   constructor(bytesMax = 64 * 1024 * 1024) {
     const { clock } = this;
     const ignore = (): void => undefined;
-    const logger = { debug: ignore, info: ignore, warn: ignore, error: ignore, child: () => logger };
+    const logger = { debug: ignore, info: ignore, warn: ignore, error: ignore };
     const heartbeat: Heartbeat = new Heartbeat({
       self: "C",
       clock,

@@ -1,4 +1,4 @@
-import { LIMITS, type ServiceChange, type Timer, type WatchTarget } from "@dister/types";
+import { LIMITS, type ServiceChange, type Timer, type WatchTarget } from "@dister/types/internal";
 import type { ServiceListener } from "../features/services/service-reads.ts";
 import { CachedWatch, type CachedWatchParts, type Copy } from "./cached-watch.ts";
 import { KeyCopy, ServicesCopy } from "./copies.ts";

@@ -1,5 +1,5 @@
-import type { CoreStatus, RaftNode } from "@dister/raft";
-import { type CommandOutcome, DisterError, type Freshness, type NodeId, REMOVED_REASON } from "@dister/types";
+import type { CoreStatus, RaftNode } from "@dister/raft/internal";
+import { type CommandOutcome, DisterError, type Freshness, type NodeId, REMOVED_REASON } from "@dister/types/internal";
 import type { MembershipManager } from "./membership/membership-manager.ts";
 
 /** The components that a member has once it belongs to a cluster. */

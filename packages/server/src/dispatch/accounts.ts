@@ -1,5 +1,5 @@
 import { getHeapStatistics } from "node:v8";
-import { type AccountUse, type Clock, DisterError, LIMITS, type NodeResource } from "@dister/types";
+import { type AccountUse, type Clock, DisterError, LIMITS, type NodeResource } from "@dister/types/internal";
 
 /** The limits of the process from which a node derives the total of each resource. */
 export interface Capacity {

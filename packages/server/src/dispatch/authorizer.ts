@@ -10,7 +10,7 @@ import {
   PREFIX_RIGHTS,
   type StateReader,
   tokenIdOf,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { describeCaller, type LeaseOwners, Policy } from "./policy.ts";
 import { tokenOf } from "./token-secret.ts";
 

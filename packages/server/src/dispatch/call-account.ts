@@ -1,6 +1,6 @@
 import type { QueueRoom } from "@dister/model";
-import type { AccountName, Effect } from "@dister/types";
-import type { BodyLimits } from "@dister/types/api";
+import type { AccountName, Effect } from "@dister/types/internal";
+import type { BodyLimits } from "@dister/types/internal/api";
 import { type AccountKey, type Accounts, Holding, UNKNOWN_CALLER } from "./accounts.ts";
 
 /** Estimated memory of a call apart from its headers and body: its objects, promises, and timers. */

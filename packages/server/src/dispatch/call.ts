@@ -9,7 +9,7 @@ import {
   type OperationReply,
   type ReplyMetadata,
   type Scheduler,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { Answer } from "../gateway/reads.ts";
 import type { Lazy } from "./json-chunks.ts";
 import type { ApiRequest } from "./request.ts";

@@ -8,9 +8,9 @@ import {
   type Logger,
   ROUTES,
   type Scheduler,
-} from "@dister/types";
-import { type BodyLimits, compiled, operationNamed, RequestIdSchema, SMALL_BODY } from "@dister/types/api";
-import { parseOrThrow, ValueSchema } from "@dister/types/schemas";
+} from "@dister/types/internal";
+import { type BodyLimits, compiled, operationNamed, RequestIdSchema, SMALL_BODY } from "@dister/types/internal/api";
+import { parseOrThrow, ValueSchema } from "@dister/types/internal/schemas";
 import type { Metrics } from "../metrics/metrics.ts";
 import { Call, type Handlers, type Writes } from "./call.ts";
 import { GENERATED_BYTES } from "./call-account.ts";

@@ -1,6 +1,6 @@
 import { isUtf8 } from "node:buffer";
-import { DisterError, LIMITS } from "@dister/types";
-import type { BodyLimits } from "@dister/types/api";
+import { DisterError, LIMITS } from "@dister/types/internal";
+import type { BodyLimits } from "@dister/types/internal/api";
 
 /** In a JSON text up to this length, the values are not counted, because the text is too short to matter. */
 const UNCOUNTED_CHARS_MAX = 1024;

@@ -11,7 +11,7 @@ import {
   type Rule,
   type StateReader,
   type Token,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { RunRights } from "./run-rights.ts";
 
 export type LeaseOwners = Pick<StateReader, "lease" | "leaseHoldings" | "appliedLogId" | "instance" | "machine">;

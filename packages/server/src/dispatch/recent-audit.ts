@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import type { AuditView } from "@dister/types";
+import type { AuditView } from "@dister/types/internal";
 import type { AuditRecord } from "./request-auth.ts";
 
 const LIST_ENTRIES_MAX = 500;

@@ -10,7 +10,7 @@ import {
   type LogId,
   type Permission,
   tokenIdOf,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { Authorizer } from "./authorizer.ts";
 import type { Policy } from "./policy.ts";
 

@@ -6,8 +6,8 @@ import {
   type LogId,
   type OperationName,
   type Route,
-} from "@dister/types";
-import type { BodyLimits } from "@dister/types/api";
+} from "@dister/types/internal";
+import type { BodyLimits } from "@dister/types/internal/api";
 import type { CallAccount } from "./call-account.ts";
 
 /** Identifies the state that a reply was read from, or the write that it confirms. */

@@ -21,7 +21,7 @@ import {
   type StateReader,
   type TxnCommand,
   type TxnOperation,
-} from "@dister/types";
+} from "@dister/types/internal";
 
 type State = Pick<StateReader, "lease" | "appliedLogId" | "instance">;
 

@@ -1,4 +1,4 @@
-import { type Clock, DisterError, type Timer } from "@dister/types";
+import { type Clock, DisterError, type Timer } from "@dister/types/internal";
 
 interface Open {
   readonly deadlineMs: number;

@@ -1,6 +1,5 @@
-import { sleep } from "@dister/model";
 import { encodeCommand } from "@dister/store";
-import { type Command, DisterError, type ErrorCode, membershipOf } from "@dister/types";
+import { type Command, DisterError, type ErrorCode, membershipOf, sleep } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { type Answer, Bench, COMMAND, HOLD_MS, LOG_TIME_MS, OTHER, SELF } from "../../test/gateway-bench.ts";
 import { encodeBatch } from "./forwarded-writes.ts";

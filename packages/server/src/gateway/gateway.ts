@@ -1,5 +1,5 @@
-import { type OpenRequest, RequestNumbers, sleep, storedRequestId } from "@dister/model";
-import type { CoreStatus, RaftNode } from "@dister/raft";
+import { type OpenRequest, RequestNumbers, storedRequestId } from "@dister/model";
+import type { CoreStatus, RaftNode } from "@dister/raft/internal";
 import { decodeCommand, encodeCommand } from "@dister/store";
 import { commandGrowth, commandStateVersion, restampCommand } from "@dister/store/internal";
 import {
@@ -16,8 +16,9 @@ import {
   type NodeId,
   type StampedCommand,
   type StateReader,
+  sleep,
   stateVersionOf,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { Peers } from "../peers/peers.ts";
 import { Deadlines } from "./deadlines.ts";
 import { decodeBatch, decodeResults, encodeBatch, encodeResults } from "./forwarded-writes.ts";

@@ -1,4 +1,4 @@
-import { NEW_LEASE } from "@dister/types";
+import { NEW_LEASE } from "@dister/types/internal";
 import { describe, expect, test } from "vitest";
 import { LeaderBench } from "../../test/leader-bench.ts";
 

@@ -2,8 +2,7 @@
 // last renewal, so it gives each timer its full TTL, and writes that deadline to the log. Later leaders keep the deadline, until
 // a renewal removes it from the state again.
 
-import { sleep } from "@dister/model";
-import { type Clock, type Command, DisterError, type TimersStartCommand } from "@dister/types";
+import { type Clock, type Command, DisterError, sleep, type TimersStartCommand } from "@dister/types/internal";
 import type { Gateway } from "./gateway.ts";
 import type { LogClock } from "./log-clock.ts";
 import { RETRY_MS } from "./retry.ts";

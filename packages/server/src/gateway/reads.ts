@@ -5,7 +5,7 @@ import {
   type LogId,
   type ReplyMetadata,
   type StateReader,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { MemberState } from "../cluster/member-state.ts";
 import type { Gateway } from "./gateway.ts";
 

@@ -1,5 +1,4 @@
-import { sleep } from "@dister/model";
-import { type Clock, DisterError, ERRORS, isDisterError } from "@dister/types";
+import { type Clock, DisterError, ERRORS, isDisterError, sleep } from "@dister/types/internal";
 import { type LeaderCall, PEER_CALLS, type PeerReply, type PeerRequest } from "../peers/peer-calls.ts";
 import type { Peers } from "../peers/peers.ts";
 

@@ -1,4 +1,4 @@
-import { type Clock, type Timer, untilTick } from "@dister/types";
+import { type Clock, type Timer, untilTick } from "@dister/types/internal";
 
 const TICK_MS = 250;
 /** A gap of this length between two readings of the clock is a pause. */

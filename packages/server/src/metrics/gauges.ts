@@ -1,5 +1,11 @@
-import type { CoreStatus, PeerProgress } from "@dister/raft";
-import { type AccountUse, NODE_PROBLEMS, type NodeProblem, type OwnerUsage, RESOURCE_NAMES } from "@dister/types";
+import type { CoreStatus, PeerProgress } from "@dister/raft/internal";
+import {
+  type AccountUse,
+  NODE_PROBLEMS,
+  type NodeProblem,
+  type OwnerUsage,
+  RESOURCE_NAMES,
+} from "@dister/types/internal";
 import { Counter, Gauge, type Registry } from "prom-client";
 import type { DiskUsage, HostStats } from "./host-stats.ts";
 

@@ -1,4 +1,13 @@
-import type { Clock, HardState, LogCheck, LogEntry, LogPosition, LogRecovery, LogStore, LogWrite } from "@dister/types";
+import type {
+  Clock,
+  HardState,
+  LogCheck,
+  LogEntry,
+  LogPosition,
+  LogRecovery,
+  LogStore,
+  LogWrite,
+} from "@dister/types/internal";
 
 /** A durable write to the log. */
 export interface StoredWrite {

@@ -1,6 +1,6 @@
 import { createHistogram } from "node:perf_hooks";
-import type { ChangeReason, CoreStatus, SnapshotTransfer } from "@dister/raft";
-import type { Scheduler } from "@dister/types";
+import type { ChangeReason, CoreStatus, SnapshotTransfer } from "@dister/raft/internal";
+import type { Scheduler } from "@dister/types/internal";
 import { Counter, Gauge, Registry } from "prom-client";
 import {
   accountMetrics,

@@ -1,4 +1,4 @@
-import type { KvRecord, Service } from "@dister/types";
+import type { KvRecord, Service } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import { serviceOf } from "../../test/service-of.ts";
 import { ReportCounts } from "./report-counts.ts";

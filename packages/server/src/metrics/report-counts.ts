@@ -6,7 +6,7 @@ import {
   type ReportedProblem,
   reportedFacts,
 } from "@dister/model";
-import type { KvRecord, Service, StateReader } from "@dister/types";
+import type { KvRecord, Service, StateReader } from "@dister/types/internal";
 
 export type ReportKeys = Pick<StateReader, "kv" | "kvHasMore">;
 

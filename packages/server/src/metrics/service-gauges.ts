@@ -1,5 +1,5 @@
 import { stateOf } from "@dister/model";
-import { type InstanceState, LIMITS, type Service } from "@dister/types";
+import { type InstanceState, LIMITS, type Service } from "@dister/types/internal";
 import { Counter, Gauge, type Registry } from "prom-client";
 import { gauge } from "./gauges.ts";
 import { ReportCounts, type ReportKeys } from "./report-counts.ts";

@@ -1,5 +1,5 @@
 import { ManualClock } from "@dister/testing";
-import type { LogFields, Logger } from "@dister/types";
+import type { LogFields, Logger } from "@dister/types/internal";
 import { beforeEach, expect, it } from "vitest";
 import { SlownessMonitor } from "./slowness-monitor.ts";
 
@@ -12,7 +12,7 @@ beforeEach(() => {
   clock = new ManualClock();
   lines = [];
   const line = (message: string, fields?: LogFields): void => void lines.push([message, fields]);
-  const logger: Logger = { debug: line, info: line, warn: line, error: line, child: () => logger };
+  const logger: Logger = { debug: line, info: line, warn: line, error: line };
   monitor = new SlownessMonitor({ clock, logger });
   disk.waitingMs = 0;
 });
@@ -50,7 +50,7 @@ it("an event loop stall is measured, and logged with its duration", () => {
   })();
   const logged: unknown[] = [];
   const line = (message: string, fields?: LogFields): void => void logged.push(message, fields);
-  const logger: Logger = { debug: line, info: line, warn: line, error: line, child: () => logger };
+  const logger: Logger = { debug: line, info: line, warn: line, error: line };
   new SlownessMonitor({ clock: late, logger, onDelay: (ms) => void logged.push(ms) }).start({
     log: disk,
     freshness: () => undefined,

@@ -1,4 +1,4 @@
-import { type Clock, type Freshness, type Logger, type Timer, untilTick } from "@dister/types";
+import { type Clock, type Freshness, type Logger, type Timer, untilTick } from "@dister/types/internal";
 import type { InstrumentedLog, StoredWrite } from "./instrumented-log.ts";
 
 const CHECK_MS = 250;

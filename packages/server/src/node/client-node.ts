@@ -9,7 +9,7 @@ import {
   type NodeProblem,
   type ObservedAddress,
   type Timer,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { ClientCatalog } from "../client-node/client-catalog.ts";
 import { ClientMetrics } from "../client-node/client-metrics.ts";
 import { ClientOperations } from "../client-node/client-operations.ts";

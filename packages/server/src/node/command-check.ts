@@ -1,5 +1,5 @@
 import { decodeCommand, encodeCommand } from "@dister/store";
-import { type Command, checkObject, DisterError, invalidArgument, isDisterError } from "@dister/types";
+import { type Command, checkObject, DisterError, invalidArgument, isDisterError } from "@dister/types/internal";
 
 /**
  * Checks a command that a caller has built by hand, by encoding it and decoding it again. The encoder alone trusts the compiler:

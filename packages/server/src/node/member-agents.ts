@@ -1,4 +1,4 @@
-import { type Caller, DisterError, type HttpAdapter, isOwnMachine, type NodeInfo } from "@dister/types";
+import { type Caller, DisterError, type HttpAdapter, isOwnMachine, type NodeInfo } from "@dister/types/internal";
 import type { MemberState } from "../cluster/member-state.ts";
 import type { Writes } from "../dispatch/call.ts";
 import type { AccessControl } from "../dispatch/request-auth.ts";

@@ -1,4 +1,4 @@
-import { type CommandOutcome, logIdIndex, type NodeId, type NodeProblem } from "@dister/types";
+import { type CommandOutcome, logIdIndex, type NodeId, type NodeProblem } from "@dister/types/internal";
 import type { Discovery } from "../cluster/discovery/discovery.ts";
 import type { OtherClusters } from "../cluster/discovery/other-clusters.ts";
 import type { PeerDirectory } from "../cluster/discovery/peer-directory.ts";

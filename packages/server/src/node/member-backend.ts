@@ -16,8 +16,8 @@ import {
   NO_MEMBERSHIP,
   type NodeId,
   type Permission,
-} from "@dister/types";
-import type { ServiceReport } from "@dister/types/schemas";
+} from "@dister/types/internal";
+import type { ServiceReport } from "@dister/types/internal/schemas";
 import type { MemberState } from "../cluster/member-state.ts";
 import type { Writes } from "../dispatch/call.ts";
 import type { LeaseOwners, Policy } from "../dispatch/policy.ts";

@@ -1,6 +1,7 @@
-import { fullestOwners, listed, sleep } from "@dister/model";
-import { COMPACTION_DEFAULTS, type CoreStatus, RaftNode, raftOptions } from "@dister/raft";
-import { decodeCommand, olderStateError } from "@dister/store";
+import { fullestOwners, listed } from "@dister/model";
+import { COMPACTION_DEFAULTS, type CoreStatus, RaftNode, raftOptions } from "@dister/raft/internal";
+import { decodeCommand } from "@dister/store";
+import { olderStateError } from "@dister/store/internal";
 import {
   type Backend,
   type Command,
@@ -13,9 +14,10 @@ import {
   type NodeProblem,
   type ObservedAddress,
   RAFT_ROLE,
+  sleep,
   stateVersionOf,
   voterIds,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { Discovery } from "../cluster/discovery/discovery.ts";
 import { OtherClusters } from "../cluster/discovery/other-clusters.ts";
 import { helloAddressOf } from "../cluster/discovery/peer-address.ts";

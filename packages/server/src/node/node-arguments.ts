@@ -22,12 +22,12 @@ import {
   ROLE,
   TIMER_MS_MAX,
   withDefaults,
-} from "@dister/types";
-import { CONFIG_DEFAULTS } from "@dister/types/schemas";
-import { systemClock, systemRng } from "@dister/types/system";
+} from "@dister/types/internal";
+import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
+import { guardedLogger, systemClock, systemRng } from "@dister/types/internal/system";
 import type { HostNetwork } from "../cluster/discovery/host-network.ts";
 import type { HelloAddress } from "../cluster/discovery/peer-address.ts";
-import { checkIdentityFile } from "../cluster/identity/identity-arguments.ts";
+import { checkIdentityFile } from "../cluster/identity/self-arguments.ts";
 import type { CleanupPolicy } from "../cluster/membership/membership-update.ts";
 import type { AgentOptions } from "../features/agents/agent.ts";
 import type { HealthOptions } from "../features/health/health-monitor.ts";
@@ -185,7 +185,8 @@ function checkNetwork(field: string, value: unknown): void {
 
 function completeComponents<Given extends GivenComponents<ClientComponents>>(given: Given) {
   const { clock = systemClock, scheduler = new TurnScheduler(clock) } = given;
-  return withDefaults({ clock, scheduler, rng: systemRng, logger: NO_LOGGER, network: machineNetwork }, given);
+  const logger = guardedLogger(given.logger ?? NO_LOGGER);
+  return withDefaults({ clock, scheduler, rng: systemRng, logger, network: machineNetwork }, { ...given, logger });
 }
 
 function sharedOptions({ peers = [], api, checks }: Pick<GivenOptions<NodeOptions>, "peers" | "api" | "checks">) {

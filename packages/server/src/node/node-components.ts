@@ -1,3 +1,4 @@
+import type { IdentityFile } from "@dister/raft/internal/identity";
 import type {
   Clock,
   CommandOutcome,
@@ -9,9 +10,8 @@ import type {
   StateMachine,
   StateReader,
   Transport,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { HostNetwork } from "../cluster/discovery/host-network.ts";
-import type { IdentityFile } from "../cluster/identity/identity.ts";
 import type { Self } from "../cluster/identity/self.ts";
 import type { HostStats } from "../metrics/host-stats.ts";
 import type { HttpApi, HttpApiParts } from "../transport/http-api.ts";

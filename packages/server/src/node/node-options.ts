@@ -1,4 +1,4 @@
-import type { RaftOptions } from "@dister/raft";
+import type { RaftOptions } from "@dister/raft/internal";
 import type { HelloAddress } from "../cluster/discovery/peer-address.ts";
 import type { CleanupPolicy } from "../cluster/membership/membership-update.ts";
 import type { AgentOptions } from "../features/agents/agent.ts";

@@ -7,7 +7,7 @@ import {
   type InstanceConfig,
   type InstanceName,
   LIMITS,
-} from "@dister/types";
+} from "@dister/types/internal";
 import * as z from "zod";
 import { ObserverReportSchema } from "./member-messages.ts";
 

@@ -1,6 +1,6 @@
 /** Requests, replies, and time limits of the calls from client nodes to servers. */
 
-import type { LogId, NodeId, NodeProblem } from "@dister/types";
+import type { LogId, NodeId, NodeProblem } from "@dister/types/internal";
 
 /**
  * How long a server may take for a call of a client node, in milliseconds. It is short so that the client node can retry at

@@ -1,15 +1,13 @@
 /** Requests and replies of the calls between servers. Unknown fields of a request are ignored. */
 
-import type { CoreStatus } from "@dister/raft";
-import type { FollowerView } from "@dister/types";
-import { type ClusterId, type NodeId, STATUS } from "@dister/types";
+import type { CoreStatus } from "@dister/raft/internal";
+import type { Commitment } from "@dister/raft/internal/identity";
+import type { FollowerView } from "@dister/types/internal";
+import { type NodeId, STATUS } from "@dister/types/internal";
 import * as z from "zod";
 
 /** Reply of a founder to a proposal. */
-export interface FounderState {
-  readonly clusterId: ClusterId;
-  /** The id of the proposed new cluster that this node has agreed to create; empty if it has accepted no proposal. */
-  readonly accepted: ClusterId;
+export interface FounderState extends Commitment {
   /** Why the node has no cluster yet, as text for operators. */
   readonly waitingFor: string;
 }

@@ -9,8 +9,13 @@ import {
   type PeerAddress,
   type ServiceChecks,
   type StateDigest,
-} from "@dister/types";
-import { FoundingProposalSchema, NamesSchema, NodeInfoSchema, ServiceReportsSchema } from "@dister/types/schemas";
+} from "@dister/types/internal";
+import {
+  FoundingProposalSchema,
+  NamesSchema,
+  NodeInfoSchema,
+  ServiceReportsSchema,
+} from "@dister/types/internal/schemas";
 import * as z from "zod";
 import {
   type AgentChecks,

@@ -1,4 +1,4 @@
-import type { CoreStatus } from "@dister/raft";
+import type { CoreStatus } from "@dister/raft/internal";
 import {
   DisterError,
   invariant,
@@ -9,8 +9,8 @@ import {
   ROLE,
   roleName,
   TIMER_MS_MAX,
-} from "@dister/types";
-import { parseOrThrow } from "@dister/types/schemas";
+} from "@dister/types/internal";
+import { parseOrThrow } from "@dister/types/internal/schemas";
 import type { CallOutcome } from "../metrics/metrics.ts";
 import {
   type LeaderCall,

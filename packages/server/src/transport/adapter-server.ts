@@ -12,8 +12,8 @@ import {
   type ErrorCode,
   type HttpAdapter,
   isDisterError,
-} from "@dister/types";
-import { KEYS_BODY } from "@dister/types/api";
+} from "@dister/types/internal";
+import { KEYS_BODY } from "@dister/types/internal/api";
 import { type CallAccount, GENERATED_BYTES, SMALL_REPLY_BYTES } from "../dispatch/call-account.ts";
 import { identifyCaller } from "./caller.ts";
 import type { ApiOptions } from "./http-api.ts";

@@ -10,8 +10,8 @@ import {
   type NodeInfo,
   ROUTES,
   type Scheduler,
-} from "@dister/types";
-import { parseOrThrow } from "@dister/types/schemas";
+} from "@dister/types/internal";
+import { parseOrThrow } from "@dister/types/internal/schemas";
 import * as z from "zod";
 import type { Accounts } from "../dispatch/accounts.ts";
 import { CallAccount, SMALL_REPLY_BYTES } from "../dispatch/call-account.ts";

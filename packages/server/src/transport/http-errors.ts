@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
-import { DisterError } from "@dister/types";
-import type { ApiReply } from "@dister/types/schemas";
+import { DisterError } from "@dister/types/internal";
+import type { ApiReply } from "@dister/types/internal/schemas";
 import { errorBody } from "../dispatch/request.ts";
 import { http } from "./node-http.ts";
 

@@ -8,8 +8,8 @@ import {
   ROUTES,
   type Route,
   type WatchEvent,
-} from "@dister/types";
-import { type BodyLimits, operationNamed } from "@dister/types/api";
+} from "@dister/types/internal";
+import { type BodyLimits, operationNamed } from "@dister/types/internal/api";
 import type { CallAccount } from "../dispatch/call-account.ts";
 import { chunksOf, jsonChunks } from "../dispatch/json-chunks.ts";
 import type { ApiRequest, Reply, ReplySource } from "../dispatch/request.ts";

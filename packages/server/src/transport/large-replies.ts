@@ -1,6 +1,5 @@
 import { Readable } from "node:stream";
-import { sleep } from "@dister/model";
-import { type AccountName, type Clock, LIMITS, type Scheduler } from "@dister/types";
+import { type AccountName, type Clock, LIMITS, type Scheduler, sleep } from "@dister/types/internal";
 import type { Accounts } from "../dispatch/accounts.ts";
 import { type CallAccount, GENERATED_BYTES } from "../dispatch/call-account.ts";
 import { chunksOf, isSmall, jsonChunks } from "../dispatch/json-chunks.ts";

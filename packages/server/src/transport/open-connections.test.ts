@@ -3,7 +3,7 @@ import { createServer, type RequestListener } from "node:http";
 import { type AddressInfo, connect, type Socket } from "node:net";
 import { TurnScheduler } from "@dister/model";
 import { ManualClock } from "@dister/testing";
-import { LIMITS, type Scheduler } from "@dister/types";
+import { LIMITS, type Scheduler } from "@dister/types/internal";
 import { afterEach, expect, it } from "vitest";
 import { Accounts } from "../dispatch/accounts.ts";
 import { OpenConnections } from "./open-connections.ts";

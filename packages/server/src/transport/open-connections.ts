@@ -1,6 +1,6 @@
 import type { IncomingMessage, RequestListener, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
-import { type Clock, LIMITS, type Scheduler, writtenAddress } from "@dister/types";
+import { type Clock, LIMITS, type Scheduler, writtenAddress } from "@dister/types/internal";
 import { type Accounts, Holding, UNKNOWN_CALLER } from "../dispatch/accounts.ts";
 import { CallAccount, type Connection } from "../dispatch/call-account.ts";
 

@@ -1,7 +1,7 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from "node:http";
 import { isIP, type Socket } from "node:net";
 import { isLoopback } from "@dister/model";
-import { DisterError } from "@dister/types";
+import { DisterError } from "@dister/types/internal";
 import { REPLY_HEADERS } from "./http-errors.ts";
 
 /** Allowed hosts and web origins, in addition to local programs. */

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from "node:http";
-import { DisterError } from "@dister/types";
-import type { BodyLimits } from "@dister/types/api";
+import { DisterError } from "@dister/types/internal";
+import type { BodyLimits } from "@dister/types/internal/api";
 import type { CallAccount } from "../dispatch/call-account.ts";
 
 /** Initial buffer size for a body of unknown length. */

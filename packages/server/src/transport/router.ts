@@ -1,5 +1,5 @@
-import { DisterError, type OperationName, operationsByRoute, type Route } from "@dister/types";
-import { operationNamed } from "@dister/types/api";
+import { DisterError, type OperationName, operationsByRoute, type Route } from "@dister/types/internal";
+import { operationNamed } from "@dister/types/internal/api";
 import createRouter from "find-my-way";
 import type { ApiRequest } from "../dispatch/request.ts";
 

@@ -1,5 +1,5 @@
-import type { Caller, OperationName, Route } from "@dister/types";
-import type { SocketMessage } from "@dister/types/api";
+import type { Caller, OperationName, Route } from "@dister/types/internal";
+import type { SocketMessage } from "@dister/types/internal/api";
 import type { CallAccount } from "../dispatch/call-account.ts";
 import { type ApiRequest, CALLER_GONE, type Reply } from "../dispatch/request.ts";
 import type { Match } from "./router.ts";

@@ -1,4 +1,4 @@
-import { type Scheduler, SOCKET_PROTOCOL } from "@dister/types";
+import { type Scheduler, SOCKET_PROTOCOL } from "@dister/types/internal";
 import type { WebSocket } from "ws";
 import type { CallAccount } from "../dispatch/call-account.ts";
 import { charsOf, encodeInSlices, isSmall } from "../dispatch/json-chunks.ts";

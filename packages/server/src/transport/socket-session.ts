@@ -8,9 +8,9 @@ import {
   ROUTES,
   type Scheduler,
   SOCKET_PROTOCOL,
-} from "@dister/types";
-import { compiled, KEYS_BODY, type SocketMessage, SocketMessageSchema } from "@dister/types/api";
-import { parseOrThrow } from "@dister/types/schemas";
+} from "@dister/types/internal";
+import { compiled, KEYS_BODY, type SocketMessage, SocketMessageSchema } from "@dister/types/internal/api";
+import { parseOrThrow } from "@dister/types/internal/schemas";
 import type { WebSocket } from "ws";
 import { type AccountKey, type Accounts, Holding, UNKNOWN_CALLER } from "../dispatch/accounts.ts";
 import { CallAccount, type Connection, STALLED_MS } from "../dispatch/call-account.ts";

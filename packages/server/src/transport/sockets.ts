@@ -1,6 +1,6 @@
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
-import { type Clock, DisterError, LIMITS, type Logger, SOCKET_PROTOCOL, type Timer } from "@dister/types";
+import { type Clock, DisterError, LIMITS, type Logger, SOCKET_PROTOCOL, type Timer } from "@dister/types/internal";
 import { type WebSocket, WebSocketServer } from "ws";
 import { identifyCaller } from "./caller.ts";
 import { rawError } from "./http-errors.ts";

@@ -1,5 +1,12 @@
 import { isExpired, nodeOfToken, rulesOf } from "@dister/model";
-import { type Access, type AccessCommand, ANONYMOUS, type Authorization, LIMITS, type Token } from "@dister/types";
+import {
+  type Access,
+  type AccessCommand,
+  ANONYMOUS,
+  type Authorization,
+  LIMITS,
+  type Token,
+} from "@dister/types/internal";
 import { encode, flag } from "../codec/codec.ts";
 import { list, struct } from "../codec/composite.ts";
 import { type ApplyContext, type CommandDefinitions, Rejection } from "../core/command.ts";

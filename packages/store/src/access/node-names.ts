@@ -1,7 +1,7 @@
 // Decides whether a name is available for a new node.
 
 import { CATALOG_META, isExpired } from "@dister/model";
-import { type Machine, nodeTokenName, type ServiceInstance, type Token } from "@dister/types";
+import { type Machine, nodeTokenName, type ServiceInstance, type Token } from "@dister/types/internal";
 import type { ApplyContext } from "../core/command.ts";
 import { type AccessState, getAccess } from "./table.ts";
 

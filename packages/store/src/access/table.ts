@@ -9,7 +9,7 @@ import {
   ROLE as NODE_ROLES,
   type Rule,
   type Token,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { type Codec, choice, convert, flag, text, uint } from "../codec/codec.ts";
 import { list, optional, struct } from "../codec/composite.ts";
 import { NAME } from "../core/fields.ts";

@@ -1,7 +1,14 @@
 import { isUtf8 } from "node:buffer";
 import { crc32 } from "node:zlib";
-import { assertNotNewer, BACKUP, decodeMembership, encodeMembership, invariant, type Membership } from "@dister/types";
-import { type BackupHead, BackupHeadSchema } from "@dister/types/schemas";
+import {
+  assertNotNewer,
+  BACKUP,
+  decodeMembership,
+  encodeMembership,
+  invariant,
+  type Membership,
+} from "@dister/types/internal";
+import { type BackupHead, BackupHeadSchema } from "@dister/types/internal/schemas";
 import { snapshotError } from "../snapshot/chunks.ts";
 import { assertStateVersion, olderStateError } from "../state-version.ts";
 

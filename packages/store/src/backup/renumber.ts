@@ -1,4 +1,12 @@
-import { checkInteger, checkNumber, checkObject, DisterError, type LogId, logIdIndex, logIdOf } from "@dister/types";
+import {
+  checkInteger,
+  checkNumber,
+  checkObject,
+  DisterError,
+  type LogId,
+  logIdIndex,
+  logIdOf,
+} from "@dister/types/internal";
 import { rangeOf } from "../keys/key-range.ts";
 import type { State } from "../state.ts";
 

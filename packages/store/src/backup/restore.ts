@@ -9,8 +9,8 @@ import {
   type LogPosition,
   type Membership,
   type SnapshotSink,
-} from "@dister/types";
-import type { BackupHead } from "@dister/types/schemas";
+} from "@dister/types/internal";
+import type { BackupHead } from "@dister/types/internal/schemas";
 import { KEY_TABLE } from "../keys/table.ts";
 import { SERVICE_TABLE } from "../services/table.ts";
 import { snapshotError } from "../snapshot/chunks.ts";

@@ -1,7 +1,7 @@
 import { createCipheriv, createDecipheriv, scrypt } from "node:crypto";
 import { promisify } from "node:util";
 import { isRedacted, redactField, splitSecret } from "@dister/model";
-import { DisterError, REDACTED } from "@dister/types";
+import { DisterError, REDACTED } from "@dister/types/internal";
 import { parseDefinition } from "../services/definition.ts";
 import { INSTANCE_TABLE, type InstanceRow } from "../services/table.ts";
 import { snapshotError } from "../snapshot/chunks.ts";

@@ -7,8 +7,8 @@ import {
   invalidArgument,
   invariant,
   type SnapshotSource,
-} from "@dister/types";
-import { type BackupHead, BackupHeadSchema } from "@dister/types/schemas";
+} from "@dister/types/internal";
+import { type BackupHead, BackupHeadSchema } from "@dister/types/internal/schemas";
 import { encodeBackupHead } from "./head.ts";
 import { omitSecrets, type RewriteDefinition, secretsEncryption, secretsRewriter } from "./secrets.ts";
 

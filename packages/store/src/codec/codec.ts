@@ -1,4 +1,4 @@
-import { DisterError, describeValue } from "@dister/types";
+import { DisterError, describeValue } from "@dister/types/internal";
 import { ByteReader, ByteWriter, InvalidValue } from "./bytes.ts";
 
 /**

@@ -1,4 +1,4 @@
-import { invariant } from "@dister/types";
+import { invariant } from "@dister/types/internal";
 import { InvalidValue } from "./bytes.ts";
 import { assertObject, type Codec, flag, nameOf, uint, wrongType } from "./codec.ts";
 

@@ -1,4 +1,4 @@
-import { type ChangeEvent, type Command, type CommandOutcome, DisterError } from "@dister/types";
+import { type ChangeEvent, type Command, type CommandOutcome, DisterError } from "@dister/types/internal";
 import type { Codec } from "../codec/codec.ts";
 import type { Variant } from "../codec/composite.ts";
 import type { StateHead } from "./state-head.ts";

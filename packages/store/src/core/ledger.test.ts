@@ -1,4 +1,4 @@
-import { LIMITS, RESOURCES } from "@dister/types";
+import { LIMITS, RESOURCES } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import { Ledger } from "./ledger.ts";
 

@@ -8,7 +8,7 @@ import {
   RESOURCE_NAMES,
   RESOURCES,
   type Resource,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { busy, Rejection } from "./command.ts";
 
 /**

@@ -1,4 +1,4 @@
-import { type KvRecord, LIMITS, type PutOperation } from "@dister/types";
+import { type KvRecord, LIMITS, type PutOperation } from "@dister/types/internal";
 import { InvalidValue } from "../codec/bytes.ts";
 import { type Codec, constant, refine, text, uint } from "../codec/codec.ts";
 import { type Fields, optional, struct } from "../codec/composite.ts";

@@ -1,5 +1,12 @@
 import { compareText } from "@dister/model";
-import { checkInteger, checkNumber, checkObject, checkString, type KvRecord, type StateReader } from "@dister/types";
+import {
+  checkInteger,
+  checkNumber,
+  checkObject,
+  checkString,
+  type KvRecord,
+  type StateReader,
+} from "@dister/types/internal";
 import { messageBytes } from "../core/ledger.ts";
 import type { KeyBlock } from "./key-block.ts";
 import { type KeyRange, listedRanges } from "./key-range.ts";

@@ -1,4 +1,4 @@
-import { DisterError, LIMITS, type StateReader } from "@dister/types";
+import { DisterError, LIMITS, type StateReader } from "@dister/types/internal";
 
 type Listing = Pick<StateReader, "kvPage">;
 

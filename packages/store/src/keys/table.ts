@@ -1,5 +1,5 @@
 import { mapLazily } from "@dister/model";
-import { type KvRecord, LIMITS } from "@dister/types";
+import { type KvRecord, LIMITS } from "@dister/types/internal";
 import { InvalidValue } from "../codec/bytes.ts";
 import { encode, refine, uint } from "../codec/codec.ts";
 import { list, struct } from "../codec/composite.ts";

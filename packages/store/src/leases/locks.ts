@@ -6,7 +6,7 @@ import {
   type LockClaim,
   type LockOperation,
   type LogId,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { Attachments } from "../core/attachments.ts";
 import { busy } from "../core/command.ts";
 import { type Owner, type Tally, textBytes } from "../core/ledger.ts";

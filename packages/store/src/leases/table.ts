@@ -6,7 +6,7 @@ import {
   type Lock,
   type LockClaim,
   logIdIndex,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { constant, text, uint } from "../codec/codec.ts";
 import { type Fields, list, optional, struct } from "../codec/composite.ts";
 import { assertLeaseRestored, INSTANCE_ID, INSTANCE_NAME, KEY, NAME } from "../core/fields.ts";

@@ -7,7 +7,7 @@ import {
   type MachineJoinCommand,
   type MachineModeCommand,
   type MachineSetCommand,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { choice, flag, uint } from "../codec/codec.ts";
 import { optional, struct } from "../codec/composite.ts";
 import { type ApplyContext, busy, type CommandDefinitions, Rejection } from "../core/command.ts";

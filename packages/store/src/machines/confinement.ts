@@ -10,7 +10,7 @@ import {
   nodeTokenName,
   type ServiceConfig,
   type StampedCommand,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { type AccessState, getAccess } from "../access/table.ts";
 import { Rejection } from "../core/command.ts";
 import type { StateHead } from "../core/state-head.ts";

@@ -1,4 +1,4 @@
-import { type AgentPlace, LIMITS, MACHINE_MODES, type Machine } from "@dister/types";
+import { type AgentPlace, LIMITS, MACHINE_MODES, type Machine } from "@dister/types/internal";
 import { assertObject, type Codec, choice, convert, text, uint } from "../codec/codec.ts";
 import { list, optional, pair, struct } from "../codec/composite.ts";
 import { assertLeaseRestored, NAME } from "../core/fields.ts";

@@ -1,5 +1,5 @@
 import { compareText, instanceKey } from "@dister/model";
-import { type Lease, LIMITS, type OwnerEndCommand } from "@dister/types";
+import { type Lease, LIMITS, type OwnerEndCommand } from "@dister/types/internal";
 import { list, struct } from "../codec/composite.ts";
 import type { ApplyContext, CommandDefinitions } from "../core/command.ts";
 import { KEY, NAME } from "../core/fields.ts";

@@ -6,7 +6,7 @@ import {
   type ServiceInstance,
   type ServiceRecord,
   type StatusChange,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { Rejection } from "../core/command.ts";
 import { clearCheckTimer } from "./check-deadlines.ts";
 import { stringifyDefinition } from "./definition.ts";

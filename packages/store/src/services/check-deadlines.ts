@@ -1,7 +1,7 @@
 // Manages the deadlines of `ttl` checks. The API never shows these deadlines, so changing one emits no event and wakes no watch.
 
 import { isAbsent } from "@dister/model";
-import { checksOf, type ServiceInstance, type StatusChange } from "@dister/types";
+import { checksOf, type ServiceInstance, type StatusChange } from "@dister/types/internal";
 import { withoutDeadline } from "./instance-changes.ts";
 import type { Context } from "./service-edit.ts";
 import type { Services } from "./services.ts";

@@ -8,7 +8,7 @@ import {
   type ServiceCommand,
   type ServiceConfig,
   type StatusChange,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { InvalidValue } from "../codec/bytes.ts";
 import { type Codec, choice, constant, convert, refine, text, uint } from "../codec/codec.ts";
 import { list, optional, struct } from "../codec/composite.ts";

@@ -5,7 +5,7 @@ import {
   type ServiceInstance,
   type ServiceSettings,
   type ServiceType,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { InvalidValue } from "../codec/bytes.ts";
 import { type Codec, convert, refine, text, wrongType } from "../codec/codec.ts";
 import { type Fields, nullable, optional, struct } from "../codec/composite.ts";

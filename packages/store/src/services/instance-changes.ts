@@ -12,7 +12,7 @@ import {
   type Status,
   type StatusChange,
   type Writers,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { Rejection } from "../core/command.ts";
 
 /** The log entry that causes a change: its index, its times, and its caller. */

@@ -1,7 +1,7 @@
 // Functions that change the record of a machine, and update the machine's instances to match.
 
 import { isMachineForgotten } from "@dister/model";
-import type { InstanceName, LeaseId, Machine } from "@dister/types";
+import type { InstanceName, LeaseId, Machine } from "@dister/types/internal";
 import { changeInstances, deleteInstances } from "./apply-services.ts";
 import type { Context } from "./service-edit.ts";
 import { afterSilence, onItsMachine } from "./silence.ts";

@@ -1,5 +1,5 @@
 import { compareText, machineKeyOf, machineKeys } from "@dister/model";
-import type { LeaseId, Machine, ServiceNode } from "@dister/types";
+import type { LeaseId, Machine, ServiceNode } from "@dister/types/internal";
 import { type Tally, textBytes } from "../core/ledger.ts";
 import { RowMap, type Rows } from "../core/row-map.ts";
 

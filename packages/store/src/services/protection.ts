@@ -1,5 +1,5 @@
 import { isProtectionOver, PROTECTED_INSTANCES_MIN, protectionOf } from "@dister/model";
-import type { ServiceInstance, ServiceRecord } from "@dister/types";
+import type { ServiceInstance, ServiceRecord } from "@dister/types/internal";
 import type { Cause } from "./instance-changes.ts";
 import type { StoredService } from "./stored-service.ts";
 

@@ -5,7 +5,7 @@ import {
   type ServiceConfig,
   type ServiceInstance,
   type ServiceSettings,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { Rejection } from "../core/command.ts";
 import { Demand } from "../core/ledger.ts";
 import { registered, withSecrets, writersAfter } from "./instance-changes.ts";

@@ -1,5 +1,5 @@
 import { protectionOf } from "@dister/model";
-import type { InstanceChange, ServiceInstance, ServiceRecord } from "@dister/types";
+import type { InstanceChange, ServiceInstance, ServiceRecord } from "@dister/types/internal";
 import type { ApplyContext } from "../core/command.ts";
 import type { Cause } from "./instance-changes.ts";
 import { evaluateProtection } from "./protection.ts";

@@ -6,7 +6,7 @@ import {
   type ServiceInstance,
   type ServiceRecord,
   type Writers,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { Attachments } from "../core/attachments.ts";
 import type { LeaseIds } from "../core/fields.ts";
 import type { LedgerState, Tally } from "../core/ledger.ts";

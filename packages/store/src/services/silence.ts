@@ -4,7 +4,7 @@
 // service. It stays one until it passes again, until it is seen to fail, or until a time limit is over.
 
 import { isAbsent, isHealthy } from "@dister/model";
-import { checksOf, type ServiceInstance, type ServiceSettings, type StatusChange } from "@dister/types";
+import { checksOf, type ServiceInstance, type ServiceSettings, type StatusChange } from "@dister/types/internal";
 import { withAway, withMachineDrain, withResult } from "./instance-changes.ts";
 import { type Context, causeOf } from "./service-edit.ts";
 

@@ -1,5 +1,5 @@
 import { compareText, isAbsent, isHealthy, ServiceState, SortedList } from "@dister/model";
-import type { ServiceInstance } from "@dister/types";
+import type { ServiceInstance } from "@dister/types/internal";
 
 /**
  * A service with its instances. It keeps running totals, so that a change of one instance does not require a scan of the others.

@@ -9,7 +9,7 @@ import {
   type ServiceInstance,
   type ServiceRecord,
   type Writers,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { BytesError } from "../codec/bytes.ts";
 import { type Codec, choice, constant, flag, text, uint } from "../codec/codec.ts";
 import { type Fields, list, optional, struct } from "../codec/composite.ts";

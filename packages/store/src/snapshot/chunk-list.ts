@@ -1,4 +1,4 @@
-import { invariant, type LogPosition, type Membership, type SnapshotContent } from "@dister/types";
+import { invariant, type LogPosition, type Membership, type SnapshotContent } from "@dister/types/internal";
 import { type Codec, text, uint } from "../codec/codec.ts";
 import { optional, struct } from "../codec/composite.ts";
 import { MEMBERSHIP, POSITION } from "../core/state-head.ts";
@@ -52,14 +52,14 @@ export class MemoryChunks implements ChunkList {
   }
 
   async append(chunk: Uint8Array): Promise<void> {
-    this.#chunks.push(chunk.slice());
+    this.#chunks.push(Buffer.from(chunk));
   }
 
   async read(at: number): Promise<Uint8Array> {
     const chunk = this.#chunks[at];
     invariant(chunk !== undefined, `invalid chunk number ${at} of ${this.#chunks.length}`);
     bodyOfChunk(chunk, at);
-    return chunk;
+    return Buffer.from(chunk);
   }
 
   async settled(): Promise<void> {}

@@ -1,6 +1,6 @@
 import { createHash, type Hash } from "node:crypto";
 import { crc32 } from "node:zlib";
-import { DisterError, LIMITS } from "@dister/types";
+import { DisterError, LIMITS } from "@dister/types/internal";
 
 //  byte 0              4              8              12
 // +--------------+--------------+--------------+----------------------------+

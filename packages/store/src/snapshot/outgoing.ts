@@ -6,7 +6,7 @@ import {
   type OutgoingSnapshot,
   type SnapshotContent,
   type SnapshotSource,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { MEMORY_PATH } from "../sqlite/database.ts";
 import { outgoingPath, removeFile } from "../sqlite/database-file.ts";
 import { ChunkFile } from "./chunk-file.ts";

@@ -1,4 +1,4 @@
-import { checkBytes, isDisterError, type SnapshotSink } from "@dister/types";
+import { checkBytes, isDisterError, type SnapshotSink } from "@dister/types/internal";
 import type { StateHead } from "../core/state-head.ts";
 import { databaseError } from "../sqlite/database-error.ts";
 import { incomingPath } from "../sqlite/database-file.ts";
@@ -34,8 +34,10 @@ export class StoreSnapshotSink<S extends StateHead> implements SnapshotSink {
     return this.#options.chunks.count;
   }
 
-  async write(chunk: Uint8Array): Promise<void> {
-    checkBytes("chunk", chunk);
+  async write(given: Uint8Array): Promise<void> {
+    checkBytes("chunk", given);
+    // The chunk is stored after this call has returned, when the caller may have reused its bytes.
+    const chunk = new Uint8Array(given);
     return this.#step(async () => {
       const { chunks, meta } = this.#options;
       bodyOfChunk(chunk, chunks.count);

@@ -1,4 +1,10 @@
-import { type LogPosition, type Membership, NO_MEMBERSHIP, type Scheduler, type SnapshotSource } from "@dister/types";
+import {
+  type LogPosition,
+  type Membership,
+  NO_MEMBERSHIP,
+  type Scheduler,
+  type SnapshotSource,
+} from "@dister/types/internal";
 import { encode } from "../codec/codec.ts";
 import { membershipJson, type StateHead } from "../core/state-head.ts";
 import type { Table } from "../core/table.ts";

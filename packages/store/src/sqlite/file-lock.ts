@@ -1,5 +1,5 @@
 import { closeSync, openSync, readFileSync, statSync } from "node:fs";
-import { checkString, DisterError, diskError } from "@dister/types";
+import { checkString, DisterError, diskError } from "@dister/types/internal";
 import { type Database, MEMORY_PATH, openExclusively } from "./database.ts";
 import { databaseError } from "./database-error.ts";
 import { FILE_MODE } from "./database-file.ts";

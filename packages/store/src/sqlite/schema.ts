@@ -1,4 +1,4 @@
-import { assertNotNewer, DisterError } from "@dister/types";
+import { assertNotNewer, DisterError } from "@dister/types/internal";
 import type { Table } from "../core/table.ts";
 import type { Database } from "./database.ts";
 import { DIGEST_TABLE } from "./row-reader.ts";

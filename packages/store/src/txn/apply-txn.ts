@@ -7,7 +7,7 @@ import {
   NEW_LEASE,
   type TxnCommand,
   type TxnOperation,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { ApplyContext } from "../core/command.ts";
 import { deleteKeys, putKey } from "../keys/key-changes.ts";
 import { rangeOf } from "../keys/key-range.ts";

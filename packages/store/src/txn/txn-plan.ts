@@ -1,4 +1,4 @@
-import { type LeaseId, LIMITS, type LockOperation, NEW_LEASE, type TxnOperation } from "@dister/types";
+import { type LeaseId, LIMITS, type LockOperation, NEW_LEASE, type TxnOperation } from "@dister/types/internal";
 import { type ApplyContext, busy, Rejection } from "../core/command.ts";
 import { Demand, textBytes } from "../core/ledger.ts";
 import { demandKey, type PlannedKey } from "../keys/key-changes.ts";

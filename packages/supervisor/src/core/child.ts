@@ -1,5 +1,6 @@
-import { bytesText, durationText, sleep } from "@dister/model";
-import type { Clock } from "@dister/types";
+import { bytesText, durationText } from "@dister/model";
+import type { Clock } from "@dister/types/internal";
+import { sleep } from "@dister/types/internal";
 import { type Incident, isShortage } from "./blame.ts";
 import type { CheckResult, Launcher, RunningProcess } from "./launcher.ts";
 import type { ProcessState } from "./process-report.ts";

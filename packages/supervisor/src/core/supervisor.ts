@@ -1,4 +1,4 @@
-import type { Timer } from "@dister/types";
+import type { Timer } from "@dister/types/internal";
 import { BLAME, type Incident } from "./blame.ts";
 import { Child, type ChildParts, FAILED_CHECKS_MAX } from "./child.ts";
 import { Excuses } from "./excuses.ts";

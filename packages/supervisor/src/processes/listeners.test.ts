@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
-import { hasProc, reservePort } from "@dister/testing/system";
+import { hasProc, reservePort } from "@dister/testing/internal";
 import { expect, onTestFinished, test } from "vitest";
 import { accepts, isOpenToAll, readListeners } from "./listeners.ts";
 

@@ -2,7 +2,7 @@ import { randomInt } from "node:crypto";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { createServer } from "node:net";
-import { DisterError } from "@dister/types";
+import { DisterError } from "@dister/types/internal";
 
 /**
  * The ports for processes. They lie below the range that the system assigns, so that no other socket gets one by chance while a

@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Child, eventually, hasProc, until } from "@dister/testing/system";
+import { Child, eventually, hasProc, until } from "@dister/testing/internal";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { temporaryFolder } from "../../test/launching.ts";
 import { startTree } from "./process-tree.ts";

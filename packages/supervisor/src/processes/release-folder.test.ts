@@ -8,7 +8,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from "node:fs";
-import { hasProc } from "@dister/testing/system";
+import { hasProc } from "@dister/testing/internal";
 import { expect, test } from "vitest";
 import { temporaryFolder } from "../../test/launching.ts";
 import { ReleaseFolder, writeDurably } from "./release-folder.ts";

@@ -8,7 +8,7 @@ import { lstat, mkdir, readFile, readlink, realpath, rename, rm, symlink, writeF
 import { createServer } from "node:net";
 import { basename, dirname, join } from "node:path";
 import { promisify } from "node:util";
-import { syncDirectory } from "@dister/types/system";
+import { syncDirectory } from "@dister/types/internal/system";
 import { removeFolder } from "./folder-removal.ts";
 
 const run = promisify(execFile);

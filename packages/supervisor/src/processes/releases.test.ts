@@ -1,5 +1,5 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
-import { hasProc } from "@dister/testing/system";
+import { hasProc } from "@dister/testing/internal";
 import { expect, test } from "vitest";
 import { NEVER, proposalOf, temporaryFolder } from "../../test/launching.ts";
 import type { Proposal } from "../core/program.ts";

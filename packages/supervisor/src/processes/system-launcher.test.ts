@@ -4,7 +4,7 @@ import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, wr
 import { createServer as createHttpServer } from "node:http";
 import { createServer } from "node:net";
 import type { Variables } from "@dister/model";
-import { Child, hasProc, reservePort, until } from "@dister/testing/system";
+import { Child, hasProc, reservePort, until } from "@dister/testing/internal";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { launcherOf, NEVER, proposalOf, temporaryFolder } from "../../test/launching.ts";
 import type { Program, Proposal } from "../core/program.ts";

@@ -12,11 +12,10 @@ import {
   releaseFolderName,
   releasePart,
   releaseProblem,
-  sleep,
   type Variables,
 } from "@dister/model";
-import { writtenAddress } from "@dister/types";
-import { assertPrivatePath, pathProblem, systemClock } from "@dister/types/system";
+import { sleep, writtenAddress } from "@dister/types/internal";
+import { assertPrivatePath, pathProblem, systemClock } from "@dister/types/internal/system";
 import { isShortage } from "../core/blame.ts";
 import type {
   CheckResult,

@@ -1,5 +1,5 @@
 import { text } from "node:stream/consumers";
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 import { expect, test } from "vitest";
 import { echo, get, post, setUp } from "../../test/proxy-stage.ts";
 import { HEALTH_PATH } from "./caller-connection.ts";

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import type { RequestListener } from "node:http";
 import { connect } from "node:net";
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 import { expect, onTestFinished, test } from "vitest";
 import { echo, get, post, setUp, setUpCanary } from "../../test/proxy-stage.ts";
 import { CALLER_IDLE_MS } from "./capacity.ts";

@@ -1,5 +1,5 @@
 /** Decides which connections to the program are used again, and holds them meanwhile. See docs/internals/proxy.md. */
-import type { Clock, Timer } from "@dister/types";
+import type { Clock, Timer } from "@dister/types/internal";
 import type { ProgramSocket } from "./sockets.ts";
 
 /**

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { ManualClock } from "@dister/testing";
-import { isLocalAddress, isOpen, reservePort, until } from "@dister/testing/system";
+import { isLocalAddress, isOpen, reservePort, until } from "@dister/testing/internal";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { Listener } from "./listener.ts";
 

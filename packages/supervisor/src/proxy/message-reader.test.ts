@@ -2,7 +2,7 @@ import { createServer } from "node:http";
 import { Duplex } from "node:stream";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { SeededRng } from "@dister/testing";
-import { sampleSize } from "@dister/testing/system";
+import { sampleSize } from "@dister/testing/internal";
 import { expect, test } from "vitest";
 import { lastHeader, nextBytes, requestText } from "./headers.ts";
 import { BadMessage, parseRequest } from "./message-head.ts";

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import type { RequestListener, ServerResponse } from "node:http";
 import { type AddressInfo, createServer as createTcpServer } from "node:net";
-import { reservePort, until } from "@dister/testing/system";
+import { reservePort, until } from "@dister/testing/internal";
 import { expect, onTestFinished, test } from "vitest";
 import { echo, get, post, setUp, setUpCanary } from "../../test/proxy-stage.ts";
 import { HEALTH_PATH, startProxy } from "./proxy.ts";

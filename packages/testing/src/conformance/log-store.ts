@@ -1,4 +1,11 @@
-import { ENTRY_KIND, type ErrorCode, isDisterError, LIMITS, type LogEntry, type LogStore } from "@dister/types";
+import {
+  ENTRY_KIND,
+  type ErrorCode,
+  isDisterError,
+  LIMITS,
+  type LogEntry,
+  type LogStore,
+} from "@dister/types/internal";
 import { expect, expectCode, expectEqual, type Suite, withFresh } from "./suite.ts";
 
 /**

@@ -1,4 +1,4 @@
-import { type ErrorCode, isDisterError } from "@dister/types";
+import { type ErrorCode, isDisterError } from "@dister/types/internal";
 
 /** The `test` function of a test runner, such as Vitest, node:test, or Jest. */
 export type Check = (name: string, run: () => Promise<void>) => void;

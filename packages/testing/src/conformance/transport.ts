@@ -12,7 +12,7 @@ import {
   type SnapshotReply,
   type Transport,
   type TransportReceiver,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { expect, expectEqual, type Suite, withFresh } from "./suite.ts";
 
 /** A node in a test. */

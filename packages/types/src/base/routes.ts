@@ -22,7 +22,7 @@ const renewal = effect("renewal");
 const once = effect("once");
 
 /**
- * The names of all operations, with what a client needs to send them. `OPERATIONS` of `@dister/types/api` has their schemas and
+ * The names of all operations, with what a client needs to send them. `OPERATIONS` of `@dister/types/internal/api` has their schemas and
  * rights. Of several operations with one route, the first whose `when` is true gets the request.
  */
 export const ROUTES = Object.freeze({

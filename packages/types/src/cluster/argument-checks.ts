@@ -67,7 +67,7 @@ export const checkMembership = accepts.fields<Membership>({
 export const CONTRACT_CHECKS = Object.freeze({
   clock: accepts.methods("nowMs", "wallMs", "setTimer"),
   rng: accepts.methods("next", "bytes"),
-  logger: accepts.methods("debug", "info", "warn", "error", "child"),
+  logger: accepts.methods("debug", "info", "warn", "error"),
   fileSystem: accepts.methods("makeDirectory", "list", "exists", "open", "remove", "rename", "syncDirectory"),
   log: accepts.methods("firstIndex", "lastIndex", "base", "hardState", "termAt", "read", "append", "compact", "reset"),
   stateMachine: accepts.methods("applied", "durable", "membership", "apply", "checkpoint", "outgoing", "restore"),

@@ -42,7 +42,7 @@ export type LogCheck =
  * 5. A failed write or sync is final: the promise and every later call reject, and nothing is retried (a later fsync
  *    can report success for lost data).
  * 6. Every read verifies the checksum; damage is `DISTER_ERR_LOG_CORRUPT`, never a wrong entry.
- * 7. Payloads are shared with the caller in both directions and must not be modified.
+ * 7. Payloads may be shared with the caller in both directions, because Raft never modifies them. `@dister/log` copies them.
  * 8. An acknowledged hard state survives damage at any one place on the disk, or opening fails: a node must never
  *    forget a vote and continue.
  * 9. If acknowledged entries become unreadable, the log has a durable repair point until `markRepaired`. Their bytes

@@ -56,7 +56,7 @@ export interface Writers {
 }
 
 /** An instance in the state machine: its definition and its state. */
-export interface ServiceInstance extends Omit<InstanceConfig, "draining">, Writers {
+export interface ServiceInstance extends Readonly<Omit<InstanceConfig, "draining">>, Writers {
   /** One state for each check, in the order of their definitions. */
   readonly checkStates: readonly CheckState[];
   /**

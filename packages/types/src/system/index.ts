@@ -1,6 +1,8 @@
 /** Access to the system: the clock, random numbers, the version of Node.js, files, the heap, the debugger, and HTTP requests. */
 
+export { asBuffer } from "./as-buffer.ts";
 export { bootId } from "./boot-id.ts";
+export { guardedLogger } from "./given-logger.ts";
 export { isJournalStream } from "./journal-stream.ts";
 export { keepDebuggerClosed } from "./keep-debugger-closed.ts";
 export { lightFetch } from "./light-fetch.ts";

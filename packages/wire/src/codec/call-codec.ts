@@ -1,4 +1,11 @@
-import { DisterError, ERRORS, type ErrorCode, type ErrorDetails, invalidArgument, isDisterError } from "@dister/types";
+import {
+  DisterError,
+  ERRORS,
+  type ErrorCode,
+  type ErrorDetails,
+  invalidArgument,
+  isDisterError,
+} from "@dister/types/internal";
 import { allocateFrame, encodeFrame, FRAME_HEADER_BYTES, FRAME_KIND, sealFrame } from "./frame.ts";
 import { badMessage, MessageWriter } from "./message-writer.ts";
 

@@ -6,7 +6,7 @@ import {
   invariant,
   isDisterError,
   LIMITS,
-} from "@dister/types";
+} from "@dister/types/internal";
 import {
   badFrame,
   CRC_OFFSET,

@@ -1,4 +1,4 @@
-import { checkBytes, LIMITS } from "@dister/types";
+import { checkBytes, LIMITS } from "@dister/types/internal";
 import { badMessage } from "./message-writer.ts";
 
 const U32_SIZE = 0x1_0000_0000;

@@ -1,4 +1,4 @@
-import { DisterError } from "@dister/types";
+import { DisterError } from "@dister/types/internal";
 
 const U32_SIZE = 0x1_0000_0000;
 

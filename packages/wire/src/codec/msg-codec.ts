@@ -1,4 +1,4 @@
-import { checkBytes, checkFields, checkInteger, type Msg, type NodeInfo, type Optional } from "@dister/types";
+import { checkBytes, checkFields, checkInteger, type Msg, type NodeInfo, type Optional } from "@dister/types/internal";
 import { MessageReader } from "./message-reader.ts";
 import { MessageWriter } from "./message-writer.ts";
 import { completeNodeInfo, packNodeInfo, readNodeInfo, writeNodeInfo } from "./node-info-codec.ts";

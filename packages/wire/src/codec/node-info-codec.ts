@@ -11,7 +11,7 @@ import {
   STATUS,
   type Status,
   withDefaults,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { MessageReader } from "./message-reader.ts";
 import { badMessage, type MessageWriter } from "./message-writer.ts";
 

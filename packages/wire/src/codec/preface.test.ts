@@ -1,5 +1,5 @@
 import { inspect } from "node:util";
-import { isDisterError } from "@dister/types";
+import { isDisterError } from "@dister/types/internal";
 import { expect, test } from "vitest";
 import { commonVersion, decodePreface, encodePreface, type Preface, Secret, type Transcript } from "./preface.ts";
 

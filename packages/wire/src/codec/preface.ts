@@ -93,7 +93,7 @@ export class Secret {
   readonly #key: Uint8Array;
 
   constructor(key: string | Uint8Array) {
-    this.#key = typeof key === "string" ? Buffer.from(key, "utf8") : key.slice();
+    this.#key = Buffer.from(key);
   }
 
   /**

@@ -7,7 +7,7 @@ import {
   type LogPosition,
   type RaftMessage,
   type RaftMessageType,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { allocateFrame, FRAME_HEADER_BYTES, FRAME_KIND, sealFrame } from "./frame.ts";
 import { MessageReader } from "./message-reader.ts";
 import { badMessage, MessageWriter } from "./message-writer.ts";

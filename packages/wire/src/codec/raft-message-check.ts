@@ -12,7 +12,7 @@ import {
   type LogPosition,
   type RaftMessage,
   type RaftMessageType,
-} from "@dister/types";
+} from "@dister/types/internal";
 
 type Check = (field: string, value: unknown) => void;
 type Fields<Type> = Exclude<keyof Extract<RaftMessage, { type: Type }>, "type" | "term">;

@@ -12,7 +12,7 @@ import {
   type SnapshotContent,
   type SnapshotOffer,
   type SnapshotReply,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { MessageReader } from "./message-reader.ts";
 import { badMessage, MessageWriter } from "./message-writer.ts";
 import { checkPosition } from "./raft-message-check.ts";

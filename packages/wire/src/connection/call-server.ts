@@ -6,14 +6,22 @@ import {
   LIMITS,
   type Logger,
   type NodeInfo,
-  type RpcHandler,
-} from "@dister/types";
+} from "@dister/types/internal";
+import { asBuffer } from "@dister/types/internal/system";
 import { decodeCall, encodeFailureFrame } from "../codec/call-codec.ts";
 import { encodeFrame, FRAME_KIND, type Frame } from "../codec/frame.ts";
 import type { Connection } from "./connection.ts";
 
 /** Estimated memory of a running call, without its body. */
 const CALL_BYTES = 2 * 1024;
+
+/**
+ * Answers a call from a peer. The answer is copied when the handler has returned. A thrown `DisterError` reaches the caller with its
+ * code, message, and details. Any other error may contain secrets, so it is logged here, and the caller gets `DISTER_ERR_INTERNAL`.
+ * @param body - belongs to the handler.
+ * @param closed - aborts when the connection of the call has closed.
+ */
+export type CallHandler = (from: NodeInfo, body: Buffer, closed: AbortSignal) => Uint8Array | Promise<Uint8Array>;
 
 /** The state of the incoming calls on one connection: how many are running, and a signal that aborts when it closes. */
 interface Caller {
@@ -24,14 +32,14 @@ interface Caller {
 /** Runs the handlers for calls from other nodes and sends their replies. */
 export class CallServer {
   readonly #logger: Logger;
-  readonly #handlers = new Map<string, RpcHandler>();
+  readonly #handlers = new Map<string, CallHandler>();
   readonly #callers = new WeakMap<Connection, Caller>();
 
   constructor(logger: Logger) {
     this.#logger = logger;
   }
 
-  serve(method: string, handler: RpcHandler): void {
+  serve(method: string, handler: CallHandler): void {
     this.#handlers.set(method, handler);
   }
 
@@ -51,10 +59,12 @@ export class CallServer {
     } else {
       const bytes = CALL_BYTES + body.length;
       caller.running++;
-      void this.#run({ connection, frame, method, ownId }, () => handler(from, body, caller.closed)).then(() => {
-        caller.running--;
-        connection.addCallBytes(-bytes);
-      });
+      void this.#run({ connection, frame, method, ownId }, () => handler(from, asBuffer(body), caller.closed)).then(
+        () => {
+          caller.running--;
+          connection.addCallBytes(-bytes);
+        },
+      );
       connection.addCallBytes(bytes);
     }
   }
@@ -70,7 +80,7 @@ export class CallServer {
 
   async #run(
     { connection, frame, method, ownId }: { connection: Connection; frame: Frame; method: string; ownId: () => string },
-    run: () => Promise<Uint8Array>,
+    run: () => ReturnType<CallHandler>,
   ): Promise<void> {
     try {
       const answer = await run();

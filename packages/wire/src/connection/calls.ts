@@ -1,11 +1,12 @@
-import { type Clock, DisterError, LIMITS, type NodeId, type Timer } from "@dister/types";
+import { type Clock, DisterError, LIMITS, type NodeId, type Timer } from "@dister/types/internal";
+import { asBuffer } from "@dister/types/internal/system";
 import { decodeFailure, encodeCall } from "../codec/call-codec.ts";
 import { CORRELATION_MAX, FRAME_KIND, type Frame } from "../codec/frame.ts";
 import type { Connection } from "./connection.ts";
 
 interface OpenCall {
   readonly timer: Timer;
-  resolve(body: Uint8Array): void;
+  resolve(body: Buffer): void;
   reject(error: DisterError): void;
 }
 
@@ -26,7 +27,7 @@ export class Calls {
     connection: Connection,
     call: { readonly method: string; readonly body: Uint8Array },
     time: { readonly leftMs: number; readonly timeoutMs: number },
-  ): Promise<Uint8Array> {
+  ): Promise<Buffer> {
     return new Promise((resolve, reject) => {
       const limit = LIMITS.peerCallsMax;
       if (this.#open.size >= limit) throw busy(`open calls to peer ${this.#peer}`, limit);
@@ -50,7 +51,7 @@ export class Calls {
     const failure = frame.kind === FRAME_KIND.answer ? undefined : decodeFailure(frame.body);
     this.#open.delete(frame.correlation);
     call.timer.cancel();
-    if (failure === undefined) call.resolve(frame.body);
+    if (failure === undefined) call.resolve(asBuffer(frame.body));
     else call.reject(failure);
   }
 

@@ -11,7 +11,7 @@ import {
   type ObservedAddress,
   type Rng,
   ROLE,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { encodeFrame, FRAME_KIND, type FrameKind } from "../codec/frame.ts";
 import { decodeMsg, encodeMsg } from "../codec/msg-codec.ts";
 import {

@@ -13,8 +13,8 @@ import {
   LIMITS,
   type Msg,
   TIMER_MS_MAX,
-} from "@dister/types";
-import { systemClock } from "@dister/types/system";
+} from "@dister/types/internal";
+import { asBuffer, systemClock } from "@dister/types/internal/system";
 import { badFrame, encodeFrame, FRAME_FLAG, FRAME_KIND, type Frame } from "../codec/frame.ts";
 import { FrameDecoder } from "../codec/frame-decoder.ts";
 import { decodeMsg, encodeMsg, type OutgoingMsg } from "../codec/msg-codec.ts";
@@ -93,7 +93,7 @@ async function frameOf(msg: OutgoingMsg, { compress = false }: SendOptions): Pro
  * @throws DisterError `DISTER_ERR_TIMEOUT`, `DISTER_ERR_FRAME`, `DISTER_ERR_MESSAGE`, or `DISTER_ERR_PEER_UNREACHABLE`
  *   if the socket ends first. The socket is destroyed after any of these errors, but not after `DISTER_ERR_INVALID`.
  */
-export async function receive(socket: Socket, options: ReceiveOptions = {}): Promise<Msg> {
+export async function receive(socket: Socket, options: ReceiveOptions = {}): Promise<Msg & { readonly body: Buffer }> {
   if (!(socket instanceof Socket) || socket.readableEncoding !== null) {
     throw invalidArgument("socket", socket, "a Socket of node:net on which setEncoding was not called");
   }
@@ -101,7 +101,8 @@ export async function receive(socket: Socket, options: ReceiveOptions = {}): Pro
   const { frameBytesMax = LIMITS.frameBytesMax } = options;
   try {
     const frame = await oneFrame(socket, options, frameBytesMax);
-    return decodeMsg(await unpacked(frame, frameBytesMax));
+    const msg = decodeMsg(await unpacked(frame, frameBytesMax));
+    return { ...msg, body: asBuffer(msg.body) };
   } catch (error) {
     socket.destroy();
     throw error;

@@ -13,7 +13,7 @@ import {
   type SnapshotReply,
   type Timer,
   type TransportReceiver,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { encodeFrame, FRAME_KIND, type Frame } from "../codec/frame.ts";
 import { badMessage } from "../codec/message-writer.ts";
 import {

@@ -1,4 +1,4 @@
-import { LIMITS, type Logger } from "@dister/types";
+import { LIMITS, type Logger } from "@dister/types/internal";
 import type { Frame } from "../codec/frame.ts";
 import type { Connection } from "../connection/connection.ts";
 

@@ -1,4 +1,4 @@
-import { type DisterError, type NodeId, type Timer, untilTick } from "@dister/types";
+import { type DisterError, type NodeId, type Timer, untilTick } from "@dister/types/internal";
 import { encodeFrame, FRAME_KIND, type Frame } from "../codec/frame.ts";
 import type { Connection } from "../connection/connection.ts";
 import { type DialTarget, dial } from "../connection/dial.ts";
@@ -63,6 +63,7 @@ export class PeerLink {
   #timer: Timer | undefined;
   /** The last handshake error, so that the same refusal is logged as a warning only once. */
   #lastRefusal: string | undefined;
+  #failure: DisterError | undefined;
 
   constructor(options: PeerLinkOptions) {
     this.#options = options;
@@ -71,6 +72,11 @@ export class PeerLink {
 
   get target(): DialTarget {
     return this.#options.target;
+  }
+
+  /** Why the last attempt to connect has failed; undefined if it has succeeded. */
+  get failure(): DisterError | undefined {
+    return this.#failure;
   }
 
   /** The connection while it is open. */
@@ -155,6 +161,7 @@ export class PeerLink {
     this.#state = "up";
     this.#upSince = this.#options.side.clock.nowMs();
     this.#lastRefusal = undefined;
+    this.#failure = undefined;
     this.#hasDropped = false;
     this.#unanswered = 0;
     for (const frame of this.#early.splice(0)) connection.send(frame);
@@ -193,6 +200,7 @@ export class PeerLink {
   #failed(error: DisterError): void {
     if (this.#state === "closed") return;
     const { peer, side, target } = this.#options;
+    this.#failure = error;
     const fields = { peer, purpose: target.purpose, reason: error.message };
     // A refusal is logged once, not for every attempt. An unreachable peer is normal in a cluster.
     if (error.code !== "DISTER_ERR_HANDSHAKE" || this.#lastRefusal === error.message) {

@@ -1,5 +1,5 @@
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
-import { DisterError, isDisterError, LIMITS, ROLE } from "@dister/types";
+import { DisterError, isDisterError, LIMITS, ROLE } from "@dister/types/internal";
 import type { Purpose } from "../codec/preface.ts";
 import { Connection } from "../connection/connection.ts";
 import { acceptHandshake, type HandshakeResult, type HandshakeSide, isOrdinary } from "../connection/handshake.ts";

@@ -18,15 +18,14 @@ import {
   isLoopback,
   LIMITS,
   type Logger,
-  NO_LOGGER,
   type NodeInfo,
   type ObservedAddress,
   type Optional,
   type Ports,
   type Rng,
   withDefaults,
-} from "@dister/types";
-import { systemClock, systemRng } from "@dister/types/system";
+} from "@dister/types/internal";
+import { guardedLogger, systemClock, systemRng } from "@dister/types/internal/system";
 import { completeNodeInfo } from "../codec/node-info-codec.ts";
 import { Secret } from "../codec/preface.ts";
 import type { HandshakeSide } from "../connection/handshake.ts";
@@ -43,7 +42,7 @@ export interface WireAddress {
 export type SelfInfo = Pick<NodeInfo, "id"> & Optional<NodeInfo>;
 
 export interface TcpPeersConfig {
-  /** By default, the clock and the random numbers of the system, and no log. */
+  /** By default, the clock and the random numbers of the system. */
   readonly components?: Optional<TcpPeersComponents> | undefined;
   readonly options: TcpPeersOptions;
 }
@@ -53,6 +52,7 @@ export interface TcpPeersComponents {
   readonly clock: Clock;
   /** The source of the nonces for handshakes. In production, its `bytes` must be unpredictable. */
   readonly rng: Rng;
+  /** For example `console` or `pino()`. Default: warnings and errors go to standard error. */
   readonly logger: Logger;
 }
 
@@ -60,7 +60,7 @@ export interface TcpPeersComponents {
 export interface TcpPeersOptions {
   /** Address to listen on, for example "0.0.0.0"; default: "127.0.0.1". */
   readonly host?: string | undefined;
-  /** Ports to listen on; 0, the default, for any free port. */
+  /** Ports to listen on; 0, the default, for any free port. If both numbers are the same, one port takes both kinds of connections. */
   readonly ports?: Pick<Ports, "raft" | "repl"> | undefined;
   /** Nodes of other groups are rejected. Default: the group in `self`, or else "default.group.dister". */
   readonly group?: string | undefined;
@@ -94,14 +94,19 @@ const checkComponents = accepts.fields<TcpPeersComponents>({
   logger: optional(CONTRACT_CHECKS.logger),
 });
 
-const checkOptions = accepts.fields<TcpPeersOptions>({
+/** The checks of the options that `tcpNetwork` has too. */
+export const NETWORK_CHECKS = {
   host: optional(checkString),
-  ports: optional(checkPorts),
   group: optional(checkString),
   secret: optional(checkSecret),
-  clientSecret: optional(checkSecret),
   tls: optional(accepts.fields<PeerTls>({ credentials: checkCredentials, strictHosts: optional(checkBoolean) })),
   insecure: optional(checkBoolean),
+};
+
+const checkOptions = accepts.fields<TcpPeersOptions>({
+  ...NETWORK_CHECKS,
+  ports: optional(checkPorts),
+  clientSecret: optional(checkSecret),
   self: (field, value) => checkObject(field, infoOf(value as TcpPeersOptions["self"])),
   onInfo: optional(checkFunction),
   connectionsMax: optional(accepts.integer(1)),
@@ -114,7 +119,7 @@ export const checkAddress = accepts.having({
 });
 
 const GROUP_DEFAULT = "default.group.dister";
-const COMPONENT_DEFAULTS: TcpPeersComponents = { clock: systemClock, rng: systemRng, logger: NO_LOGGER };
+const COMPONENT_DEFAULTS = { clock: systemClock, rng: systemRng };
 const OPTION_DEFAULTS = {
   host: "127.0.0.1",
   ports: { raft: 0, repl: 0 },
@@ -130,9 +135,11 @@ export function settingsOf(config: TcpPeersConfig): PeersSettings {
   checkFields("config", config, ["components", "options"]);
   optional(checkComponents)("components", config.components);
   checkOptions("options", config.options);
-  const components = withDefaults(COMPONENT_DEFAULTS, config.components);
+  const logger = guardedLogger(config.components?.logger);
+  const components = { ...withDefaults(COMPONENT_DEFAULTS, config.components), logger };
   const options = withDefaults(OPTION_DEFAULTS, config.options);
-  const { host, tls } = options;
+  const { host } = options;
+  const tls = options.tls && guardedTls(options.tls, logger);
   const secrets = { server: secretsOf(options.secret), client: secretsOf(options.clientSecret) };
   const isGuarded = secrets.server.length > 0 || secrets.client.length > 0 || tls !== undefined;
   if (!isGuarded && !isLoopback(host) && options.insecure !== true) {
@@ -142,14 +149,41 @@ export function settingsOf(config: TcpPeersConfig): PeersSettings {
   }
   const group = options.group ?? infoOf(options.self).group ?? GROUP_DEFAULT;
   const boot = drawHexId(components.rng);
-  const self = (): NodeInfo => {
+  const self = withLastResult("options.self", logger, (): NodeInfo => {
     const given = infoOf(options.self);
     checkHexId("options.self.id", given?.id);
     return completeNodeInfo("options.self", given, { name: given.id, group, boot });
-  };
+  });
   // Check the info now, and not only in the first handshake.
   checkOneOf("options.self.group", self().group, [group]);
-  return { ...options, side: { ...components, group, secrets, tls, self } };
+  const onInfo = (info: NodeInfo, observedAddress: ObservedAddress): void => {
+    try {
+      options.onInfo(info, observedAddress);
+    } catch (error) {
+      logger.error("callback failed", { name: "options.onInfo", error });
+    }
+  };
+  return { ...options, onInfo, side: { ...components, group, secrets, tls, self } };
+}
+
+function guardedTls(tls: PeerTls, logger: Logger): PeerTls {
+  return { ...tls, credentials: withLastResult("options.tls.credentials", logger, () => tls.credentials()) };
+}
+
+/**
+ * Wraps a function of the user that is called for each connection. Its first exception comes from `listen`. A later one has no caller
+ * to go to, so it is logged, and the last result is used.
+ */
+function withLastResult<T>(name: string, logger: Logger, read: () => T): () => T {
+  let last = read();
+  return () => {
+    try {
+      last = read();
+    } catch (error) {
+      logger.error("callback failed", { name, error });
+    }
+    return last;
+  };
 }
 
 function infoOf(self: TcpPeersOptions["self"]): SelfInfo {

@@ -1,6 +1,6 @@
 import { crc32 } from "node:zlib";
 import { ManualClock, SeededRng } from "@dister/testing";
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 import {
   type ChunksFrom,
   LIMITS,
@@ -8,8 +8,8 @@ import {
   type NodeId,
   type RaftMessage,
   type TransportReceiver,
-} from "@dister/types";
-import { systemClock, systemRng } from "@dister/types/system";
+} from "@dister/types/internal";
+import { systemClock, systemRng } from "@dister/types/internal/system";
 import { afterEach, describe, expect, test } from "vitest";
 import { A, B, infoOf, Lines, open } from "../../test/lab.ts";
 import { decodeFailure, encodeCall } from "../codec/call-codec.ts";

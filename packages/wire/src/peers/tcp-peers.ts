@@ -20,20 +20,19 @@ import {
   type Ports,
   type RaftMessage,
   ROLE,
-  type RpcHandler,
   type SnapshotOffer,
   type SnapshotReply,
   TIMER_MS_MAX,
   type Transport,
   type TransportReceiver,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { checkMethod } from "../codec/call-codec.ts";
 import { encodeFrame, FRAME_KIND, type Frame } from "../codec/frame.ts";
 import { badMessage } from "../codec/message-writer.ts";
 import type { Purpose } from "../codec/preface.ts";
 import { decodeRaftMessage, encodeRaftFrame } from "../codec/raft-codec.ts";
 import { checkOffer } from "../codec/snapshot-codec.ts";
-import { CallServer } from "../connection/call-server.ts";
+import { type CallHandler, CallServer } from "../connection/call-server.ts";
 import type { Connection } from "../connection/connection.ts";
 import { dial } from "../connection/dial.ts";
 import { type HandshakeResult, type HandshakeSide, isOrdinary, isRefusal } from "../connection/handshake.ts";
@@ -102,6 +101,11 @@ export class TcpPeers implements Transport, PeerRpc {
         connectionsMax,
         accepted: (connection, handshake) => this.#take(connection, handshake),
       });
+    if (ports.raft !== 0 && ports.raft === ports.repl) {
+      const both = await open("raft", ["hello", "raft", "repl", "snapshot"]);
+      this.#servers = { raft: both, repl: both };
+      return;
+    }
     const raft = await open("raft", ["hello", "raft"]);
     try {
       this.#servers = { raft, repl: await open("repl", ["repl", "snapshot"]) };
@@ -127,7 +131,7 @@ export class TcpPeers implements Transport, PeerRpc {
       return;
     }
     known?.close("the peer has a new address");
-    const peer = new Peer(id, address, this.#side, {
+    const peer = new Peer(id, { host: address.host, ports: { ...address.ports } }, this.#side, {
       observed: ({ info, observedAddress }) => this.#onInfo(info, observedAddress),
       up: () => this.#receiver?.peerUp(id),
       down: () => this.#receiver?.peerDown(id),
@@ -184,13 +188,13 @@ export class TcpPeers implements Transport, PeerRpc {
     }
   }
 
-  serve(method: string, handler: RpcHandler): void {
+  serve(method: string, handler: CallHandler): void {
     checkMethod(method);
     checkFunction("handler", handler);
     this.#calls.serve(method, handler);
   }
 
-  async call(to: NodeId, method: string, body: Uint8Array, options?: { timeoutMs: number }): Promise<Uint8Array> {
+  async call(to: NodeId, method: string, body: Uint8Array, options?: { timeoutMs: number }): Promise<Buffer> {
     checkString("to", to, 0);
     checkMethod(method);
     checkBytes("body", body);
@@ -199,13 +203,18 @@ export class TcpPeers implements Transport, PeerRpc {
     const start = clock.nowMs();
     const peer = this.#peers.get(to);
     if (peer === undefined) throw unreachable(to, "it is not configured as a peer", false);
+    // Without a connection, the body is encoded after this call has returned, when the caller may have changed it.
+    const bytes = peer.repl.connection === undefined ? Buffer.from(body) : body;
     if (peer.repl.connection === undefined) await peer.repl.settled(Math.min(timeoutMs, CONNECT_WAIT_MS));
-    const { connection } = peer.repl;
-    if (connection === undefined) throw unreachable(to, "there is no connection", false);
+    const { connection, failure } = peer.repl;
+    if (connection === undefined) {
+      const reason = failure === undefined ? "" : ` (${failure.details?.["reason"] ?? failure.message})`;
+      throw unreachable(to, `there is no connection${reason}`, false, failure);
+    }
     const leftMs = timeoutMs - (clock.nowMs() - start);
     // The timeout can be used up here if the process was suspended. Nothing was sent, so a retry is safe.
     if (leftMs <= 0) throw unreachable(to, "the timeout expired before the connection was open", false);
-    return peer.calls.start(connection, { method, body }, { leftMs, timeoutMs });
+    return peer.calls.start(connection, { method, body: bytes }, { leftMs, timeoutMs });
   }
 
   async hello(address: { host: string; raftPort: number }, options?: { timeoutMs: number }): Promise<NodeInfo> {
@@ -243,6 +252,11 @@ export class TcpPeers implements Transport, PeerRpc {
     this.#closed = true;
     for (const id of [...this.#peers.keys()]) this.removePeer(id);
     await Promise.all([this.#servers?.raft.close(), this.#servers?.repl.close()]);
+  }
+
+  /** Calls `close`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
   }
 
   /**

@@ -1,4 +1,4 @@
-import { groupUri } from "@dister/types";
+import { groupUri } from "@dister/types/internal";
 import { describe, expect, test } from "vitest";
 import { altNames, groupProblem, isClientCertificate } from "./peer-certificate.ts";
 

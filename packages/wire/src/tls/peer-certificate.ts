@@ -1,4 +1,4 @@
-import { groupUri } from "@dister/types";
+import { groupUri } from "@dister/types/internal";
 
 /** One subject alternative name, for example `URI` with `dister://g/node`. */
 export interface AltName {

@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
 import { createServer, type Server, type TLSSocket } from "node:tls";
-import { invariant } from "@dister/types";
+import { invariant } from "@dister/types/internal";
 import { groupProblem } from "./peer-certificate.ts";
 import type { TlsSide } from "./peer-tls.ts";
 import type { TlsCredentials } from "./tls-credentials.ts";

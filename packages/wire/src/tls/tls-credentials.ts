@@ -1,7 +1,7 @@
 import { constants, createPrivateKey, X509Certificate } from "node:crypto";
 import { createSecureContext, type SecureContext, type SecureContextOptions } from "node:tls";
-import { accepts, checkBoolean, checkNumber, checkString, DisterError, groupUri } from "@dister/types";
-import { systemClock } from "@dister/types/system";
+import { accepts, checkBoolean, checkNumber, checkString, DisterError, groupUri } from "@dister/types/internal";
+import { systemClock } from "@dister/types/internal/system";
 import { groupProblem, isClientCertificate } from "./peer-certificate.ts";
 
 /** PEM texts of a node's certificate, its key, and the CA of the group. */

@@ -4,7 +4,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { ROOT } from "@dister/build";
-import { Child, reservePorts } from "@dister/testing/system";
+import { Child, reservePorts } from "@dister/testing/internal";
 import { copyRedmine, createInstance } from "./copy.ts";
 import type { Release } from "./releases.ts";
 

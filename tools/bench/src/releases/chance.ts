@@ -1,4 +1,4 @@
-import type { Rng } from "@dister/types";
+import type { Rng } from "@dister/types/internal";
 
 /** The random choices of the shop and its callers. */
 export class Chance {

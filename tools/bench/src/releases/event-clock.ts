@@ -1,5 +1,5 @@
 import { ManualClock } from "@dister/testing";
-import type { Timer } from "@dister/types";
+import type { Timer } from "@dister/types/internal";
 
 /** Timers within this time of each other fire together, before promises settle. */
 const SLICE_MS = 10;

@@ -1,4 +1,3 @@
-import { sleep } from "@dister/model";
 import {
   DEFAULT_PORTS,
   hexIdOf,
@@ -8,8 +7,9 @@ import {
   RAFT_ROLE,
   type RaftMessage,
   ROLE,
-} from "@dister/types";
-import { systemClock, systemRng } from "@dister/types/system";
+  sleep,
+} from "@dister/types/internal";
+import { systemClock, systemRng } from "@dister/types/internal/system";
 import { TcpPeers } from "@dister/wire";
 import type { Chance } from "../chance.ts";
 import type { Cluster } from "../cluster.ts";

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { connect, createServer, type Server, type Socket } from "node:net";
-import { isLocalAddress } from "@dister/testing/system";
+import { isLocalAddress } from "@dister/testing/internal";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { Chance } from "../chance.ts";
 import { between, Links } from "./link.ts";

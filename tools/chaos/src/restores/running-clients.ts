@@ -1,8 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { type Client, connect, type Value } from "@dister/client";
-import { sleep } from "@dister/model";
-import { isDisterError } from "@dister/types";
-import { systemClock } from "@dister/types/system";
+import { isDisterError, sleep } from "@dister/types/internal";
+import { systemClock } from "@dister/types/internal/system";
 import type { Api } from "../api.ts";
 import { waitFor } from "../wait-for.ts";
 

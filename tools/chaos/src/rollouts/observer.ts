@@ -3,7 +3,7 @@ import type { Client } from "@dister/client";
 import { problemsOf, readApplication, type Trial, type Version } from "@dister/deploy";
 import { parseRunState, statePath } from "@dister/deploy/instance";
 import { DEPLOY_PREFIX, deployKeys } from "@dister/model";
-import { isInUse } from "@dister/types";
+import { isInUse } from "@dister/types/internal";
 import { CANARY_SERVICES, type InstanceEvent, NEVER_MS, type SeenTrial, type StoredValue } from "./evidence.ts";
 import { type Fleet, SERVICES, type Service } from "./fleet.ts";
 import type { Traffic } from "./traffic.ts";

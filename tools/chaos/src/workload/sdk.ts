@@ -1,6 +1,6 @@
 import type { Client, ClientOptions, Platform } from "@dister/client";
 import type { Outcome } from "@dister/linearizability";
-import { invariant, isDisterError } from "@dister/types";
+import { invariant, isDisterError } from "@dister/types/internal";
 import { outcomeOf } from "../outcome.ts";
 import type { Tally } from "./tally.ts";
 

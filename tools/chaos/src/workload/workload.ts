@@ -1,4 +1,4 @@
-import { invariant } from "@dister/types";
+import { invariant } from "@dister/types/internal";
 import type { Answer, Api, Call } from "../api.ts";
 import type { Chance } from "../chance.ts";
 import type { Connect, ConnectSocket } from "./sdk.ts";

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect as connectTls } from "node:tls";
 import { fileURLToPath } from "node:url";
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { writeCertificate } from "../../../../apps/daemon/test/certificates.ts";
 import { api, DaemonCluster } from "../../../../apps/daemon/test/daemons.ts";

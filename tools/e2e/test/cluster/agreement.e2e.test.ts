@@ -3,7 +3,7 @@ import { Resolver } from "node:dns/promises";
 import { chmodSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { startTestNode, type TestNode } from "@dister/daemon/testing";
-import { reservePort } from "@dister/testing/system";
+import { reservePort } from "@dister/testing/internal";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { folderWith, startLine } from "../input/stage.ts";
 

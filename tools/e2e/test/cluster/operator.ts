@@ -1,5 +1,5 @@
-import { until } from "@dister/testing/system";
-import type { NodeView } from "@dister/types";
+import { until } from "@dister/testing/internal";
+import type { NodeView } from "@dister/types/internal";
 import { api, type DaemonCluster } from "../../../../apps/daemon/test/daemons.ts";
 import { DISTER, start } from "../programs.ts";
 

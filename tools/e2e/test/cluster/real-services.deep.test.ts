@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { until } from "@dister/testing/system";
-import type { BalanceExplanation, ServiceChecks, ServiceView } from "@dister/types";
+import { until } from "@dister/testing/internal";
+import type { BalanceExplanation, ServiceChecks, ServiceView } from "@dister/types/internal";
 import { expect, onTestFinished, test } from "vitest";
 import { DaemonCluster } from "../../../../apps/daemon/test/daemons.ts";
 import { installed, type Recipe, startServer } from "../../../../packages/health/test/real/process.ts";

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 import { afterEach, expect, it } from "vitest";
 import { writeCertificate } from "../../../../apps/daemon/test/certificates.ts";
 import { api, DaemonCluster, startDaemon } from "../../../../apps/daemon/test/daemons.ts";

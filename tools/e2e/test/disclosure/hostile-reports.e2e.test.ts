@@ -17,7 +17,7 @@ import {
   type Version,
 } from "@dister/deploy";
 import { deployKeys, instanceReportKey } from "@dister/model";
-import { reservePort, sampleOf } from "@dister/testing/system";
+import { reservePort, sampleOf } from "@dister/testing/internal";
 import { afterAll, expect, test } from "vitest";
 import { run } from "../../../../apps/cli/src/index.ts";
 import { Capture } from "../../../../apps/cli/test/capture.ts";

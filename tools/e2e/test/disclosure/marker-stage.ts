@@ -7,7 +7,7 @@ import { type AddressInfo, createConnection, createServer } from "node:net";
 import { delimiter, join } from "node:path";
 import { connect } from "@dister/client";
 import { shellQuoted } from "@dister/model";
-import { type Child, reservePort, until, WITHOUT_ROOT } from "@dister/testing/system";
+import { type Child, reservePort, until, WITHOUT_ROOT } from "@dister/testing/internal";
 import { expect } from "vitest";
 import { DaemonCluster } from "../../../../apps/daemon/test/daemons.ts";
 import { DISTER, start } from "../programs.ts";

@@ -5,8 +5,8 @@ import { createServer, type IncomingMessage, type ServerResponse } from "node:ht
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { startTestNode, type TestNode } from "@dister/daemon/testing";
-import type { Child } from "@dister/testing/system";
-import { until } from "@dister/testing/system";
+import type { Child } from "@dister/testing/internal";
+import { until } from "@dister/testing/internal";
 import { OpenFeature, ProviderEvents } from "@openfeature/server-sdk";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { disterProvider } from "../../../../examples/clients/openfeature.ts";

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { startTestNode, type TestNode } from "@dister/daemon/testing";
-import { sampleOf } from "@dister/testing/system";
+import { sampleOf } from "@dister/testing/internal";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { DISTER, start } from "../programs.ts";
 import { ALONE, folderWith, startLine } from "./stage.ts";

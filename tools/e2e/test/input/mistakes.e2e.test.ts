@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { reservePort, until } from "@dister/testing/system";
+import { reservePort, until } from "@dister/testing/internal";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { run } from "../../../../apps/cli/src/index.ts";
 import { Capture } from "../../../../apps/cli/test/capture.ts";

@@ -1,6 +1,6 @@
 // Every program of dister that keeps running, with every signal that people and scripts send.
 import { startTestNode, type TestNode } from "@dister/daemon/testing";
-import { type Child, sampleOf, until } from "@dister/testing/system";
+import { type Child, sampleOf, until } from "@dister/testing/internal";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { DISTER, start } from "../programs.ts";
 import { ALONE, folderWith, startLine } from "./stage.ts";

@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { type Child, type ChildOptions, WITHOUT_ROOT } from "@dister/testing/system";
+import { type Child, type ChildOptions, WITHOUT_ROOT } from "@dister/testing/internal";
 import { onTestFinished } from "vitest";
 import { DISTER, ROOT, start } from "../programs.ts";
 

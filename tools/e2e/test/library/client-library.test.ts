@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { type Client, connect, type WatchEvent } from "@dister/client";
-import { sleep } from "@dister/model";
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
+import { sleep } from "@dister/types/internal";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { MemoryCluster, ready, request, type TestNode } from "../../../../packages/server/test/memory-cluster.ts";
 import { SteadyClock } from "../../../../packages/server/test/steady-clock.ts";

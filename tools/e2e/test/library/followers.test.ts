@@ -1,6 +1,6 @@
 import { connect } from "@dister/client";
-import { until } from "@dister/testing/system";
-import type { FollowerList, Propagation } from "@dister/types";
+import { until } from "@dister/testing/internal";
+import type { FollowerList, Propagation } from "@dister/types/internal";
 import { afterAll, expect, it } from "vitest";
 import { securedCluster } from "../../../../packages/server/test/secured-cluster.ts";
 

@@ -1,7 +1,7 @@
 import { inspect } from "node:util";
 import { type Client, connect } from "@dister/client";
-import { until } from "@dister/testing/system";
-import { REDACTED } from "@dister/types";
+import { until } from "@dister/testing/internal";
+import { REDACTED } from "@dister/types/internal";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { Backend } from "../../../../packages/server/test/backend.ts";
 import { LogLines } from "../../../../packages/server/test/log-lines.ts";

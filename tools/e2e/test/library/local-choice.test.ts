@@ -1,8 +1,8 @@
 import { encodeCommand, openStore } from "@dister/store";
 import { SeededRng } from "@dister/testing";
-import { sampleOf } from "@dister/testing/system";
-import { type Command, ENTRY_KIND, isDisterError, NO_LOGGER, type WatchEvent } from "@dister/types";
-import { ServiceConfigSchema } from "@dister/types/schemas";
+import { sampleOf } from "@dister/testing/internal";
+import { type Command, ENTRY_KIND, isDisterError, NO_LOGGER, type WatchEvent } from "@dister/types/internal";
+import { ServiceConfigSchema } from "@dister/types/internal/schemas";
 import { expect, onTestFinished, test } from "vitest";
 
 import { FakeService } from "../../../../packages/client/test/fake-service.ts";

@@ -1,8 +1,8 @@
 import { on, once } from "node:events";
 import type { WatchEvent } from "@dister/client";
 import { connect } from "@dister/client";
-import { sampleOf, until } from "@dister/testing/system";
-import { LIMITS } from "@dister/types";
+import { sampleOf, until } from "@dister/testing/internal";
+import { LIMITS } from "@dister/types/internal";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { WebSocket } from "ws";
 import {

@@ -3,7 +3,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { type Client, connect } from "@dister/client";
 import { startTestNode } from "@dister/daemon/testing";
-import type { Rule } from "@dister/types";
+import type { Rule } from "@dister/types/internal";
 import { afterAll, expect, test } from "vitest";
 import { z } from "zod";
 

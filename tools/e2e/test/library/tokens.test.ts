@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "@dister/client";
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 import { afterAll, expect, it, onTestFinished, vi } from "vitest";
 import { securedCluster } from "../../../../packages/server/test/secured-cluster.ts";
 

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Child } from "@dister/testing/system";
+import { Child } from "@dister/testing/internal";
 import { expect, onTestFinished, test } from "vitest";
 
 /** The emulators can reach only their own loopback, and all their processes end with the test. */

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { startTestCluster, type TestCluster } from "@dister/daemon/testing";
-import { Child, reservePort, until } from "@dister/testing/system";
+import { Child, reservePort, until } from "@dister/testing/internal";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { ATTACKS } from "./attacker.ts";
 import { Site } from "./site.ts";

@@ -7,7 +7,7 @@ import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { startTestCluster, type TestCluster } from "@dister/daemon/testing";
 import { readApplication } from "@dister/deploy";
-import { type Child, reservePort, until } from "@dister/testing/system";
+import { type Child, reservePort, until } from "@dister/testing/internal";
 import { expect, onTestFinished, test } from "vitest";
 import { installed, startServer } from "../../../../packages/health/test/real/process.ts";
 import { redis } from "../../../../packages/health/test/real/recipes.ts";

@@ -4,7 +4,7 @@ import { existsSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { startTestCluster, type TestCluster } from "@dister/daemon/testing";
-import { reservePort, until } from "@dister/testing/system";
+import { reservePort, until } from "@dister/testing/internal";
 import { io } from "socket.io-client";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { isInstalled, ROOT } from "../programs.ts";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import type { TestCluster } from "@dister/daemon/testing";
 import { type InstanceReport, type ProcessReport, readApplication } from "@dister/deploy";
-import { type Child, eventually, reservePorts, until, withFlags } from "@dister/testing/system";
+import { type Child, eventually, reservePorts, until, withFlags } from "@dister/testing/internal";
 import { expect, onTestFailed, onTestFinished, type TestContext } from "vitest";
 import { DISTER, start } from "../programs.ts";
 

@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { startTestCluster } from "@dister/daemon/testing";
-import { until } from "@dister/testing/system";
+import { until } from "@dister/testing/internal";
 import { expect, onTestFinished, test } from "vitest";
 import { launchBrowser } from "../console/console-stage.mjs";
 import { BROWSER, isInstalled } from "../programs.ts";

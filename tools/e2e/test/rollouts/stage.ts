@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { type Client, connect } from "@dister/client";
 import { reservePorts, startTestCluster, type TestCluster } from "@dister/daemon/testing";
-import type { Child } from "@dister/testing/system";
-import { eventually, until, withFlags } from "@dister/testing/system";
+import type { Child } from "@dister/testing/internal";
+import { eventually, until, withFlags } from "@dister/testing/internal";
 import { DISTER, ROOT, start } from "../programs.ts";
 import { Load } from "./load.ts";
 

@@ -3,7 +3,7 @@
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { type Child, until } from "@dister/testing/system";
+import { type Child, until } from "@dister/testing/internal";
 import { transformSync } from "esbuild";
 import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { startTestNode } from "../../../../apps/daemon/src/testing/index.ts";

@@ -3,7 +3,7 @@ import { createServer, request as httpRequest, type Server } from "node:http";
 import { delimiter, join } from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Child, reservePort, until } from "@dister/testing/system";
+import { Child, reservePort, until } from "@dister/testing/internal";
 import { expect, type TestContext } from "vitest";
 import { startTestNode, type TestNode } from "../../../../apps/daemon/src/testing/index.ts";
 import { writeRecipes } from "./project.ts";

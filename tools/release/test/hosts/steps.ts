@@ -1,7 +1,7 @@
 // The five steps that every host goes through. A host is a framework, a runtime, or an HTTP client that runs a shop of the guide.
 
 import { once } from "node:events";
-import { type Child, type Ended, until } from "@dister/testing/system";
+import { type Child, type Ended, until } from "@dister/testing/internal";
 import { expect, type TestContext } from "vitest";
 import { RECIPES } from "./project.ts";
 import { Shop } from "./shop.ts";

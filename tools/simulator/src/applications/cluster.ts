@@ -1,4 +1,5 @@
-import { STATE_VERSION, type Store, startIndex } from "@dister/store";
+import type { Store } from "@dister/store";
+import { STATE_VERSION, startIndex } from "@dister/store/internal";
 import { MemoryLogStore, MemoryNetwork } from "@dister/testing";
 import {
   type ChangeEvent,
@@ -11,7 +12,7 @@ import {
   type Membership,
   membershipOf,
   ROLE,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { type Backup, fromBackup, openReplica, saveBackup } from "../restores/replica.ts";
 import type { Random } from "../simulation/random.ts";
 import type { Simulation } from "../simulation/simulation.ts";

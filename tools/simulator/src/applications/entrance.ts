@@ -1,6 +1,6 @@
 import { EventEmitter } from "node:events";
 import { CallAccount, Holding, type HttpApiParts, jsonChunks, Router, SocketSession } from "@dister/server/internal";
-import { DisterError, SOCKET_PROTOCOL } from "@dister/types";
+import { DisterError, SOCKET_PROTOCOL } from "@dister/types/internal";
 import type { Connection, Listener } from "./connection.ts";
 import type { Host } from "./host.ts";
 

@@ -1,5 +1,5 @@
 import type { Platform, Socket, SocketListener } from "@dister/client";
-import type { Timer } from "@dister/types";
+import type { Timer } from "@dister/types/internal";
 import type { Random } from "../simulation/random.ts";
 import { hostAt } from "./cluster.ts";
 import { Connection, type Route } from "./connection.ts";

@@ -1,5 +1,5 @@
 import type { Registration } from "@dister/client";
-import type { InstanceChange } from "@dister/types";
+import type { InstanceChange } from "@dister/types/internal";
 import type { Application } from "./application.ts";
 import type { Rule } from "./rules.ts";
 import type { Workload } from "./workload.ts";

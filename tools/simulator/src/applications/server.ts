@@ -1,7 +1,8 @@
 import { IdentityFile, MemberNode, Self } from "@dister/server";
-import { STATE_VERSION, type Store } from "@dister/store";
+import type { Store } from "@dister/store";
+import { STATE_VERSION } from "@dister/store/internal";
 import { MemoryFileSystem, type MemoryLogStore, type MemoryNetwork, type MemoryPeer } from "@dister/testing";
-import { type ClusterId, type Member, type Membership, NO_LOGGER, type Scheduler } from "@dister/types";
+import { type ClusterId, type Member, type Membership, NO_LOGGER, type Scheduler } from "@dister/types/internal";
 import { openReplica } from "../restores/replica.ts";
 import type { Random } from "../simulation/random.ts";
 import type { Simulation } from "../simulation/simulation.ts";

@@ -1,5 +1,5 @@
 import type { Balancer } from "@dister/client";
-import { isDisterError, type ServiceChange } from "@dister/types";
+import { isDisterError, type ServiceChange } from "@dister/types/internal";
 import { type Application, TIMEOUT_MS } from "./application.ts";
 import type { History } from "./history.ts";
 import { type Requests, SERVICE } from "./requests.ts";

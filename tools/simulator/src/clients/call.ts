@@ -5,7 +5,7 @@ import {
   type ErrorCode,
   isDisterError,
   logIdIndex,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { Cluster } from "../simulation/cluster.ts";
 import type { Machine } from "../simulation/machine.ts";
 import type { Member, Process } from "../simulation/process.ts";

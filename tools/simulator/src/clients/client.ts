@@ -1,5 +1,5 @@
 import type { OpenRequest } from "@dister/model";
-import type { Command, CommandOutcome, Comparison } from "@dister/types";
+import type { Command, CommandOutcome, Comparison } from "@dister/types/internal";
 import type { Cluster } from "../simulation/cluster.ts";
 import type { Machine } from "../simulation/machine.ts";
 import { Random } from "../simulation/random.ts";

@@ -7,7 +7,7 @@ import {
   REDACTED,
   type Service,
   type ServiceConfig,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { Cluster } from "../simulation/cluster.ts";
 import type { Random } from "../simulation/random.ts";
 import { call } from "./call.ts";

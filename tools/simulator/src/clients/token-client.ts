@@ -1,5 +1,5 @@
 import { newToken } from "@dister/server/internal";
-import { ANONYMOUS, type Command, type Rule } from "@dister/types";
+import { ANONYMOUS, type Command, type Rule } from "@dister/types/internal";
 import { GUARDED_PREFIX } from "../invariants/19-authorized-writes.ts";
 import type { Cluster } from "../simulation/cluster.ts";
 import type { Random } from "../simulation/random.ts";

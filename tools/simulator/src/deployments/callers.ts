@@ -1,5 +1,5 @@
 import { type RoutedRequest, Router, type Routing } from "@dister/supervisor";
-import type { Timer } from "@dister/types";
+import type { Timer } from "@dister/types/internal";
 import type { Application } from "../applications/application.ts";
 import type { World } from "../applications/world.ts";
 import type { Ledger } from "./ledger.ts";

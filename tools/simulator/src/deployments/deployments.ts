@@ -1,7 +1,7 @@
 import type { InstanceReport, Version } from "@dister/deploy";
 import { planLocalRollback } from "@dister/deploy/instance";
 import { deployKeys, instanceReportKey, serviceOfProcess } from "@dister/model";
-import { drawHexId, isDisterError } from "@dister/types";
+import { drawHexId, isDisterError } from "@dister/types/internal";
 import { Application } from "../applications/application.ts";
 import type { Machine } from "../applications/faults.ts";
 import type { Rule } from "../applications/rules.ts";

@@ -17,7 +17,7 @@ import {
   type Version,
 } from "@dister/deploy";
 import { sealedText } from "@dister/model";
-import { isDisterError } from "@dister/types";
+import { isDisterError } from "@dister/types/internal";
 import type { Application } from "../applications/application.ts";
 import { textOf, type World } from "../applications/world.ts";
 import type { Random } from "../simulation/random.ts";

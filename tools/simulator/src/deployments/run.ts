@@ -6,8 +6,9 @@ import {
   StateKeeper,
   SupervisedInstance,
 } from "@dister/deploy/instance";
-import { deployKeys, sleep } from "@dister/model";
+import { deployKeys } from "@dister/model";
 import type { Counting, FetchFailure, Launch, Proposal, SavedTable, Task, Traffic } from "@dister/supervisor";
+import { sleep } from "@dister/types/internal";
 import type { Application } from "../applications/application.ts";
 import { textOf } from "../applications/world.ts";
 import { type CallerParts, Callers } from "./callers.ts";

@@ -1,7 +1,7 @@
 import type { Condition, Operation } from "@dister/client";
 import type { Probation, Verdict } from "@dister/deploy";
 import { deployKeys } from "@dister/model";
-import { isDisterError } from "@dister/types";
+import { isDisterError } from "@dister/types/internal";
 import type { Application } from "../applications/application.ts";
 import type { World } from "../applications/world.ts";
 import type { Ledger } from "./ledger.ts";

@@ -1,4 +1,4 @@
-import { ANONYMOUS } from "@dister/types";
+import { ANONYMOUS } from "@dister/types/internal";
 import { Application } from "../applications/application.ts";
 import type { Route } from "../applications/connection.ts";
 import type { World } from "../applications/world.ts";

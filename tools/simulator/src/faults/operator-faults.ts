@@ -1,4 +1,4 @@
-import { isDisterError, type LogStore, type Member, type Membership, membershipOf } from "@dister/types";
+import { isDisterError, type LogStore, type Member, type Membership, membershipOf } from "@dister/types/internal";
 import type { Cluster } from "../simulation/cluster.ts";
 import { memberAt } from "../simulation/cluster.ts";
 import type { Process } from "../simulation/process.ts";

@@ -1,5 +1,5 @@
 import type { FoundingProposal } from "@dister/server";
-import type { NodeId } from "@dister/types";
+import type { NodeId } from "@dister/types/internal";
 import type { FoundingNode } from "./founding-node.ts";
 
 /** Texts that describe what an operator can do for a node that waits. */

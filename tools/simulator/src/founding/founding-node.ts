@@ -10,7 +10,7 @@ import {
   type NodeId,
   type PeerRpc,
   type Ports,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { processFiles } from "../simulation/process-files.ts";
 import type { Random } from "../simulation/random.ts";
 

@@ -1,7 +1,8 @@
 import { type HelloAddress, type HostNetwork, IdentityFile, MemberNode, Self } from "@dister/server";
-import { STATE_VERSION, type Store } from "@dister/store";
+import type { Store } from "@dister/store";
+import { STATE_VERSION } from "@dister/store/internal";
 import { MemoryFileSystem, MemoryLogStore, type MemoryNetwork, type MemoryPeer } from "@dister/testing";
-import { DEFAULT_PORTS, NO_LOGGER, type NodeId, type PeerRpc, ROLE } from "@dister/types";
+import { DEFAULT_PORTS, NO_LOGGER, type NodeId, type PeerRpc, ROLE } from "@dister/types/internal";
 import { Host } from "../applications/host.ts";
 import { schedulerOf } from "../applications/server.ts";
 import { openReplica } from "../restores/replica.ts";

@@ -1,7 +1,7 @@
 // Simulates the life of a group of whole servers: addresses that come late or change, copied configurations, lost disks, and a
 // partition that heals. `founding-run.ts` simulates only the agreement of the founders, with a power loss at any step.
 import { MemoryNetwork } from "@dister/testing";
-import { DEFAULT_PORTS } from "@dister/types";
+import { DEFAULT_PORTS } from "@dister/types/internal";
 import { Host } from "../applications/host.ts";
 import type { Random } from "../simulation/random.ts";
 import { Simulation } from "../simulation/simulation.ts";

@@ -1,4 +1,4 @@
-import type { CoreStatus } from "@dister/raft";
+import type { CoreStatus } from "@dister/raft/internal";
 import type { Process } from "../simulation/process.ts";
 import type { Facts } from "./facts.ts";
 import type { Invariant } from "./invariant.ts";

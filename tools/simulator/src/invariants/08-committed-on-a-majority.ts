@@ -1,5 +1,5 @@
-import type { CoreStatus } from "@dister/raft";
-import { type NodeId, voterIds } from "@dister/types";
+import type { CoreStatus } from "@dister/raft/internal";
+import { type NodeId, voterIds } from "@dister/types/internal";
 import { termAt } from "../simulation/log-model.ts";
 import type { Machine } from "../simulation/machine.ts";
 import type { Process } from "../simulation/process.ts";

@@ -1,5 +1,5 @@
-import type { LogWrite, Membership } from "@dister/types";
-import { decodeMembership, ENTRY_KIND, voterIds } from "@dister/types";
+import type { LogWrite, Membership } from "@dister/types/internal";
+import { decodeMembership, ENTRY_KIND, voterIds } from "@dister/types/internal";
 import type { Process } from "../simulation/process.ts";
 import type { Facts } from "./facts.ts";
 import type { Invariant } from "./invariant.ts";

@@ -1,4 +1,4 @@
-import type { ChangeEvent, LogId, ServiceChange } from "@dister/types";
+import type { ChangeEvent, LogId, ServiceChange } from "@dister/types/internal";
 import type { Process } from "../simulation/process.ts";
 import type { Invariant } from "./invariant.ts";
 

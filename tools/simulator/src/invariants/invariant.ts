@@ -1,4 +1,4 @@
-import type { CoreStatus } from "@dister/raft";
+import type { CoreStatus } from "@dister/raft/internal";
 import type {
   ChangeEvent,
   CommandOutcome,
@@ -9,7 +9,7 @@ import type {
   LogWrite,
   NodeId,
   RaftMessage,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { LogSummary } from "../simulation/log-model.ts";
 import type { Process } from "../simulation/process.ts";
 

@@ -1,9 +1,9 @@
 import { type Client, connect } from "@dister/client";
 import { DnsServer } from "@dister/dns";
 import { ClientNode, IdentityFile, Self } from "@dister/server";
-import { STATE_VERSION } from "@dister/store";
+import { STATE_VERSION } from "@dister/store/internal";
 import { MemoryFileSystem, type MemoryPeer } from "@dister/testing";
-import { DEFAULT_PORTS, NO_LOGGER, type PeerRpc, ROLE } from "@dister/types";
+import { DEFAULT_PORTS, NO_LOGGER, type PeerRpc, ROLE } from "@dister/types/internal";
 import { Route } from "../applications/connection.ts";
 import { Entrance } from "../applications/entrance.ts";
 import { Host } from "../applications/host.ts";

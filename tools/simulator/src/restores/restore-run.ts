@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { encodeCommand, STATE_VERSION, type Store, startIndex } from "@dister/store";
+import { encodeCommand, type Store } from "@dister/store";
+import { STATE_VERSION, startIndex } from "@dister/store/internal";
 import {
   type Command,
   ENTRY_KIND,
@@ -8,7 +9,7 @@ import {
   type LogEntry,
   membershipOf,
   NEW_LEASE,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { Random } from "../simulation/random.ts";
 import { Violation } from "../simulation/violation.ts";
 import { afterCrash, type Backup, catchUp, fromBackup, openReplica, saveBackup } from "./replica.ts";

@@ -1,5 +1,5 @@
 import { RequestNumbers } from "@dister/model";
-import { type Member, type Membership, membershipOf, type NodeId, ROLE } from "@dister/types";
+import { type Member, type Membership, membershipOf, type NodeId, ROLE } from "@dister/types/internal";
 import { EventTriggers } from "../faults/event-triggers.ts";
 import { createInvariants, type Invariants } from "../invariants/all-invariants.ts";
 import { Facts } from "../invariants/facts.ts";

@@ -1,4 +1,4 @@
-import type { CoreStatus } from "@dister/raft";
+import type { CoreStatus } from "@dister/raft/internal";
 import {
   type CommandOutcome,
   entryLogId,
@@ -9,7 +9,7 @@ import {
   type NodeId,
   type RaftMessage,
   voterIds,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { Facts } from "../invariants/facts.ts";
 import type { Invariant } from "../invariants/invariant.ts";
 import type { Coverage, CoverageGoal } from "./coverage.ts";

@@ -1,4 +1,12 @@
-import type { HardState, LogCheck, LogEntry, LogPosition, LogRecovery, LogStore, LogWrite } from "@dister/types";
+import type {
+  HardState,
+  LogCheck,
+  LogEntry,
+  LogPosition,
+  LogRecovery,
+  LogStore,
+  LogWrite,
+} from "@dister/types/internal";
 
 /** Receives the calls to a log, and their completion. */
 export interface LogListener {

@@ -11,7 +11,7 @@ import type {
   SnapshotSink,
   SnapshotSource,
   StateMachine,
-} from "@dister/types";
+} from "@dister/types/internal";
 
 /** Content of the database, and its applied position. */
 export interface DatabaseImage {

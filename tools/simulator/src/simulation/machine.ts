@@ -1,5 +1,5 @@
 import { openLog } from "@dister/log";
-import { RaftNode } from "@dister/raft";
+import { RaftNode } from "@dister/raft/internal";
 import { openStore } from "@dister/store";
 import type { CrashChoice } from "@dister/testing";
 import {
@@ -13,7 +13,7 @@ import {
   NO_LOGGER,
   NO_MEMBERSHIP,
   type NodeId,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { countingScheduler } from "./counting-scheduler.ts";
 import { MachineDisk } from "./disk.ts";
 import type { DatabaseImage } from "./instrumented-state.ts";

@@ -8,7 +8,7 @@ import {
   type SnapshotReply,
   type Transport,
   type TransportReceiver,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { Random } from "./random.ts";
 import type { Simulation } from "./simulation.ts";
 import { SnapshotStream } from "./snapshot-stream.ts";

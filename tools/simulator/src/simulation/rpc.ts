@@ -10,7 +10,7 @@ import {
   ROLE,
   type RpcHandler,
   STATUS,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { Process } from "./process.ts";
 
 const PORTS = { raft: 1, repl: 2, api: 3 };

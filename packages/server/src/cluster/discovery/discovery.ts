@@ -1,5 +1,5 @@
-import { type Clock, type Logger, type Member, type NodeInfo, type Timer, untilTick } from "@dister/types";
-import { NodeInfosSchema, parseOrThrow } from "@dister/types/schemas";
+import { type Clock, type Logger, type Member, type NodeInfo, type Timer, untilTick } from "@dister/types/internal";
+import { NodeInfosSchema, parseOrThrow } from "@dister/types/internal/schemas";
 import type { Peers } from "../../peers/peers.ts";
 import type { Self } from "../identity/self.ts";
 import { HelloRound } from "./hello-round.ts";

@@ -1,4 +1,4 @@
-import { type Clock, isDisterError, type NodeId, type NodeInfo } from "@dister/types";
+import { type Clock, isDisterError, type NodeId, type NodeInfo } from "@dister/types/internal";
 import { addressKey, type HelloAddress } from "./peer-address.ts";
 
 /** Shortest and longest time between two hellos to one address, in milliseconds. */

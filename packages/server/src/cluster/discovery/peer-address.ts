@@ -6,7 +6,7 @@ import {
   type NodeInfo,
   type PeerAddress,
   writtenAddress,
-} from "@dister/types";
+} from "@dister/types/internal";
 
 /** The address to which a node sends a hello, the first message by which two nodes introduce themselves. */
 export interface HelloAddress {

@@ -1,3 +1,5 @@
+import type { FoundingProposal, IdentityFile } from "@dister/raft/internal/identity";
+import { foundersLost, isFounded } from "@dister/raft/internal/identity";
 import {
   type Clock,
   DisterError,
@@ -12,15 +14,14 @@ import {
   type Rng,
   ROLE,
   type Timer,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { FounderState } from "../../peers/member-messages.ts";
 import type { Peers } from "../../peers/peers.ts";
 import type { Discovery } from "../discovery/discovery.ts";
 import { addressOf } from "../discovery/peer-address.ts";
 import type { PeerDirectory } from "../discovery/peer-directory.ts";
-import type { FoundingProposal, IdentityFile } from "../identity/identity.ts";
 import type { Self } from "../identity/self.ts";
-import { decideFounding, foundersLost, isFounded, missingFounders } from "./founding-decision.ts";
+import { decideFounding, missingFounders } from "./founding-decision.ts";
 
 /**
  * The first delay between two steps, which doubles up to `STEP_MS`. It is short because the first search for peers usually ends

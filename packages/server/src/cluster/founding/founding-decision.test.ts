@@ -1,8 +1,9 @@
-import { DEFAULT_PORTS, membershipOf, type NodeInfo, ROLE } from "@dister/types";
+import { foundersLost, isFounded } from "@dister/raft/internal/identity";
+import { DEFAULT_PORTS, membershipOf, type NodeInfo, ROLE } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { nodeInfo } from "../../../test/node-info.ts";
 import type { FounderState } from "../../peers/member-messages.ts";
-import { decideFounding, foundersLost, isFounded } from "./founding-decision.ts";
+import { decideFounding } from "./founding-decision.ts";
 
 const ID = { a: "000000000000000A", b: "000000000000000B", c: "000000000000000C", d: "000000000000000D" };
 const OURS = "1111111111111111";

@@ -1,7 +1,7 @@
-import type { ClusterId, NodeId, NodeInfo } from "@dister/types";
+import type { FoundingProposal } from "@dister/raft/internal/identity";
+import type { ClusterId, NodeId, NodeInfo } from "@dister/types/internal";
 import type { FounderState } from "../../peers/member-messages.ts";
 import { addressKey, helloAddressOf } from "../discovery/peer-address.ts";
-import type { FoundingProposal } from "../identity/identity.ts";
 
 export type FoundingStep =
   | { readonly do: "wait"; readonly reason: string }
@@ -62,16 +62,6 @@ function sharedAddress(servers: readonly NodeInfo[]): string | undefined {
   return `the servers ${names} have the same address, ${address}: give each its own Ip, and restart it`;
 }
 
-/**
- * True if all initial members (the founders) of a proposed new cluster have accepted the proposal. A founder that already belongs
- * to the new cluster is proof that all have accepted.
- */
-export function isFounded(proposal: FoundingProposal, states: ReadonlyMap<NodeId, FounderState>): boolean {
-  const founders = proposal.membership.members.map((member) => member.id);
-  const formed = founders.some((id) => states.get(id)?.clusterId === proposal.clusterId);
-  return formed || founders.every((id) => states.get(id)?.accepted === proposal.clusterId);
-}
-
 /** Founders that have not accepted yet and what to do about them, as text for operators. */
 export function missingFounders(proposal: FoundingProposal, states: ReadonlyMap<NodeId, FounderState>): string {
   const missing = proposal.membership.members.filter(({ id }) => states.get(id)?.accepted !== proposal.clusterId);
@@ -80,16 +70,4 @@ export function missingFounders(proposal: FoundingProposal, states: ReadonlyMap<
     `waiting for the founder ${names.join(" and ")} to accept cluster ${proposal.clusterId}: restart it or, if it is lost, ` +
     "run `dister node reset` on every waiting founder"
   );
-}
-
-/** Founders that cannot accept the proposal because they have accepted another one. */
-export function foundersLost(proposal: FoundingProposal, states: ReadonlyMap<NodeId, FounderState>): NodeId[] {
-  return proposal.membership.members
-    .map((member) => member.id)
-    .filter((id) => {
-      const state = states.get(id);
-      if (state === undefined) return false;
-      const elsewhere = state.clusterId !== "" && state.clusterId !== proposal.clusterId;
-      return elsewhere || (state.accepted !== "" && state.accepted !== proposal.clusterId);
-    });
 }

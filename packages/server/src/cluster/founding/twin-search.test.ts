@@ -1,9 +1,9 @@
+import { IdentityFile } from "@dister/raft/internal/identity";
 import { ManualClock, MemoryFileSystem, SeededRng } from "@dister/testing";
-import { NO_LOGGER, type NodeInfo, RAFT_ROLE } from "@dister/types";
+import { NO_LOGGER, type NodeInfo, RAFT_ROLE } from "@dister/types/internal";
 import { beforeEach, expect, it } from "vitest";
 import { nodeInfo } from "../../../test/node-info.ts";
 import type { KnownPeer } from "../discovery/peer-directory.ts";
-import { IdentityFile } from "../identity/identity.ts";
 import { TwinSearch } from "./twin-search.ts";
 
 const OLD = "00000000000000C1";

@@ -1,9 +1,9 @@
-import { type Clock, type Logger, type NodeInfo, RAFT_ROLE, type Timer } from "@dister/types";
+import type { IdentityFile } from "@dister/raft/internal/identity";
+import { type Clock, type Logger, type NodeInfo, RAFT_ROLE, type Timer } from "@dister/types/internal";
 import type { Discovery } from "../discovery/discovery.ts";
 import type { OtherClusters } from "../discovery/other-clusters.ts";
 import { addressKey, helloAddressOf } from "../discovery/peer-address.ts";
 import type { PeerDirectory } from "../discovery/peer-directory.ts";
-import type { IdentityFile } from "../identity/identity.ts";
 
 const STEP_MS = 50;
 

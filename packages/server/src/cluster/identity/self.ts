@@ -1,3 +1,4 @@
+import type { IdentityFile } from "@dister/raft/internal/identity";
 import {
   type ClusterId,
   CONTRACT_CHECKS,
@@ -15,9 +16,8 @@ import {
   STATUS,
   type StateReader,
   withDefaults,
-} from "@dister/types";
-import type { IdentityFile } from "./identity.ts";
-import { checkBoundPorts, completeSelfParts, type SelfDetails } from "./identity-arguments.ts";
+} from "@dister/types/internal";
+import { checkBoundPorts, completeSelfParts, type SelfDetails } from "./self-arguments.ts";
 
 /** Provides the `NodeInfo` that this node reports about itself. The information is built anew for each call. */
 export class Self {

@@ -1,5 +1,13 @@
 import { tokenOfNode } from "@dister/model";
-import { type Logger, type Member, type NodeId, type NodeInfo, ROLE, roleName, type StateReader } from "@dister/types";
+import {
+  type Logger,
+  type Member,
+  type NodeId,
+  type NodeInfo,
+  ROLE,
+  roleName,
+  type StateReader,
+} from "@dister/types/internal";
 
 /** The records that refer to a node by its name. */
 export type NameRecords = Pick<StateReader, "access" | "machine">;

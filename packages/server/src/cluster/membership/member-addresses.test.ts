@@ -8,7 +8,7 @@ import {
   type PeerAddress,
   type PeerRpc,
   type Transport,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { beforeEach, describe, expect, it } from "vitest";
 import { nodeInfo } from "../../../test/node-info.ts";
 import { peersOver } from "../../../test/peers-over.ts";

@@ -1,4 +1,4 @@
-import type { Clock, Logger, Member, Membership, NodeId, PeerAddress, Ports } from "@dister/types";
+import type { Clock, Logger, Member, Membership, NodeId, PeerAddress, Ports } from "@dister/types/internal";
 import type { Peers } from "../../peers/peers.ts";
 import type { PeerDirectory } from "../discovery/peer-directory.ts";
 import type { Self } from "../identity/self.ts";

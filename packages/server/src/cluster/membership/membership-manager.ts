@@ -1,10 +1,9 @@
-import { sleep } from "@dister/model";
-import type { CoreStatus, RaftNode } from "@dister/raft";
+import type { CoreStatus, RaftNode } from "@dister/raft/internal";
+import { answering, MembershipChanges, withMember, withoutMember } from "@dister/raft/internal";
 import {
   type Clock,
   type CommandOutcome,
   DisterError,
-  isDisterError,
   type Logger,
   type Member,
   type Membership,
@@ -14,9 +13,7 @@ import {
   type Timer,
   type Transport,
   untilTick,
-  voterIds,
-  withMembers,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { MembersView } from "../../peers/member-messages.ts";
 import type { Peers } from "../../peers/peers.ts";
 import type { PeerDirectory } from "../discovery/peer-directory.ts";
@@ -27,7 +24,6 @@ import { InvitedMembers, type NameRecords } from "./invited-members.ts";
 import { MemberAddresses } from "./member-addresses.ts";
 import { type CleanupPolicy, nextMembershipUpdate, withNewestVersion } from "./membership-update.ts";
 import { Newcomers } from "./newcomers.ts";
-import { answering, assertQuorum } from "./quorum.ts";
 import { RoleReconciler } from "./role-reconciler.ts";
 
 const RECONCILE_MS = 100;
@@ -36,8 +32,6 @@ const RECONCILE_MS = 100;
  * node.
  */
 const STEADY_RECONCILE_MS = 250;
-/** How long a membership change waits for an earlier change to finish, in milliseconds. */
-const CHANGE_WAIT_MS = 5_000;
 /** While there is no leader, a node asks the other members this often whether it was removed, in milliseconds. */
 const ASK_MS = 1_000;
 
@@ -73,8 +67,7 @@ export class MembershipManager {
   #damaged: ReadonlyMap<NodeId, "damaged" | "lost data"> = new Map();
   /** Removed nodes that may not have received their removal yet. */
   readonly #leaving = new Set<NodeId>();
-  /** The end of the queue of membership changes. */
-  #changes: Promise<unknown> = Promise.resolve();
+  readonly #changes: MembershipChanges;
 
   constructor(
     parts: {
@@ -91,6 +84,7 @@ export class MembershipManager {
     options: { cleanup: CleanupPolicy },
   ) {
     this.#raft = parts.raft;
+    this.#changes = new MembershipChanges(parts.raft, parts.clock);
     this.#self = parts.self;
     this.#directory = parts.directory;
     this.#addresses = new MemberAddresses(parts);
@@ -151,11 +145,11 @@ export class MembershipManager {
     const info = this.#invited.accepted(given, this.#raft.membership.members);
     await this.#newcomers.assertOwnAddress(info, this.#raft.membership);
     this.#directory.observeIndirectly(given);
-    await this.#change((membership) => {
+    await this.#changes.run((membership) => {
       if (membership.members.some((member) => member.id === info.id)) return membership;
       this.#newcomers.assertRoomFor(info, membership);
       this.#logger.info("adding a learner", { node: info.id, name: info.name });
-      return withMembers(membership, [...membership.members, memberOf(info, false)]);
+      return withMember(membership, memberOf(info, false));
     });
     return this.#raft.membership;
   }
@@ -171,18 +165,11 @@ export class MembershipManager {
     // Remove this node last, because it must stay the leader to remove the others.
     if (ids.delete(this.#self.id)) ids.add(this.#self.id);
     for (const id of ids) {
-      const without = (membership: Membership): Membership => {
-        const left = withMembers(
-          membership,
-          membership.members.filter((member) => member.id !== id),
-        );
-        assertQuorum(voterIds(left), this.#answering(this.#raft.status()));
-        return left;
-      };
+      const without = (membership: Membership) => withoutMember(membership, id, this.#answering(this.#raft.status()));
       const member = this.#raft.membership.members.find((one) => one.id === id);
       without(this.#raft.membership);
       if (member !== undefined) await beforeRemoval(member);
-      await this.#change((membership) => {
+      await this.#changes.run((membership) => {
         const left = without(membership);
         this.#logger.info("removing a member", { node: id });
         return left;
@@ -198,7 +185,7 @@ export class MembershipManager {
    */
   async raiseStateVersion(): Promise<number> {
     const peerInfo = (id: NodeId) => (this.#transport.isUp(id) ? this.#directory.get(id)?.info : undefined);
-    await this.#change((membership) => {
+    await this.#changes.run((membership) => {
       const to = withNewestVersion(membership, (id) => (id === this.#self.id ? this.#self.info() : peerInfo(id)));
       if (to !== membership) this.#logger.info("raising the state version", { stateVersion: stateVersionOf(to) });
       return to;
@@ -264,41 +251,12 @@ export class MembershipManager {
     this.#damaged = damaged;
   }
 
-  /** Runs changes one after the other, each based on the membership at that time. */
-  #change(make: (membership: Membership) => Membership): Promise<void> {
-    const change = this.#changes.then(async () => {
-      const deadlineMs = this.#clock.nowMs() + CHANGE_WAIT_MS;
-      for (;;) {
-        const { membership } = this.#raft.status();
-        const to = make(membership);
-        if (to === membership) return;
-        try {
-          await this.#raft.changeMembership(to);
-          return;
-        } catch (error) {
-          // A leader that removes itself steps down on commit and cannot confirm the outcome.
-          if (isDisterError(error, "DISTER_ERR_UNKNOWN_OUTCOME") && this.#isCommitted(to)) return;
-          const again = isDisterError(error, "DISTER_ERR_MEMBERSHIP_PENDING") && this.#clock.nowMs() < deadlineMs;
-          if (!again) throw error;
-          await sleep(this.#clock, RECONCILE_MS);
-        }
-      }
-    });
-    this.#changes = change.catch(() => undefined);
-    return change;
-  }
-
   #connected({ membership }: CoreStatus): NodeId[] {
     return membership.members.map(({ id }) => id).filter((id) => this.#transport.isUp(id));
   }
 
   #answering(status: CoreStatus): (id: NodeId) => boolean {
     return answering(status, (id) => this.#transport.isUp(id));
-  }
-
-  #isCommitted(wanted: Membership): boolean {
-    const { membership, membershipIndex, commitIndex } = this.#raft.status();
-    return commitIndex >= membershipIndex && JSON.stringify(membership) === JSON.stringify(wanted);
   }
 
   async #reconcile(): Promise<void> {
@@ -336,7 +294,7 @@ export class MembershipManager {
       cleanup: this.#cleanup,
     });
     if (update === null) return;
-    await this.#change((membership) => {
+    await this.#changes.run((membership) => {
       if (membership !== status.membership) return membership;
       this.#logger.info(update.message, update.fields);
       return update.to;

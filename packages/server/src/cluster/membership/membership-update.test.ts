@@ -1,9 +1,9 @@
-import type { CoreStatus } from "@dister/raft";
-import { type Member, type Membership, membershipOf, type NodeInfo, ROLE, type Role } from "@dister/types";
+import type { CoreStatus } from "@dister/raft/internal";
+import { answering } from "@dister/raft/internal";
+import { type Member, type Membership, membershipOf, type NodeInfo, ROLE, type Role } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { nodeInfo } from "../../../test/node-info.ts";
 import { type MembershipFacts, NO_CLEANUP, nextMembershipUpdate, withNewestVersion } from "./membership-update.ts";
-import { answering } from "./quorum.ts";
 
 const idOf = (n: number): string => n.toString(16).toUpperCase().padStart(16, "0");
 

@@ -1,4 +1,5 @@
-import type { CoreStatus } from "@dister/raft";
+import type { CoreStatus } from "@dister/raft/internal";
+import { learnersCaughtUp, quorumOf, withMember } from "@dister/raft/internal";
 import {
   DisterError,
   type Member,
@@ -10,9 +11,7 @@ import {
   ROLE,
   stateVersionOf,
   withMembers,
-} from "@dister/types";
-import { hasCaughtUp } from "./caught-up.ts";
-import { ACTIVE_WITHIN_MS, quorumOf } from "./quorum.ts";
+} from "@dister/types/internal";
 import { formerMember, type Liveness, replacedMember } from "./replacement.ts";
 import { roleChanges } from "./role-change.ts";
 
@@ -76,14 +75,6 @@ function superseded(status: RaftView, { liveness, answers }: MembershipFacts): M
     return { message: "removing a member that came back without its data", fields, to: withMembers(membership, left) };
   }
   return null;
-}
-
-function learnersCaughtUp({ membership, progress, lastIndex }: RaftView): Member[] {
-  return membership.members.filter(({ id, voter, role }) => {
-    const peer = progress.find((one) => one.id === id);
-    if (peer === undefined || voter || role !== ROLE.server) return false;
-    return hasCaughtUp(peer, lastIndex) && peer.silentMs < ACTIVE_WITHIN_MS;
-  });
 }
 
 /** Updates the role of a member that was restarted with another role. This runs first, so that a new monitor is not promoted. */
@@ -170,6 +161,5 @@ function cleanedUp(
 }
 
 function replaced(membership: Membership, member: Member, message: string): MembershipUpdate {
-  const members = membership.members.map((one) => (one.id === member.id ? member : one));
-  return { message, fields: { node: member.id, name: member.name }, to: withMembers(membership, members) };
+  return { message, fields: { node: member.id, name: member.name }, to: withMember(membership, member) };
 }

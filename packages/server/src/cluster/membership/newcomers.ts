@@ -1,4 +1,4 @@
-import type { CoreStatus } from "@dister/raft";
+import type { CoreStatus } from "@dister/raft/internal";
 import {
   DisterError,
   LIMITS,
@@ -8,7 +8,7 @@ import {
   type NodeInfo,
   ROLE,
   stateVersionOf,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { Peers } from "../../peers/peers.ts";
 import { addressKey, addressOf, helloAddressOf } from "../discovery/peer-address.ts";
 import type { PeerDirectory } from "../discovery/peer-directory.ts";

@@ -1,6 +1,6 @@
 // The one rule for when a newcomer replaces a member (docs/guides/members.md). A node is known by its id, so a machine that has
 // lost its data returns as a newcomer. Its former id would count toward the majority forever if nothing removed it.
-import type { Member, Membership, NodeId, PeerAddress } from "@dister/types";
+import type { Member, Membership, NodeId, PeerAddress } from "@dister/types/internal";
 
 /** How long a member must be silent before it counts as gone, in milliseconds. */
 const SILENT_MS = 60_000;

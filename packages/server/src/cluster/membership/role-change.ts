@@ -1,6 +1,6 @@
-import type { Member, Membership, NodeId, NodeInfo, Role } from "@dister/types";
-import { ROLE } from "@dister/types";
-import { quorumOf } from "./quorum.ts";
+import { quorumOf } from "@dister/raft/internal";
+import type { Member, Membership, NodeId, NodeInfo, Role } from "@dister/types/internal";
+import { ROLE } from "@dister/types/internal";
 
 /** The leader's information about the roles of nodes. */
 export interface RoleFacts {

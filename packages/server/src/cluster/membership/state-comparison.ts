@@ -11,7 +11,7 @@ import {
   type StateDigest,
   type StateReader,
   type Timer,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { Peers } from "../../peers/peers.ts";
 
 /** Time between two comparisons. */

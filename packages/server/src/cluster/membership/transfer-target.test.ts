@@ -1,4 +1,4 @@
-import { membershipOf } from "@dister/types";
+import { membershipOf } from "@dister/types/internal";
 import { expect, it } from "vitest";
 import { TransferTarget } from "./transfer-target.ts";
 

@@ -1,6 +1,6 @@
-import type { CoreStatus } from "@dister/raft";
-import type { NodeId, NodeInfo } from "@dister/types";
-import { hasCaughtUp } from "./caught-up.ts";
+import type { CoreStatus } from "@dister/raft/internal";
+import { hasCaughtUp } from "@dister/raft/internal";
+import type { NodeId, NodeInfo } from "@dister/types/internal";
 
 type RaftView = Pick<CoreStatus, "id" | "membership" | "progress" | "lastIndex">;
 

@@ -1,6 +1,7 @@
-import { encodeCommand, inspectBackup, openStore, STATE_VERSION } from "@dister/store";
+import { encodeCommand, openStore } from "@dister/store";
+import { inspectBackup, STATE_VERSION } from "@dister/store/internal";
 import { ManualClock, SeededRng } from "@dister/testing";
-import { ENTRY_KIND, encodeMembership, membershipOf, NO_LOGGER } from "@dister/types";
+import { ENTRY_KIND, encodeMembership, membershipOf, NO_LOGGER } from "@dister/types/internal";
 import { expect, onTestFinished, test } from "vitest";
 import type { Self } from "../../cluster/identity/self.ts";
 import { Backups } from "./backups.ts";

@@ -1,5 +1,5 @@
 import { SECRET_NODE_FIELDS, splitSecret } from "@dister/model";
-import { type BackupFacts, backupStream } from "@dister/store";
+import { type BackupFacts, backupStream } from "@dister/store/internal";
 import {
   type Check,
   type Clock,
@@ -12,7 +12,7 @@ import {
   type SnapshotSource,
   type StateMachine,
   type StateReader,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { Self } from "../../cluster/identity/self.ts";
 import type { MemberState } from "../../cluster/member-state.ts";
 import type { Call } from "../../dispatch/call.ts";

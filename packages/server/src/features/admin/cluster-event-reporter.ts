@@ -1,6 +1,5 @@
-import { sleep } from "@dister/model";
-import type { CoreStatus, RaftObserver } from "@dister/raft";
-import { type Clock, type Logger, type Member, type NodeId, ROLE, voterIds } from "@dister/types";
+import type { CoreStatus, RaftObserver } from "@dister/raft/internal";
+import { type Clock, type Logger, type Member, type NodeId, ROLE, sleep, voterIds } from "@dister/types/internal";
 import { CommitTimes } from "../../metrics/commit-times.ts";
 import type { Metrics } from "../../metrics/metrics.ts";
 import type { Peers } from "../../peers/peers.ts";

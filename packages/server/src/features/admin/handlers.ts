@@ -1,5 +1,4 @@
-import { sleep } from "@dister/model";
-import { DisterError, logIdIndex, type NodeInfo, ROLE } from "@dister/types";
+import { DisterError, logIdIndex, type NodeInfo, ROLE, sleep } from "@dister/types/internal";
 import type { Discovery } from "../../cluster/discovery/discovery.ts";
 import { parsePeerAddress } from "../../cluster/discovery/peer-address.ts";
 import type { MemberState } from "../../cluster/member-state.ts";

@@ -1,5 +1,5 @@
-import type { CoreStatus } from "@dister/raft";
-import { type Member, membershipOf } from "@dister/types";
+import type { CoreStatus } from "@dister/raft/internal";
+import { type Member, membershipOf } from "@dister/types/internal";
 import { expect, it } from "vitest";
 import { leaderlessReason } from "./leaderless.ts";
 

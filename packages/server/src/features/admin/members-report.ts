@@ -1,4 +1,5 @@
-import type { CoreStatus } from "@dister/raft";
+import type { CoreStatus } from "@dister/raft/internal";
+import type { IdentityFile } from "@dister/raft/internal/identity";
 import {
   type Clock,
   logIdIndex,
@@ -9,9 +10,8 @@ import {
   ROLE,
   STATUS,
   type Transport,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { PeerDirectory } from "../../cluster/discovery/peer-directory.ts";
-import type { IdentityFile } from "../../cluster/identity/identity.ts";
 import type { Self } from "../../cluster/identity/self.ts";
 import type { MemberState } from "../../cluster/member-state.ts";
 import type { LeaderView } from "../../peers/member-messages.ts";

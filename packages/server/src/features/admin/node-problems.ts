@@ -1,6 +1,6 @@
 // Describes what is wrong although a node may be ready. Each problem says what the operator should do.
 import { bytesText } from "@dister/model";
-import { type Member, type NodeInfo, type NodeProblem, ROLE, writtenAddress } from "@dister/types";
+import { type Member, type NodeInfo, type NodeProblem, ROLE, writtenAddress } from "@dister/types/internal";
 import type { OtherCluster } from "../../cluster/discovery/other-clusters.ts";
 
 /** The number of nodes that the description of another cluster names. */

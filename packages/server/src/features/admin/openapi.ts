@@ -1,12 +1,12 @@
-import { type OperationName, operationsByRoute, ROUTES } from "@dister/types";
+import { type OperationName, operationsByRoute, ROUTES } from "@dister/types/internal";
 import {
   type AnyOperation,
   ErrorReplySchema,
   envelopeSchema,
   operationNamed,
   RequestIdSchema,
-} from "@dister/types/api";
-import { type JsonSchema, jsonSchemaOf } from "@dister/types/schemas";
+} from "@dister/types/internal/api";
+import { type JsonSchema, jsonSchemaOf } from "@dister/types/internal/schemas";
 
 const ERROR = { $ref: "#/components/responses/Error" };
 const REQUEST_ID = { $ref: "#/components/parameters/RequestId" };

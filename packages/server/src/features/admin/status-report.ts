@@ -1,5 +1,5 @@
 import { fullestOwners } from "@dister/model";
-import type { CoreStatus } from "@dister/raft";
+import type { CoreStatus } from "@dister/raft/internal";
 import {
   type Clock,
   type MemberStatus,
@@ -7,7 +7,7 @@ import {
   type StateMachine,
   type StateReader,
   stateVersionOf,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { OtherClusters } from "../../cluster/discovery/other-clusters.ts";
 import { type MemberState, NO_LEADER_REASON } from "../../cluster/member-state.ts";
 import type { Accounts } from "../../dispatch/accounts.ts";

@@ -23,8 +23,8 @@ import {
   type NodeInfo,
   ROLE,
   type ServiceInstance,
-} from "@dister/types";
-import { parseOrThrow, ServiceConfigSchema } from "@dister/types/schemas";
+} from "@dister/types/internal";
+import { parseOrThrow, ServiceConfigSchema } from "@dister/types/internal/schemas";
 import type { Writes } from "../../dispatch/call.ts";
 import { type AccessControl, RequestAuth } from "../../dispatch/request-auth.ts";
 import type { Reads } from "../../gateway/reads.ts";

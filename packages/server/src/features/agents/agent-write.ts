@@ -1,4 +1,4 @@
-import { DisterError, ROUTES } from "@dister/types";
+import { DisterError, ROUTES } from "@dister/types/internal";
 import type { Accounts } from "../../dispatch/accounts.ts";
 import { CallAccount } from "../../dispatch/call-account.ts";
 import type { Dispatcher } from "../../dispatch/dispatcher.ts";

@@ -1,4 +1,5 @@
-import { type Backoff, backoffMs, sleep, withJitter } from "@dister/model";
+import { type Backoff, backoffMs, withJitter } from "@dister/model";
+import type { IdentityFile } from "@dister/raft/internal/identity";
 import {
   type AgentPlace,
   type Clock,
@@ -8,10 +9,10 @@ import {
   type NodeInfo,
   type NodeProblem,
   type Rng,
-} from "@dister/types";
-import { CONFIG_DEFAULTS } from "@dister/types/schemas";
+  sleep,
+} from "@dister/types/internal";
+import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
 import type { HostNetwork } from "../../cluster/discovery/host-network.ts";
-import type { IdentityFile } from "../../cluster/identity/identity.ts";
 import { classifyError, retryUntilKnown } from "../../gateway/retry.ts";
 import { AGENT_ADDRESSES_MAX, type AgentCredentials, type AssignedCheck } from "../../peers/agent-messages.ts";
 import { type AgentCall, PEER_CALLS, type PeerReply, type PeerRequest } from "../../peers/peer-calls.ts";

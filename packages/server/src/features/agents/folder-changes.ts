@@ -1,6 +1,6 @@
 import { createHmac } from "node:crypto";
 import { CATALOG_META, instanceKey, NODE_CHECKS_SERVICE } from "@dister/model";
-import type { FileInstance, InstanceConfig, ServiceConfig } from "@dister/types";
+import type { FileInstance, InstanceConfig, ServiceConfig } from "@dister/types/internal";
 import * as z from "zod";
 import type { AgentInstances } from "../../peers/agent-messages.ts";
 

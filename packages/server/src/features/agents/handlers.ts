@@ -12,7 +12,7 @@ import {
   type ServiceInstance,
   type StateReader,
   type Transport,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { HostNetwork } from "../../cluster/discovery/host-network.ts";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import type { Reads } from "../../gateway/reads.ts";

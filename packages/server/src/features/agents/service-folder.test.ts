@@ -1,7 +1,13 @@
 import { CATALOG_META, NODE_CHECKS_SERVICE } from "@dister/model";
 import { ManualClock, SeededRng } from "@dister/testing";
-import { DisterError, type FileInstance, type InstanceConfig, NO_LOGGER, type ServiceConfig } from "@dister/types";
-import { ServiceConfigSchema } from "@dister/types/schemas";
+import {
+  DisterError,
+  type FileInstance,
+  type InstanceConfig,
+  NO_LOGGER,
+  type ServiceConfig,
+} from "@dister/types/internal";
+import { ServiceConfigSchema } from "@dister/types/internal/schemas";
 import { expect, test } from "vitest";
 import type { AssignedCheck } from "../../peers/agent-messages.ts";
 import { ServiceFolder } from "./service-folder.ts";

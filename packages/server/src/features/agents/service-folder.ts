@@ -9,7 +9,7 @@ import {
   type NodeProblem,
   type Rng,
   type ServiceConfig,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { classifyError } from "../../gateway/retry.ts";
 import type { AgentCredentials, AgentInstances, AssignedCheck } from "../../peers/agent-messages.ts";
 import { instanceKeyOf } from "../health/instances.ts";

@@ -1,5 +1,5 @@
 import { ManualClock } from "@dister/testing";
-import { NO_ACCESS_CONTROL } from "@dister/types";
+import { NO_ACCESS_CONTROL } from "@dister/types/internal";
 import { expect, it } from "vitest";
 import { HEARTBEAT_MS, HEARTBEAT_SILENT_MS_MAX } from "../../peers/client-messages.ts";
 import { ClientNodes } from "./client-nodes.ts";

@@ -1,4 +1,3 @@
-import { sleep } from "@dister/model";
 import {
   type Access,
   type Clock,
@@ -8,7 +7,8 @@ import {
   type NodeId,
   type NodeInfo,
   type StateReader,
-} from "@dister/types";
+  sleep,
+} from "@dister/types/internal";
 import { HEARTBEAT_MS, HEARTBEAT_SILENT_MS_MAX, type HeartbeatReply } from "../../peers/client-messages.ts";
 import type { PeerRequest } from "../../peers/peer-calls.ts";
 

@@ -1,15 +1,7 @@
 import type { SecureContext } from "node:tls";
-import {
-  allowChecks,
-  CheckScheduler,
-  type CheckTarget,
-  type CustomChecks,
-  type ProbeResult,
-  type ProbeSettings,
-  probeFor,
-  sharedLookup,
-} from "@dister/health";
-import { type Check, type Clock, invariant, LIMITS, type Logger, type Rng, type Status } from "@dister/types";
+import { CheckScheduler, type CheckTarget, type CustomChecks, type ProbeResult, sharedLookup } from "@dister/health";
+import { allowChecks, type ProbeSettings, probeFor } from "@dister/health/internal";
+import { type Check, type Clock, invariant, LIMITS, type Logger, type Rng, type Status } from "@dister/types/internal";
 import type { AssignedCheck } from "../../peers/agent-messages.ts";
 import type { ObserverReport } from "./observer-reports.ts";
 

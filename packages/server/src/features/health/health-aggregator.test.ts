@@ -1,6 +1,6 @@
 import { TurnScheduler } from "@dister/model";
 import { ManualClock } from "@dister/testing";
-import type { Command, NodeId, Service, Status, StatusChange } from "@dister/types";
+import type { Command, NodeId, Service, Status, StatusChange } from "@dister/types/internal";
 import { afterEach, describe, expect, it } from "vitest";
 import { LogLines } from "../../../test/log-lines.ts";
 import { changeOf, serviceOf, withState } from "../../../test/service-of.ts";

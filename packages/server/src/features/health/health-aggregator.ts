@@ -1,4 +1,4 @@
-import type { PeerProgress } from "@dister/raft";
+import type { PeerProgress } from "@dister/raft/internal";
 import {
   type Clock,
   type Logger,
@@ -8,7 +8,7 @@ import {
   STATUS,
   type StateReader,
   type Timer,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { LeaderGateway } from "../../gateway/leader-timers.ts";
 import type { Checker } from "./checker.ts";
 import { type Instances, instanceKeyOf, type KnownCheck } from "./instances.ts";

@@ -1,8 +1,15 @@
 import { TurnScheduler } from "@dister/model";
 import { SeededRng } from "@dister/testing";
-import { eventually } from "@dister/testing/system";
-import { type Command, type CommandOutcome, membershipOf, NO_LOGGER, type Service, STATUS } from "@dister/types";
-import { systemClock } from "@dister/types/system";
+import { eventually } from "@dister/testing/internal";
+import {
+  type Command,
+  type CommandOutcome,
+  membershipOf,
+  NO_LOGGER,
+  type Service,
+  STATUS,
+} from "@dister/types/internal";
+import { systemClock } from "@dister/types/internal/system";
 import { afterEach, describe, expect, it } from "vitest";
 import { OneService } from "../../../test/one-service.ts";
 import { peersOver } from "../../../test/peers-over.ts";

@@ -1,5 +1,5 @@
 import { instanceKey, isAbsent, reportedOutput, viewInstance } from "@dister/model";
-import type { CoreStatus } from "@dister/raft";
+import type { CoreStatus } from "@dister/raft/internal";
 import {
   type CheckResults,
   type Clock,
@@ -16,9 +16,9 @@ import {
   type ServiceInstance,
   type StateReader,
   writtenAddress,
-} from "@dister/types";
-import type { ServiceReport } from "@dister/types/schemas";
-import { CONFIG_DEFAULTS } from "@dister/types/schemas";
+} from "@dister/types/internal";
+import type { ServiceReport } from "@dister/types/internal/schemas";
+import { CONFIG_DEFAULTS } from "@dister/types/internal/schemas";
 import type { LeaderGateway } from "../../gateway/leader-timers.ts";
 import type { PeerRequest } from "../../peers/peer-calls.ts";
 import type { Peers } from "../../peers/peers.ts";

@@ -1,5 +1,5 @@
 import { ManualClock, SeededRng } from "@dister/testing";
-import type { Service, ServiceInstance } from "@dister/types";
+import type { Service, ServiceInstance } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { changeOf, serviceOf } from "../../../test/service-of.ts";
 import { Instances, type KnownCheck } from "./instances.ts";

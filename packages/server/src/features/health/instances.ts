@@ -9,7 +9,7 @@ import {
   type ServiceInstance,
   type ServiceSettings,
   type ServiceType,
-} from "@dister/types";
+} from "@dister/types/internal";
 
 /** An instance of a service and the time of its last change. */
 export interface KnownInstance {

@@ -8,7 +8,7 @@ import {
   isOwnMachine,
   type NodeId,
   type ServiceSettings,
-} from "@dister/types";
+} from "@dister/types/internal";
 
 /**
  * Sets `member` on each instance in a command that is checked at a loopback address. Only that member can run the check, because

@@ -1,4 +1,4 @@
-import { type NodeId, STATUS, type Status } from "@dister/types";
+import { type NodeId, STATUS, type Status } from "@dister/types/internal";
 import type { ObserverReport } from "../../peers/member-messages.ts";
 import type { KnownCheck } from "./instances.ts";
 

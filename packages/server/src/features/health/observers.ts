@@ -1,5 +1,5 @@
 import { rankByKey } from "@dister/balance";
-import { type Membership, type NodeId, voterIds } from "@dister/types";
+import { type Membership, type NodeId, voterIds } from "@dister/types/internal";
 import type { KnownCheck } from "./instances.ts";
 
 /** The members from which the observers of a check are chosen. */

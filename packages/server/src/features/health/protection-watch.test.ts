@@ -1,5 +1,5 @@
 import { ManualClock } from "@dister/testing";
-import { type Command, type Service, STATUS, type Status } from "@dister/types";
+import { type Command, type Service, STATUS, type Status } from "@dister/types/internal";
 import { afterEach, describe, expect, it } from "vitest";
 import { LogLines } from "../../../test/log-lines.ts";
 import { serviceOf } from "../../../test/service-of.ts";

@@ -8,7 +8,15 @@ import {
   isProtectionOver,
   protectionOf,
 } from "@dister/model";
-import type { Clock, Logger, Service, ServiceChange, ServiceInstance, StateReader, Timer } from "@dister/types";
+import type {
+  Clock,
+  Logger,
+  Service,
+  ServiceChange,
+  ServiceInstance,
+  StateReader,
+  Timer,
+} from "@dister/types/internal";
 import type { LeaderGateway } from "../../gateway/leader-timers.ts";
 
 const CHECK_MS = 1_000;

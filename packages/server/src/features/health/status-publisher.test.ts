@@ -8,7 +8,7 @@ import {
   type ServiceInstance,
   type Status,
   type StatusChange,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { afterEach, describe, expect, it } from "vitest";
 import { LogLines } from "../../../test/log-lines.ts";
 import { changeOf, serviceOf, withState } from "../../../test/service-of.ts";

@@ -9,7 +9,7 @@ import {
   type ServiceInstance,
   type StatusChange,
   type Timer,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { Gateway } from "../../gateway/gateway.ts";
 import type { Instances, KnownCheck, KnownInstance } from "./instances.ts";
 

@@ -6,7 +6,7 @@ import {
   type StateReader,
   type StatusChange,
   type Timer,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { BatchedWrites, type LeaderTerm, startTimers, timeLeftMs } from "../../gateway/leader-timers.ts";
 import { UnpausedClock } from "../../gateway/unpaused-clock.ts";
 import type { Instances, KnownCheck } from "./instances.ts";

@@ -1,5 +1,5 @@
-import { type Command, type Comparison, NEW_LEASE } from "@dister/types";
-import type { KvConditions, KvWriteQuery } from "@dister/types/schemas";
+import { type Command, type Comparison, NEW_LEASE } from "@dister/types/internal";
+import type { KvConditions, KvWriteQuery } from "@dister/types/internal/schemas";
 
 /**
  * Builds the log command that sets keys to values. If the request has any options, such as conditions, a lease, or flags, the

@@ -13,8 +13,8 @@ import {
   type StateReader,
   type TxnCommand,
   type WatchTarget,
-} from "@dister/types";
-import type { WaitingRead } from "@dister/types/api";
+} from "@dister/types/internal";
+import type { WaitingRead } from "@dister/types/internal/api";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import { charsOf, isSmall } from "../../dispatch/json-chunks.ts";
 import { Shared, WeakValues } from "../../dispatch/shared.ts";

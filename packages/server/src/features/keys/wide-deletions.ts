@@ -3,7 +3,14 @@
 // replaces it with deletions of longer prefixes, one for each character with which a key departs from `@deploy/`.
 
 import { afterFolder, DEPLOY_PREFIX, prefixIncludes, skipsDeployKeys } from "@dister/model";
-import { type Command, DisterError, LIMITS, type StateReader, type TxnCommand, type TxnOperation } from "@dister/types";
+import {
+  type Command,
+  DisterError,
+  LIMITS,
+  type StateReader,
+  type TxnCommand,
+  type TxnOperation,
+} from "@dister/types/internal";
 
 type Keys = Pick<StateReader, "kvPage">;
 

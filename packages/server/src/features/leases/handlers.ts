@@ -1,4 +1,4 @@
-import { DisterError, type Lease, type LeaseId, type Lock, type StateReader } from "@dister/types";
+import { DisterError, type Lease, type LeaseId, type Lock, type StateReader } from "@dister/types/internal";
 import type { MemberState } from "../../cluster/member-state.ts";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import type { Policy } from "../../dispatch/policy.ts";

@@ -1,5 +1,5 @@
 import { instanceKey, isDependencyMet } from "@dister/model";
-import type { CoreStatus } from "@dister/raft";
+import type { CoreStatus } from "@dister/raft/internal";
 import {
   DisterError,
   type Lease,
@@ -10,7 +10,7 @@ import {
   type ServiceChange,
   type StateReader,
   type Timer,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { BatchedWrites, type LeaderGateway, startTimers, timeLeftMs } from "../../gateway/leader-timers.ts";
 import { atAnyLeader, type LeaderCaller } from "../../gateway/retry.ts";
 import { UnpausedClock } from "../../gateway/unpaused-clock.ts";

@@ -6,8 +6,8 @@ import {
   type LogId,
   NEW_LEASE,
   type StateReader,
-} from "@dister/types";
-import type { LockRequest } from "@dister/types/schemas";
+} from "@dister/types/internal";
+import type { LockRequest } from "@dister/types/internal/schemas";
 import type { MemberState } from "../../cluster/member-state.ts";
 import type { Call, Writes } from "../../dispatch/call.ts";
 import type { Reads } from "../../gateway/reads.ts";

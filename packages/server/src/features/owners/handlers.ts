@@ -1,5 +1,5 @@
 import { fullestOwners, instanceKey } from "@dister/model";
-import { LIMITS, type StateReader } from "@dister/types";
+import { LIMITS, type StateReader } from "@dister/types/internal";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import type { Reads } from "../../gateway/reads.ts";
 

@@ -1,6 +1,6 @@
 import { ManualClock, SeededRng } from "@dister/testing";
-import { type Caller, type Service, type ServiceInstance, STATUS } from "@dister/types";
-import { BalanceQuerySchema } from "@dister/types/schemas";
+import { type Caller, type Service, type ServiceInstance, STATUS } from "@dister/types/internal";
+import { BalanceQuerySchema } from "@dister/types/internal/schemas";
 import { expect, it } from "vitest";
 import { serviceOf } from "../../../test/service-of.ts";
 import type { Call, Handlers } from "../../dispatch/call.ts";

@@ -9,7 +9,7 @@ import {
   type OperationInput,
   type Rng,
   type ServiceInstance,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { HostNetwork } from "../../cluster/discovery/host-network.ts";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import { ServiceBalancers } from "./service-balancers.ts";

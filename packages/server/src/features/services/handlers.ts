@@ -1,4 +1,4 @@
-import type { OperationReply } from "@dister/types";
+import type { OperationReply } from "@dister/types/internal";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import type { MemberWatches } from "../watches/member-watches.ts";
 import type { ModeChanges, PropagationTracker } from "../watches/propagation.ts";

@@ -1,5 +1,5 @@
 import { readFile } from "node:fs/promises";
-import type { Service } from "@dister/types";
+import type { Service } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { serviceOf } from "../../../test/service-of.ts";
 import { prometheusTargets, type TargetGroup } from "./prometheus-targets.ts";

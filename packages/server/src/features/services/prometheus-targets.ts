@@ -1,5 +1,12 @@
 import { isAdvertised, viewInstance } from "@dister/model";
-import { checksOf, instanceAddress, joinTags, type Service, type ServiceInstance, writtenAddress } from "@dister/types";
+import {
+  checksOf,
+  instanceAddress,
+  joinTags,
+  type Service,
+  type ServiceInstance,
+  writtenAddress,
+} from "@dister/types/internal";
 
 /** One item of the Prometheus HTTP service discovery format. */
 export interface TargetGroup {

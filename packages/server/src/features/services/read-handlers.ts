@@ -1,5 +1,11 @@
 import { isHealthy, listed, mapLazily, viewInstance, viewService } from "@dister/model";
-import { LIMITS, type OperationInput, type Service, type ServiceInstance, type ServiceView } from "@dister/types";
+import {
+  LIMITS,
+  type OperationInput,
+  type Service,
+  type ServiceInstance,
+  type ServiceView,
+} from "@dister/types/internal";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import { type Lazy, LazyFields } from "../../dispatch/json-chunks.ts";
 import type { Answer } from "../../gateway/reads.ts";

@@ -1,4 +1,10 @@
-import { type Consistency, DisterError, type Service, type ServiceChange, type StateReader } from "@dister/types";
+import {
+  type Consistency,
+  DisterError,
+  type Service,
+  type ServiceChange,
+  type StateReader,
+} from "@dister/types/internal";
 import type { Call } from "../../dispatch/call.ts";
 import type { Answer, Reads } from "../../gateway/reads.ts";
 

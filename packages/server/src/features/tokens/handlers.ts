@@ -11,7 +11,7 @@ import {
   type StateReader,
   type Token,
   type TokenView,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { Handlers, Writes } from "../../dispatch/call.ts";
 import { describeCaller } from "../../dispatch/policy.ts";
 import type { RecentAudit } from "../../dispatch/recent-audit.ts";

@@ -16,7 +16,7 @@ import {
   type StateReader,
   type Token,
   writtenAddress,
-} from "@dister/types";
+} from "@dister/types/internal";
 import type { Handler, Handlers, Writes } from "../../dispatch/call.ts";
 import { describeCaller } from "../../dispatch/policy.ts";
 import { newToken, tokenWith } from "../../dispatch/token-secret.ts";

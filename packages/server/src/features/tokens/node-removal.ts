@@ -1,7 +1,7 @@
 import { nodeOfToken, tokenOfNode } from "@dister/model";
-import { type Member, type NodeId, ROLE, type StateReader, type Transport } from "@dister/types";
+import { assertQuorum } from "@dister/raft/internal";
+import { type Member, type NodeId, ROLE, type StateReader, type Transport } from "@dister/types/internal";
 import type { MembershipManager } from "../../cluster/membership/membership-manager.ts";
-import { assertQuorum } from "../../cluster/membership/quorum.ts";
 import type { Handler, Writes } from "../../dispatch/call.ts";
 import { serverRootIds } from "../../dispatch/token-secret.ts";
 import type { Peers } from "../../peers/peers.ts";

@@ -10,7 +10,7 @@ import {
   serviceTarget,
   type Timer,
   type WatchTarget,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { type Accounts, Holding } from "../../dispatch/accounts.ts";
 import type { ApiRequest } from "../../dispatch/request.ts";
 import type { Acknowledgments, PendingFollower } from "../../peers/member-messages.ts";

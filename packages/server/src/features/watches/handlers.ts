@@ -1,5 +1,5 @@
 import { follow, type Watches } from "@dister/model";
-import { serviceTarget, type WatchEvent, type WatchQuery } from "@dister/types";
+import { serviceTarget, type WatchEvent, type WatchQuery } from "@dister/types/internal";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import { share } from "../../dispatch/json-chunks.ts";
 import { Shared } from "../../dispatch/shared.ts";

@@ -12,8 +12,8 @@ import {
   type WatchEvent,
   type WatchQuery,
   type WatchState,
-} from "@dister/types";
-import { ServiceConfigSchema } from "@dister/types/schemas";
+} from "@dister/types/internal";
+import { ServiceConfigSchema } from "@dister/types/internal/schemas";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { MemberState } from "../../cluster/member-state.ts";
 import { MemberWatches } from "./member-watches.ts";

@@ -19,8 +19,8 @@ import {
   type WatchQuery,
   type WatchState,
   type WatchTarget,
-} from "@dister/types";
-import type { WaitingRead } from "@dister/types/api";
+} from "@dister/types/internal";
+import type { WaitingRead } from "@dister/types/internal/api";
 import type { Self } from "../../cluster/identity/self.ts";
 import type { MemberState } from "../../cluster/member-state.ts";
 import type { Call } from "../../dispatch/call.ts";

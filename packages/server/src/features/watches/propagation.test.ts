@@ -8,7 +8,7 @@ import {
   type PeerRpc,
   ROLE,
   serviceTarget,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { peersOver } from "../../../test/peers-over.ts";
 import { Accounts } from "../../dispatch/accounts.ts";

@@ -1,4 +1,4 @@
-import { compareText, sleep } from "@dister/model";
+import { compareText } from "@dister/model";
 import {
   type Clock,
   DisterError,
@@ -14,7 +14,8 @@ import {
   type NodeId,
   type Propagation,
   type Scheduler,
-} from "@dister/types";
+  sleep,
+} from "@dister/types/internal";
 import type { Gateway } from "../../gateway/gateway.ts";
 import type { Acknowledgments, MemberFollowers, PendingFollower } from "../../peers/member-messages.ts";
 import type { PeerRequest } from "../../peers/peer-calls.ts";

@@ -26,7 +26,7 @@ import type {
   WatchQuery,
   WatchTarget,
   Writers,
-} from "@dister/types";
+} from "@dister/types/internal";
 
 export type WatchedEvent = Exclude<ChangeEvent, { type: "lease" | "gap" }>;
 

@@ -1,9 +1,10 @@
-import { dirname } from "node:path";
+import { dirname, join } from "node:path";
 import { crc32 } from "node:zlib";
 import {
   assertNotNewer,
   type ClusterId,
   CONTRACT_CHECKS,
+  checkFunction,
   checkHexId,
   checkString,
   DisterError,
@@ -11,12 +12,14 @@ import {
   type FileSystem,
   isDisterError,
   isHexId,
+  type LogPlace,
+  type LogStore,
   type Membership,
   NO_MEMBERSHIP,
   type NodeId,
   type Rng,
-} from "@dister/types";
-import { systemRng } from "@dister/types/system";
+} from "@dister/types/internal";
+import { systemRng } from "@dister/types/internal/system";
 import { checkMakeParts, checkOpenParts, checkProposal } from "./identity-arguments.ts";
 
 /** A proposal to create a new cluster, with its id and its initial members. */
@@ -38,6 +41,8 @@ export interface Identity {
   readonly accepted: FoundingProposal | null;
   /** True once the log has been created. From then on, an empty log folder means that votes and entries were lost. */
   readonly logMade: boolean;
+  /** The permanent address of a replica, as `host:port`. It is absent for the nodes of dister, which can move. */
+  readonly address?: string;
   /** The secret with which the node proves its identity as an agent. It is absent until it is first needed. */
   readonly agentKey?: string;
   /**
@@ -147,9 +152,34 @@ export class IdentityFile {
     return this.#update(({ origin: _origin, ...identity }) => identity);
   }
 
-  /** Records that the log exists. It blocks until the file is durable, so it is only for the start of the node. */
-  setLogMade(): void {
-    if (!this.#identity.logMade) this.#save({ ...this.#identity, logMade: true });
+  /** Stores the address of a replica, unless an address is already stored. */
+  async setAddress(address: string): Promise<void> {
+    checkString("address", address);
+    return this.#update((identity) => (identity.address === undefined ? { ...identity, address } : identity));
+  }
+
+  /**
+   * Opens the log of this node, and records that the log exists. It blocks on the disk, so it is only for the start of the node.
+   * @param open - opens or creates a log, and refuses the log of another owner.
+   * @throws DisterError `DISTER_ERR_DAMAGED` if the node has had a log, and that log is gone. The node could otherwise vote twice in
+   *   one term, or for a candidate that lacks committed entries (Raft §5.2, §5.4.1).
+   */
+  async openLog<Log extends LogStore>(open: (place: LogPlace) => Promise<Log>): Promise<Log> {
+    checkFunction("open", open);
+    const { group, nodeId, clusterId, logMade } = this.#identity;
+    const directory = join(this.#folder, "log");
+    if (logMade && !(this.#fileSystem.exists(directory) && this.#fileSystem.list(directory).length > 0)) {
+      const reason = `${directory} is missing, including the votes of this node`;
+      throw new DisterError("DISTER_ERR_DAMAGED", { path: this.#folder, reason });
+    }
+    const log = await open({ directory, identity: { group, nodeId, clusterId } });
+    try {
+      if (!logMade) this.#save({ ...this.#identity, logMade: true });
+      return log;
+    } catch (error) {
+      await log.close().catch(() => undefined);
+      throw error;
+    }
   }
 
   /** Changes the file as {@link #save} does, but without blocking. Updates run one after the other. */
@@ -198,8 +228,8 @@ function encodeIdentity(identity: Identity): Uint8Array {
 }
 
 /** CRC-32 of the fields in a fixed order, eight hexadecimal digits. */
-function checkOf({ nodeId, group, clusterId, accepted, logMade, agentKey, origin }: Identity): string {
-  const optional = [agentKey, origin].filter((field) => field !== undefined);
+function checkOf({ nodeId, group, clusterId, accepted, logMade, agentKey, origin, address }: Identity): string {
+  const optional = [agentKey, origin, address].filter((field) => field !== undefined);
   return crc32(JSON.stringify([nodeId, group, clusterId, accepted, logMade, ...optional]))
     .toString(16)
     .padStart(8, "0");
@@ -216,7 +246,7 @@ function readIdentity(fileSystem: FileSystem, path: string): Identity {
   try {
     const text = new TextDecoder("utf-8", { fatal: true }).decode(bytes);
     const read = JSON.parse(text) as Identity & { format: number; check: string };
-    const { nodeId, group, clusterId, accepted, logMade, agentKey, origin } = read;
+    const { nodeId, group, clusterId, accepted, logMade, agentKey, origin, address } = read;
     assertNotNewer(`the format of ${path}`, { got: read.format, supported: FORMAT });
     if (read.format !== FORMAT) throw new Error(`format ${read.format}, this version reads ${FORMAT}`);
     if (!isHexId(nodeId) || typeof group !== "string" || typeof logMade !== "boolean")
@@ -230,13 +260,15 @@ function readIdentity(fileSystem: FileSystem, path: string): Identity {
       logMade,
       ...(agentKey !== undefined && { agentKey }),
       ...(origin !== undefined && { origin }),
+      ...(address !== undefined && { address }),
     };
     // An id with a wrong digit is still valid, so only the checksum detects it.
     if (read.check !== checkOf(identity)) throw new Error("damaged file: wrong checksum");
     return identity;
   } catch (cause) {
     if (isDisterError(cause)) throw cause;
-    const wayOut = "if it is damaged, `disterd reset` moves the data aside, and the node joins as a new member";
+    const wayOut =
+      "if it is damaged, move the data aside (the daemon has `disterd reset` for that), and let the node join as a new member";
     throw new DisterError(
       "DISTER_ERR_IDENTITY",
       { reason: `${path}: ${(cause as Error).message}; ${wayOut}` },

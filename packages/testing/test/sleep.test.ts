@@ -1,6 +1,8 @@
-import { ManualClock } from "@dister/testing";
+// `sleep` belongs to `@dister/types`, whose own tests cannot import the manual clock.
+
+import { sleep } from "@dister/types/internal";
 import { expect, test } from "vitest";
-import { sleep } from "./sleep.ts";
+import { ManualClock } from "../src/index.ts";
 
 test("sleep ends after its time or when the signal aborts", async () => {
   const clock = new ManualClock();

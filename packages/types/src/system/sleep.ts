@@ -1,4 +1,4 @@
-import type { Clock } from "@dister/types";
+import type { Clock } from "../contracts/clock.ts";
 
 /** Resolves after `ms` milliseconds or when the signal aborts; never rejects. */
 export function sleep(clock: Pick<Clock, "setTimer">, ms: number, signal?: AbortSignal): Promise<void> {

@@ -1,5 +1,5 @@
-import type { CoreStatus } from "@dister/raft";
-import { DisterError, type NodeId } from "@dister/types";
+import { DisterError, type NodeId } from "@dister/types/internal";
+import type { CoreStatus } from "../core/status.ts";
 
 /**
  * A voting member counts as active if its last message arrived within this many milliseconds. An open connection is not enough,

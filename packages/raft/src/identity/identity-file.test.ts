@@ -1,4 +1,4 @@
-import { MemoryFileSystem, SeededRng } from "@dister/testing";
+import { MemoryFileSystem, MemoryLogStore, SeededRng } from "@dister/testing";
 import {
   DEFAULT_PORTS,
   type FileSystem,
@@ -7,9 +7,9 @@ import {
   membershipOf,
   NO_MEMBERSHIP,
   ROLE,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
-import { type FoundingProposal, IdentityFile } from "./identity.ts";
+import { type FoundingProposal, IdentityFile } from "./identity-file.ts";
 
 const FOLDER = "/dister.db";
 const PATH = `${FOLDER}/identity.json`;
@@ -110,9 +110,9 @@ describe("IdentityFile", () => {
     expect(elsewhere.foundingMembership).toEqual(NO_MEMBERSHIP);
   });
 
-  it("the mark of a created log survives a power loss", () => {
+  it("the mark of a created log survives a power loss", async () => {
     const fileSystem = new MemoryFileSystem();
-    open(fileSystem).setLogMade();
+    await open(fileSystem).openLog(async () => new MemoryLogStore());
     fileSystem.crash();
     expect(open(fileSystem).current.logMade).toBe(true);
   });

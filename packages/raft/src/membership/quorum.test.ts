@@ -1,5 +1,5 @@
-import type { PeerProgress } from "@dister/raft";
 import { describe, expect, it } from "vitest";
+import type { PeerProgress } from "../core/status.ts";
 import { ACTIVE_WITHIN_MS, answering, quorumOf } from "./quorum.ts";
 
 const peer = (id: string, rest: Partial<PeerProgress> = {}): PeerProgress => ({

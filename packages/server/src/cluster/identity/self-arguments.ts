@@ -1,28 +1,21 @@
-// Checks the arguments of `IdentityFile` and `Self`, and adds their defaults. Everything here throws `DISTER_ERR_INVALID`.
+// Checks the arguments of `Self`, and adds their defaults. Everything here throws `DISTER_ERR_INVALID`.
 import { hostname } from "node:os";
-import { STATE_VERSION } from "@dister/store/any-role";
+import { STATE_VERSION } from "@dister/store/internal/any-role";
 import {
   accepts,
   CONTRACT_CHECKS,
-  checkBoolean,
-  checkHexId,
-  checkMembership,
   checkOneOf,
   checkPort,
   checkPorts,
-  checkString,
   DEFAULT_PORTS,
-  invalidArgument,
-  type Membership,
   type Optional,
   type Ports,
-  parseMembership,
   type Rng,
   ROLE,
   type Role,
   withDefaults,
-} from "@dister/types";
-import { systemRng } from "@dister/types/system";
+} from "@dister/types/internal";
+import { systemRng } from "@dister/types/internal/system";
 
 /** What a node says about itself, besides its identity. */
 export interface SelfDetails {
@@ -45,41 +38,6 @@ export interface SelfDetails {
 const { optional } = accepts;
 
 export const checkIdentityFile = accepts.methods("accept", "setCluster", "setAgentKey");
-
-export const checkProposal = accepts.having({
-  clusterId: checkHexId,
-  membership: checkStoredMembership,
-});
-
-export const checkOpenParts = accepts.fields({
-  fileSystem: CONTRACT_CHECKS.fileSystem,
-  rng: optional(CONTRACT_CHECKS.rng),
-  folder: checkString,
-  group: checkString,
-});
-
-export const checkMakeParts = accepts.fields({
-  fileSystem: CONTRACT_CHECKS.fileSystem,
-  folder: checkString,
-  identity: accepts.having({
-    nodeId: checkHexId,
-    group: checkString,
-    clusterId: (field, value) => {
-      if (value !== "") checkHexId(field, value);
-    },
-    accepted: (field, value) => {
-      if (value !== null) checkProposal(field, value);
-    },
-    logMade: checkBoolean,
-    agentKey: optional(checkString),
-    origin: optional(
-      accepts.having({
-        cluster: checkHexId,
-        addresses: accepts.arrayOf(accepts.having({ host: accepts.string(0), raftPort: checkPort })),
-      }),
-    ),
-  }),
-});
 
 export const checkBoundPorts = accepts.fields<Ports>({
   raft: optional(checkPort),
@@ -110,14 +68,4 @@ export function completeSelfParts(parts: Optional<SelfDetails>): SelfDetails {
     rng: systemRng,
   };
   return { ...withDefaults(defaults, parts), ports: withDefaults(DEFAULT_PORTS, parts.ports) };
-}
-
-/** A membership in the identity file has no defaults. */
-function checkStoredMembership(field: string, value: unknown): void {
-  checkMembership(field, value);
-  try {
-    parseMembership(value as Membership);
-  } catch {
-    throw invalidArgument(field, value, "distinct members with all their fields");
-  }
 }

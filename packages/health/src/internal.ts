@@ -1,0 +1,7 @@
+/** What only dister's own packages use. It can change in any release. */
+export { allowChecks } from "./probes/address-guard.ts";
+export { SCRIPT_OUTPUT_CHARS_MAX } from "./probes/custom-probe.ts";
+export { TARGET_BYTES_MAX } from "./probes/driver-socket.ts";
+export { OUTPUT_CHARS_MAX } from "./probes/probe.ts";
+export { type ProbedType, type ProbeSettings, probeFor } from "./probes/probe-for.ts";
+export { ANSWER_BYTES_MAX, BODY_BYTES_MAX } from "./probes/web-probe.ts";

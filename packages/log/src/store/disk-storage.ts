@@ -1,0 +1,26 @@
+import { resolve } from "node:path";
+import { checkFields, checkString, type ReplicaStorage } from "@dister/types/internal";
+import { NodeFileSystem } from "../file-system/node-file-system.ts";
+import { LOG_DEFAULTS, type LogTuning, tuningOf } from "../files/options.ts";
+import { openLog } from "./open-log.ts";
+
+/**
+ * Returns the `storage` of a replica of `@dister/raft`. Nothing is opened until the replica starts.
+ * @param directory - a directory on a local disk, for this replica alone. It is created if it is missing.
+ * @throws DisterError `DISTER_ERR_INVALID`.
+ * @example
+ * ```js
+ * const replica = await startReplica({ address, network, stateMachine, storage: diskStorage("/var/lib/queue") });
+ * ```
+ */
+export function diskStorage(directory: string, tuning: Partial<LogTuning> = {}): ReplicaStorage {
+  checkString("directory", directory);
+  checkFields("tuning", tuning, Object.keys(LOG_DEFAULTS));
+  const options = tuningOf(tuning);
+  const fileSystem = new NodeFileSystem();
+  return {
+    fileSystem,
+    directory: resolve(directory),
+    openLog: (place, logger) => openLog({ components: { fileSystem, logger }, options: { ...options, ...place } }),
+  };
+}

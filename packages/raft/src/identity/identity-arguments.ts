@@ -1,0 +1,60 @@
+// Checks the arguments of `IdentityFile`. Everything here throws `DISTER_ERR_INVALID`.
+import {
+  accepts,
+  CONTRACT_CHECKS,
+  checkBoolean,
+  checkHexId,
+  checkMembership,
+  checkPort,
+  checkString,
+  invalidArgument,
+  type Membership,
+  parseMembership,
+} from "@dister/types/internal";
+
+const { optional } = accepts;
+
+export const checkProposal = accepts.having({
+  clusterId: checkHexId,
+  membership: checkStoredMembership,
+});
+
+export const checkOpenParts = accepts.fields({
+  fileSystem: CONTRACT_CHECKS.fileSystem,
+  rng: optional(CONTRACT_CHECKS.rng),
+  folder: checkString,
+  group: checkString,
+});
+
+export const checkMakeParts = accepts.fields({
+  fileSystem: CONTRACT_CHECKS.fileSystem,
+  folder: checkString,
+  identity: accepts.having({
+    nodeId: checkHexId,
+    group: checkString,
+    clusterId: (field, value) => {
+      if (value !== "") checkHexId(field, value);
+    },
+    accepted: (field, value) => {
+      if (value !== null) checkProposal(field, value);
+    },
+    logMade: checkBoolean,
+    agentKey: optional(checkString),
+    origin: optional(
+      accepts.having({
+        cluster: checkHexId,
+        addresses: accepts.arrayOf(accepts.having({ host: accepts.string(0), raftPort: checkPort })),
+      }),
+    ),
+  }),
+});
+
+/** A membership in the identity file has no defaults. */
+function checkStoredMembership(field: string, value: unknown): void {
+  checkMembership(field, value);
+  try {
+    parseMembership(value as Membership);
+  } catch {
+    throw invalidArgument(field, value, "distinct members with all their fields");
+  }
+}

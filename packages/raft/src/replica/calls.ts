@@ -1,0 +1,39 @@
+// The calls between replicas whose bodies are JSON. Peers are authenticated members of one application, and are trusted.
+import type { ClusterId, NodeId, PeerRpc } from "@dister/types/internal";
+import type { Commitment } from "../identity/founders.ts";
+
+/** How long a replica waits for the reply to one call, in milliseconds. */
+export const CALL_OPTIONS = Object.freeze({ timeoutMs: 5_000 });
+
+interface Calls {
+  /** Returns what a replica has stored, and its sorted `bootstrap` list. */
+  "bootstrap.state": (request: null) => Commitment & { readonly list: readonly string[] };
+  /** Makes a replica without a cluster store the cluster of the caller. */
+  "bootstrap.join": (cluster: ClusterId) => null;
+  /** These two run on the leader, and return the index of a committed membership that includes the change. */
+  "members.add": (address: string) => number;
+  "members.remove": (id: NodeId) => number;
+}
+
+type Request<Name extends keyof Calls> = Parameters<Calls[Name]>[0];
+type Reply<Name extends keyof Calls> = Promise<ReturnType<Calls[Name]>>;
+
+const encode = (value: unknown): Uint8Array => Buffer.from(JSON.stringify(value));
+const decode = (bytes: Uint8Array) => JSON.parse(Buffer.from(bytes).toString());
+
+export function serve<Name extends keyof Calls>(
+  rpc: PeerRpc,
+  name: Name,
+  handle: (request: Request<Name>) => Reply<Name>,
+): void {
+  rpc.serve(name, async (_from, body) => encode(await handle(decode(body))));
+}
+
+export async function call<Name extends keyof Calls>(
+  rpc: PeerRpc,
+  to: NodeId,
+  name: Name,
+  request: Request<Name>,
+): Reply<Name> {
+  return decode(await rpc.call(to, name, encode(request), CALL_OPTIONS));
+}

@@ -205,7 +205,9 @@ export default {
   ],
   options: {
     doNotFollow: { path: "node_modules" },
-    exclude: { path: "(^|/)(dist|coverage|node_modules)/|^tools/release/test/application/|/next-page\\.js$" },
+    exclude: {
+      path: "(^|/)(dist|coverage|node_modules)/|^tools/release/test/application/|^tools/e2e/test/openapi/project/|/next-page\\.js$",
+    },
     tsPreCompilationDeps: true,
     enhancedResolveOptions: {
       exportsFields: ["exports"],

@@ -34,3 +34,6 @@ ignoredOptionalDependencies:
   - recheck-jar # needs Java; recheck has a native program, and falls back on JavaScript
 updateNotifier: false
 preferSymlinkedExecutables: true
+peerDependencyRules:
+  allowedVersions:
+    openapi-typescript>typescript: "6" # it declares version 5; its test shows that 6 works

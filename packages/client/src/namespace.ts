@@ -30,7 +30,8 @@ export interface Namespace {
   txn(transaction: Transaction, options?: WriteOptions): Promise<TransactionResult>;
   /**
    * Acquires a lock with a lease of its own; requests are served in order. It waits through outages.
-   * @throws DisterError `DISTER_ERR_LOCK_HELD` after `waitMs`.
+   * @throws DisterError `DISTER_ERR_LOCK_HELD` after `waitMs`; `DISTER_ERR_LOCK_NESTED` if the call comes from a function that
+   *   this client runs under the same lock, with `withLock`, `once`, or `campaign`. Browsers cannot detect that, so the call waits.
    */
   lock(name: string, options?: LockOptions): Promise<Lock>;
   /**

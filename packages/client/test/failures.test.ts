@@ -141,7 +141,7 @@ describe("effects", () => {
     const details = { field: "ttl", got: "1", allowed: "more" };
     const { client } = fastClient((await fakeNode({ code: "DISTER_ERR_INVALID", status: 400, details })).url);
     const error = await errorOf(client.kv.set("a", "1"));
-    expect(error.details).toEqual(details);
+    expect(error.details).toEqual({ ...details, field: "ttlMs" });
     expect(error).toBeInstanceOf(ReplyError);
     expect(await errorOf(client.kv.set("", "1"))).not.toBeInstanceOf(ReplyError);
   });

@@ -76,7 +76,7 @@ test("L4: a text as body is refused, and receive needs no options", async () => 
     details: { field: "msg.body" },
   });
   await send(socket, { head: 2, body: Uint8Array.of(7), info });
-  expect(await receive(accepted)).toEqual({ head: 2, body: Uint8Array.of(7), info });
+  expect(await receive(accepted)).toEqual({ head: 2, body: Buffer.of(7), info });
   socket.destroy();
 });
 

@@ -33,7 +33,7 @@ async function pair(): Promise<[Socket, Socket]> {
   return [one, await accepted];
 }
 
-const msg = (head: number, body: Uint8Array): Msg => ({ head, body, info: infoOf(A) });
+const msg = (head: number, body: Uint8Array): Msg => ({ head, body: Buffer.from(body), info: infoOf(A) });
 const TEXT = new Uint8Array(200_000).fill(97);
 
 test("plain and compressed messages arrive, and compression saves bytes", async () => {

@@ -13,7 +13,7 @@ import { A, B, C, infoOf, open, tlsOf } from "./lab.ts";
 const wire = { ...entry, ...internal };
 
 const host = "127.0.0.1";
-const BYTES = Uint8Array.of(1, 2, 3);
+const BYTES = Buffer.of(1, 2, 3);
 const PEM = nodePem(authority());
 const MSG = { head: 7, body: BYTES, info: infoOf(A) };
 const POSITION = { index: 1, term: 1 };

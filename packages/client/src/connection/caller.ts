@@ -10,7 +10,8 @@ import {
   type OperationReply,
   type ReplyMetadata,
   ROUTES,
-} from "@dister/types/internal";
+} from "@dister/types";
+import { type RenameField, withRenamedField } from "./field-names.ts";
 import type { Download } from "./http-transport.ts";
 import { Listeners } from "./listeners.ts";
 import type { Platform } from "./platform.ts";
@@ -69,6 +70,8 @@ export interface Schedule {
   readonly isBackground?: boolean;
   /** The command changes nothing, like a transaction that only reads, so its outcome is never reported as unknown. */
   readonly onlyReads?: boolean;
+  /** Renames the invalid field in an error of the node; by default, as the table `PARAMETERS` says. */
+  readonly renameField?: RenameField;
 }
 
 /** The state of a client's connection to the cluster, judged by its last attempt to call a node. */
@@ -296,7 +299,8 @@ export class Caller {
         elapsedMs = platform.clock.nowMs() - startMs;
         // Check the time again, because the process may have been paused during the delay.
         if (!isLast && elapsedMs < lastStartMs) continue;
-        throw maybeApplied && !schedule.onlyReads ? unknownOutcome(call, outcome) : outcome;
+        if (maybeApplied && !schedule.onlyReads) throw unknownOutcome(call, outcome);
+        throw withRenamedField(outcome, schedule.renameField);
       }
     } finally {
       release?.();

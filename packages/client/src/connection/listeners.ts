@@ -19,7 +19,7 @@ export class Listeners<Value> {
 
   /** Calls all listeners at once, and resolves when the promises that they return have settled. Never rejects. */
   async emit(value: Value): Promise<void> {
-    const calls = [...this.#listeners].map(async (listener) => listener(value));
+    const calls = [...this.#listeners].map(async (listener) => this.#tasks.outsideLocks(() => listener(value)));
     await Promise.all(calls.map((call) => call.catch((error: unknown) => this.#tasks.report(error))));
   }
 }

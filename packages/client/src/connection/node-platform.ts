@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from "node:async_hooks";
 import cluster from "node:cluster";
 import { randomUUID } from "node:crypto";
 import { createSocket, type SocketType } from "node:dgram";
@@ -81,6 +82,7 @@ export const platform: Platform = {
   },
   warn: (message) => process.emitWarning(message, "DisterWarning"),
   supervision: findSupervision,
+  enclosingLocks: new AsyncLocalStorage(),
 };
 
 /** Wraps a transport so that it falls back to the servers, if its only URL is the verified node of this machine. */

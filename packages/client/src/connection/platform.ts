@@ -51,6 +51,20 @@ export interface Platform {
   warn(message: string): void;
   /** Returns the instance of the `dister run` that has started this process, if there is one. */
   supervision?(): RunInstance | undefined;
+  /** Passes the locks of a function on to all code that the function starts, as `AsyncLocalStorage` does. Not available in browsers. */
+  readonly enclosingLocks?: {
+    getStore(): readonly EnclosingLock[] | undefined;
+    run<T>(locks: readonly EnclosingLock[] | undefined, work: () => T): T;
+  };
+}
+
+/** A lock under which the running code was started. */
+export interface EnclosingLock {
+  /** Identifies the client. Another client may use another cluster, where the same name is another lock. */
+  readonly client: object;
+  readonly name: string;
+  /** False once the lock is lost, or its release has begun. */
+  isHeld(): boolean;
 }
 
 /**

@@ -103,9 +103,18 @@ export class Tasks {
     const error = thrown instanceof Error ? thrown : new Error(textOf(thrown), { cause: thrown });
     const { onError } = this.#settings;
     if (onError === undefined) return this.#warn(error);
-    new Promise((resolve) => resolve(onError(error))).catch((again: unknown) => {
+    new Promise((resolve) => resolve(this.outsideLocks(() => onError(error)))).catch((again: unknown) => {
       this.#warn(new Error(`the onError callback threw an error: ${textOf(again)}`));
     });
+  }
+
+  /**
+   * Calls a listener of the application. The listener is not nested in any lock, even if its event comes from a connection or a
+   * watch that was first used under a lock.
+   */
+  outsideLocks<T>(listener: () => T): T {
+    const { enclosingLocks } = this.#platform;
+    return enclosingLocks ? enclosingLocks.run(undefined, listener) : listener();
   }
 
   /** Keeps the process alive until the returned function is called, which must happen once. */

@@ -12,6 +12,7 @@ import {
   type LockRequest,
   lockRequest,
 } from "./lock.ts";
+import { assertNotNested, runInsideLock } from "./nested-locks.ts";
 
 /** A function that runs under a lock. */
 export type LockedWork<T> = (holding: LockHolding) => T | Promise<T>;
@@ -53,6 +54,7 @@ export async function withLock<T>(
   assertOptions(options, LOCK_OPTIONS);
   assertFunction(work, "work");
   const request = lockRequest(name, options);
+  assertNotNested(core, name);
   return await core.tasks.runFor(options.signal, (signal) =>
     whileHeld(core, request, signal, async (holding, lock) => {
       const result = await work(holding);
@@ -102,6 +104,7 @@ export async function once<T>(
   assertFunction(job, "job");
   const { caller, leases, platform, settings, tasks } = core;
   const request = lockRequest(name, options);
+  assertNotNested(core, name);
   const { timeoutMs } = request;
   const key = name + DONE_SUFFIX;
   const ttl = checkedTtl(options.retainMs ?? LIMITS.leaseTtlMsMax, "retainMs");
@@ -180,7 +183,8 @@ async function whileHeld<T>(
   try {
     lock.assertHeld();
     scope.signal.throwIfAborted();
-    return await work({ signal: scope.signal, token: lock.token, fence: lock.fence }, lock);
+    const holding = { signal: scope.signal, token: lock.token, fence: lock.fence };
+    return await runInsideLock(core, lock, () => work(holding, lock));
   } finally {
     scope.end();
     await core.leases.release(lock);

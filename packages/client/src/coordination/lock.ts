@@ -13,6 +13,7 @@ import { checkedTtl, type HeldLease, type Lease, type LeaseOptions } from "../co
 import { assertOptions, checkedInteger, checkedName } from "../connection/settings.ts";
 import { isRetryable } from "../connection/tasks.ts";
 import { followState } from "../watches/watch-state.ts";
+import { assertNotNested } from "./nested-locks.ts";
 
 /** Options of `lock` and `withLock`. */
 export interface LockOptions extends LeaseOptions {
@@ -81,6 +82,7 @@ const UNWATCHED_MS = 100;
 export async function lock(core: Core, name: string, options: LockOptions = {}): Promise<Lock> {
   assertOptions(options, LOCK_OPTIONS);
   const request = lockRequest(name, options);
+  assertNotNested(core, name);
   return await core.tasks.runFor(options.signal, (signal) => acquireLock(core, request, signal));
 }
 

@@ -3,7 +3,7 @@
 import * as api from "@dister/types/internal";
 
 /** The library's name for each field that is named differently in the HTTP API. */
-const FIELDS = {
+export const FIELDS = {
   node: "instances",
   priority: "weight",
   interval: "intervalMs",
@@ -90,7 +90,7 @@ export interface InstanceDefinition extends Optional<Omit<Instance, "checks" | "
  * Definition of a service. A {@link Service} can be registered again.
  *
  * The fields are those of `POST /service` in docs/reference/http-api.md, with these names: `instances` for `node`, `weight` for
- * `priority`, the type `http` for `web`, and `Ms` at the end of each time. Errors of a node use the names of the HTTP API.
+ * `priority`, the type `http` for `web`, and `Ms` at the end of each time.
  */
 export interface ServiceDefinition extends Optional<Omit<Service, "name" | "instances">> {
   readonly name: string;
@@ -109,6 +109,29 @@ export function fromApi<T>(value: T): FromApi<T> {
  * HTTP API. A value that already uses the API's names stays as it is.
  */
 export const toApi: (value: unknown) => unknown = converter(inverted(FIELDS), inverted(VALUES));
+
+/**
+ * Converts the field of a node's error to the names in the given definitions: `0.node.2.priority (service "web")` becomes
+ * `0.instances.2.weight (service "web")`. A definition with `node`, as from a service file, already uses the names of the HTTP API.
+ */
+export function fieldAsWritten(field: string, definitions: readonly unknown[]): string {
+  const [path, ...explanation] = field.split(" ");
+  const steps = path!.split(".");
+  if (childOf(childOf(definitions, steps[0]!), "node") !== undefined) return field;
+  let parent: unknown = definitions;
+  const names = steps.map((step) => {
+    // A name that the application has written itself stays. So do the parts of a name with dots in `meta`, which have no parent.
+    const isRenamed = parent !== undefined && Object.hasOwn(FIELDS, step) && childOf(parent, step) === undefined;
+    const name = isRenamed ? FIELDS[step as keyof typeof FIELDS] : step;
+    parent = childOf(parent, name);
+    return name;
+  });
+  return [names.join("."), ...explanation].join(" ");
+}
+
+function childOf(parent: unknown, name: string): unknown {
+  return (parent as Readonly<Record<string, unknown>> | null | undefined)?.[name];
+}
 
 type Pairs = readonly (readonly [from: string, to: string])[];
 

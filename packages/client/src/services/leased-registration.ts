@@ -20,7 +20,7 @@ import { closeServer } from "./close-server.ts";
 import type { CheckDefinition } from "./instances.ts";
 import { type BoundAddress, boundAddress, isServer, type ListeningServer, ownHost } from "./own-address.ts";
 import type { DrainLimits, OwnInstance, RegisterOptions, Registration, RegistrationState } from "./registration.ts";
-import { apiDefinitions, servicesClient } from "./services.ts";
+import { registrationInput, servicesClient } from "./services.ts";
 
 /** Milliseconds for which a start waits for the cluster; longer than most elections. */
 const START_MS = 2_000;
@@ -339,12 +339,13 @@ export class LeasedRegistration implements Registration {
     const details = this.#details;
     const draining = this.#phase !== "serving" || undefined;
     const instance = { ...this.#instance, ...details, tags, local, installed, checks: this.#checks, lease, draining };
-    const body = apiDefinitions({ name: this.#name, instances: [instance] });
+    const input = registrationInput({ name: this.#name, instances: [instance] });
+    const renameField = (field: string) => optionName(input.renameField(field), this.#options);
     const ifLease = this.#lastWrite?.lease ?? (draining && lease);
     const { caller } = this.#core;
     const wasFallingBack = caller.isFallingBack;
     await caller
-      .call("instance.set", { query: { ifLease }, body }, options)
+      .call("instance.set", { query: { ifLease }, body: input.body, renameField }, options)
       .finally(() => (this.#lacksAgent ||= wasFallingBack || caller.isFallingBack));
     this.#lacksAgent = wasFallingBack || caller.isFallingBack;
     if (lease !== this.#lease?.id) return;
@@ -368,6 +369,13 @@ export class LeasedRegistration implements Registration {
       beforeExit: () => closeCore(core),
     });
   }
+}
+
+/** Converts the path of a field in the definition that `register` has built to the option from which the field came. */
+function optionName(field: string, { check }: RegisterOptions): string {
+  const option = field.replace(/^0\.(?:instances\.0\.)?/, "");
+  if (typeof check === "string") return option.replace(/^checks\.0\.url/, "check");
+  return option.replace(Array.isArray(check) ? /^checks/ : /^checks\.0/, "check");
 }
 
 function isTaken(error: unknown): boolean {

@@ -15,7 +15,14 @@ import {
 } from "../connection/caller.ts";
 import { checkedInteger, checkedName } from "../connection/settings.ts";
 import { READ_OPTIONS, type ReadOptions, type WriteResult } from "../kv/kv.ts";
-import { fromApi, type Service, type ServiceChecks, type ServiceDefinition, toApi } from "./instances.ts";
+import {
+  fieldAsWritten,
+  fromApi,
+  type Service,
+  type ServiceChecks,
+  type ServiceDefinition,
+  toApi,
+} from "./instances.ts";
 
 /** Identifies an instance. */
 export interface InstanceName {
@@ -150,8 +157,8 @@ export function servicesClient(caller: Caller): ServicesClient {
         throw error;
       }
     },
-    register: (services, options) => caller.call("service.set", { body: apiDefinitions(services) }, options),
-    registerInstances: (services, options) => caller.call("instance.set", { body: apiDefinitions(services) }, options),
+    register: (services, options) => caller.call("service.set", registrationInput(services), options),
+    registerInstances: (services, options) => caller.call("instance.set", registrationInput(services), options),
     removeInstances: (instances, options) => caller.call("instance.delete", { body: [instances].flat() }, options),
     async setMode(changes, options = {}) {
       return caller.call("instance.setMode", { body: [changes].flat(), ...modeWait(options) }, options, MODE_OPTIONS);
@@ -168,6 +175,11 @@ export function servicesClient(caller: Caller): ServicesClient {
   };
 }
 
-export function apiDefinitions(services: ServiceDefinition | readonly ServiceDefinition[]) {
-  return toApi([services].flat()) as OperationBody<"service.set">;
+/** Returns the input of a call that registers services or instances. */
+export function registrationInput(services: ServiceDefinition | readonly ServiceDefinition[]) {
+  const definitions = [services].flat();
+  return {
+    body: toApi(definitions) as OperationBody<"service.set">,
+    renameField: (field: string) => fieldAsWritten(field, definitions),
+  };
 }

@@ -10,32 +10,36 @@ const name = z.string();
 const rules = listOf(RuleSchema);
 const share = ShareSchema.exactOptional();
 const invitation = z.object({ name: name.optional(), services: listOf(name), reusable: z.boolean() }).exactOptional();
-const TokenViewSchema = z.object({
-  id: name,
-  name,
-  rules,
-  roles: listOf(name),
-  expires: name.nullable(),
-  share,
-  invitation,
-});
+const TokenViewSchema = z
+  .object({
+    id: name,
+    name,
+    rules,
+    roles: listOf(name),
+    expires: name.nullable(),
+    share,
+    invitation,
+  })
+  .meta({ id: "Token" });
 const CreatedTokenSchema = TokenViewSchema.extend({
   secret: z.string().describe("The token itself; only in this reply."),
-});
-const AuditViewSchema: z.ZodType<AuditView> = z.object({
-  time: z.string(),
-  token: name.nullable(),
-  address: z.string(),
-  call: z.string(),
-  names: listOf(name),
-  omitted: count.describe("Number of names that were left out of `names`."),
-  count: count.exactOptional().describe("Number of equal calls in a row, if there were several."),
-  grants: z
-    .object({ rules, roles: listOf(name).exactOptional(), share })
-    .exactOptional()
-    .describe("What the new token or the role grants."),
-  outcome: z.string().describe("`ok`, or the code of the error."),
-});
+}).meta({ id: "CreatedToken" });
+const AuditViewSchema: z.ZodType<AuditView> = z
+  .object({
+    time: z.string(),
+    token: name.nullable(),
+    address: z.string(),
+    call: z.string(),
+    names: listOf(name),
+    omitted: count.describe("Number of names that were left out of `names`."),
+    count: count.exactOptional().describe("Number of equal calls in a row, if there were several."),
+    grants: z
+      .object({ rules, roles: listOf(name).exactOptional(), share })
+      .exactOptional()
+      .describe("What the new token or the role grants."),
+    outcome: z.string().describe("`ok`, or the code of the error."),
+  })
+  .meta({ id: "AuditRecord" });
 
 // The names are passed only so that they appear in the audit trail: the right `admin` cannot be limited to a prefix.
 const administersOne = ({ body }: { body: { name: string } }) => each("admin", [body.name]);
@@ -81,7 +85,7 @@ export const ACCESS_OPERATIONS = {
   }),
   "role.list": operation({
     summary: "Returns the roles",
-    reply: listOf(z.object({ name, rules, share })),
+    reply: listOf(z.object({ name, rules, share }).meta({ id: "Role" })),
     needs: only("admin"),
   }),
   "role.set": operation({

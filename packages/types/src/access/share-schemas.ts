@@ -4,14 +4,17 @@ import { byResource, type OwnerUsage, RESOURCES } from "./shares.ts";
 
 export const ShareSchema = z
   .strictObject(byResource((resource) => count.max(RESOURCES[resource].total).exactOptional()))
-  .describe("Overrides some of the default resource limits (the share) of the owner.");
+  .describe("Overrides some of the default resource limits (the share) of the owner.")
+  .meta({ id: "Share" });
 
 const AmountsSchema = z
   .object(byResource((resource) => count.describe(`Number of ${RESOURCES[resource].what}.`)))
   .meta({ id: "Amounts" });
 
-export const OwnerUsageSchema = z.object({
-  owner: z.string().nullable().describe("Name of a token; null for what was written without tokens."),
-  used: AmountsSchema,
-  share: AmountsSchema,
-}) satisfies z.ZodType<OwnerUsage>;
+export const OwnerUsageSchema = z
+  .object({
+    owner: z.string().nullable().describe("Name of a token; null for what was written without tokens."),
+    used: AmountsSchema,
+    share: AmountsSchema,
+  })
+  .meta({ id: "OwnerUsage" }) satisfies z.ZodType<OwnerUsage>;

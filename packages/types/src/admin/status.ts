@@ -22,29 +22,33 @@ export const NodeViewSchema = NodeInfoSchema.extend({
 /** A member in replies. */
 export type NodeView = Readonly<z.output<typeof NodeViewSchema>>;
 
-const LeadershipSchema = z.object({
-  term: count,
-  leader: id,
-  name: z.string().nullable(),
-  reason: z.string(),
-  since: time,
-  ended: z.object({ until: time, reason: z.string() }).nullable(),
-});
+const LeadershipSchema = z
+  .object({
+    term: count,
+    leader: id,
+    name: z.string().nullable(),
+    reason: z.string(),
+    since: time,
+    ended: z.object({ until: time, reason: z.string() }).meta({ id: "LeadershipEnd" }).nullable(),
+  })
+  .meta({ id: "Leadership" });
 
-const ComparisonSchema = z.object({
-  round: count,
-  decides: z.boolean(),
-  endedForMs: ms,
-  peers: listOf(
-    z.object({
-      id,
-      responseUs: z.number().nullable(),
-      last: z.object({ index: count, term: count }).nullable(),
-      scoreCount: count.nullable(),
-      score: z.number().nullable(),
-    }),
-  ),
-});
+const ComparisonSchema = z
+  .object({
+    round: count,
+    decides: z.boolean(),
+    endedForMs: ms,
+    peers: listOf(
+      z.object({
+        id,
+        responseUs: z.number().nullable(),
+        last: z.object({ index: count, term: count }).meta({ id: "LogPosition" }).nullable(),
+        scoreCount: count.nullable(),
+        score: z.number().nullable(),
+      }),
+    ),
+  })
+  .meta({ id: "ElectionComparison" });
 
 /** The status of the Raft module. New versions may add fields without notice. */
 const RaftSchema = z
@@ -61,35 +65,39 @@ const RaftSchema = z
     roleForMs: ms,
     comparison: ComparisonSchema.nullable(),
   })
-  .meta({ additionalProperties: true });
+  .meta({ id: "RaftStatus", additionalProperties: true });
 
-const AccountUseSchema = z.object({
-  caller: z
-    .string()
-    .describe(
-      "The name of a token, a connection, `(unknown)` for all without a valid token, `(waiting)` for those that a busy node has not identified yet, or `(all)`.",
-    ),
-  resource: z.enum([
-    "connections",
-    "lastingConnections",
-    "waitBytes",
-    "callBytes",
-    "renewalBytes",
-    "replyBytes",
-    "queueBytes",
-  ]),
-  used: count,
-  allowed: count,
-});
+const AccountUseSchema = z
+  .object({
+    caller: z
+      .string()
+      .describe(
+        "The name of a token, a connection, `(unknown)` for all without a valid token, `(waiting)` for those that a busy node has not identified yet, or `(all)`.",
+      ),
+    resource: z.enum([
+      "connections",
+      "lastingConnections",
+      "waitBytes",
+      "callBytes",
+      "renewalBytes",
+      "replyBytes",
+      "queueBytes",
+    ]),
+    used: count,
+    allowed: count,
+  })
+  .meta({ id: "AccountUse" });
 /** How much of one resource of a node, such as connections, a caller uses and may use. */
 export type AccountUse = z.output<typeof AccountUseSchema>;
 export type NodeResource = AccountUse["resource"];
 
-const NodeProblemSchema = z.object({
-  type: z.enum(NODE_PROBLEMS),
-  title: z.string().describe("What is wrong, without a final period."),
-  advice: z.string().describe("What the operator should do, in whole sentences."),
-});
+const NodeProblemSchema = z
+  .object({
+    type: z.enum(NODE_PROBLEMS),
+    title: z.string().describe("What is wrong, without a final period."),
+    advice: z.string().describe("What the operator should do, in whole sentences."),
+  })
+  .meta({ id: "NodeProblem" });
 /** Something that is wrong with a node or its cluster, although the node may be ready. */
 export type NodeProblem = Readonly<z.output<typeof NodeProblemSchema>>;
 
@@ -106,40 +114,45 @@ const ofEveryNode = {
   callers: listOf(AccountUseSchema).describe("For each resource of this node, its total and the ten largest callers."),
 };
 
-const MemberStatusSchema = z.object({
-  ...ofEveryNode,
-  raft: RaftSchema.nullable(),
-  leadership: LeadershipSchema.extend({ forMs: ms }).nullable(),
-  leaderless: z.object({ since: time, forMs: ms, reason: z.string() }).nullable(),
-  leaders: listOf(LeadershipSchema).describe("Newest first; can include the current leader."),
-  otherClusters: listOf(
-    z.object({ cluster: id, nodes: listOf(z.object({ id, name: z.string(), host: z.string(), raftPort: count })) }),
-  ).describe("Other clusters of the same group that were discovered recently."),
-  ageMs: ms.nullable().describe("Maximum age of the applied state; null until a leader has confirmed it."),
-  durableIndex: count,
-  keys: count,
-  owners: listOf(OwnerUsageSchema).describe("The five owners that are closest to their limits."),
-  clients: listOf(z.object({ id, name: z.string(), ip: z.string(), version: z.string() })).describe(
-    "Client nodes that follow this member.",
-  ),
-  disk: z
-    .object({ folder: z.string(), logBytes: count, stateBytes: count, freeBytes: count, totalBytes: count })
-    .nullable(),
-});
+const MemberStatusSchema = z
+  .object({
+    ...ofEveryNode,
+    raft: RaftSchema.nullable(),
+    leadership: LeadershipSchema.extend({ forMs: ms }).meta({ id: "CurrentLeadership" }).nullable(),
+    leaderless: z.object({ since: time, forMs: ms, reason: z.string() }).meta({ id: "Leaderless" }).nullable(),
+    leaders: listOf(LeadershipSchema).describe("Newest first; can include the current leader."),
+    otherClusters: listOf(
+      z.object({ cluster: id, nodes: listOf(z.object({ id, name: z.string(), host: z.string(), raftPort: count })) }),
+    ).describe("Other clusters of the same group that were discovered recently."),
+    ageMs: ms.nullable().describe("Maximum age of the applied state; null until a leader has confirmed it."),
+    durableIndex: count,
+    keys: count,
+    owners: listOf(OwnerUsageSchema).describe("The five owners that are closest to their limits."),
+    clients: listOf(z.object({ id, name: z.string(), ip: z.string(), version: z.string() })).describe(
+      "Client nodes that follow this member.",
+    ),
+    disk: z
+      .object({ folder: z.string(), logBytes: count, stateBytes: count, freeBytes: count, totalBytes: count })
+      .meta({ id: "DiskUse" })
+      .nullable(),
+  })
+  .meta({ id: "MemberStatus" });
 /** Status of a server or monitor. */
 export type MemberStatus = z.output<typeof MemberStatusSchema>;
 
-const ClientStatusSchema = z.object({
-  ...ofEveryNode,
-  raft: z.null(),
-  client: z.object({
-    following: id.nullable(),
-    leader: id.nullable(),
-    ageMs: ms.nullable(),
-    servers: listOf(NodeInfoSchema.pick({ id: true, name: true, ip: true, ports: true })),
-    cache: z.object({ watches: count, keys: count, bytes: count, bytesMax: count }),
-  }),
-});
+const ClientStatusSchema = z
+  .object({
+    ...ofEveryNode,
+    raft: z.null(),
+    client: z.object({
+      following: id.nullable(),
+      leader: id.nullable(),
+      ageMs: ms.nullable(),
+      servers: listOf(NodeInfoSchema.pick({ id: true, name: true, ip: true, ports: true })),
+      cache: z.object({ watches: count, keys: count, bytes: count, bytesMax: count }),
+    }),
+  })
+  .meta({ id: "ClientStatus" });
 /** Status of a client node. */
 export type ClientStatus = z.output<typeof ClientStatusSchema>;
 

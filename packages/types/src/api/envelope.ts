@@ -2,7 +2,8 @@ import * as z from "zod";
 import { ERRORS, type ErrorCode } from "../base/errors.ts";
 import { count, logid } from "../schema/reply.ts";
 
-const EnvelopeSchema = z
+/** The fields of a successful reply, apart from its `data`. */
+export const EnvelopeSchema = z
   .object({
     result: z.literal(1),
     message: z.literal("ok"),
@@ -18,16 +19,13 @@ const EnvelopeSchema = z
   })
   .meta({ id: "Reply" });
 
-/** A successful reply with its data. */
-export function envelopeSchema(data: z.ZodType): z.ZodType {
-  return z.intersection(EnvelopeSchema, z.object({ data }));
-}
-
 /** A reply with an error. */
-export const ErrorReplySchema = z.object({
-  result: z.literal(0),
-  message: z.string(),
-  data: z.unknown().describe("Null, except for `/health`."),
-  code: z.enum(Object.keys(ERRORS) as ErrorCode[]),
-  details: z.record(z.string(), z.unknown()).optional().describe("The variable parts of the message."),
-});
+export const ErrorReplySchema = z
+  .object({
+    result: z.literal(0),
+    message: z.string(),
+    data: z.unknown().describe("Null, except for `/health`."),
+    code: z.enum(Object.keys(ERRORS) as ErrorCode[]).meta({ id: "ErrorCode" }),
+    details: z.record(z.string(), z.unknown()).optional().describe("The variable parts of the message."),
+  })
+  .meta({ id: "ErrorReply" });

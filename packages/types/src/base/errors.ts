@@ -61,6 +61,10 @@ export const ERRORS = Object.freeze({
   DISTER_ERR_LEASE_NOT_FOUND: decided(404, "no lease {id}: it has ended, or never existed"),
   DISTER_ERR_ROLLOUT: decided(409, "the rollout for {service} ended with the status {status}: {reason}"),
   DISTER_ERR_LOCK_HELD: decided(409, "lock '{name}' is held by another lease"),
+  DISTER_ERR_LOCK_NESTED: rejected(
+    409,
+    "lock '{name}' is already held by the function that requests it; locks are not reentrant, so remove the inner call",
+  ),
   DISTER_ERR_SERVICE_NOT_FOUND: decided(404, "no service named '{name}'"),
   DISTER_ERR_INSTANCE_NOT_FOUND: decided(404, "service '{name}' has no instance '{id}'"),
   DISTER_ERR_MACHINE_NOT_FOUND: decided(404, "the cluster has no record of a machine '{name}': see dister node ls"),

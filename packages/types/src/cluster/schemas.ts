@@ -15,22 +15,24 @@ const text = z.string().max(LIMITS.nameCharsMax * 4);
 const port = z.int().min(0).max(65_535);
 
 /** Information from a node about itself and others. */
-export const NodeInfoSchema = z.object({
-  name: text,
-  group: text,
-  id: hexId,
-  ip: text,
-  status: z.literal(Object.values(STATUS)),
-  role: z.literal(Object.values(ROLE)),
-  raft: z.literal(Object.values(RAFT_ROLE)),
-  logid: count,
-  serviceid: count,
-  version: text,
-  ports: z.object({ raft: port, repl: port, api: port }),
-  cluster: z.union([hexId, z.literal("")]),
-  stateVersion: z.int().min(1).max(255),
-  boot: hexId,
-});
+export const NodeInfoSchema = z
+  .object({
+    name: text,
+    group: text,
+    id: hexId,
+    ip: text,
+    status: z.literal(Object.values(STATUS)),
+    role: z.literal(Object.values(ROLE)),
+    raft: z.literal(Object.values(RAFT_ROLE)),
+    logid: count,
+    serviceid: count,
+    version: text,
+    ports: z.object({ raft: port, repl: port, api: port }),
+    cluster: z.union([hexId, z.literal("")]),
+    stateVersion: z.int().min(1).max(255),
+    boot: hexId,
+  })
+  .meta({ id: "NodeInfo" });
 
 /** All nodes known to a peer, including itself. */
 export const NodeInfosSchema = z.array(NodeInfoSchema).max(10_000);
@@ -54,6 +56,7 @@ export const NamesSchema = z.array(z.string().min(1).max(255)).min(1).max(1_000)
 /** Body of `POST /cluster/transfer`; optional. */
 export const TransferSchema = z
   .strictObject({ to: z.string().min(1).max(255).nullish().describe("Id of the voter to become the leader.") })
+  .meta({ id: "Transfer" })
   .nullish();
 
 /** A member in replies. */

@@ -12,14 +12,14 @@ import { KvConditionsSchema, type KvWriteQuery, KvWriteQuerySchema, TxnSchema } 
 const KeyVersionSchema = KeyRecordSchema.extend({
   untilIndex: count.describe("Log entry that replaced or deleted this version."),
   until: z.string().describe("When this version was replaced or deleted, ISO 8601 in UTC."),
-});
+}).meta({ id: "KeyVersion" });
 const { createIndex, modifyIndex, version } = KeyRecordSchema.shape;
 /** A key in a page. Without `meta=1`, it contains only key, value, and encoding. */
 const KeyItemSchema = KeyRecordSchema.extend({
   createIndex: createIndex.exactOptional(),
   modifyIndex: modifyIndex.exactOptional(),
   version: version.exactOptional(),
-});
+}).meta({ id: "KeyItem" });
 
 const readsKey = {
   query: KeyQuerySchema,

@@ -71,43 +71,50 @@ const KeyComparisonSchema = z
       to,
       ...(encoding && { encoding }),
     };
-  });
+  })
+  .meta({ id: "KeyComparison" });
 
 const LockComparisonSchema = z
   .strictObject({
     lock: KeySchema,
     token: z.int().min(0).describe("Fencing token of its holder; 0: the lock is free."),
   })
-  .transform(({ lock: name, token: to }): Comparison => ({ field: "token", name, is: "=", to }));
+  .transform(({ lock: name, token: to }): Comparison => ({ field: "token", name, is: "=", to }))
+  .meta({ id: "LockComparison" });
 
-const ComparisonSchema = z.union([KeyComparisonSchema, LockComparisonSchema], {
-  error: "a key with value, version, createIndex, modifyIndex, lease, or exists; or a lock with its token",
-});
+const ComparisonSchema = z
+  .union([KeyComparisonSchema, LockComparisonSchema], {
+    error: "a key with value, version, createIndex, modifyIndex, lease, or exists; or a lock with its token",
+  })
+  .meta({ id: "Comparison" });
 
-const OperationSchema = z.discriminatedUnion(
-  "op",
-  [
-    z
-      .strictObject({
-        op: z.literal("put"),
-        key: KeySchema,
-        value: z.string(),
-        encoding,
-        lease: LeaseIdSchema.optional(),
-        flags: FlagsSchema.optional(),
-        message: MessageSchema.optional(),
-        autoPurge: z
-          .literal(true)
-          .optional()
-          .describe("The key is purged when it is deleted, or written without this attribute."),
-      })
-      .check(assertValue),
-    z.strictObject({ op: z.literal("delete"), key: KeySchema }),
-    z.strictObject({ op: z.literal("deletePrefix"), prefix: PrefixSchema }),
-    z.strictObject({ op: z.literal("get"), key: KeySchema }),
-  ],
-  { error: "an operation with op: put, delete, deletePrefix, or get" },
-);
+const OperationSchema = z
+  .discriminatedUnion(
+    "op",
+    [
+      z
+        .strictObject({
+          op: z.literal("put"),
+          key: KeySchema,
+          value: z.string(),
+          encoding,
+          lease: LeaseIdSchema.optional(),
+          flags: FlagsSchema.optional(),
+          message: MessageSchema.optional(),
+          autoPurge: z
+            .literal(true)
+            .optional()
+            .describe("The key is purged when it is deleted, or written without this attribute."),
+        })
+        .check(assertValue)
+        .meta({ id: "PutOperation" }),
+      z.strictObject({ op: z.literal("delete"), key: KeySchema }).meta({ id: "DeleteOperation" }),
+      z.strictObject({ op: z.literal("deletePrefix"), prefix: PrefixSchema }).meta({ id: "DeletePrefixOperation" }),
+      z.strictObject({ op: z.literal("get"), key: KeySchema }).meta({ id: "GetOperation" }),
+    ],
+    { error: "an operation with op: put, delete, deletePrefix, or get" },
+  )
+  .meta({ id: "TxnOperation" });
 type TxnStep = z.output<typeof OperationSchema>;
 
 const list = <T extends z.ZodType>(one: T) => z.array(one).max(LIMITS.txnOperationsMax).default([]);

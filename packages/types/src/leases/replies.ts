@@ -18,7 +18,7 @@ export const fencingToken = count.describe("Fencing token, higher than that of e
 export const LockViewSchema = z
   .object({
     name: z.string(),
-    holder: z.object({ lease: count, token: fencingToken, value: z.string() }).nullable(),
+    holder: z.object({ lease: count, token: fencingToken, value: z.string() }).meta({ id: "LockHolder" }).nullable(),
     waiting: count.describe("Number of leases that wait for the lock."),
   })
   .meta({ id: "Lock" });

@@ -53,17 +53,19 @@ export const LockWaitSchema = z.strictObject({
 /** Body of `DELETE /lock`. */
 export const UnlockSchema = z
   .array(
-    z.strictObject({
-      name: KeySchema,
-      lease: LeaseIdSchema,
-      token: z
-        .int()
-        .min(1)
-        .optional()
-        .describe(
-          "Takes the lock from its holder, if the holder has this fencing token. The lock's delay then starts.",
-        ),
-    }),
+    z
+      .strictObject({
+        name: KeySchema,
+        lease: LeaseIdSchema,
+        token: z
+          .int()
+          .min(1)
+          .optional()
+          .describe(
+            "Takes the lock from its holder, if the holder has this fencing token. The lock's delay then starts.",
+          ),
+      })
+      .meta({ id: "LockRelease" }),
   )
   .min(1)
   .max(1_000);

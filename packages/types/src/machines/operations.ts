@@ -11,27 +11,29 @@ import { MACHINE_MODES } from "./records.ts";
 const name = text(LIMITS.nameCharsMax).min(1);
 const mode = z.enum(MACHINE_MODES, { error: "active or draining" });
 
-const MachineViewSchema = z.object({
-  name: z.string(),
-  address: z.string().describe("Empty for a node that has a token but no record."),
-  role: z.enum(["server", "monitor", "client", "external"]).describe("`external`: from Consul's `catalog/register`."),
-  state: z
-    .enum(["alive", "away", "unknown"])
-    .describe("`away`: a member does not answer, or an agent has no lease. `unknown`: an external node."),
-  mode,
-  reason: z.string().exactOptional().describe("Why it is drained."),
-  owner: z.string().exactOptional().describe("Name of the token that owns the record."),
-  services: listOf(
-    z.object({
-      name: z.string(),
-      instances: count.describe("Number of the service's instances on this machine."),
-      inUse: count.describe("How many of these instances callers can get."),
-      inUseElsewhere: count.describe(
-        "Number of instances in use on other machines. If it is 0, a drain takes the last instance out of use.",
-      ),
-    }),
-  ).describe("Only the services that the caller can read."),
-});
+const MachineViewSchema = z
+  .object({
+    name: z.string(),
+    address: z.string().describe("Empty for a node that has a token but no record."),
+    role: z.enum(["server", "monitor", "client", "external"]).describe("`external`: from Consul's `catalog/register`."),
+    state: z
+      .enum(["alive", "away", "unknown"])
+      .describe("`away`: a member does not answer, or an agent has no lease. `unknown`: an external node."),
+    mode,
+    reason: z.string().exactOptional().describe("Why it is drained."),
+    owner: z.string().exactOptional().describe("Name of the token that owns the record."),
+    services: listOf(
+      z.object({
+        name: z.string(),
+        instances: count.describe("Number of the service's instances on this machine."),
+        inUse: count.describe("How many of these instances callers can get."),
+        inUseElsewhere: count.describe(
+          "Number of instances in use on other machines. If it is 0, a drain takes the last instance out of use.",
+        ),
+      }),
+    ).describe("Only the services that the caller can read."),
+  })
+  .meta({ id: "Machine" });
 
 export const MACHINE_OPERATIONS = {
   "machine.list": operation({

@@ -5,11 +5,13 @@ export const logid = count.describe("Log id of the state or the write.");
 export const next = z.string().nullable().describe("The next page starts `after` this name; null on the last one.");
 
 /** Reply to a write. */
-export const WrittenSchema = z.object({
-  logid,
-  changed: count.describe("Number of changed keys, services, or instances."),
-  lease: count.exactOptional().describe("With `ttl`: id of the new lease."),
-});
+export const WrittenSchema = z
+  .object({
+    logid,
+    changed: count.describe("Number of changed keys, services, or instances."),
+    lease: count.exactOptional().describe("With `ttl`: id of the new lease."),
+  })
+  .meta({ id: "WriteResult" });
 
 /** A list in a reply. */
 export function listOf<Item extends z.ZodType>(item: Item): z.ZodType<readonly z.output<Item>[]> {

@@ -7,13 +7,16 @@ import { HOST_NAME, instanceAddress, writtenAddress } from "./instance-id.ts";
 import { URL_CHARS_MAX, withLoginAsHeader } from "./web-check.ts";
 import { WEB_CHECK_FIELDS } from "./web-check-schema.ts";
 
+/** A number that is documented as an integer. The schemas that use it refuse a fraction themselves, with their own message. */
+const integer = z.number().meta({ type: "integer" });
+
 /**
  * Returns a schema that accepts a number, or a text that contains a number. The value is stored as text, but API replies show it
  * as a number.
  */
 export const numeric = (what: string, min: number, max: number) =>
   z
-    .union([z.string(), z.number()], { error: `${what} from ${min} to ${max}` })
+    .union([z.string(), integer], { error: `${what} from ${min} to ${max}` })
     .meta({ minimum: min, maximum: max })
     .transform((value) => String(value).trim())
     .refine((text) => /^\d{1,15}$/.test(text) && Number(text) >= min && Number(text) <= max, {
@@ -190,21 +193,24 @@ const TIMING_FIELDS = {
   ),
 };
 
-const CheckSchema = ignoringEmpty(
-  z.strictObject({
-    id: idText.optional().describe("Identifies the check within its instance; default: its position, from 1."),
-    type: typeName,
-    name: text(255).optional().describe("Display name of the check."),
-    notes: text(1_024).optional().describe("Description of the check, for display."),
-    ...ADDRESS_FIELDS,
-    ...TARGET_FIELDS,
-    ...z.object(TIMING_FIELDS).partial().shape,
-  }),
-).meta({ id: "Check", description: "Address and timing default to those of the instance." });
+export const CheckFieldsSchema = z.strictObject({
+  id: idText.optional().describe("Identifies the check within its instance; default: its position, from 1."),
+  type: typeName,
+  name: text(255).optional().describe("Display name of the check."),
+  notes: text(1_024).optional().describe("Description of the check, for display."),
+  ...ADDRESS_FIELDS,
+  ...TARGET_FIELDS,
+  ...z.object(TIMING_FIELDS).partial().shape,
+});
+
+const CheckSchema = ignoringEmpty(CheckFieldsSchema).meta({
+  id: "CheckDefinition",
+  description: "Address and timing default to those of the instance.",
+});
 /** An element of `checks` as stored. */
 export type CheckConfig = z.infer<typeof CheckSchema>;
 
-const InstanceFieldsSchema = z
+export const InstanceFieldsSchema = z
   .strictObject({
     id: idText.optional().describe("Identifies the instance within its service; default: its address."),
     tags: z
@@ -233,7 +239,7 @@ const InstanceFieldsSchema = z
       .optional()
       .describe("Agent that runs the checks. Set by that agent."),
     lease: z
-      .union([z.string(), z.number()], { error: "the id of a lease" })
+      .union([z.string(), integer], { error: "the id of a lease" })
       .transform((id) => String(Number(id)))
       .refine((id) => Number.isSafeInteger(Number(id)) && Number(id) > 0, { error: "the id of a lease" })
       .optional()
@@ -304,5 +310,5 @@ const InstanceFieldsSchema = z
   );
 
 /** An instance of a service as stored, with numbers as text. */
-export const ServiceNodeSchema = ignoringEmpty(InstanceFieldsSchema).meta({ id: "Instance" });
+export const ServiceNodeSchema = ignoringEmpty(InstanceFieldsSchema).meta({ id: "InstanceDefinition" });
 export type ServiceNode = z.infer<typeof ServiceNodeSchema>;

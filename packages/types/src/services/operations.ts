@@ -59,7 +59,11 @@ export const SERVICE_OPERATIONS = {
     summary: "Returns instances as targets for Prometheus",
     when: ({ format }) => format !== undefined,
     needs: ({ query }) => (query.name ? each("service:read", [query.name]) : allBelow("service:read", query.prefix)),
-    reply: listOf(z.object({ targets: listOf(z.string()), labels: z.record(z.string(), z.string()) })),
+    reply: listOf(
+      z
+        .object({ targets: listOf(z.string()), labels: z.record(z.string(), z.string()) })
+        .meta({ id: "PrometheusTargets" }),
+    ),
     bare: "application/json; charset=utf-8",
   }),
   "service.get": operation({

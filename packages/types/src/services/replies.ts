@@ -1,19 +1,68 @@
-// A service from a reply can be registered again, so replies are documented with the schemas of a registration. The casts are
-// needed because those schemas output the stored form.
-
 import * as z from "zod";
 import { count, listOf, WrittenSchema } from "../schema/reply.ts";
 import type { BalanceExplanation } from "./balance.ts";
 import type { ServiceChecks } from "./checks.ts";
-import { ServiceNodeSchema, ServiceTypeSchema } from "./instance-schema.ts";
-import type { InstanceView, ServiceView, SettingsView } from "./records.ts";
+import { CheckFieldsSchema, InstanceFieldsSchema, ServiceTypeSchema } from "./instance-schema.ts";
+import { type InstanceView, NUMBER_FIELDS, type ServiceView, type SettingsView } from "./records.ts";
 import { ServiceConfigSchema } from "./service-schema.ts";
 
-export const ServiceViewSchema = ServiceConfigSchema as z.ZodType as z.ZodType<ServiceView>;
-export const SettingsViewSchema = z
-  .looseObject({ name: z.string() })
-  .describe("The fields of a service, without `node` and `protection`.") as z.ZodType as z.ZodType<SettingsView>;
-export const InstanceViewSchema = ServiceNodeSchema as z.ZodType as z.ZodType<InstanceView>;
+const checkState = z.enum(["passing", "warning", "critical", "unknown"]);
+const instanceState = z
+  .enum([...checkState.options, "draining", "maintenance", "absent"])
+  .meta({ id: "InstanceState" });
+const flag = z.literal(true).optional();
+
+/**
+ * Returns the fields of a definition as replies show them: a numeric field is always a number, and is present if it has a default.
+ * The compiler cannot follow this, so the schemas below need casts. The server's tests validate real replies against them.
+ */
+function withNumbers(fields: Readonly<Record<string, z.ZodType>>): Record<string, z.ZodType> {
+  const shown = { ...fields };
+  for (const name of NUMBER_FIELDS) {
+    const field = fields[name];
+    if (field === undefined) continue;
+    const number = field instanceof z.ZodDefault ? count : count.optional();
+    shown[name] = field.description === undefined ? number : number.describe(field.description);
+  }
+  return shown;
+}
+
+const CheckViewSchema = z.object(withNumbers(CheckFieldsSchema.shape)).meta({ id: "Check" });
+
+export const InstanceViewSchema = z
+  .object({
+    ...withNumbers(InstanceFieldsSchema.in.shape),
+    id: z.string().describe("Identifies the instance within its service."),
+    checks: listOf(CheckViewSchema).optional(),
+    installed: flag.describe("The instance stays listed when its lease ends."),
+    status: z.literal([0, 1]).describe("1: active and not critical."),
+    state: instanceState,
+    retained: flag.describe("The instance is critical, but stays in use because of mass-failure protection."),
+    lastResort: flag.describe(
+      "The instance has stopped reporting, and is used only if no other instance is available.",
+    ),
+    since: z.string().optional().describe("Time of the last status change, ISO 8601 in UTC."),
+  })
+  .meta({ id: "Instance" }) as z.ZodType as z.ZodType<InstanceView>;
+
+const ProtectViewSchema = z.object({ percent: count, window: count, limit: count }).partial().meta({ id: "Protect" });
+const { node: _node, protection: _protection, ...settingsFields } = ServiceConfigSchema.in.shape;
+const settings = z.object({
+  ...withNumbers(settingsFields),
+  protect: z.union([z.literal("off"), ProtectViewSchema]).optional(),
+});
+
+export const SettingsViewSchema = settings.meta({ id: "ServiceSettings" }) as z.ZodType as z.ZodType<SettingsView>;
+
+export const ServiceViewSchema = settings
+  .extend({
+    protection: z
+      .object({ since: z.string(), retained: listOf(z.string()) })
+      .optional()
+      .describe("Present during mass-failure protection, with the ids of the critical instances that stay in use."),
+    node: listOf(InstanceViewSchema),
+  })
+  .meta({ id: "Service" }) as z.ZodType as z.ZodType<ServiceView>;
 
 /**
  * The reply to a change of mode, such as a drain. If the request had `wait`, `propagation` counts the nodes and callers that have
@@ -23,19 +72,20 @@ export const ModeWrittenSchema = WrittenSchema.extend({
   propagation: z
     .object({ acknowledged: count, pending: listOf(z.string()), omitted: count.exactOptional() })
     .exactOptional(),
-});
+}).meta({ id: "ModeResult" });
 
 const name = z.string();
-const checkState = z.enum(["passing", "warning", "critical", "unknown"]);
 const observers = listOf(
-  z.object({
-    node: name,
-    state: checkState,
-    output: z.string(),
-    checks: count,
-    latencyMs: z.number().nullable(),
-    silentMs: count.optional(),
-  }),
+  z
+    .object({
+      node: name,
+      state: checkState,
+      output: z.string(),
+      checks: count,
+      latencyMs: z.number().nullable(),
+      silentMs: count.optional(),
+    })
+    .meta({ id: "CheckObserver" }),
 );
 
 export const ServiceChecksSchema: z.ZodType<ServiceChecks> = z.object({
@@ -45,7 +95,7 @@ export const ServiceChecksSchema: z.ZodType<ServiceChecks> = z.object({
   instances: listOf(
     z.object({
       id: name,
-      state: z.enum([...checkState.options, "draining", "maintenance", "absent"]),
+      state: instanceState,
       since: z.string().exactOptional().describe("Time of the last status change by checks."),
       status: z.literal([0, 1]),
       retained: z.boolean(),

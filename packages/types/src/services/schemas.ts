@@ -72,7 +72,9 @@ const instanceId = chars(LIMITS.instanceIdCharsMax)
 
 /** Body of `DELETE /service/instance`. */
 export const InstanceNamesSchema = z
-  .array(z.strictObject({ name: serviceName.describe("Name of the service."), id: instanceId }))
+  .array(
+    z.strictObject({ name: serviceName.describe("Name of the service."), id: instanceId }).meta({ id: "InstanceName" }),
+  )
   .min(1)
   .max(LIMITS.serviceNodesMax);
 
@@ -95,7 +97,8 @@ export const ModeChangesSchema = z
       .refine(({ mode, lease }) => mode !== "maintenance" || lease === undefined, {
         path: ["mode"],
         error: "active or draining with a lease",
-      }),
+      })
+      .meta({ id: "ModeChange" }),
   )
   .min(1)
   .max(LIMITS.serviceNodesMax);
@@ -120,34 +123,36 @@ export const ChecksQuerySchema = z.strictObject({ name: z.string({ error: "the n
 /** Body of `POST /service/report`: status reports of applications that are instances of `ttl` services. */
 export const ServiceReportsSchema = z
   .array(
-    z.strictObject({
-      name: serviceName.describe("Name of the service."),
-      id: instanceId.optional().describe("Id of the instance; alternatively host and port."),
-      check: instanceId.optional().describe("Id of the check; required if the instance has several of type `ttl`."),
-      host: z
-        .string()
-        .min(1)
-        .max(255)
-        .optional()
-        .describe("Registered host of the instance, or its `local` if it has one."),
-      port: z
-        .union([z.string().max(5), z.int()], { error: "the registered port of the instance" })
-        .transform((port) => String(port).trim())
-        .optional(),
-      status: z
-        .union([z.literal(0), z.literal(1), z.literal("0"), z.literal("1"), z.literal("warning")], {
-          error: "0, 1, or warning",
-        })
-        .transform((status) => (status === "warning" ? status : (Number(status) as 0 | 1)))
-        .default(1)
-        .describe("1 alive, 0 dead; warning: alive with a problem."),
-      output: z
-        .string()
-        .max(LIMITS.reportOutputCharsMax)
-        .regex(/^\P{Cc}*$/u, { error: "text without control characters" })
-        .optional()
-        .describe("Reason for the status, shown with the check results."),
-    }),
+    z
+      .strictObject({
+        name: serviceName.describe("Name of the service."),
+        id: instanceId.optional().describe("Id of the instance; alternatively host and port."),
+        check: instanceId.optional().describe("Id of the check; required if the instance has several of type `ttl`."),
+        host: z
+          .string()
+          .min(1)
+          .max(255)
+          .optional()
+          .describe("Registered host of the instance, or its `local` if it has one."),
+        port: z
+          .union([z.string().max(5), z.int()], { error: "the registered port of the instance" })
+          .transform((port) => String(port).trim())
+          .optional(),
+        status: z
+          .union([z.literal(0), z.literal(1), z.literal("0"), z.literal("1"), z.literal("warning")], {
+            error: "0, 1, or warning",
+          })
+          .transform((status) => (status === "warning" ? status : (Number(status) as 0 | 1)))
+          .default(1)
+          .describe("1 alive, 0 dead; warning: alive with a problem."),
+        output: z
+          .string()
+          .max(LIMITS.reportOutputCharsMax)
+          .regex(/^\P{Cc}*$/u, { error: "text without control characters" })
+          .optional()
+          .describe("Reason for the status, shown with the check results."),
+      })
+      .meta({ id: "CheckReport" }),
   )
   .min(1)
   .max(LIMITS.servicesPerWriteMax);

@@ -59,11 +59,13 @@ function validateWebCheck(check: Check, reject: (field: string, expected: string
 const ProtectSchema = z.union(
   [
     z.literal("off"),
-    z.strictObject({
-      percent: numeric("percent", 1, 99).optional(),
-      window: numeric("milliseconds", 1_000, 86_400_000).optional(),
-      limit: numeric("milliseconds", 1_000, 2_592_000_000).optional(),
-    }),
+    z
+      .strictObject({
+        percent: numeric("percent", 1, 99).optional(),
+        window: numeric("milliseconds", 1_000, 86_400_000).optional(),
+        limit: numeric("milliseconds", 1_000, 2_592_000_000).optional(),
+      })
+      .meta({ id: "ProtectDefinition" }),
   ],
   { error: "off, or an object with percent, window, and limit" },
 );
@@ -85,7 +87,11 @@ export const ServiceConfigSchema = z
       .unknown()
       .transform(() => undefined)
       .optional()
-      .meta({ type: "object", description: "Active protection in replies; ignored in a registration." }),
+      .meta({
+        type: "object",
+        additionalProperties: true,
+        description: "Active protection in replies; ignored in a registration.",
+      }),
     node: z.array(ServiceNodeSchema).max(LIMITS.serviceNodesMax),
   })
   .superRefine((service, context) => {
@@ -93,7 +99,7 @@ export const ServiceConfigSchema = z
       context.addIssue({ code: "custom", path: ["type"], message: "a type, unless all instances have checks" });
     }
     if (service.node.length === 0 && !hasSettings(service)) {
-      context.addIssue({ code: "custom", path: ["node"], message: "an instance, or protect, slowstart, or forget" });
+      context.addIssue({ code: "custom", path: ["node"], message: "an instance, or a setting such as protect" });
     }
     const ids = new Set<string>();
     service.node.forEach((node, position) => {
@@ -111,7 +117,7 @@ export const ServiceConfigSchema = z
     const ids = instanceIds(node);
     return { ...service, node: node.map((one, position) => ({ ...one, id: ids[position]! })) };
   })
-  .meta({ id: "Service" });
+  .meta({ id: "ServiceDefinition" });
 export type ServiceConfig = z.infer<typeof ServiceConfigSchema>;
 /** A registered instance, with its id. */
 export type InstanceConfig = ServiceConfig["node"][number];

@@ -30,30 +30,36 @@ const balancing = z.object({
 });
 const EventSchema: z.ZodType<WatchEvent> = z
   .discriminatedUnion("type", [
-    KeyRecordSchema.extend({ type: z.literal("put"), logid, previous }),
-    z.object({ type: z.enum(["delete", "expire"]), logid, key: name, previous }),
-    z.object({ type: z.literal("settings"), logid, name, settings, previous: settings.exactOptional() }),
-    z.object({
-      type: z.literal("instance"),
-      logid,
-      name,
-      id: name,
-      instance,
-      previous: instance.exactOptional(),
-      balancing: balancing.exactOptional().describe("In a watch of one service: what a choice depends on."),
-      expired: z
-        .literal(true)
-        .exactOptional()
-        .describe("The instance was removed or is absent because its lease has expired."),
-      lastResort: InstanceViewSchema.exactOptional().describe("A removed instance that is still the last resort."),
-      time: z.string().exactOptional().describe("With `recent=1`: the time of the change."),
-      output: z.string().exactOptional().describe("With `recent=1`: the output of a failing check."),
-    }),
-    z.object({ type: z.literal("record"), logid, name, id: name.nullable(), record, previous: record.exactOptional() }),
-    z.object({ type: z.literal("machine"), logid, machine: name, record }),
-    z.object({ type: z.literal("lock"), logid, name, lock: LockViewSchema.nullable() }),
-    z.object({ type: z.literal("members"), logid, members: listOf(MemberSchema) }),
-    z.object({ type: z.enum(["progress", "compacted"]), logid }),
+    KeyRecordSchema.extend({ type: z.literal("put"), logid, previous }).meta({ id: "PutEvent" }),
+    z.object({ type: z.enum(["delete", "expire"]), logid, key: name, previous }).meta({ id: "DeleteEvent" }),
+    z
+      .object({ type: z.literal("settings"), logid, name, settings, previous: settings.exactOptional() })
+      .meta({ id: "SettingsEvent" }),
+    z
+      .object({
+        type: z.literal("instance"),
+        logid,
+        name,
+        id: name,
+        instance,
+        previous: instance.exactOptional(),
+        balancing: balancing.exactOptional().describe("In a watch of one service: what a choice depends on."),
+        expired: z
+          .literal(true)
+          .exactOptional()
+          .describe("The instance was removed or is absent because its lease has expired."),
+        lastResort: InstanceViewSchema.exactOptional().describe("A removed instance that is still the last resort."),
+        time: z.string().exactOptional().describe("With `recent=1`: the time of the change."),
+        output: z.string().exactOptional().describe("With `recent=1`: the output of a failing check."),
+      })
+      .meta({ id: "InstanceEvent" }),
+    z
+      .object({ type: z.literal("record"), logid, name, id: name.nullable(), record, previous: record.exactOptional() })
+      .meta({ id: "RecordEvent" }),
+    z.object({ type: z.literal("machine"), logid, machine: name, record }).meta({ id: "MachineEvent" }),
+    z.object({ type: z.literal("lock"), logid, name, lock: LockViewSchema.nullable() }).meta({ id: "LockEvent" }),
+    z.object({ type: z.literal("members"), logid, members: listOf(MemberSchema) }).meta({ id: "MembersEvent" }),
+    z.object({ type: z.enum(["progress", "compacted"]), logid }).meta({ id: "PositionEvent" }),
   ])
   .meta({ id: "Event" });
 const events = listOf(EventSchema);
@@ -75,8 +81,8 @@ export const WATCH_OPERATIONS = {
     summary: "Returns the next changes",
     when: ({ wait, from }) => wait !== undefined && from !== undefined,
     reply: z.union([
-      z.object({ compacted: z.literal(false), events, logid, cluster }),
-      z.object({ compacted: z.literal(true), logid, cluster }),
+      z.object({ compacted: z.literal(false), events, logid, cluster }).meta({ id: "WatchChanges" }),
+      z.object({ compacted: z.literal(true), logid, cluster }).meta({ id: "WatchCompacted" }),
     ]),
     waitMs: ({ wait = 0 }) => wait,
   }),

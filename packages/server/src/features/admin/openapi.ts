@@ -1,8 +1,10 @@
-import { type OperationName, operationsByRoute, ROUTES } from "@dister/types/internal";
+import { isDeepStrictEqual } from "node:util";
+import { compareText } from "@dister/model";
+import { invariant, type OperationName, operationsByRoute, ROUTES } from "@dister/types";
 import {
   type AnyOperation,
+  EnvelopeSchema,
   ErrorReplySchema,
-  envelopeSchema,
   operationNamed,
   RequestIdSchema,
 } from "@dister/types/internal/api";
@@ -11,6 +13,13 @@ import { type JsonSchema, jsonSchemaOf } from "@dister/types/internal/schemas";
 const ERROR = { $ref: "#/components/responses/Error" };
 const REQUEST_ID = { $ref: "#/components/parameters/RequestId" };
 const STREAM_TYPES = { events: "text/event-stream", bytes: "application/octet-stream" };
+const TEXT = { type: "string" };
+const BYTES = { type: "string", format: "binary" };
+const LOG_ID_HEADER = {
+  description: "In replies to reads: the state includes everything up to this log id.",
+  schema: { type: "integer", format: "int64" },
+};
+const READ_HEADERS = { "x-dister-logid": { $ref: "#/components/headers/LogId" } };
 
 type Schema = AnyOperation["reply"];
 
@@ -40,7 +49,8 @@ export function openApiDocument(version: string): Record<string, unknown> {
     security: [{ token: [] }, {}],
     paths,
     components: {
-      schemas: describer.named,
+      schemas: Object.fromEntries([...describer.named].sort(([a], [b]) => compareText(a, b))),
+      headers: { LogId: LOG_ID_HEADER },
       responses: { Error: error },
       parameters: { RequestId: requestId },
       securitySchemes: { token: { type: "http", scheme: "bearer" } },
@@ -49,9 +59,14 @@ export function openApiDocument(version: string): Record<string, unknown> {
   return JSON.parse(JSON.stringify(document).replaceAll("#/$defs/", "#/components/schemas/"));
 }
 
+/**
+ * Describes routes, and collects their schemas under the names that generators give to types. A schema with an `id` has that name.
+ * Other names come from the operation: `lock.acquire` has `LockAcquireBody` and `LockAcquireReply`, with `LockAcquireData` in it.
+ * If a route has several operations, the union of their replies is named after the route, such as `GetLockReply`.
+ */
 class Describer {
-  /** The schemas that have an id, which go into `components.schemas`. */
-  readonly named: Record<string, JsonSchema> = {};
+  /** The content of `components.schemas`. */
+  readonly named = new Map<string, object>();
 
   route(method: string, path: string, names: readonly OperationName[]): object {
     const operations = names.map(operationNamed);
@@ -60,25 +75,37 @@ class Describer {
       .replace("{k}", "key")
       .split(/\W+/)
       .filter((word) => word !== "");
+    const operationId = method.toLowerCase() + words.map(pascalCase).join("");
+    const { effect } = ROUTES[names[0]!];
+    const success = {
+      description: "Success",
+      ...(effect === "read" && { headers: READ_HEADERS }),
+      content: this.#replies(operationId, names),
+    };
     return {
-      operationId: method.toLowerCase() + words.map((word) => word[0]!.toUpperCase() + word.slice(1)).join(""),
+      operationId,
       summary: names.length === 1 ? summary : `${summary}, or as the parameters select`,
       description: names.map((name) => `- \`${name}\`: ${operationNamed(name).summary}`).join("\n"),
       tags: [words[0]],
       ...(needs === "public" && { security: [] }),
-      parameters: [
-        ...this.#parameters(operations, path),
-        ...(ROUTES[names[0]!].effect === "command" ? [REQUEST_ID] : []),
-      ],
-      ...(body !== undefined && { requestBody: this.#body(body) }),
-      responses: { 200: { description: "Success", content: this.#replies(operations) }, "4XX": ERROR, "5XX": ERROR },
+      parameters: [...this.#parameters(operations, path), ...(effect === "command" ? [REQUEST_ID] : [])],
+      ...(body !== undefined && { requestBody: this.#body(names.at(-1)!, body) }),
+      responses: { 200: success, "4XX": ERROR, "5XX": ERROR },
     };
   }
 
   schema(schema: Schema): JsonSchema {
     const { $defs, ...json } = jsonSchemaOf(schema);
-    Object.assign(this.named, $defs);
+    for (const [name, definition] of Object.entries($defs ?? {})) this.#component(name, definition);
     return json;
+  }
+
+  /** Adds a schema to the components, and returns a reference to it. */
+  #component(name: string, schema: object): object {
+    const earlier = this.named.get(name) ?? schema;
+    invariant(isDeepStrictEqual(earlier, schema), `two different schemas are named ${name}`);
+    this.named.set(name, schema);
+    return { $ref: `#/components/schemas/${name}` };
   }
 
   /** Lists the parameters of a route. A parameter is required if all operations of the route require it. */
@@ -94,22 +121,52 @@ class Describer {
     }));
   }
 
-  #body({ schema, limits }: NonNullable<AnyOperation["body"]>): object {
-    if (limits.valuesMax === undefined) return { required: true, content: { "*/*": {} } };
-    const content = { "application/json": { schema: this.schema(schema) } };
+  #body(name: OperationName, { schema, limits }: NonNullable<AnyOperation["body"]>): object {
+    if (limits.valuesMax === undefined) {
+      return {
+        required: true,
+        content: { ...this.#rawContent(STREAM_TYPES.bytes), ...this.#rawContent("text/plain") },
+      };
+    }
+    const content = { "application/json": { schema: this.#component(`${pascalCase(name)}Body`, this.schema(schema)) } };
     return { required: !schema.safeParse(undefined).success, content };
   }
 
-  #replies(operations: readonly AnyOperation[]): object {
+  #replies(operationId: string, names: readonly OperationName[]): object {
     const content: Record<string, object> = {};
-    const anyOf: JsonSchema[] = [];
-    for (const { reply, bare, stream } of operations) {
+    const anyOf: object[] = [];
+    for (const name of names) {
+      const { reply, bare, stream } = operationNamed(name);
       const type = stream === undefined ? bare?.split(";", 1)[0] : STREAM_TYPES[stream];
-      if (type === undefined) anyOf.push(this.schema(envelopeSchema(reply)));
-      else if (type === "application/json") anyOf.push(this.schema(reply));
-      else content[type] = {};
+      const replyName = `${pascalCase(name)}Reply`;
+      if (type === undefined) anyOf.push(this.#component(replyName, this.#envelope(name)));
+      else if (type === "application/json") anyOf.push(this.#component(replyName, this.schema(reply)));
+      else Object.assign(content, this.#rawContent(type));
     }
-    if (anyOf.length > 0) content["application/json"] = { schema: anyOf.length === 1 ? anyOf[0] : { anyOf } };
-    return content;
+    if (anyOf.length === 0) return content;
+    const schema = anyOf.length === 1 ? anyOf[0] : this.#component(`${pascalCase(operationId)}Reply`, { anyOf });
+    return { "application/json": { schema }, ...content };
   }
+
+  /** Describes the successful reply of an operation, with its `data`. */
+  #envelope(name: OperationName): object {
+    const schema = this.schema(operationNamed(name).reply);
+    const needsName = schema.type === "object" || schema.anyOf !== undefined;
+    const data = needsName ? this.#component(`${pascalCase(name)}Data`, schema) : schema;
+    return { allOf: [this.schema(EnvelopeSchema), { type: "object", properties: { data }, required: ["data"] }] };
+  }
+
+  /** Describes a body or a reply that is not JSON. */
+  #rawContent(type: string): object {
+    const schema = type === STREAM_TYPES.bytes ? this.#component("Bytes", BYTES) : this.#component("Text", TEXT);
+    return { [type]: { schema } };
+  }
+}
+
+/** Converts a name such as `balance.pickMany` to `BalancePickMany`. */
+function pascalCase(name: string): string {
+  return name
+    .split(".")
+    .map((word) => word[0]!.toUpperCase() + word.slice(1))
+    .join("");
 }

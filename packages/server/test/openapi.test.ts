@@ -1,0 +1,88 @@
+// The OpenAPI document is a committed file, and has what generators of clients need.
+
+import { readFileSync } from "node:fs";
+import { operationsByRoute } from "@dister/types";
+import { operationNamed } from "@dister/types/api";
+import { afterAll, expect, test } from "vitest";
+import type { ApiDocument } from "./api-document.ts";
+import { MemoryCluster } from "./memory-cluster.ts";
+
+/** Any object in the document, with the fields that these tests read. */
+interface Part {
+  readonly $ref?: string;
+  readonly type?: string | readonly string[];
+  readonly format?: string;
+  readonly minimum?: number;
+  readonly maximum?: number;
+  readonly const?: number;
+  readonly enum?: readonly number[];
+  readonly schema?: Part;
+}
+
+const cluster = new MemoryCluster();
+afterAll(() => cluster.close());
+const [node] = await cluster.found(1);
+const document = (await (await fetch(`${node!.url}/openapi.json`)).json()) as ApiDocument & { info: object };
+
+function* walk(value: unknown, path: string): Generator<{ path: string; part: Part }> {
+  if (typeof value !== "object" || value === null) return;
+  yield { path, part: value };
+  for (const [key, child] of Object.entries(value)) yield* walk(child, `${path} ${key}`);
+}
+
+const parts = [...walk(document, "")];
+const hasType = (part: Part, type: string) => [part.type].flat().includes(type);
+const ofType = (type: string) => parts.filter(({ part }) => hasType(part, type));
+const at = (pattern: RegExp) => parts.filter(({ path }) => pattern.test(path));
+
+function expectAll(found: typeof parts, isValid: (part: Part) => boolean): void {
+  expect(found).not.toEqual([]);
+  expect(found.filter(({ part }) => !isValid(part)).map(({ path }) => path)).toEqual([]);
+}
+
+test("docs/reference/openapi.json is what a node serves; pnpm fixtures:update rewrites it", async () => {
+  // The nodes of these tests have the version 0.0.0.
+  const { version } = JSON.parse(readFileSync(new URL("../package.json", import.meta.url), "utf8"));
+  const text = JSON.stringify({ ...document, info: { ...document.info, version } }, null, 2);
+  await expect(`${text}\n`).toMatchFileSnapshot("../../../docs/reference/openapi.json");
+});
+
+test("every integer is an int64, unless its limits show that it fits an int32", () => {
+  expectAll(ofType("integer"), (part) => {
+    const limits = part.enum ?? [part.const ?? part.minimum, part.const ?? part.maximum];
+    const fits = limits.every((limit) => limit !== undefined && Math.abs(limit) < 2 ** 31);
+    return part.format === (fits ? "int32" : "int64");
+  });
+});
+
+test("every other number is a double", () => {
+  expectAll(ofType("number"), ({ format }) => format === "double");
+});
+
+test("no log id, index, lease, or fencing token is a double or an int32", () => {
+  const found = at(/ properties (logid|index|[a-z]+Index|lease|token)( anyOf \d+)?$/);
+  const numbers = found.filter(({ part }) => hasType(part, "number") || hasType(part, "integer"));
+  expectAll(numbers, ({ format }) => format === "int64");
+});
+
+test("every body and every reply is a named schema", () => {
+  expectAll(at(/ content \S+$/), ({ schema }) => schema?.$ref !== undefined);
+});
+
+test("every branch of a union is a named schema or a scalar", () => {
+  const scalars = ["string", "integer", "number", "boolean", "null"];
+  expectAll(at(/ (anyOf|oneOf) \d+$/), (part) => "$ref" in part || scalars.some((type) => hasType(part, type)));
+});
+
+test("an object has a name if it is the data of a reply, or an item of a reply or a body", () => {
+  expectAll(at(/( properties data| properties data items|(Body|Reply) items)$/), (part) => !hasType(part, "object"));
+});
+
+test("exactly the operations that take a body have a schema for it", () => {
+  for (const [route, names] of operationsByRoute()) {
+    const [method, path] = route.replace("*", "{k}").split(" ");
+    const { requestBody } = document.paths[path!]![method!.toLowerCase()]!;
+    const hasSchema = [...walk(requestBody, "")].some(({ part }) => part.schema !== undefined);
+    for (const name of names) expect(hasSchema, name).toBe(operationNamed(name).body !== undefined);
+  }
+});

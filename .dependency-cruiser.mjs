@@ -36,13 +36,15 @@ const APPS = {
   cli: ["types", "model", "client", "supervisor", "deploy", "consul", "certificates", "secrets"],
   console: ["types", "model", "client", "deploy"],
 };
+// The two programs share the code for their own process. The command line imports nothing else of the daemon.
+const SHARED_BY_PROGRAMS = { "apps-cli": ["^apps/daemon/src/process/"] };
 const folder = (names) => names.map((name) => (name in APPS ? `^apps/${name}/` : `^packages/${name}/`));
 const rule = (name, from, allowed) => ({
   name,
   severity: "error",
   comment: `${name} imports only ${allowed.join(", ") || "nothing of ours"}`,
   from: { path: from, pathNot: "\\.test\\.ts$|/test/|/bench/|/tsup\\.config\\.ts$" },
-  to: { path: "^(packages|apps|tools)/", pathNot: [from, ...folder(allowed)] },
+  to: { path: "^(packages|apps|tools)/", pathNot: [from, ...folder(allowed), ...(SHARED_BY_PROGRAMS[name] ?? [])] },
 });
 
 // The tests of a package load only that package, what it imports (also indirectly), `@dister/testing`, and the following. Tests
@@ -100,7 +102,7 @@ const LAYERS = {
     "api",
     "schemas",
   ],
-  "packages/model": ["basics", "keys", "access", "watches", "services"],
+  "packages/model": ["collections", "text", "json", "scheduling", "keys", "access", "watches", "services"],
   "packages/wire": ["codec", "tls", "connection", "peers"],
   "packages/health": ["probes", "scheduler"],
   "packages/log": ["format", "file-system", "files", "checks", "recovery", "store", "dump"],
@@ -134,7 +136,7 @@ const LAYERS = {
     "client-node",
     "node",
   ],
-  "apps/daemon": ["version\\.ts", "machine", "logging", "config", "offline", "node", "testing"],
+  "apps/daemon": ["process", "version\\.ts", "machine", "logging", "config", "offline", "node", "testing"],
   "apps/cli": [
     "version\\.ts",
     "terminal",

@@ -119,6 +119,9 @@ importers:
       '@dister/consul':
         specifier: workspace:*
         version: link:../../packages/consul
+      '@dister/daemon':
+        specifier: workspace:*
+        version: link:../daemon
       '@dister/deploy':
         specifier: workspace:*
         version: link:../../packages/deploy
@@ -150,9 +153,6 @@ importers:
       '@dister/build':
         specifier: workspace:*
         version: link:../../tools/build
-      '@dister/daemon':
-        specifier: workspace:*
-        version: link:../daemon
       '@dister/testing':
         specifier: workspace:*
         version: link:../../packages/testing

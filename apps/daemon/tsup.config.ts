@@ -10,7 +10,7 @@ rmSync("dist", { recursive: true, force: true });
 
 export default defineConfig([
   programs(["disterd"]),
-  { ...library(), entry: { index: "src/index.ts", ...testing }, clean: false },
+  { ...library(), entry: { index: "src/index.ts", internal: "src/process/index.ts", ...testing }, clean: false },
   // Jest loads only CommonJS by default.
   { ...library(), entry: testing, format: ["cjs"], clean: false, define: { "import.meta.filename": "__filename" } },
 ]);

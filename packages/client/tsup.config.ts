@@ -40,8 +40,9 @@ export default defineConfig([
     format: ["esm", "cjs"],
     target: "node20",
     removeNodeProtocol: false,
-    clean: ["!browser.js"],
+    clean: ["!browser.js", "!internal.*"],
   },
+  { ...bundle, entry: ["src/internal.ts"], format: ["esm", "cjs"], target: "node20" },
   {
     ...bundle,
     entry: { browser: "src/index.ts" },

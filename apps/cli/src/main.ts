@@ -1,6 +1,6 @@
 import { fstatSync, writeFileSync } from "node:fs";
 import { basename, relative } from "node:path";
-import { keepDebuggerClosed } from "@dister/types/internal/system";
+import { keepDebuggerClosed } from "@dister/daemon/internal";
 import { run } from "./run.ts";
 import { becomeUser, HELPER_ARGUMENT } from "./setup/as-user.ts";
 import { FROM_SSH, startPulse } from "./ssh/ssh.ts";

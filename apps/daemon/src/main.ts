@@ -1,6 +1,6 @@
 import { type DisterError, isDisterError, ROLE } from "@dister/types/internal";
 import type { Config } from "@dister/types/internal/schemas";
-import { assertNodeVersion, keepDebuggerClosed, shrinkHeap } from "@dister/types/internal/system";
+import { assertNodeVersion } from "@dister/types/internal/system";
 import { parseCommandLine } from "./config/command-line.ts";
 import { fileWithSecret, loadConfig, unknownVariables } from "./config/config.ts";
 import { helpText } from "./config/help.ts";
@@ -12,6 +12,8 @@ import { NodeSignals } from "./machine/signals.ts";
 import { startNotifier } from "./machine/systemd.ts";
 import { type Outputs, openNode, type RunningNode } from "./node/node.ts";
 import { openTerminal } from "./offline/terminal.ts";
+import { keepDebuggerClosed } from "./process/keep-debugger-closed.ts";
+import { shrinkHeap } from "./process/shrink-heap.ts";
 import { VERSION } from "./version.ts";
 
 /** Time limit of a graceful stop, in milliseconds. After that, the process exits anyway. */

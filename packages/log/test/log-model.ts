@@ -30,7 +30,7 @@ export const EMPTY: ModelState = {
 
 export function entryOf(index: number, term: number, bytes = 40): LogEntry {
   // No byte is zero, so every lost sector is detectable.
-  const payload = new Uint8Array(bytes).map((_, at) => 1 + ((index * 13 + term * 101 + at) % 255));
+  const payload = Buffer.alloc(bytes).map((_, at) => 1 + ((index * 13 + term * 101 + at) % 255));
   return { index, term, r: (index * 37 + term) % 10_000, kind: ENTRY_KIND.command, payload };
 }
 

@@ -20,7 +20,7 @@ function openOnDisk(): Promise<DiskLog> {
 
 const logFiles = (): string[] => readdirSync(join(folder, "log")).filter((name) => name.endsWith(".dlog"));
 
-const tiny = (index: number, term = 1): LogEntry => ({ ...entryOf(index, term, 0), payload: new Uint8Array(0) });
+const tiny = (index: number, term = 1): LogEntry => ({ ...entryOf(index, term, 0), payload: Buffer.alloc(0) });
 
 const tinies = (from: number, to: number, term?: number): LogEntry[] =>
   Array.from({ length: to - from + 1 }, (_, at) => tiny(from + at, term));

@@ -1,20 +1,14 @@
 export { isLoopback } from "@dister/types/internal";
 export { isExpired, nodeOfToken, rulesOf, storedRequestId, tokenOfNode } from "./access/access.ts";
 export { applicationsOf, grantedNames, grantedPrefixes } from "./access/granted-prefixes.ts";
+export { localNodeKeyPath } from "./access/local-node-key.ts";
 export { type OpenRequest, parseRequestId, type RequestIdParts, RequestNumbers } from "./access/request-id.ts";
 export { fullestOwners, sharesByOwner } from "./access/shares.ts";
-export { fromBase64, toBase64 } from "./basics/base64.ts";
-export { commandLine, shellQuoted } from "./basics/command-line.ts";
-export { compareText } from "./basics/compare-text.ts";
-export { formatDuration, parseDuration, UNITS_MS } from "./basics/duration.ts";
-export { groupsOf } from "./basics/groups.ts";
-export { localNodeKeyPath } from "./basics/loopback.ts";
-export { mapLazily } from "./basics/map-lazily.ts";
-export { type RepeatedKey, repeatedKey, repeatedKeyText } from "./basics/repeated-key.ts";
-export { type Backoff, backoffMs, retry, withJitter } from "./basics/retry.ts";
-export { SortedList } from "./basics/sorted-list.ts";
-export { TurnScheduler } from "./basics/turn-scheduler.ts";
-export { bytesText, countText, durationText, numberText } from "./basics/units.ts";
+export { compareText } from "./collections/compare-text.ts";
+export { groupsOf } from "./collections/groups.ts";
+export { mapLazily } from "./collections/map-lazily.ts";
+export { SortedList } from "./collections/sorted-list.ts";
+export { type RepeatedKey, repeatedKey, repeatedKeyText } from "./json/repeated-key.ts";
 export {
   DEPLOY_PREFIX,
   deployKeys,
@@ -23,7 +17,6 @@ export {
   processOfService,
   REPORTED_PROBLEMS,
   type ReportedProblem,
-  reportedFacts,
   serviceOfProcess,
   WEB,
 } from "./keys/deploy-keys.ts";
@@ -54,6 +47,8 @@ export {
   sealedText,
   unsealedNames,
 } from "./keys/sealed-value.ts";
+export { type Backoff, backoffMs, retry, withJitter } from "./scheduling/retry.ts";
+export { TurnScheduler } from "./scheduling/turn-scheduler.ts";
 export {
   CATALOG_META,
   type CatalogNode,
@@ -117,6 +112,10 @@ export { ServiceCache } from "./services/service-cache.ts";
 export { ServiceIndex } from "./services/service-index.ts";
 export { ServiceState } from "./services/service-state.ts";
 export { staleBackupText } from "./stale-backup.ts";
+export { fromBase64, toBase64 } from "./text/base64.ts";
+export { commandLine, shellQuoted } from "./text/command-line.ts";
+export { formatDuration, parseDuration, UNITS_MS } from "./text/duration.ts";
+export { bytesText, countText, durationText, numberText } from "./text/units.ts";
 export { changesAfter, contentChars, type QueueRoom, queueRoom, valueBytes } from "./watches/change-queue.ts";
 export { WaitingWatches, type WaitTarget } from "./watches/waiting-watches.ts";
 export { follow, PROGRESS_MS, type Watches } from "./watches/watches.ts";

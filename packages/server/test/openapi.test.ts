@@ -1,8 +1,8 @@
 // The OpenAPI document is a committed file, and has what generators of clients need.
 
 import { readFileSync } from "node:fs";
-import { operationsByRoute } from "@dister/types";
-import { operationNamed } from "@dister/types/api";
+import { operationsByRoute } from "@dister/types/internal";
+import { operationNamed } from "@dister/types/internal/api";
 import { afterAll, expect, test } from "vitest";
 import type { ApiDocument } from "./api-document.ts";
 import { MemoryCluster } from "./memory-cluster.ts";

@@ -54,9 +54,7 @@ describe.each(kinds)("X5: a client node with its own kind of %s", (_name, { serv
 
   test("can make calls, and the handler gets its role", async () => {
     const { one } = await connected(asClient);
-    expect(await one.peers.call(B, "call", new Uint8Array(0), { timeoutMs: 4_000 })).toEqual(
-      Uint8Array.of(ROLE.client),
-    );
+    expect(await one.peers.call(B, "call", new Uint8Array(0), { timeoutMs: 4_000 })).toEqual(Buffer.of(ROLE.client));
   });
 
   test("is refused with any other role", async () => {

@@ -11,7 +11,7 @@ import { dial } from "../src/connection/dial.ts";
 import type { TcpPeers, TcpPeersOptions } from "../src/index.ts";
 import { A, B, C, infoOf, open } from "./lab.ts";
 
-const NONE = new Uint8Array(0);
+const NONE = Buffer.alloc(0);
 
 async function server(id: string, options: Partial<TcpPeersOptions> = {}): Promise<TcpPeers> {
   const peers = await open(id, { secret: "s", clientSecret: "c", ...options });
@@ -78,7 +78,7 @@ test("a client node with the id of a member causes no event, and leaves the memb
   }
   await until(() => target.connections() === 4, "the connections of the client node are closed");
   answer.resolve(Uint8Array.of(1));
-  expect(await call).toEqual(Uint8Array.of(1));
+  expect(await call).toEqual(Buffer.of(1));
   expect(events).toEqual([]);
 });
 

@@ -2,9 +2,9 @@
 // select a version even among lines of JSON, which get no mark.
 
 import { connect } from "node:net";
+import { isJournalStream } from "@dister/daemon/internal";
 import { RELEASE_VARIABLE } from "@dister/model";
 import { type LauncherOptions, type LineSink, lossySink, type Proposal } from "@dister/supervisor";
-import { isJournalStream } from "@dister/types/internal/system";
 import type { Io } from "../terminal/io.ts";
 
 const SOCKET = "/run/systemd/journal/stdout";

@@ -5,6 +5,7 @@ import { once } from "node:events";
 import { createServer } from "node:net";
 import { resolve } from "node:path";
 import type { Client } from "@dister/client";
+import { shrinkHeap } from "@dister/daemon/internal";
 import { NO_VERSION } from "@dister/deploy/browser";
 import {
   DEFAULT_DRAIN_TIMEOUT_MS,
@@ -21,7 +22,7 @@ import { keyFolders, openVariables } from "@dister/secrets";
 import { type Launcher, type LauncherOptions, lossySink, SystemLauncher } from "@dister/supervisor";
 import { codeOfSignal, StartError } from "@dister/supervisor/processes";
 import { DisterError } from "@dister/types/internal";
-import { keepHeapSmall, shrinkHeap, systemClock, systemRng } from "@dister/types/internal/system";
+import { systemClock, systemRng } from "@dister/types/internal/system";
 import { stateFolder } from "../files/state-folder.ts";
 import { DAY_MS } from "../session/arguments.ts";
 import { type Connection, inheritedVariables } from "../session/connection.ts";
@@ -34,6 +35,7 @@ import { printable } from "../terminal/table.ts";
 import { openAddress } from "./address.ts";
 import { heldPort, type SystemdPort } from "./held-port.ts";
 import { journalSinks } from "./journal-sinks.ts";
+import { keepHeapSmall } from "./keep-heap-small.ts";
 import { startWatchdog } from "./watchdog.ts";
 
 const PASSED_SIGNALS: readonly NodeJS.Signals[] = ["SIGHUP", "SIGQUIT", "SIGUSR1", "SIGUSR2"];

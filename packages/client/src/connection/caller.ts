@@ -10,7 +10,7 @@ import {
   type OperationReply,
   type ReplyMetadata,
   ROUTES,
-} from "@dister/types";
+} from "@dister/types/internal";
 import { type RenameField, withRenamedField } from "./field-names.ts";
 import type { Download } from "./http-transport.ts";
 import { Listeners } from "./listeners.ts";

@@ -1,6 +1,6 @@
 // A node names an invalid field as the HTTP API does. This file gives such an error the name that the application has used.
 
-import type { DisterError } from "@dister/types";
+import type { DisterError } from "@dister/types/internal";
 import { ReplyError } from "./transport.ts";
 
 /**

@@ -9,8 +9,8 @@ import type { Duplex } from "node:stream";
 import { connect, type TLSSocket } from "node:tls";
 import { isLoopback, localNodeKeyPath } from "@dister/model";
 import { DisterError, memberProblem } from "@dister/types/internal";
-import { lightFetch } from "@dister/types/internal/system";
 import { isUnconnected } from "./http-transport.ts";
+import { lightFetch } from "./light-fetch.ts";
 import { invalid } from "./settings.ts";
 
 /**

@@ -8,7 +8,7 @@ import {
   type Resource,
   type StateReader,
 } from "@dister/types/internal";
-import { compareText } from "../basics/compare-text.ts";
+import { compareText } from "../collections/compare-text.ts";
 
 /**
  * Returns the storage limits that override the default quota, for each owner (the name of a token). If several of the owner's

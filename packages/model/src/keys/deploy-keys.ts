@@ -2,7 +2,6 @@
 // docs/internals/rollouts.md describes the records.
 
 import type { LeaseId } from "@dister/types/internal";
-import { integer, list, object, oneOf, orNothing, parse } from "../basics/shape.ts";
 
 /** The prefix of all records of deploys. Listings, watches, exports, and deletions reach them only if they name this prefix. */
 export const DEPLOY_PREFIX = "@deploy/";
@@ -73,23 +72,4 @@ export function processOfService(service: string): { readonly application: strin
   const colon = service.indexOf(":");
   if (colon < 0) return { application: service, type: WEB };
   return { application: service.slice(0, colon), type: service.slice(colon + 1) };
-}
-
-/** What a server reads of an instance's report. */
-export interface ReportedFacts {
-  readonly problems: readonly { readonly type: ReportedProblem }[];
-  /** The requests and errors since the start of the instance's proxy. Absent unless the program speaks HTTP. */
-  readonly traffic?: { readonly total: { readonly requests: number; readonly errors: number } } | undefined;
-}
-
-const COUNT = integer(0, 2 ** 40);
-
-const FACTS = object<ReportedFacts>({
-  problems: list(object({ type: oneOf(...REPORTED_PROBLEMS) }), REPORTED_PROBLEMS.length),
-  traffic: orNothing(object({ total: object({ requests: COUNT, errors: COUNT }) })),
-});
-
-/** Reads the value of an instance's report. A report that is missing or malformed has neither problems nor traffic. */
-export function reportedFacts(json: unknown): ReportedFacts {
-  return parse(FACTS, json) ?? { problems: [] };
 }

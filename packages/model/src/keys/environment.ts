@@ -1,8 +1,8 @@
 // Reads the value of a key as the environment variables of a program. Input that could only be read by losing a part of it is an
 // error.
 
-import { compareText } from "../basics/compare-text.ts";
-import { lineAt, repeatedKey, repeatedKeyText } from "../basics/repeated-key.ts";
+import { compareText } from "../collections/compare-text.ts";
+import { lineAt, repeatedKey, repeatedKeyText } from "../json/repeated-key.ts";
 
 /** Environment variables by name. */
 export type Variables = Readonly<Record<string, string>>;

@@ -1,6 +1,6 @@
 import type { Service, ServiceInstance, ServiceRecord } from "@dister/types/internal";
-import { compareText } from "../basics/compare-text.ts";
-import { joinBlocks, SortedList } from "../basics/sorted-list.ts";
+import { compareText } from "../collections/compare-text.ts";
+import { joinBlocks, SortedList } from "../collections/sorted-list.ts";
 
 /** A service whose instances change one by one, in the state machine and on a client node. */
 export class ServiceState {

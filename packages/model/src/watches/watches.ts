@@ -7,7 +7,7 @@ import type {
   WatchQuery,
   WatchState,
 } from "@dister/types/internal";
-import { compareText } from "../basics/compare-text.ts";
+import { compareText } from "../collections/compare-text.ts";
 import { ChangeQueue, type Cursor, type QueueRoom } from "./change-queue.ts";
 
 /** Where a watch gets its data. A sequence of calls can be continued at any node. */

@@ -4,9 +4,9 @@ import {
   processOfService,
   REPORTED_PROBLEMS,
   type ReportedProblem,
-  reportedFacts,
 } from "@dister/model";
 import type { KvRecord, Service, StateReader } from "@dister/types/internal";
+import { reportedFacts } from "./reported-facts.ts";
 
 export type ReportKeys = Pick<StateReader, "kv" | "kvHasMore">;
 

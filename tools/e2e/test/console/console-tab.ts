@@ -1,6 +1,6 @@
 // The browser of the tests of the console, and the tab of the running test.
 
-import { sampleOf } from "@dister/testing/system";
+import { sampleOf } from "@dister/testing/internal";
 import axe from "axe-core";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, onTestFinished } from "vitest";

@@ -5,8 +5,8 @@ import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { request } from "node:http";
 import { join, resolve, sep } from "node:path";
 import { connect } from "@dister/client";
+import { lightFetch } from "@dister/client/internal";
 import { Child, isOpen, until } from "@dister/testing/internal";
-import { lightFetch } from "@dister/types/internal/system";
 import { z } from "zod";
 
 const BIN = join(import.meta.dirname, "../../../../apps/cli/bin");

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { compareText } from "@dister/model";
-import { invariant, type OperationName, operationsByRoute, ROUTES } from "@dister/types";
+import { invariant, type OperationName, operationsByRoute, ROUTES } from "@dister/types/internal";
 import {
   type AnyOperation,
   EnvelopeSchema,

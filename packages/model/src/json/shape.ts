@@ -1,4 +1,5 @@
-// Reads JSON from a writer that is not trusted. The client library and the console use this, and must not depend on zod.
+// Reads JSON from a writer that is not trusted. The console and every command of `dister` load the validators of the records of
+// deploys. Neither may load zod, and even `zod/mini` would put the console over its size limit.
 
 /** Returns a bounded copy of a value, without unknown fields. Throws if the value has another shape. */
 export type Shape<T> = (value: unknown) => T;

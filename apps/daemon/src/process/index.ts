@@ -1,0 +1,8 @@
+/**
+ * The entry `@dister/daemon/internal`: what both `disterd` and `dister` do with their own process. It can change in any release.
+ * Every command of `dister` loads this entry, also on Node.js 20, so it imports nothing of a node.
+ */
+
+export { isJournalStream } from "./journal-stream.ts";
+export { keepDebuggerClosed } from "./keep-debugger-closed.ts";
+export { shrinkHeap } from "./shrink-heap.ts";

@@ -1,0 +1,3 @@
+/** What the command line shares with the client. This entry needs Node.js, and can change in any release. */
+
+export { lightFetch } from "./connection/light-fetch.ts";

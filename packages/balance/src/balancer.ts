@@ -20,6 +20,7 @@ import type { Entry, Strategy } from "./policies/strategy.ts";
 import { WeightedDraw } from "./policies/weighted-draw.ts";
 import { checkSlowStart, type SlowStart } from "./slow-start.ts";
 
+/** The random numbers and the clock of a balancer, which a test can replace. Pass `{}` for those of the system. */
 export interface BalancerComponents {
   /** The policy `priority` draws one random number per choice. The other policies use none. Default: `Math.random`. */
   readonly rng?: Pick<Rng, "next"> | undefined;
@@ -27,7 +28,9 @@ export interface BalancerComponents {
   readonly nowMs?: (() => number) | undefined;
 }
 
+/** How a balancer chooses. The options cannot be changed later; only the candidates can. */
 export interface BalancerOptions<T> {
+  /** `priority` chooses at random by weight, `round-robin` in turns by weight, `hash` by a key, and `first` in a fixed order. */
   readonly policy: BalancePolicy;
   /**
    * Identifies a candidate across updates; distinct within a list. `hash` ranks by it, `round-robin` keeps turns by it.
@@ -67,6 +70,7 @@ export interface Balancer<T extends Candidate> {
    * @throws DisterError `DISTER_ERR_INVALID` naming the field; the old candidate stays in use.
    */
   set(id: CandidateId, candidate: T): void;
+  /** Removes the candidate with this id. An unknown id is ignored. */
   delete(id: CandidateId): void;
   /**
    * Returns one candidate, undefined when none is eligible. Takes logarithmic time, with `hash` linear time.
@@ -86,6 +90,12 @@ export interface Balancer<T extends Candidate> {
 /**
  * Creates a balancer. The README of this package describes the policies.
  * @throws DisterError `DISTER_ERR_INVALID` naming the option or the candidate's field.
+ * @example
+ * ```js
+ * const backends = [{ host: "10.0.0.1", weight: 3 }, { host: "10.0.0.2" }];
+ * const balancer = createBalancer({}, { policy: "hash", idOf: ({ host }) => host }, backends);
+ * console.log(balancer.pick("user 7").host); // always the same host for this user
+ * ```
  */
 export function createBalancer<T extends Candidate>(
   components: BalancerComponents,

@@ -7,7 +7,10 @@ import {
   invalidArgument,
 } from "@dister/types/internal";
 
-/** An object to choose from. It can have any other fields, and needs none of these. */
+/**
+ * An object to choose from. A balancer reads only its optional fields `weight`, `alive`, `excluded`, `healthySinceMs`, and
+ * `tags`.
+ */
 export type Candidate = object & CandidateFields;
 
 /** Identifies a candidate. A number is the same id as its decimal text. */

@@ -6,6 +6,11 @@ import { type CandidateId, idText } from "./candidate.ts";
  * spread evenly over the candidates, and adding or removing a candidate moves only its own keys.
  * @param candidates - in any order, with distinct ids.
  * @returns a new list, the best first; the second is the fallback for the first.
+ * @throws DisterError `DISTER_ERR_INVALID`.
+ * @example
+ * ```js
+ * const [primary, fallback] = rankByKey("user 7", ["cache-a", "cache-b", "cache-c"], (name) => name);
+ * ```
  */
 export function rankByKey<T>(key: string, candidates: readonly T[], idOf: (candidate: T) => CandidateId): T[] {
   checkString("key", key, 0);

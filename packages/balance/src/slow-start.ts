@@ -7,7 +7,7 @@ export interface SlowStart {
    * candidates sit idle. If it is too short, they get the full load while their caches are cold.
    */
   readonly durationMs: number;
-  /** Share of the weight at the beginning, 0.001 to 1; default {@link SLOW_START_FLOOR}. */
+  /** Share of the weight at the beginning, 0.001 to 1; default 0.1. */
   readonly floor?: number | undefined;
 }
 

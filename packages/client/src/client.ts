@@ -69,6 +69,7 @@ export type NodeStatus = OperationReply<"cluster.status">;
  * docs/reference/errors.md lists all codes.
  */
 export interface Client extends Namespace, AsyncDisposable {
+  /** The result of the last attempt to call a node. Reading it sends nothing. */
   readonly state: ConnectionState;
   readonly nodes: NodesClient;
   readonly services: ServicesClient;
@@ -95,6 +96,11 @@ export interface Client extends Namespace, AsyncDisposable {
    * instance's. Under `dister run` of the same service, it registers nothing, and the result represents the instance that
    * `dister run` registered.
    * @throws DisterError `DISTER_ERR_INVALID`, `DISTER_ERR_DENIED`. Once the call has resolved, these errors go to `onError`.
+   * @example
+   * ```js
+   * const server = createServer(handler).listen(0);
+   * await client.register("orders", server, { check: "/health", drainOnSignal: true });
+   * ```
    */
   register(name: string, server: ListeningServer | BoundAddress, options?: RegisterOptions): Promise<Registration>;
   /**
@@ -184,6 +190,12 @@ export interface Client extends Namespace, AsyncDisposable {
  * while it holds a lease. All calls, watches, and renewals share one WebSocket; only snapshots and large calls use HTTP.
  * @param components - replaces parts of the platform, for tests and simulations.
  * @throws DisterError `DISTER_ERR_INVALID` with the name of the option.
+ * @example
+ * ```js
+ * await using client = connect({ urls: "http://127.0.0.1:4168" });
+ * await client.kv.set("color", "blue");
+ * console.log(await client.kv.get("color"));
+ * ```
  */
 export function connect(options: ClientOptions = {}, components: Partial<Platform> = {}): Client {
   const core = createCore(options, { ...platform, ...components });

@@ -26,7 +26,16 @@ import type { WatchEvent, WatchedName } from "./watches/watch-events.ts";
  */
 export interface Namespace {
   readonly kv: KvClient;
-  /** Compares keys, and then runs one of two lists of operations atomically. */
+  /**
+   * Compares keys, and then runs one of two lists of operations atomically.
+   * @example
+   * ```js
+   * const { succeeded } = await client.txn({
+   *   compare: [{ key: "stock/tea", value: "1" }],
+   *   then: [{ op: "put", key: "stock/tea", value: "0" }],
+   * });
+   * ```
+   */
   txn(transaction: Transaction, options?: WriteOptions): Promise<TransactionResult>;
   /**
    * Acquires a lock with a lease of its own; requests are served in order. It waits through outages.
@@ -37,6 +46,10 @@ export interface Namespace {
   /**
    * Runs a function under a lock, and releases it when the function has ended.
    * @throws DisterError as {@link lock}; `DISTER_ERR_LEASE_NOT_FOUND` if the lock was lost while the function ran.
+   * @example
+   * ```js
+   * await client.withLock("report", ({ fence }) => client.kv.set("report/state", "sent", { fence }));
+   * ```
    */
   withLock<T>(name: string, work: LockedWork<T>, options?: LockOptions): Promise<T>;
   /**
@@ -67,6 +80,11 @@ export interface Namespace {
    * `onError` and skipped. Without the cluster, it starts within about two seconds from a node's local state, from the file in
    * `cacheDir`, or from `initial`.
    * @throws DisterError if there is no valid value at all, or the token cannot read the key.
+   * @example
+   * ```js
+   * using limits = await client.config("limits", z.object({ perMinute: z.number() }), { initial: { perMinute: 60 } });
+   * console.log(limits.value.perMinute);
+   * ```
    */
   config<Output, Input = Output>(
     key: string,

@@ -9,7 +9,7 @@ test("only the platforms use Node.js, time, and random numbers, so that the clie
   expect(files).toContain("index.ts");
   for (const name of files) {
     const source = readFileSync(new URL(name, folder), "utf8");
-    expect(source, name).not.toMatch(/from "(node:|@dister\/types\/)/);
+    expect(source, name).not.toMatch(/from "(node:|@dister\/types\/(?!internal"))/);
     expect(source, name).not.toMatch(
       /\b(Buffer|process|performance|crypto|Date)\.\w|Math\.random|\bset(Timeout|Interval|Immediate)\(/,
     );

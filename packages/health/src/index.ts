@@ -8,7 +8,7 @@ export type { HostOptions } from "./probes/driver-socket.ts";
 export { type GrpcProbeOptions, grpcProbe } from "./probes/grpc-probe.ts";
 export { mysqlProbe } from "./probes/mysql-probe.ts";
 export { pgsqlProbe } from "./probes/pgsql-probe.ts";
-export type { Probe, ProbeComponents, ProbeFailure, ProbeOptions, ProbeResult } from "./probes/probe.ts";
+export type { ProbeComponents, ProbeFailure, ProbeOptions, ProbeResult } from "./probes/probe.ts";
 export { type RedisProbeOptions, redisProbe } from "./probes/redis-probe.ts";
 export { sharedLookup } from "./probes/shared-lookup.ts";
 export { type TcpProbeOptions, tcpProbe } from "./probes/tcp-probe.ts";

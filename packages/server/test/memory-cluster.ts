@@ -21,12 +21,12 @@ import {
   type CleanupPolicy,
   ClientNode,
   type HostNetwork,
-  type HostStats,
   IdentityFile,
   MemberNode,
   type NodeOptions,
   Self,
 } from "../src/index.ts";
+import type { HostStats } from "../src/internal.ts";
 import { assertDocumented } from "./api-document.ts";
 import { SteadyClock } from "./steady-clock.ts";
 

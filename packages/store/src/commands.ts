@@ -86,6 +86,10 @@ export type GivenCommand = Pick<StampedCommand, "command"> & Partial<StampedComm
  * an undecodable entry in the log would stop all nodes.
  * @throws DisterError `DISTER_ERR_INVALID` with the field, `DISTER_ERR_TOO_LARGE` above `LIMITS.entryPayloadBytesMax`.
  * @see docs/formats/command.md
+ * @example
+ * ```js
+ * const payload = encodeCommand({ requestId: "order-17", command: { type: "kvAdd", key: "sold", by: 1 } });
+ * ```
  */
 export function encodeCommand(given: GivenCommand): Uint8Array {
   checkObject("the argument of encodeCommand", given);

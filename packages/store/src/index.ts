@@ -2,6 +2,7 @@
 
 export { DisterError, isDisterError } from "@dister/types/internal";
 export { decodeCommand, encodeCommand, type GivenCommand } from "./commands.ts";
+export type { PageQuery } from "./keys/key-view.ts";
 export { openStore } from "./open-store.ts";
 export { stateHash } from "./snapshot/state-hash.ts";
 export { takeFileLock } from "./sqlite/file-lock.ts";

@@ -13,6 +13,13 @@ import { checkComponents, checkOptions, type StoreComponents, type StoreOptions 
  * @throws DisterError `DISTER_ERR_INVALID`; `DISTER_ERR_LOCKED` if the file is already open, here or in another process;
  *   `DISTER_ERR_CONFIG` on an unsupported Node.js or inside a bundle; `DISTER_ERR_DAMAGED`; `DISTER_ERR_STORE` for a foreign
  *   database or an older format; `DISTER_ERR_NEWER`, `DISTER_ERR_DISK`, `DISTER_ERR_DISK_FULL`.
+ * @example
+ * ```js
+ * await using store = await openStore({ options: { path: "state.db" } });
+ * const payload = encodeCommand({ command: { type: "kvSet", pairs: [["color", "blue"]] } });
+ * await store.apply([{ index: store.applied().index + 1, payload }]);
+ * console.log(store.kv("color").value);
+ * ```
  */
 export async function openStore(given: { components?: StoreComponents; options: StoreOptions }): Promise<Store> {
   checkFields("the argument of openStore", given, ["components", "options"]);

@@ -39,11 +39,16 @@ import { applyTxn } from "./txn/apply-txn.ts";
 
 /** The read-only part of a store: the base class of `Store` that implements `StateReader`. */
 export class StoreReader implements StateReader {
+  /** @internal */
   protected state: State;
+  /** @internal */
   protected isClosed = false;
+  /** @internal */
   protected readonly feed: ChangeFeed;
+  /** @internal */
   protected readonly stateDigests: StateDigests;
 
+  /** @internal */
   protected constructor(state: State, { logger, scheduler }: { logger: Logger; scheduler: Scheduler }) {
     this.stateDigests = new StateDigests(scheduler);
     this.state = state;
@@ -72,6 +77,7 @@ export class StoreReader implements StateReader {
     return this.#keys.kvPage(query);
   }
 
+  /** @internal */
   kvHasMore(query: { prefix: string; after: string }): boolean {
     checkObject("query", query);
     const { prefix, after } = query;
@@ -80,11 +86,13 @@ export class StoreReader implements StateReader {
     return listedRanges(prefix, after).some((range) => this.#keys.count(range, 0) > 0);
   }
 
+  /** @internal */
   kvFrozen(prefix: string): Pick<StateReader, "kvPage"> {
     checkString("prefix", prefix, 0);
     return this.#keys.listing(rangeOf(prefix, ""));
   }
 
+  /** @internal */
   kvModifyIndex(prefix: string, keysMax: number): number | undefined {
     checkString("prefix", prefix, 0);
     checkLimit("keysMax", keysMax);
@@ -103,6 +111,7 @@ export class StoreReader implements StateReader {
     return prefix === "" ? this.state.keys.size : this.#keys.count(rangeOf(prefix, ""), Number.POSITIVE_INFINITY);
   }
 
+  /** @internal */
   readTxn(txn: TxnCommand): CommandOutcome {
     // The codec knows every rule for the fields of a command.
     encodeCommand({ requestId: "read", wallMs: 0, command: txn });
@@ -122,6 +131,7 @@ export class StoreReader implements StateReader {
     return this.state.services.get(name)?.whole;
   }
 
+  /** @internal */
   instance(name: InstanceName): ServiceInstance | undefined {
     checkObject("name", name);
     checkString("name.service", name.service, 0);
@@ -129,20 +139,24 @@ export class StoreReader implements StateReader {
     return this.state.services.instance(name);
   }
 
+  /** @internal */
   machines(): readonly Machine[] {
     return this.state.machines.values();
   }
 
+  /** @internal */
   machine(name: string): Machine | undefined {
     checkString("name", name, 0);
     return this.state.machines.get(name);
   }
 
+  /** @internal */
   machineOfAgent(agent: string): Machine | undefined {
     checkString("agent", agent, 0);
     return this.state.machines.ofAgent(agent);
   }
 
+  /** @internal */
   instancesOfAgent(agent: string): InstanceName[] {
     checkString("agent", agent, 0);
     return this.state.services.ofAgent(agent);
@@ -157,11 +171,13 @@ export class StoreReader implements StateReader {
     return this.state.leases.get(id);
   }
 
+  /** @internal */
   leaseKeyCount(id: LeaseId): number {
     checkInteger("id", id);
     return this.state.leasedKeys.count(id);
   }
 
+  /** @internal */
   leaseInstanceCount(id: LeaseId): number {
     checkInteger("id", id);
     return this.state.services.countOfLease(id);
@@ -172,6 +188,7 @@ export class StoreReader implements StateReader {
     return this.state.leasedKeys.of(id).sort(compareText);
   }
 
+  /** @internal */
   leaseHoldings(id: LeaseId): { keys: string[]; services: string[] } {
     checkInteger("id", id);
     const { leasedKeys, locks, services } = this.state;
@@ -190,36 +207,44 @@ export class StoreReader implements StateReader {
     return this.state.locks.get(name);
   }
 
+  /** @internal */
   access(): Access {
     return getAccess(this.state);
   }
 
+  /** @internal */
   outcome(requestId: string): CommandOutcome | undefined {
     checkString("requestId", requestId, 0);
     return this.state.requests.outcome(parseRequestId(requestId));
   }
 
+  /** @internal */
   digests(): readonly StateDigest[] {
     return this.stateDigests.all;
   }
 
+  /** @internal */
   stateBytes(): number {
     return this.state.ledger.total.bytes;
   }
 
+  /** @internal */
   owners(): (string | null)[] {
     return this.state.ledger.owners().map((owner) => owner ?? null);
   }
 
+  /** @internal */
   usage(owner: string | null): OwnerUsage {
     if (owner !== null) checkString("owner", owner, 0);
     return this.state.ledger.usage(owner ?? undefined);
   }
 
+  /** @internal */
   logTimeMs(): number {
     return this.state.logTimeMs;
   }
 
+  /** @internal */
   refusal(requestId: string): CommandOutcome | undefined {
     checkString("requestId", requestId, 0);
     return this.state.requests.refusal(requestId);
@@ -230,6 +255,7 @@ export class StoreReader implements StateReader {
     return this.feed.listen(listener);
   }
 
+  /** @internal */
   onCommands(listener: () => void): () => void {
     checkFunction("listener", listener);
     return this.feed.listenCommands(listener);
@@ -248,6 +274,7 @@ export class StoreReader implements StateReader {
     return this.state.history.since(logId, limit, hasKey);
   }
 
+  /** @internal */
   protected assertOpen(): void {
     if (this.isClosed) throw new DisterError("DISTER_ERR_STOPPED", { what: "the store" });
   }

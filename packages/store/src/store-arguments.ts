@@ -16,6 +16,7 @@ import { SNAPSHOT_META, type SnapshotMeta } from "./snapshot/chunk-list.ts";
 import { MEMORY_PATH } from "./sqlite/database.ts";
 import { assertStateVersion, checkMembership } from "./state-version.ts";
 
+/** Where a store keeps its state. An unknown field is refused with `DISTER_ERR_INVALID`. */
 export interface StoreOptions {
   /**
    * The database file, in an existing directory; `:memory:` for an in-memory state. While the store is open, it
@@ -31,6 +32,7 @@ export interface StoreOptions {
   readonly chunkBytes?: number;
 }
 
+/** What a store can share with the rest of its process. Both parts have defaults. */
 export interface StoreComponents {
   /** For example `console` or `pino()`. Default: warnings and errors go to standard error. */
   readonly logger?: Logger;

@@ -89,7 +89,10 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
   readonly #unlock: () => void;
   #closing: Promise<void> | undefined;
 
-  /** Loads the database, and the incoming and outgoing snapshots of an earlier process. */
+  /**
+   * Loads the database, and the incoming and outgoing snapshots of an earlier process.
+   * @internal
+   */
   static async open(parts: StoreParts, options: StoreOptions): Promise<Store> {
     const store = new Store(parts, options);
     await store.#incoming.adopt(store.state.applied.index);
@@ -111,7 +114,10 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
     logger.info("store opened", { path: options.path, applied: state.applied.index, keys: state.keys.size });
   }
 
-  /** A counter that increases whenever the store has replaced the database file. It is undefined during the replacement. */
+  /**
+   * A counter that increases whenever the store has replaced the database file. It is undefined during the replacement.
+   * @internal
+   */
   get fileNumber(): number | undefined {
     return this.#fileNumber;
   }
@@ -165,6 +171,7 @@ export class Store extends StoreReader implements StateMachine<CommandOutcome> {
    * Moves the state to the log index at which a new cluster starts; see `startIndex`. All modify indexes and fencing tokens are
    * set to this index, the history starts there, and existing leases can no longer be renewed. The change is durable after the
    * next checkpoint. Call it only while no node uses the store.
+   * @internal
    */
   renumber(index: number): void {
     this.#assertRunning();

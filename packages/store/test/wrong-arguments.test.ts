@@ -11,8 +11,9 @@ import { someMembership } from "./check.ts";
 import { drain, membershipEntry, open, setEntry } from "./harness.ts";
 import { temporaryFolder } from "./temporary-folder.ts";
 
-// These four get only commands that the server has validated, and trust their arguments.
-const { changesAccess, commandGrowth, commandStateVersion, restampCommand, ...api } = { ...entry, ...internal };
+const api = { ...entry, ...internal };
+/** These get only commands that the server has validated, and trust their arguments. */
+const TRUSTING = ["changesAccess", "commandGrowth", "commandStateVersion", "restampCommand"];
 
 const MEMBERSHIP = { ...someMembership(1), stateVersion: STATE_VERSION };
 const ID = "00000000000000AB";
@@ -141,7 +142,7 @@ async function use(name: string, args: readonly unknown[]): Promise<void> {
 }
 
 test("every exported function and every method of a store is in the tables of this test", async () => {
-  expect(publicFunctions(api)).toEqual(Object.keys(FUNCTIONS).sort());
+  expect(publicFunctions(api)).toEqual([...Object.keys(FUNCTIONS), ...TRUSTING].sort());
   const own = Object.getPrototypeOf(await open());
   const methods = new Set([own, Object.getPrototypeOf(own)].flatMap((one) => Object.getOwnPropertyNames(one)));
   expect([...methods].sort()).toEqual(["assertOpen", "constructor", ...Object.keys(methodsAt(1))].sort());

@@ -5,5 +5,5 @@ export { type FileOperation, type InjectedFault, MemoryFileSystem } from "./memo
 export { type CrashChoice, type NameChange, SECTOR_BYTES } from "./memory-inode.ts";
 export { MemoryLogStore } from "./memory-log-store.ts";
 export { type LinkBehavior, MemoryNetwork } from "./memory-network.ts";
-export { MemoryPeer } from "./memory-peer.ts";
+export type { MemoryPeer } from "./memory-peer.ts";
 export { SeededRng } from "./seeded-rng.ts";

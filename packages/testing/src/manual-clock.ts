@@ -1,6 +1,14 @@
 import type { Clock, Timer } from "@dister/types/internal";
 
-/** A clock that a test moves. Timers fire in the order of their times, and in a tie in the order of their creation. */
+/**
+ * A clock that a test moves. Timers fire in the order of their times, and in a tie in the order of their creation.
+ * @example
+ * ```js
+ * const clock = new ManualClock();
+ * clock.setTimer(500, () => console.log(clock.nowMs()));
+ * clock.advance(1_000); // prints 500
+ * ```
+ */
 export class ManualClock implements Clock {
   #now = 0;
   #wallOffset = 1_700_000_000_000;

@@ -21,6 +21,13 @@ const DEAD = "the simulated process has ended";
  * In-memory files that lose data like a disk at a power loss. Written sectors of 512 bytes are unsynced until
  * `datasync` resolves, names until `syncDirectory`; {@link MemoryFileSystem.crash} loses any chosen part of them.
  * Sectors and renames are atomic; any order is possible.
+ * @example
+ * ```js
+ * const fileSystem = new MemoryFileSystem();
+ * fileSystem.open("/orders", "create").close();
+ * fileSystem.crash();
+ * fileSystem.exists("/orders"); // false, because the directory was never synced
+ * ```
  */
 export class MemoryFileSystem implements FileSystem {
   readonly background: BackgroundFiles = inlineFiles(this);
@@ -38,8 +45,9 @@ export class MemoryFileSystem implements FileSystem {
 
   /** Number of modifying operations since the start. */
   operations = 0;
-  /** Number of file syncs, and the largest number of concurrent ones. */
+  /** Number of file syncs since the start. */
   syncs = 0;
+  /** The largest number of file syncs that were pending at once. */
   syncsInFlightMax = 0;
 
   /** Number of open files. */

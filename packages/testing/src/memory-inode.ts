@@ -3,9 +3,20 @@ export const SECTOR_BYTES = 512;
 
 /** An unsynced change in a directory. */
 export type NameChange =
-  | { readonly kind: "add"; readonly name: string; readonly inode: MemoryInode | Directory }
+  | {
+      readonly kind: "add";
+      readonly name: string;
+      /** @internal */
+      readonly inode: MemoryInode | Directory;
+    }
   | { readonly kind: "remove"; readonly name: string }
-  | { readonly kind: "rename"; readonly name: string; readonly to: string; readonly inode: MemoryInode };
+  | {
+      readonly kind: "rename";
+      readonly name: string;
+      readonly to: string;
+      /** @internal */
+      readonly inode: MemoryInode;
+    };
 
 /** Selects the unsynced data that survives a crash; the default is none. */
 export interface CrashChoice {

@@ -8,6 +8,7 @@ export interface LinkBehavior {
    * to the same port stay in order.
    */
   readonly delayMsMin: number;
+  /** The maximum delay of a message. By default, the delays are 0 to 1 ms, and no message is lost or duplicated. */
   readonly delayMsMax: number;
   /** Share of lost messages, 0 to 1. Chunks of a snapshot are never lost: they use one stream. */
   readonly dropRate: number;
@@ -23,6 +24,7 @@ const QUIET: LinkBehavior = Object.freeze({ delayMsMin: 0, delayMsMax: 1, dropRa
  */
 export class MemoryNetwork implements MemoryWires {
   readonly clock: Clock;
+  /** The pause before a member connects again; default 50. */
   readonly reconnectMs: number;
   readonly #rng: Rng;
   readonly #usual: LinkBehavior;
@@ -94,10 +96,12 @@ export class MemoryNetwork implements MemoryWires {
     await Promise.all(lanes.map(([name]) => new Promise<void>((resolve) => this.#enqueue(name, 0, resolve))));
   }
 
+  /** True between a `cut` of all lanes in this direction and its `heal`. */
   isCut(from: NodeId, to: NodeId): boolean {
     return this.#cuts.has(`${from}>${to}`);
   }
 
+  /** @internal */
   memberAt(address: { host: string; raftPort: number }): MemoryPeer | undefined {
     for (const member of this.#members.values()) {
       const own = member.address();
@@ -106,11 +110,13 @@ export class MemoryNetwork implements MemoryWires {
     return undefined;
   }
 
+  /** @internal */
   member(id: NodeId, address: PeerAddress): MemoryPeer | undefined {
     const found = this.memberAt({ host: address.host, raftPort: address.ports.raft });
     return found?.id === id ? found : undefined;
   }
 
+  /** @internal */
   leave(member: MemoryPeer, silent: boolean): void {
     if (this.#members.get(member.id) !== member) return;
     this.#members.delete(member.id);
@@ -120,6 +126,7 @@ export class MemoryNetwork implements MemoryWires {
     }
   }
 
+  /** @internal */
   carry(lane: MemoryLane, arrive: () => void): void {
     const link = `${lane.from}>${lane.to}`;
     const behavior = this.#behaviors.get(link) ?? this.#usual;

@@ -34,9 +34,13 @@ export interface MemoryWires {
   readonly clock: Clock;
   readonly reconnectMs: number;
   isCut(from: NodeId, to: NodeId): boolean;
+  /** @internal */
   member(id: NodeId, address: PeerAddress): MemoryPeer | undefined;
+  /** @internal */
   memberAt(address: { host: string; raftPort: number }): MemoryPeer | undefined;
+  /** @internal */
   leave(member: MemoryPeer, silent: boolean): void;
+  /** @internal */
   carry(lane: MemoryLane, arrive: () => void): void;
 }
 
@@ -73,6 +77,7 @@ export class MemoryPeer implements Transport, PeerRpc {
   #receiver: TransportReceiver | undefined;
   #closed = false;
 
+  /** @internal */
   constructor(wires: MemoryWires, self: () => NodeInfo) {
     this.#wires = wires;
     this.#self = self;
@@ -228,7 +233,10 @@ export class MemoryPeer implements Transport, PeerRpc {
     this.#end(true);
   }
 
-  /** Handles a broken connection to a peer. */
+  /**
+   * Handles a broken connection to a peer.
+   * @internal
+   */
   broken(peer: NodeId): void {
     const link = this.#links.get(peer);
     if (link === undefined || this.#closed) return;
@@ -239,7 +247,10 @@ export class MemoryPeer implements Transport, PeerRpc {
     this.#connect(peer, this.#wires.reconnectMs);
   }
 
-  /** Reacts to another simulated node having stopped: if this node is connected to it, the connection breaks. */
+  /**
+   * Reacts to another simulated node having stopped: if this node is connected to it, the connection breaks.
+   * @internal
+   */
   lost(member: MemoryPeer): void {
     if (this.#links.get(member.id)?.target === member) this.broken(member.id);
   }

@@ -171,6 +171,7 @@ export type {
   VoteRequest,
 } from "./cluster/raft-message.ts";
 export { messagePort } from "./cluster/raft-message.ts";
+export type { Config, ConfigInput } from "./config/config.ts";
 export type { Clock, Timer } from "./contracts/clock.ts";
 export type { BackgroundFiles, DurableWriter, FileHandle, FilePart, FileSystem } from "./contracts/file-system.ts";
 export type { LogCheck, LogRecovery, LogStore, LogWrite } from "./contracts/log-store.ts";

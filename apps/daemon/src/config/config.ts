@@ -13,6 +13,7 @@ import { SECRET_KEYS } from "./secrets.ts";
 export interface ConfigSources {
   /** Path of the file; default: `dister.json` in the working directory, if it exists. */
   readonly cfg?: string | undefined;
+  /** For example `process.env`. Variables whose names start with `DISTER_` set keys, and `DISTER_CFG` is the default of `cfg`. */
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Flags by lower-case name, such as `minnode`. */
   readonly flags: ReadonlyMap<string, string>;
@@ -84,6 +85,10 @@ export function isBooleanFlag(flag: string): boolean {
  * Loads the configuration from the file, the environment, and the flags. Keys are case-insensitive, so that a file written for
  * the original system of 2018 loads unchanged.
  * @throws DisterError `DISTER_ERR_CONFIG` with a one-line message that names the key, the value, and the expected values.
+ * @example
+ * ```js
+ * const config = loadConfig({ env: process.env, flags: new Map([["minnode", "1"]]) });
+ * ```
  */
 export function loadConfig(sources: ConfigSources): Config {
   const tree: Tree = {};

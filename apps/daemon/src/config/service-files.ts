@@ -1,7 +1,7 @@
 import { readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { repeatedKey, repeatedKeyText } from "@dister/model";
-import type { ServiceFiles } from "@dister/server";
+import type { ServiceFiles } from "@dister/server/internal";
 import { parseJsonc } from "./config.ts";
 
 /** Matches the names of files that were probably meant to define services. */

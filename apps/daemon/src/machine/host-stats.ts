@@ -1,6 +1,6 @@
 import { readdir, stat, statfs } from "node:fs/promises";
 import { join, resolve as resolvePath } from "node:path";
-import type { DiskUsage, HostStats } from "@dister/server";
+import type { DiskUsage, HostStats } from "@dister/server/internal";
 import { DisterError } from "@dister/types/internal";
 
 /** Time limit for measuring the disk, in milliseconds. Metrics and the status must answer even while the disk is blocked. */

@@ -57,8 +57,9 @@ export interface RunningNode {
   readonly url: string;
   /** The ports that the node actually listens on, even where `Ports` is configured as 0. */
   readonly ports: Ports;
-  /** Unique id of the node. */
+  /** The id of the node, 16 hexadecimal digits. It is stored in the data folder, and survives restarts. */
   readonly id: string;
+  /** The node of `@dister/server`: a `ClientNode` if `Role` is `client`, and otherwise a `MemberNode`. */
   readonly node: MemberNode | ClientNode;
   /** Rejects with the reason if the node stops after a fatal error. Never resolves. */
   readonly failed: Promise<never>;
@@ -88,6 +89,12 @@ export interface CreateNodeOptions extends ConfigInput {
  * `DISTER_ERR_IDENTITY`, `DISTER_ERR_LOG_CORRUPT`, `DISTER_ERR_DAMAGED`, `DISTER_ERR_STORE`. Everything is closed after an error.
  * An error about damaged data contains `details.leader` if the cluster works without this node, which can then join again with an
  * empty folder.
+ * @example
+ * ```js
+ * const node = await createNode({ SavePath: "data", Ports: { raft: 0, repl: 0, api: 0 } });
+ * console.log(await (await fetch(`${node.url}/node`)).json());
+ * await node.stop();
+ * ```
  */
 export async function createNode({ logger = NO_LOGGER, audit, ...keys }: CreateNodeOptions = {}): Promise<RunningNode> {
   const config = parseOrThrow(ConfigSchema, keys, "config");

@@ -37,7 +37,14 @@ export interface TestCluster extends AsyncDisposable {
   stop(this: void): Promise<void>;
 }
 
-/** Starts a cluster of one server. @see startTestCluster */
+/**
+ * Starts a cluster of one server in a child process, with the cleanup and the errors of {@link startTestCluster}.
+ * @example
+ * ```js
+ * await using node = await startTestNode();
+ * await node.client.kv.set("color", "blue");
+ * ```
+ */
 export async function startTestNode(config: TestConfig = {}): Promise<TestNode> {
   const cluster = await startTestCluster(1, config);
   const stop = (): Promise<void> => cluster.stop();
@@ -50,6 +57,12 @@ export async function startTestNode(config: TestConfig = {}): Promise<TestNode> 
  * @param config - the configuration of all nodes, or a function of the node's number.
  * @throws Error with the output of a node that has ended. There is no time limit besides that of your test; after 30 s, the last
  * output of the nodes is printed to standard error.
+ * @example
+ * ```js
+ * await using cluster = await startTestCluster(3);
+ * await cluster.kill(await cluster.leader());
+ * await cluster.client.kv.set("color", "blue"); // waits for the next leader
+ * ```
  */
 export async function startTestCluster(
   count = 3,

@@ -10,7 +10,7 @@ export interface LoadBound<T> {
   /** Current load of the candidate, for example open requests: finite, 0 or more. Called at each pick. */
   readonly loadOf: (candidate: T) => number;
   /**
-   * How far a candidate's load may exceed its fair part of the total load, as a factor: 1 or more, default {@link BOUND_FACTOR}.
+   * How far a candidate's load may exceed its fair part of the total load, as a factor: 1 or more, default 1.25.
    * Near 1, the load is even, but many keys move to another candidate. With a large factor, keys stay where they are, but the
    * load is uneven.
    */

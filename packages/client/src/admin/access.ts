@@ -7,7 +7,9 @@ import type { WriteResult } from "../kv/kv.ts";
 export interface TokenRequest {
   /** Who uses the token. Tokens with the same name count as one owner, so a new token can take over from an old one. */
   readonly name: string;
+  /** The rights that the token has besides those of its roles. Default: none. */
   readonly rules?: readonly Rule[];
+  /** The names of roles. A later change of a role also changes the rights of the token. Default: none. */
   readonly roles?: readonly string[];
   /** Milliseconds until the token expires; default: never. */
   readonly ttlMs?: number;

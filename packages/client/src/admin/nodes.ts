@@ -8,6 +8,7 @@ export type MachineView = OperationReply<"machine.list">[number];
 /** A join token with its id and its expiry. The cluster cannot return it again. */
 export type Invitation = OperationReply<"invitation.create">;
 
+/** Options of `nodes.invite`. By default, the token lets one server join within an hour. */
 export interface InviteOptions extends CallOptions {
   /** Default: `server`. */
   readonly role?: RoleName;

@@ -46,6 +46,7 @@ export class ReplyError extends DisterError {
   /** The field `data` of the error reply. It is null, except in the reply of a node that reports that it is not ready. */
   readonly data: unknown;
 
+  /** @internal */
   constructor({ code, details, message, data }: ApiReply) {
     const isKnown = typeof code === "string" && Object.hasOwn(ERRORS, code);
     const options = typeof message === "string" && message !== "" ? { message } : {};

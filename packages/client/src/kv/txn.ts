@@ -44,9 +44,11 @@ export type Operation =
 
 /** Conditions, and the operations to run depending on them. Each list contains at most `LIMITS.txnOperationsMax` items. */
 export interface Transaction {
+  /** Default: no conditions, so `then` runs. */
   readonly compare?: readonly Condition[];
   /** Operations if all conditions are true. */
   readonly then?: readonly Operation[];
+  /** Operations if a condition is false. Default: none. */
   readonly else?: readonly Operation[];
   /** Creates a lease with this TTL in milliseconds, and attaches every key that `then` writes without a lease of its own. */
   readonly ttlMs?: number;

@@ -78,6 +78,7 @@ export interface CheckDefinition extends Optional<Omit<Check, "type" | "tls">>, 
 
 /** Definition of an instance. The fields of its state are ignored, so that an {@link Instance} can be registered again. */
 export interface InstanceDefinition extends Optional<Omit<Instance, "checks" | "tags" | "tls">>, Widened {
+  /** Labels for the filters of callers, for the policy `first`, and for Prometheus; at most `LIMITS.instanceTagsMax`. */
   readonly tags?: readonly string[] | undefined;
   /**
    * Checks that replace the default check given by the service's `type`. With an empty list, the instance is passing unless
@@ -107,6 +108,7 @@ export function fromApi<T>(value: T): FromApi<T> {
 /**
  * Converts services, instances, balancing explanations, and watch events from the names of the client library to the names of the
  * HTTP API. A value that already uses the API's names stays as it is.
+ * @internal
  */
 export const toApi: (value: unknown) => unknown = converter(inverted(FIELDS), inverted(VALUES));
 

@@ -19,6 +19,7 @@ export interface WatchedState<Event> {
    * changes were missed: `entries` is then a new map.
    */
   readonly changes: readonly Event[] | undefined;
+  /** The state includes all changes up to this log id. */
   readonly logid: api.LogId;
 }
 

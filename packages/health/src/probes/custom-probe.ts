@@ -13,9 +13,11 @@ import {
 /** Executables that `custom` checks may run: none, any, or a list of absolute paths that must match exactly. */
 export type CustomChecks = "off" | "any" | readonly string[];
 
+/** The program that {@link customProbe} runs. The inherited options for addresses and TLS have no effect on it. */
 export interface CustomProbeOptions extends ProbeOptions {
   /** The executable and its arguments: words separated by blanks, or a JSON list of strings. No shell is used. */
   readonly script: string;
+  /** The executables that may run. Any other script is not started, and the result is the failure `unreachable`. */
   readonly allowed: CustomChecks;
   /**
    * If set, the script's exit code decides the result, as in Nagios and Consul: 0 is ok, and 1 is a warning. The output is

@@ -1,8 +1,11 @@
 import { DriverSocket, type HostOptions } from "./driver-socket.ts";
 import { type Finish, failureOf, type ProbeComponents, type ProbeResult, reasonOf, runProbe } from "./probe.ts";
 
+/** The login of {@link mysqlProbe} and {@link pgsqlProbe}. Nothing is taken from the environment or from `~/.pgpass`. */
 export interface DatabaseProbeOptions extends HostOptions {
+  /** An account that can log in and run `select 1`. It needs no other rights. */
   readonly user: string;
+  /** Default: no password. Without `tls`, any server at the address can learn it. */
   readonly pass?: string | undefined;
   /** Default: none (MySQL), or the one with the name of the user (PostgreSQL). */
   readonly database?: string | undefined;

@@ -11,6 +11,7 @@ export const TARGET_BYTES_MAX = 256 * 1024;
 export interface HostOptions extends ProbeOptions {
   /** Name or address; IPv6 without brackets. */
   readonly host: string;
+  /** The TCP port, 1 to 65535. No protocol has a default. */
   readonly port: number;
   /** Uses TLS. The certificate must be valid for `host`, or for the name given here. */
   readonly tls?: boolean | string | undefined;

@@ -12,6 +12,7 @@ import { type HostOptions, usesTls } from "./driver-socket.ts";
 import { grpcHealthRequest, readGrpcHealthReply } from "./grpc-health.ts";
 import { type Finish, failureOf, type ProbeComponents, type ProbeResult, reasonOf, runProbe } from "./probe.ts";
 
+/** The target of {@link grpcProbe}. Without `tls`, the probe uses HTTP/2 in plain text. */
 export interface GrpcProbeOptions extends HostOptions {
   /** Name of the service; omitted or empty for the entire server. */
   readonly service?: string | undefined;

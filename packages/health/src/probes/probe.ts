@@ -27,7 +27,7 @@ export interface ProbeResult {
   /** Milliseconds from the call to the result, with fractions. */
   readonly latencyMs: number;
   /**
-   * Reason in one line of at most {@link OUTPUT_CHARS_MAX} characters: `status 503`, `connect ECONNREFUSED`,
+   * Reason in one line of at most 120 characters: `status 503`, `connect ECONNREFUSED`,
    * `timed out after 200 ms`. It contains no data from the target except a status code, and not the address.
    * It is written for people; programs read `answered`, `failure`, and `status`.
    */
@@ -41,7 +41,7 @@ export type Probe = (signal?: AbortSignal) => Promise<ProbeResult>;
 export interface ProbeOptions {
   /** Timeout of the entire probe, including DNS and TLS: 1 to 2,147,483,647 milliseconds. */
   readonly timeoutMs: number;
-  /** Ends the probe early with the failure `aborted`. */
+  /** Ends the probe early. The probe then resolves with the failure `unreachable` and the output `aborted`. */
   readonly signal?: AbortSignal | undefined;
   /**
    * Replaces {@link allowAddress}. It gets the resolved address of the actual connection and the host in the definition
@@ -56,7 +56,9 @@ export interface ProbeOptions {
 
 /** Replaceable dependencies of a probe. */
 export interface ProbeComponents {
+  /** Measures the timeout and the latency. Default: the clock of the system. */
   readonly clock?: Clock;
+  /** Default: the resolver of the system. For many probes, pass the result of {@link sharedLookup}. */
   readonly lookup?: NameLookup;
 }
 

@@ -3,9 +3,11 @@ import { openConnection } from "./connection.ts";
 import type { HostOptions } from "./driver-socket.ts";
 import { type Finish, type ProbeComponents, type ProbeResult, runProbe } from "./probe.ts";
 
+/** The target of {@link redisProbe}. With neither `user` nor `pass`, the probe sends no `AUTH`. */
 export interface RedisProbeOptions extends HostOptions {
   /** The user to log in as. Without `pass`, the probe sends an empty password, which Redis accepts for a user with `nopass`. */
   readonly user?: string | undefined;
+  /** Without `user`, the password of the default user. Without `tls`, it is sent in plain text. */
   readonly pass?: string | undefined;
 }
 

@@ -23,6 +23,7 @@ import {
   withoutBrackets,
 } from "./web-request.ts";
 
+/** The request of {@link webProbe}, and the response that counts as healthy. By default, a GET must get the status 200. */
 export interface WebProbeOptions extends ProbeOptions {
   /** An http or https URL without user and password. */
   readonly url: string;
@@ -30,6 +31,7 @@ export interface WebProbeOptions extends ProbeOptions {
   readonly method?: string | undefined;
   /** One `name: value` per line. */
   readonly headers?: string | undefined;
+  /** Sent as UTF-8; default: none. Set its `content-type` in `headers`. */
   readonly body?: string | undefined;
   /**
    * Number of redirects to follow; default: 0. A redirect whose status is in `expect` is not followed. `headers` and `body` are
@@ -38,7 +40,7 @@ export interface WebProbeOptions extends ProbeOptions {
   readonly redirects?: number | undefined;
   /** Accepted statuses and inclusive ranges: `200-299,401`; default: 200. With the default and with `2xx`, 429 is a warning. */
   readonly expect?: string | undefined;
-  /** Text that the first {@link BODY_BYTES_MAX} bytes of the body must contain. */
+  /** Text that the first 64 KiB of the body must contain. */
   readonly contains?: string | undefined;
   /** Text that the complete body must equal, apart from white space at both ends. */
   readonly equals?: string | undefined;
@@ -63,8 +65,12 @@ const REST_IDLE_MS = 1_000;
 
 /**
  * Checks a target with an HTTP request. The check succeeds if the status is an expected one, and the body (or its first
- * {@link BODY_BYTES_MAX} bytes) arrives in time and satisfies `contains` and `equals`. Each request has its own connection.
+ * 64 KiB) arrives in time and satisfies `contains` and `equals`. Each request has its own connection.
  * @throws DisterError `DISTER_ERR_INVALID` for malformed `headers` or `expect`.
+ * @example
+ * ```js
+ * const { ok, output } = await webProbe({ url: "http://127.0.0.1:8080/health", expect: "200-299", timeoutMs: 2_000 });
+ * ```
  */
 export async function webProbe(options: WebProbeOptions, components: ProbeComponents = {}): Promise<ProbeResult> {
   const expectation = expectationOf(options);

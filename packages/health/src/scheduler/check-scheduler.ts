@@ -31,10 +31,15 @@ import { type CheckSchedulerOptions, schedulerOptions } from "./scheduler-option
  */
 export type Prober<T extends CheckTarget = CheckTarget> = (target: T, signal: AbortSignal) => Promise<ProbeResult>;
 
+/** What a {@link CheckScheduler} needs to run checks, and the callbacks that get their results. */
 export interface CheckSchedulerComponents<T extends CheckTarget> {
+  /** For example `systemClock` of `@dister/types/system`. */
   readonly clock: Clock;
+  /** Spreads the checks over time; for example `systemRng` of `@dister/types/system`. */
   readonly rng: Pick<Rng, "next">;
+  /** Receives the rejections of `prober`; for example `console`. */
   readonly logger: Logger;
+  /** Gets each target as it was given to `update`, with any fields of your own. */
   readonly prober: Prober<T>;
   /**
    * Called when the checks of a target contradict its recorded status. It is called again after every check until `update` or
@@ -96,6 +101,18 @@ interface Run {
  * Each check goes through these states: its timer is pending, it waits in a queue while too many checks are running, and it runs.
  * `intervalMs` is the time from the start of one check to the start of the next. A check is skipped if the previous check still
  * runs or waits. A target, identified by its key, never has two checks running at once, not even while its definition changes.
+ * @example
+ * ```js
+ * const scheduler = new CheckScheduler({
+ *   clock: systemClock,
+ *   rng: systemRng,
+ *   logger: console,
+ *   prober: ({ key, timeoutMs }, signal) => webProbe({ url: key, timeoutMs, signal }),
+ *   onState: (key) => console.log(key, scheduler.report(key).state),
+ * });
+ * const timing = { intervalMs: 2_000, timeoutMs: 1_000, rise: 1, fall: 2 };
+ * scheduler.update([{ key: "http://127.0.0.1:8080/health", definedIndex: 1, status: null, ...timing }]);
+ * ```
  */
 export class CheckScheduler<T extends CheckTarget = CheckTarget> {
   readonly #components: CheckSchedulerComponents<T>;

@@ -10,7 +10,15 @@ export interface RiseFallOptions {
   readonly initial: Status | null;
 }
 
-/** Derives a status from single results, so that one lost packet does not remove an instance. Has no timers or I/O. */
+/**
+ * Derives a status from single results, so that one lost packet does not remove an instance. Has no timers or I/O.
+ * @example
+ * ```js
+ * const riseFall = new RiseFall({ rise: 1, fall: 2, initial: 1 });
+ * riseFall.observe(false); // undefined: still alive
+ * riseFall.observe(false); // 0: dead
+ * ```
+ */
 export class RiseFall {
   readonly #rise: number;
   readonly #fall: number;

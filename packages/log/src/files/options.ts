@@ -7,17 +7,20 @@ const MIB = 1024 * 1024;
 /** Tuning of a log; the defaults are {@link LOG_DEFAULTS}. */
 export interface LogTuning {
   /**
-   * Entries per file, 1 to 10,000,000; recorded in each file, so it may change between two starts. Compaction only removes
-   * complete files: small values create many files, large values delay compaction.
+   * Entries per file, 1 to 10,000,000; default 1,000,000. It is recorded in each file, so it may change between two starts.
+   * Compaction only removes complete files: small values create many files, large values delay compaction.
    */
   readonly entriesPerFile: number;
-  /** A new file starts when the data area would exceed this size, unless the file has no entry yet. */
+  /** A new file starts when the data area would exceed this size, unless the file has no entry yet; default 32 MiB. */
   readonly fileBytesMax: number;
-  /** Bytes of zeros written ahead of the records. Low values slow syncs down, high values waste disk space. */
+  /**
+   * Bytes of zeros written ahead of the records, 0 to 1 GiB; default 4 MiB. Low values slow syncs down, high values waste disk
+   * space.
+   */
   readonly preallocateBytes: number;
-  /** Approximate memory for recent entries. */
+  /** Approximate memory for recent entries, 0 to 64 GiB; default 8 MiB. */
   readonly cacheBytes: number;
-  /** Number of older files that stay open for reading. */
+  /** Number of older files that stay open for reading, 1 to 10,000; default 16. */
   readonly openFilesMax: number;
 }
 

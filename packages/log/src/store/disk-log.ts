@@ -48,6 +48,7 @@ export interface StoredEntry extends LogEntry {
  * always at least one file, and entries that are not durable yet are always in the cache.
  */
 export class DiskLog implements LogStore {
+  /** What `openLog` has found and repaired. If `damage` is set, acknowledged entries may be lost. */
   readonly recovery: LogRecovery;
   readonly #context: LogContext;
   readonly #writer: LogWriter;
@@ -64,6 +65,7 @@ export class DiskLog implements LogStore {
   #opened: LogFile[] = [];
   #closing: Promise<void> | undefined;
 
+  /** @internal */
   constructor(context: LogContext, found: RecoveredLog, unlock: () => void) {
     const active = found.files.at(-1)!;
     this.#context = context;
@@ -108,7 +110,13 @@ export class DiskLog implements LogStore {
     return this.#cache.get(index)?.term ?? this.#termsOf(this.#fileOf(index)).at(index);
   }
 
-  /** By default, returns all entries from `from` on. */
+  /**
+   * Returns copies of the entries `from` to `to`, inclusive; by default up to the last one. It blocks on the disk for entries
+   * that are not cached.
+   * @param bytesMax - limits the sum of the payloads, but the first entry is always returned. Default: no limit.
+   * @throws DisterError `DISTER_ERR_LOG_COMPACTED` below `firstIndex()`; `DISTER_ERR_LOG_CORRUPT`, `DISTER_ERR_INVALID`,
+   * `DISTER_ERR_DISK`, `DISTER_ERR_STOPPED`.
+   */
   read(from: number, to: number = this.#lastIndex, bytesMax: number = Number.POSITIVE_INFINITY): StoredEntry[] {
     this.#checkOpen();
     checkInteger("from", from);
@@ -174,6 +182,12 @@ export class DiskLog implements LogStore {
     }
   }
 
+  /**
+   * Adds entries, which are readable at once and survive a power loss when the promise resolves. The payloads are copied. Calls
+   * resolve in order, and concurrent calls share one sync.
+   * @throws DisterError `DISTER_ERR_INVALID`, `DISTER_ERR_LOG_GAP`, and `DISTER_ERR_TOO_LARGE`, which change nothing;
+   * `DISTER_ERR_DISK`, after which the log accepts no more writes; `DISTER_ERR_STOPPED` after `close`.
+   */
   append(given: GivenWrite): Promise<void> {
     try {
       this.#checkOpen();

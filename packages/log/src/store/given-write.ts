@@ -15,7 +15,9 @@ import { ITEM_R_MAX } from "../format/item.ts";
 
 /** A `LogWrite` as a caller gives it: with entries, a hard state, or both. */
 export interface GivenWrite {
+  /** Entries with consecutive indexes. If the first index exists and is not committed, they replace the log from there on. */
   readonly entries?: readonly GivenEntry[];
+  /** The term, vote, and commit index of Raft. Default: unchanged. */
   readonly hardState?: HardState;
 }
 

@@ -49,6 +49,12 @@ const FILE_SYSTEM_METHODS = ["makeDirectory", "list", "exists", "open", "remove"
  *   `DISTER_ERR_IDENTITY` for the log of another node; `DISTER_ERR_INVALID` for an invalid option;
  *   `DISTER_ERR_DISK_FULL`, `DISTER_ERR_DISK`.
  * @see docs/formats/log-file.md
+ * @example
+ * ```js
+ * await using log = await openLog({ options: { directory: "orders-log" } });
+ * await log.append({ entries: [{ index: log.lastIndex() + 1, payload: Buffer.from("tea") }] });
+ * for (const { index, payload } of log.read(log.firstIndex())) console.log(index, payload.toString());
+ * ```
  */
 export async function openLog(given: { components?: LogComponents; options: LogOptions }): Promise<DiskLog> {
   checkFields("the argument of openLog", given, ["components", "options"]);

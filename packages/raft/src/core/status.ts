@@ -16,35 +16,53 @@ export interface PeerProgress {
   readonly lostData: boolean;
 }
 
-/** State of a core. */
+/** What one member knows about consensus at one moment, without asking the others (Raft figure 2). */
 export interface CoreStatus {
   readonly id: NodeId;
   readonly role: CoreRole;
   readonly raftRole: RaftRole;
   readonly term: number;
+  /** Null while no leader is known. */
   readonly leader: NodeId | null;
-  /** Reason of the last change of role or leader. */
+  /**
+   * Reason of the last change of role or leader.
+   * @internal
+   */
   readonly reason: ChangeReason;
+  /** @internal */
   readonly roleSinceMs: number;
+  /** The highest log index that this member knows to be committed (Raft §5.3). */
   readonly commitIndex: number;
   readonly appliedIndex: number;
   readonly lastIndex: number;
+  /** The log is on this member's disk up to this index. */
   readonly durableIndex: number;
   readonly firstIndex: number;
   readonly membership: Membership;
   /** Index of the entry with the current membership. */
   readonly membershipIndex: number;
+  /** The number of response times in `score`. */
   readonly scoreCount: number;
   /** The sum of the voters' response times in this node's last poll (a comparison round), in microseconds. */
   readonly score: number;
-  /** The result of this node's last poll of the other voters for their log positions and response times; null before the first. */
+  /**
+   * The result of this node's last poll of the other voters for their log positions and response times; null before the first.
+   * @internal
+   */
   readonly comparison: ComparisonResult | null;
   /** Milliseconds since the last message from the leader; 0 on the leader, null without a leader. */
   readonly leaderSilentMs: number | null;
-  /** For how many milliseconds the oldest unfinished log write has been running; 0 if no write is in progress. */
+  /**
+   * For how many milliseconds the oldest unfinished log write has been running; 0 if no write is in progress.
+   * @internal
+   */
   readonly writingMs: number;
-  /** The replication progress of each peer. The list is empty unless this node is the leader. */
+  /**
+   * The replication progress of each peer. The list is empty unless this node is the leader.
+   * @internal
+   */
   readonly progress: readonly PeerProgress[];
+  /** True while this leader hands its leadership over (Raft dissertation §3.10). */
   readonly transferring: boolean;
   /** The log of this node is damaged: the node does not vote until a leader has repaired it. */
   readonly damaged: boolean;

@@ -37,17 +37,30 @@ export interface Identity {
   readonly group: string;
   /** Cluster that the node belongs to; empty for none. Set once. */
   readonly clusterId: ClusterId;
-  /** The only founding proposal that the node ever accepts. */
+  /**
+   * The only founding proposal that the node ever accepts.
+   * @internal
+   */
   readonly accepted: FoundingProposal | null;
-  /** True once the log has been created. From then on, an empty log folder means that votes and entries were lost. */
+  /**
+   * True once the log has been created. From then on, an empty log folder means that votes and entries were lost.
+   * @internal
+   */
   readonly logMade: boolean;
-  /** The permanent address of a replica, as `host:port`. It is absent for the nodes of dister, which can move. */
+  /**
+   * The permanent address of a replica, as `host:port`. It is absent for the nodes of dister, which can move.
+   * @internal
+   */
   readonly address?: string;
-  /** The secret with which the node proves its identity as an agent. It is absent until it is first needed. */
+  /**
+   * The secret with which the node proves its identity as an agent. It is absent until it is first needed.
+   * @internal
+   */
   readonly agentKey?: string;
   /**
    * The cluster whose data `restore` or `recover` has put into this folder, with the addresses of its members. It is present only
    * until the node has made sure that no other cluster of the group runs.
+   * @internal
    */
   readonly origin?: { readonly cluster: ClusterId; readonly addresses: readonly { host: string; raftPort: number }[] };
 }
@@ -92,6 +105,7 @@ export class IdentityFile {
   /**
    * Reads the identity of a data folder of any group.
    * @throws DisterError `DISTER_ERR_IDENTITY` if there is none or it is not readable.
+   * @internal
    */
   static read(fileSystem: FileSystem, folder: string): Identity {
     CONTRACT_CHECKS.fileSystem("fileSystem", fileSystem);
@@ -101,7 +115,10 @@ export class IdentityFile {
     throw new DisterError("DISTER_ERR_IDENTITY", { reason: `there is no ${path}` });
   }
 
-  /** Creates the identity of a data folder that already belongs to a cluster; durable on return. */
+  /**
+   * Creates the identity of a data folder that already belongs to a cluster; durable on return.
+   * @internal
+   */
   static make(parts: { fileSystem: FileSystem; folder: string; identity: Identity }): void {
     checkMakeParts("parts", parts);
     new IdentityFile(parts.fileSystem, parts.folder, parts.identity).#save(parts.identity);
@@ -113,17 +130,24 @@ export class IdentityFile {
     this.#identity = identity;
   }
 
+  /** The identity that is on disk now. Each change replaces the object. */
   get current(): Identity {
     return this.#identity;
   }
 
-  /** First membership of the cluster; empty for a node that joined later. */
+  /**
+   * First membership of the cluster; empty for a node that joined later.
+   * @internal
+   */
   get foundingMembership(): Membership {
     const { accepted, clusterId } = this.#identity;
     return accepted !== null && accepted.clusterId === clusterId ? accepted.membership : NO_MEMBERSHIP;
   }
 
-  /** Accepts a founding proposal. A node can do this only once. */
+  /**
+   * Accepts a founding proposal. A node can do this only once.
+   * @internal
+   */
   accept(proposal: FoundingProposal): Promise<void> {
     return this.#update((identity) => {
       checkProposal("proposal", proposal);
@@ -132,6 +156,7 @@ export class IdentityFile {
     });
   }
 
+  /** @internal */
   setCluster(clusterId: ClusterId): Promise<void> {
     return this.#update((identity) => {
       checkHexId("clusterId", clusterId);
@@ -142,17 +167,24 @@ export class IdentityFile {
     });
   }
 
-  /** Stores the key of the agent, unless a key is already stored. */
+  /**
+   * Stores the key of the agent, unless a key is already stored.
+   * @internal
+   */
   async setAgentKey(agentKey: string): Promise<void> {
     checkString("agentKey", agentKey);
     return this.#update((identity) => (identity.agentKey === undefined ? { ...identity, agentKey } : identity));
   }
 
+  /** @internal */
   forgetOrigin(): Promise<void> {
     return this.#update(({ origin: _origin, ...identity }) => identity);
   }
 
-  /** Stores the address of a replica, unless an address is already stored. */
+  /**
+   * Stores the address of a replica, unless an address is already stored.
+   * @internal
+   */
   async setAddress(address: string): Promise<void> {
     checkString("address", address);
     return this.#update((identity) => (identity.address === undefined ? { ...identity, address } : identity));

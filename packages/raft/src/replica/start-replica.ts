@@ -1,5 +1,12 @@
 import { join } from "node:path";
-import { DisterError, type LogStore, type NodeId, type NodeInfo, type StateMachine } from "@dister/types/internal";
+import {
+  CONTRACT_CHECKS,
+  DisterError,
+  type LogStore,
+  type NodeId,
+  type NodeInfo,
+  type StateMachine,
+} from "@dister/types/internal";
 import { IdentityFile } from "../identity/identity-file.ts";
 import { openStateMachine } from "../simple-state-machine.ts";
 import { makeDurableDirectory } from "../snapshot-file.ts";
@@ -97,6 +104,7 @@ async function listen(
     onInfo: (info) => void greetings.set(info.id, info),
     logger,
   });
+  CONTRACT_CHECKS.rpc("result of network.listen", peers);
   lifetime.onClose(() => peers.close());
   return { peers, greetings };
 }

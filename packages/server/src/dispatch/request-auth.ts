@@ -42,8 +42,10 @@ export interface AuditRecord {
 
 /** The access control settings that all requests of a node share. */
 export interface AccessControl {
+  /** @internal */
   readonly authorizer: Authorizer;
   readonly clock: Pick<Clock, "wallMs">;
+  /** Receives each record of the audit trail. Default: none. */
   readonly audit?: ((record: AuditRecord) => void) | undefined;
   /**
    * If true, callers on other machines are treated like local ones: they need no TLS, and no token unless the cluster has tokens.

@@ -25,10 +25,14 @@ import { decodeBatch, decodeResults, encodeBatch, encodeResults } from "./forwar
 import { LogClock } from "./log-clock.ts";
 import { type Attempts, assertRetry, classifyError, RETRY_MS, unknownOutcome } from "./retry.ts";
 
+/** Limits on the requests that a member passes to the leader. */
 export interface GatewayOptions {
   /** Maximum time to retry a request, for example without a leader; default 4,000 ms. */
   readonly holdMs: number;
-  /** Returns the state version that a command requires. Default: the function of the store. */
+  /**
+   * Returns the state version that a command requires. Default: the function of the store.
+   * @internal
+   */
   readonly stateVersionOf: (command: Command) => number;
   /** Approximate memory of the state beyond which keys can only be deleted; default: no limit. */
   readonly stateBytesMax: number;

@@ -53,15 +53,27 @@ const SEARCH_MS = 100;
  * by forwarding requests. It answers local reads from a cache, which watches the keys and services that its callers have read.
  */
 export class ClientNode {
+  /** @internal */
   readonly directory: PeerDirectory;
+  /** @internal */
   readonly discovery: Discovery;
+  /** @internal */
   readonly operations: ClientOperations;
+  /** @internal */
   readonly metrics: Metrics;
+  /** @internal */
   readonly accounts: Accounts;
+  /** @internal */
   readonly agent: Agent;
-  /** Lets the Consul API (`@dister/consul`) send its requests to the servers. */
+  /**
+   * Lets the Consul API (`@dister/consul`) send its requests to the servers.
+   * @internal
+   */
   readonly relay: AdapterRelay;
-  /** Opens a watch of all services for DNS. The token is dropped if the connections to the servers are not encrypted. */
+  /**
+   * Opens a watch of all services for DNS. The token is dropped if the connections to the servers are not encrypted.
+   * @internal
+   */
   readonly catalog: (secret: string | undefined) => ClientCatalog;
   readonly #clock: Clock;
   readonly #servers: Servers;
@@ -74,6 +86,10 @@ export class ClientNode {
   #timer: Timer | null = null;
   #stopping = false;
 
+  /**
+   * Prepares the node, but opens no port before `start`. The role of `self` must be `ROLE.client`.
+   * @throws DisterError `DISTER_ERR_INVALID`, which names the field.
+   */
   constructor(givenComponents: GivenComponents<ClientComponents>, givenOptions: GivenOptions<ClientNodeOptions>) {
     const { components, options } = clientArguments(givenComponents, givenOptions);
     const { self, clock, scheduler, network, rng, logger, transport } = components;
@@ -199,12 +215,18 @@ export class ClientNode {
     return this.operations.health().reason ?? undefined;
   }
 
-  /** The log id of the last change of tokens or roles. Undefined while no server with a leader answers. */
+  /**
+   * The log id of the last change of tokens or roles. Undefined while no server with a leader answers.
+   * @internal
+   */
   get rulesLogId(): number | undefined {
     return this.#heartbeat.rulesLogId;
   }
 
-  /** The servers to which this node is connected, without removed ones. */
+  /**
+   * The servers to which this node is connected, without removed ones.
+   * @internal
+   */
   get servers(): readonly NodeInfo[] {
     return this.#servers.connected.filter(({ id }) => this.#heartbeat.isMember(id));
   }

@@ -69,11 +69,23 @@ interface MemberServices {
  *
  * The node is *waiting* for a cluster (`#starting` is null), *starting Raft* (`#starting` is pending), a *member*
  * (`#member.current` is set), or *stopping*. Raft is started at most once, and never after {@link stop}.
+ * @example
+ * ```js
+ * // The README of this package shows how to open the components.
+ * const components = { identity, self, log, state, transport: peers, rpc: peers };
+ * const node = new MemberNode(components, { minNode: 1, onFatal: console.error });
+ * const url = await node.start();
+ * ```
  */
 export class MemberNode {
+  /** @internal */
   readonly components: NodeComponents;
+  /** @internal */
   readonly metrics: Metrics;
-  /** Tracks the connections and memory that callers use, including the callers of the adapters. */
+  /**
+   * Tracks the connections and memory that callers use, including the callers of the adapters.
+   * @internal
+   */
   readonly accounts: Accounts;
   readonly #options: NodeOptions;
   readonly #peers: Peers;
@@ -95,6 +107,10 @@ export class MemberNode {
   #started = false;
   #stopping = false;
 
+  /**
+   * Prepares the node, but opens no port before `start`. The caller closes the components after `stop`.
+   * @throws DisterError `DISTER_ERR_INVALID`, which names the field.
+   */
   constructor(givenComponents: GivenComponents<NodeComponents>, givenOptions: GivenOptions<NodeOptions>) {
     const { components, options } = memberArguments(givenComponents, givenOptions);
     raftOptions(options.raft); // Refuses wrong options now, although Raft starts only once the node has a cluster.
@@ -149,7 +165,10 @@ export class MemberNode {
     self.attach(components.log, state);
   }
 
-  /** The interface to this node for `@dister/consul` and `@dister/dns`. */
+  /**
+   * The interface to this node for `@dister/consul` and `@dister/dns`.
+   * @internal
+   */
   get backend(): Backend {
     return this.#api.backend;
   }
@@ -157,6 +176,7 @@ export class MemberNode {
   /**
    * Gives access to the agent that checks the instances on this machine, and to the field `adapter`, in which the Consul API
    * registers its handler for requests that client nodes relay.
+   * @internal
    */
   get agents(): Pick<MemberAgents, "own" | "joinFor" | "adapter"> {
     return this.#api.agents;
@@ -165,12 +185,21 @@ export class MemberNode {
   /**
    * Generates a backup that contains every acknowledged write. No access rights are checked.
    * @throws DisterError with the same codes as a linearizable read, for example without a leader.
+   * @internal
    */
   backup(): AsyncIterable<Uint8Array> {
     return this.#api.backups.stream("linearizable", { logId: undefined });
   }
 
-  /** Writes a command of the node itself, without access control. @throws DisterError as {@link Gateway.write}. */
+  /**
+   * Sends a command to the leader, without access control. Resolves when it is durable on a majority and applied on this node.
+   * @throws DisterError `DISTER_ERR_INVALID` or `DISTER_ERR_TOO_LARGE` for a wrong command; `DISTER_ERR_NO_LEADER` or
+   * `DISTER_ERR_BUSY` if nothing was written. After `DISTER_ERR_UNKNOWN_OUTCOME`, the command may have been applied.
+   * @example
+   * ```js
+   * const { logId } = await node.write({ type: "kvSet", pairs: [["color", "blue"]] });
+   * ```
+   */
   async write(command: Command): Promise<CommandOutcome> {
     checkCommand(command);
     return this.#api.writes.write(command);
@@ -271,8 +300,9 @@ export class MemberNode {
   }
 
   /**
-   * Starts the node with the state of its data folder.
+   * Opens the API, and starts the node with the state of its data folder. It does not wait for a leader; see `notReady`.
    * @returns the address of the API, for example `http://127.0.0.1:4168`.
+   * @throws DisterError `DISTER_ERR_CONFIG` if the port is in use; `DISTER_ERR_STOPPED` after `stop`.
    */
   async start(): Promise<string> {
     if (this.#stopping) throw new DisterError("DISTER_ERR_STOPPED", { what: "the node" });
@@ -295,6 +325,7 @@ export class MemberNode {
     return this.#member.status;
   }
 
+  /** True once this node has learned that it was removed from its cluster. */
   get isRemoved(): boolean {
     return this.#member.isRemoved;
   }
@@ -403,7 +434,7 @@ export class MemberNode {
 
   /**
    * Stops gracefully: a leader transfers its leadership, then current requests are answered and new ones refused.
-   * @param handOverMs - time limit for the transfer, in milliseconds.
+   * @param handOverMs - time limit for the transfer, in milliseconds; default 2,000.
    */
   async stop(handOverMs = 2_000): Promise<void> {
     checkNumber("handOverMs", handOverMs);

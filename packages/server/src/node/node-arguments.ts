@@ -46,7 +46,10 @@ export type GivenComponents<All extends ClientComponents> = Omit<All, DefaultCom
 
 /** Options as a caller passes them. By default, there are no `peers`, and the API listens on 127.0.0.1:4168. */
 export type GivenOptions<All extends NodeOptions | ClientNodeOptions> = Omit<All, "peers" | "api" | "cacheBytes"> &
-  Optional<Pick<All, "peers" | ("cacheBytes" & keyof All)>> & { readonly api?: Optional<ApiOptions> };
+  Optional<Pick<All, "peers" | ("cacheBytes" & keyof All)>> & {
+    /** The HTTP API. By default, it listens on 127.0.0.1:4168. */
+    readonly api?: Optional<ApiOptions>;
+  };
 
 const { optional } = accepts;
 const flag = optional(checkBoolean);

@@ -8,25 +8,31 @@ import type { GroupSecrets } from "../features/tokens/node-handlers.ts";
 import type { GatewayOptions } from "../gateway/gateway.ts";
 import type { ApiOptions } from "../transport/http-api.ts";
 
-/** Options of a node. */
+/** The options of a {@link MemberNode}. A caller must give only `minNode` and `onFatal`. */
 export interface NodeOptions {
   /** The number of servers that must come together to create a new cluster; 1 for a standalone node. */
   readonly minNode: number;
   /**
    * True if `dister init` or `dister join` set the node up. This affects only the hint that operators see while the node waits
    * for its cluster.
+   * @internal
    */
   readonly isInvited?: boolean;
-  /** Seed addresses for discovery. */
+  /** The addresses at which the node looks for other nodes. Default: none. */
   readonly peers: readonly HelloAddress[];
   /** Searches the local network for nodes of the group. Default: false. */
   readonly scan?: boolean;
+  /** The HTTP API. By default, it listens on 127.0.0.1:4168. */
   readonly api: ApiOptions;
+  /** The times and limits of consensus. By default, heartbeats are 100 ms apart, and the election timeout is 1,000 ms. */
   readonly raft?: Partial<RaftOptions>;
   /** Automatic removal of dead members. Default: never. */
   readonly cleanup?: CleanupPolicy;
+  /** How health checks run, and what they may contact. See `Checks` in docs/reference/configuration.md. */
   readonly checks?: Partial<HealthOptions>;
+  /** The agent that checks the instances of this machine. See `Agent` in docs/reference/configuration.md. */
   readonly agent?: AgentOptions;
+  /** By default, a request waits up to 4,000 ms for a leader, and the size of the state has no limit. */
   readonly gateway?: Partial<GatewayOptions>;
   /**
    * The secrets that joining nodes receive. The first `Secret` also encrypts the passwords of checks in backups; without it,
@@ -37,13 +43,17 @@ export interface NodeOptions {
   readonly onFatal: (error: unknown) => void;
 }
 
+/** The options of a {@link ClientNode}. It needs `peers` or `scan` to find its servers. */
 export interface ClientNodeOptions {
   /** Addresses of servers. One reachable server is enough, because it reports the others. */
   readonly peers: readonly HelloAddress[];
   /** Scan the local network for servers; default: false. */
   readonly scan?: boolean;
+  /** The HTTP API. By default, it listens on 127.0.0.1:4168. */
   readonly api: ApiOptions;
+  /** The agent that checks the instances of this machine. See `Agent` in docs/reference/configuration.md. */
   readonly agent?: AgentOptions;
+  /** How health checks run, and what they may contact. See `Checks` in docs/reference/configuration.md. */
   readonly checks?: Partial<CheckerOptions>;
   /** Approximate memory limit of the cache for keys and services, in bytes. 0 disables the cache. */
   readonly cacheBytes: number;

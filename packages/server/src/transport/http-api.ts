@@ -17,6 +17,10 @@ const IDLE_MS = 30_000;
 /** Keep-alive time. Longer than that of common proxies, so that they never reuse a connection that is being closed. */
 const KEEP_ALIVE_MS = 72_000;
 
+/**
+ * Where the HTTP API listens, and whom it serves.
+ * @see `Api` in docs/reference/configuration.md
+ */
 export interface ApiOptions
   extends ListenerOptions,
     OriginOptions,

@@ -19,7 +19,19 @@ export interface LogStoreSuite extends Suite<LogStore> {
 
 const NODE = "00000000000000AB";
 
-/** Tests for every `LogStore`. Crashes are excluded: they require a disk that can lose data. */
+/**
+ * Tests for every `LogStore`. Crashes are excluded: they require a disk that can lose data.
+ * @example
+ * ```js
+ * logStoreConformance({
+ *   test,
+ *   create: async () => {
+ *     const subject = new MemoryLogStore();
+ *     return { subject, cleanup: () => subject.close() };
+ *   },
+ * });
+ * ```
+ */
 export function logStoreConformance(suite: LogStoreSuite): void {
   const check = (name: string, run: (log: LogStore) => Promise<void>): void =>
     suite.test(`LogStore: ${name}`, () => withFresh(suite, run));

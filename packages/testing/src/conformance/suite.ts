@@ -6,12 +6,14 @@ export type Check = (name: string, run: () => Promise<void>) => void;
 /** A fresh instance of the implementation under test, with its cleanup. */
 export interface Trial<T> {
   readonly subject: T;
+  /** Called after the test, even if it has failed. */
   cleanup(): Promise<void>;
 }
 
-/** Parameters of a suite. */
+/** Connects a conformance suite to a test runner, and to the implementation under test. */
 export interface Suite<T> {
   readonly test: Check;
+  /** Called once for each test, which must not see the data of another test. */
   create(): Promise<Trial<T>>;
 }
 

@@ -137,7 +137,10 @@ export const ERRORS = Object.freeze({
   DISTER_ERR_INTERNAL: fault(500, "internal error"),
 } as const satisfies Record<string, ErrorKind>);
 
-/** All codes of a {@link DisterError}. */
+/**
+ * The kind of a failure, such as `DISTER_ERR_TIMEOUT`. A code never changes its meaning.
+ * @see docs/reference/errors.md
+ */
 export type ErrorCode = keyof typeof ERRORS;
 
 /** Values for the placeholders of a message; clients receive them, so they never include secrets. */
@@ -158,9 +161,12 @@ function fill(template: string, details: ErrorDetails): string {
  */
 export class DisterError extends Error {
   override readonly name = "DisterError";
+  /** The kind of the failure. docs/reference/errors.md says what to do about each code. */
   readonly code: ErrorCode;
+  /** The values in the message by name, such as `field`, `got`, and `allowed` for `DISTER_ERR_INVALID`. */
   readonly details: ErrorDetails;
 
+  /** Builds the message from `details` and the template in {@link ERRORS}, unless `options.message` is given. */
   constructor(code: ErrorCode, details: ErrorDetails = {}, options?: { cause?: unknown; message?: string }) {
     super(options?.message ?? fill(ERRORS[code].message, details), options);
     this.code = code;
@@ -198,7 +204,17 @@ export class DisterError extends Error {
   }
 }
 
-/** True for a {@link DisterError}, optionally with the given code. Works across copies of this package. */
+/**
+ * True for a {@link DisterError}, optionally with the given code. Works across copies of this package.
+ * @example
+ * ```js
+ * try {
+ *   await client.kv.set("owner", "ann", { ifAbsent: true });
+ * } catch (error) {
+ *   if (!isDisterError(error, "DISTER_ERR_CONFLICT")) throw error;
+ * }
+ * ```
+ */
 export function isDisterError(error: unknown, code?: ErrorCode): error is DisterError {
   if (!(error instanceof Error) || error.name !== "DisterError") return false;
   const found = (error as DisterError).code;

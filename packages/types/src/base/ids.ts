@@ -16,12 +16,18 @@ export type LogId = number;
  */
 export const LOG_ID_RANDOM_SIZE = 10_000;
 
-/** Combines an index (1 or more) and the random number of the entry into a log id. */
+/**
+ * Combines an index (1 or more) and the random number of the entry (0 to 9999) into a log id. It checks neither range.
+ * @example
+ * ```js
+ * logIdOf(42, 371); // 420371
+ * ```
+ */
 export function logIdOf(index: number, r: number): LogId {
   return index * LOG_ID_RANDOM_SIZE + r;
 }
 
-/** The index of a log id. */
+/** Returns the log index in a log id, such as 42 for 420371. It can be compared with the `modifyIndex` of a key. */
 export function logIdIndex(logId: LogId): number {
   return Math.floor(logId / LOG_ID_RANDOM_SIZE);
 }

@@ -7,9 +7,10 @@ export const ENTRY_KIND = Object.freeze({
   command: 0,
   /** No payload: the first entry of a new leader (Raft §5.4.2, §8). */
   empty: 1,
-  /** A complete membership, encoded by {@link encodeMembership}. */
+  /** A complete membership, as JSON in UTF-8. */
   membership: 2,
 } as const);
+/** A value of {@link ENTRY_KIND}: 0 for a command, 1 for an empty entry, and 2 for a membership. */
 export type EntryKind = (typeof ENTRY_KIND)[keyof typeof ENTRY_KIND];
 
 /** An entry of the replicated log. */
@@ -37,7 +38,7 @@ export interface LogPosition {
 /** The position before the first entry. */
 export const LOG_START: LogPosition = Object.freeze({ index: 0, term: 0 });
 
-/** Log id of an entry. */
+/** Returns `entry.index * 10000 + entry.r`, the number by which the HTTP API names the entry as `logid`. */
 export function entryLogId(entry: LogEntry): LogId {
   return logIdOf(entry.index, entry.r);
 }

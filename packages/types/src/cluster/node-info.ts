@@ -2,15 +2,18 @@ import type { ClusterId, LogId, NodeId } from "../base/ids.ts";
 
 /** Cluster role: a server votes and stores data, a client stores nothing, a monitor stores data and never votes. */
 export const ROLE = Object.freeze({ server: 0, client: 1, monitor: 2 } as const);
+/** A value of {@link ROLE}: 0 for a server, 1 for a client node, and 2 for a monitor. */
 export type Role = (typeof ROLE)[keyof typeof ROLE];
 export type RoleName = keyof typeof ROLE;
 
 /** Raft role. A learner is reported as a follower. */
 export const RAFT_ROLE = Object.freeze({ follower: 0, candidate: 1, leader: 2 } as const);
+/** A value of {@link RAFT_ROLE}: 0 for a follower or learner, 1 for a candidate, and 2 for the leader (Raft §5.1). */
 export type RaftRole = (typeof RAFT_ROLE)[keyof typeof RAFT_ROLE];
 
 /** The status of a node or of an instance of a service. The numbers are the same as in dister's predecessor, a Go project. */
 export const STATUS = Object.freeze({ dead: 0, alive: 1 } as const);
+/** A value of {@link STATUS}: 0 for dead, and 1 for alive. */
 export type Status = (typeof STATUS)[keyof typeof STATUS];
 
 /** TCP ports of a node, 1 to 65535. */

@@ -347,8 +347,15 @@ export const ConfigSchema = z.strictObject({
     })
     .prefault({}),
 });
+/**
+ * The configuration of a node after validation, with the defaults filled in.
+ * @see docs/reference/configuration.md
+ */
 export type Config = z.output<typeof ConfigSchema>;
-/** The configuration as it is written: every key is optional. */
+/**
+ * The configuration as it is written: every key is optional.
+ * @see docs/reference/configuration.md
+ */
 export type ConfigInput = z.input<typeof ConfigSchema>;
 
 /** The default configuration. */

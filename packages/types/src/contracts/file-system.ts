@@ -20,6 +20,7 @@ export interface FileHandle {
   datasync(): Promise<void>;
   /** Blocking `datasync`, for startup. */
   datasyncNow(): void;
+  /** Releases the file descriptor. It does not sync, so writes since the last `datasync` can still be lost. */
   close(): void;
 }
 
@@ -36,14 +37,19 @@ export interface DurableWriter {
 
 /** The operations of {@link FileSystem} and {@link FileHandle} that change the disk, without blocking the event loop. */
 export interface BackgroundFiles {
+  /** As {@link FileSystem.open}. */
   open(path: string, mode: "create" | "write"): Promise<FileHandle>;
   /** Writes parts that do not overlap, in any order. The file must stay open and the bytes unchanged until it settles. */
   write(file: FileHandle, parts: readonly FilePart[]): Promise<void>;
   /** Creates a writer for frequent durable writes. The caller must close it. */
   durableWriter(): DurableWriter;
+  /** As {@link FileHandle.truncate}. */
   truncate(file: FileHandle, size: number): Promise<void>;
+  /** As {@link FileSystem.remove}. */
   remove(path: string): Promise<void>;
+  /** As {@link FileSystem.rename}. */
   rename(from: string, to: string): Promise<void>;
+  /** As {@link FileSystem.syncDirectory}. */
   syncDirectory(path: string): Promise<void>;
 }
 
@@ -68,12 +74,18 @@ export interface FileSystem {
   makeDirectory(path: string): void;
   /** Names in a directory, sorted. */
   list(path: string): string[];
+  /** True if a file or a directory has this path. */
   exists(path: string): boolean;
   /** `create`: new and empty, fails if the file exists; `write`: read and write; `read`: read only. */
   open(path: string, mode: "create" | "write" | "read"): FileHandle;
+  /**
+   * Deletes a file.
+   * @throws DisterError `DISTER_ERR_DISK`, also if the file does not exist.
+   */
   remove(path: string): void;
   /** Replaces an existing `to` atomically. */
   rename(from: string, to: string): void;
+  /** Makes the creations, renames, and removals in a directory durable, but not the contents of its files. */
   syncDirectory(path: string): void;
   /**
    * Acquires a lock file for this process.

@@ -46,8 +46,8 @@ export interface SnapshotSink {
 }
 
 /**
- * Applies the log. `R` is the result of a command entry. For a state that fits in memory, `openStateMachine` of
- * `@dister/raft` builds this contract from three functions.
+ * Applies the log. `R` is the result of a command entry. `Store` of `@dister/store` implements this contract.
+ * A replica of `@dister/raft` needs only the three `StateFunctions`.
  *
  * Duties:
  * 1. Applying is deterministic: it depends only on the state and the entry, never on clocks, random numbers, hash
@@ -65,7 +65,9 @@ export interface SnapshotSink {
  *    of different content removes them: there is at most one suspended transfer.
  */
 export interface StateMachine<R = unknown> {
+  /** Returns the position of the last entry that readers see; `{0, 0}` for an empty state. */
   applied(): LogPosition;
+  /** Returns the position up to which the state survives a power loss. The log must keep all later entries. */
   durable(): LogPosition;
   /** Returns the log position of the last snapshot that was restored, or `{0, 0}` if none was. */
   restoredFrom(): LogPosition;
@@ -97,5 +99,6 @@ export interface StateMachine<R = unknown> {
    * @param content - identity of the content, with which a suspended transfer can resume.
    */
   restore(position: LogPosition, membership: Membership, content?: SnapshotContent): Promise<SnapshotSink>;
+  /** Releases the files of the state. No entry may be applied afterwards. */
   close(): Promise<void>;
 }

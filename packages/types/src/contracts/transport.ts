@@ -42,11 +42,13 @@ export interface TransportReceiver {
  * 7. `sendSnapshot` ends when the receiver replies, at any time, and when the receiver or the connection is lost.
  */
 export interface Transport {
+  /** Sets the one receiver of all input. It also gets `peerUp` for the peers that are already connected. */
   bind(receiver: TransportReceiver): void;
   /** Sets or changes the address of a peer. */
   setPeer(peer: NodeId, address: PeerAddress): void;
   /** Removes a peer and closes its connections. */
   removePeer(peer: NodeId): void;
+  /** True while this node has an open connection to the peer; false for a peer that was never set. */
   isUp(peer: NodeId): boolean;
   /** Sends messages in order. Payloads of entries are shared until they are sent and must not be modified. */
   send(to: NodeId, messages: readonly RaftMessage[]): void;
@@ -55,5 +57,6 @@ export interface Transport {
    * @throws DisterError `DISTER_ERR_PEER_UNREACHABLE` if the stream broke; the receiver then keeps its old state.
    */
   sendSnapshot(to: NodeId, offer: SnapshotOffer, chunksFrom: ChunksFrom): Promise<SnapshotReply>;
+  /** Stops listening, and closes all connections. Messages that are still queued may be lost. */
   close(): Promise<void>;
 }

@@ -103,7 +103,7 @@ export interface TxnCommand {
   readonly then: readonly TxnOperation[];
   readonly else: readonly TxnOperation[];
   /**
-   * If the `then` branch runs, creates a lease with this TTL. Operations refer to it as {@link NEW_LEASE}. Its id is the log id
+   * If the `then` branch runs, creates a lease with this TTL. Operations refer to it as lease 0. Its id is the log id
    * of the command.
    */
   readonly ttlMs?: number;

@@ -26,6 +26,7 @@ export interface LeaseOptions {
   readonly needsAgent?: true;
 }
 
+/** A lifetime that keys, locks, and instances can depend on. Its `id` is the log id of the command that created it. */
 export interface Lease extends LeaseOptions {
   readonly id: LeaseId;
   /** Name of the token that created it; absent without one. */

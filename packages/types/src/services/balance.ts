@@ -2,6 +2,10 @@ import type { InstanceView } from "./records.ts";
 
 /** The balancing policies, by their names in the HTTP API. `@dister/balance` implements them. */
 export const BALANCE_POLICIES = Object.freeze(["priority", "round-robin", "hash", "first"] as const);
+/**
+ * How a candidate is chosen: `priority` at random by weight, `round-robin` in turns by weight, `hash` by a key, and `first` in
+ * a fixed order.
+ */
 export type BalancePolicy = (typeof BALANCE_POLICIES)[number];
 
 /** How one instance of a service fared in a choice. */

@@ -118,6 +118,10 @@ export const ServiceConfigSchema = z
     return { ...service, node: node.map((one, position) => ({ ...one, id: ids[position]! })) };
   })
   .meta({ id: "ServiceDefinition" });
+/**
+ * The definition of a service, with its instances in `node`.
+ * @see `POST /service` in docs/reference/http-api.md
+ */
 export type ServiceConfig = z.infer<typeof ServiceConfigSchema>;
 /** A registered instance, with its id. */
 export type InstanceConfig = ServiceConfig["node"][number];

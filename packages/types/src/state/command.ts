@@ -11,7 +11,10 @@ import type { ServiceCommand } from "../services/commands.ts";
 /** Makes every member compute a digest of its complete state at this entry. */
 type DigestCommand = { readonly type: "digest" };
 
-/** All commands of the state machine. */
+/**
+ * A change of the state of `@dister/store`, told apart by `type`.
+ * @see docs/formats/command.md for the limits and the effect of each command.
+ */
 export type Command =
   | KeyCommand
   | TxnCommand
@@ -26,7 +29,7 @@ export type Command =
 export interface StampedCommand {
   /**
    * Unique id of the request, 1 to `LIMITS.requestIdCharsMax` characters; a repeated id is applied only once. See
-   * {@link parseRequestId}.
+   * docs/formats/command.md.
    */
   readonly requestId: string;
   /** Log time: milliseconds since founding, the only clock of the state machine. */

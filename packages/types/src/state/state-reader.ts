@@ -99,6 +99,7 @@ export interface StateDigest {
 
 /**
  * Reads the applied state. All reads are synchronous: reads in one turn of the event loop see the same log id.
+ * A node also needs internal methods of this interface, so only `Store` of `@dister/store` can implement it.
  *
  * Duties:
  * 1. Only applied entries are visible.
@@ -113,6 +114,7 @@ export interface StateReader {
   appliedLogId(): LogId;
   /** Log id of the last entry that changed a service, 0 for none. */
   serviceLogId(): LogId;
+  /** Returns a key with its value and metadata; undefined if the key does not exist. */
   kv(key: string): KvRecord | undefined;
   /** Earlier versions of a key, also of a deleted one, oldest first; limited by `LIMITS.keyVersionsMax` and others. */
   kvVersions(key: string): readonly KeyVersion[];
@@ -125,76 +127,127 @@ export interface StateReader {
    * Returns a frozen view of the keys with a prefix, from which pages can be read in later turns of the event loop. It copies no
    * keys and needs no closing. Reading a page may throw `DISTER_ERR_BUSY` once `LIMITS.listingReplacedBytesMax` of data have been
    * replaced.
+   * @internal
    */
   kvFrozen(prefix: string): Pick<StateReader, "kvPage">;
   /**
    * Returns the highest `modifyIndex` among the keys with a prefix: 0 if there are none, undefined if there are more than
    * `keysMax`.
+   * @internal
    */
   kvModifyIndex(prefix: string, keysMax: number): number | undefined;
-  /** Whether keys with `prefix` exist that sort after `after`; reads no values. */
+  /**
+   * Whether keys with `prefix` exist that sort after `after`; reads no values.
+   * @internal
+   */
   kvHasMore(query: { prefix: string; after: string }): boolean;
   /** Number of keys with a prefix; default: all keys. */
   kvCount(prefix?: string): number;
   /**
    * Runs a transaction that has no TTL and only `get` operations.
    * @throws DisterError `DISTER_ERR_TOO_LARGE` if the result is too large.
+   * @internal
    */
   readTxn(txn: TxnCommand): CommandOutcome;
+  /** Returns all services with their instances, sorted by name. The caller must not modify them. */
   services(): Service[];
   /**
    * Returns a service, as the same object until it changes. Its list `node` is built at the first access, which takes time for
    * each instance.
    */
   service(name: string): Service | undefined;
-  /** Returns one instance, in constant time. */
+  /**
+   * Returns one instance, in constant time.
+   * @internal
+   */
   instance(name: InstanceName): ServiceInstance | undefined;
-  /** Returns the machines sorted by name, as the same array until a machine changes. */
+  /**
+   * Returns the machines sorted by name, as the same array until a machine changes.
+   * @internal
+   */
   machines(): readonly Machine[];
-  /** Returns a machine by its name, ignoring case. */
+  /**
+   * Returns a machine by its name, ignoring case.
+   * @internal
+   */
   machine(name: string): Machine | undefined;
+  /** @internal */
   machineOfAgent(agent: string): Machine | undefined;
-  /** Returns the instances of an agent, sorted by service and id. */
+  /**
+   * Returns the instances of an agent, sorted by service and id.
+   * @internal
+   */
   instancesOfAgent(agent: string): InstanceName[];
+  /** Returns all leases that no command has ended, including those whose time is up. */
   leases(): Iterable<Lease>;
+  /** Returns a lease; undefined once a command has ended it. The passing of its TTL alone does not end it. */
   lease(id: LeaseId): Lease | undefined;
-  /** The number of keys attached to a lease. While an entry is being applied, the count may include only some of its changes. */
+  /**
+   * The number of keys attached to a lease. While an entry is being applied, the count may include only some of its changes.
+   * @internal
+   */
   leaseKeyCount(id: LeaseId): number;
+  /** @internal */
   leaseInstanceCount(id: LeaseId): number;
   /** The keys that depend on a lease, sorted. */
   leaseKeys(id: LeaseId): string[];
-  /** Returns the names of what would change if a lease ended: keys and locks in `keys`, and services in `services`. */
+  /**
+   * Returns the names of what would change if a lease ended: keys and locks in `keys`, and services in `services`.
+   * @internal
+   */
   leaseHoldings(id: LeaseId): { readonly keys: string[]; readonly services: string[] };
   /** Returns all locks, sorted by name. */
   locks(): Lock[];
+  /** Returns a lock; undefined if nobody holds it or waits for it, and no delay keeps it free. */
   lock(name: string): Lock | undefined;
-  /** Tokens and roles: the same object until they change. */
+  /**
+   * Tokens and roles: the same object until they change.
+   * @internal
+   */
   access(): Access;
   /**
    * Returns the outcome of the applied command with this request id, or undefined if the state machine does not remember that id.
+   * @internal
    */
   outcome(requestId: string): CommandOutcome | undefined;
 
-  /** Returns the latest hashes of the state, oldest first. At the same log index, all members must have the same hash. */
+  /**
+   * Returns the latest hashes of the state, oldest first. At the same log index, all members must have the same hash.
+   * @internal
+   */
   digests(): readonly StateDigest[];
 
-  /** Approximate memory of keys, services, leases, and locks. */
+  /**
+   * Approximate memory of keys, services, leases, and locks.
+   * @internal
+   */
   stateBytes(): number;
-  /** Returns the owners that have records in the state, in no particular order. Null stands for the records without an owner. */
+  /**
+   * Returns the owners that have records in the state, in no particular order. Null stands for the records without an owner.
+   * @internal
+   */
   owners(): (string | null)[];
+  /** @internal */
   usage(owner: string | null): OwnerUsage;
 
   /**
    * Returns the outcome of a request that the state machine refused without storing its request id. Because the id is not stored,
    * the client can retry with the same id. This node remembers only the most recent of these refusals.
+   * @internal
    */
   refusal(requestId: string): CommandOutcome | undefined;
 
-  /** Highest timestamp of all applied commands, in milliseconds since founding. */
+  /**
+   * Highest timestamp of all applied commands, in milliseconds since founding.
+   * @internal
+   */
   logTimeMs(): number;
   /** Subscribes to changes; returns the function that unsubscribes. */
   onChange(listener: (event: ChangeEvent) => void): () => void;
-  /** Calls the listener after each applied batch with commands, before its changes; returns the function that unsubscribes. */
+  /**
+   * Calls the listener after each applied batch with commands, before its changes; returns the function that unsubscribes.
+   * @internal
+   */
   onCommands(listener: () => void): () => void;
   /**
    * Calls the listener whenever the whole state is replaced by a restored snapshot, with the log id of the new state. Returns the

@@ -1,6 +1,6 @@
 import type { Clock } from "../contracts/clock.ts";
 
-/** The clock of the process. */
+/** The clock of the process: `performance.now`, `Date.now`, and `setTimeout`. A pending timer keeps the process alive. */
 export const systemClock: Clock = Object.freeze({
   nowMs: () => performance.now(),
   wallMs: () => Date.now(),

@@ -24,9 +24,14 @@ const CARRY_BYTES_FIRST = 64 * 1024;
  * Splits a byte stream into frames. A frame within one chunk is a view of it. A frame that is split over chunks is
  * copied into a buffer that grows with the received bytes, not with the length in the header. After invalid input,
  * every call throws the same error.
+ * @example
+ * ```js
+ * const decoder = new FrameDecoder();
+ * const frames = decoder.push(encodeFrame({ kind: FRAME_KIND.msg }, Buffer.from("hello")));
+ * ```
  */
 export class FrameDecoder {
-  /** Largest accepted frame body, in bytes; small until the handshake is complete. */
+  /** The largest accepted frame body; default `LIMITS.frameBytesMax`. It can be changed between frames. */
   bodyBytesMax: number;
   #chunk: Uint8Array = NOTHING;
   #offset = 0;
@@ -54,7 +59,10 @@ export class FrameDecoder {
     return frames;
   }
 
-  /** Adds a chunk without decoding it; {@link next} returns its frames one by one. */
+  /**
+   * Adds a chunk without decoding it; {@link next} returns its frames one by one.
+   * @internal
+   */
   feed(chunk: Uint8Array): void {
     checkBytes("chunk", chunk);
     if (this.#failure !== undefined) throw this.#failure;
@@ -65,6 +73,7 @@ export class FrameDecoder {
   /**
    * Returns the next frame, undefined if it is incomplete.
    * @throws DisterError `DISTER_ERR_FRAME`.
+   * @internal
    */
   next(): Frame | undefined {
     if (this.#failure !== undefined) throw this.#failure;
@@ -79,12 +88,18 @@ export class FrameDecoder {
     }
   }
 
-  /** The bytes of the current chunk that are not decoded yet. This excludes bytes that were already copied into a split frame. */
+  /**
+   * The bytes of the current chunk that are not decoded yet. This excludes bytes that were already copied into a split frame.
+   * @internal
+   */
   get rest(): Uint8Array {
     return this.#chunk.subarray(this.#offset);
   }
 
-  /** Memory of the bytes that are not decoded yet. */
+  /**
+   * Memory of the bytes that are not decoded yet.
+   * @internal
+   */
   get heldBytes(): number {
     return this.#carry.length + this.#chunk.length - this.#offset;
   }

@@ -22,6 +22,10 @@ import { checkBytes, checkInteger, checkObject, DisterError, LIMITS } from "@dis
  */
 export const FRAME_MAGIC = 0x44535452;
 export const FRAME_VERSION = 1;
+/**
+ * The size of the header before the body of every frame.
+ * @see docs/formats/frame.md
+ */
 export const FRAME_HEADER_BYTES = 20;
 /** Position of the checksum in the header. The checksum covers the header bytes before it, and the body. */
 export const CRC_OFFSET = 16;
@@ -46,6 +50,10 @@ export const FRAME_KIND = Object.freeze({
   snapshotFrom: 15,
   progress: 16,
 } as const);
+/**
+ * A value of {@link FRAME_KIND}, which says how the body of a frame is encoded.
+ * @see docs/formats/frame.md
+ */
 export type FrameKind = (typeof FRAME_KIND)[keyof typeof FRAME_KIND];
 const KIND_MAX = FRAME_KIND.progress;
 
@@ -58,6 +66,7 @@ export const FRAME_FLAG = Object.freeze({
 /** A decoded frame. */
 export interface Frame {
   readonly kind: FrameKind;
+  /** Bits of {@link FRAME_FLAG}. */
   readonly flags: number;
   /** Number of a call, 1 to 2^32-1, in `call`, `answer`, and `failure`; otherwise 0. */
   readonly correlation: number;
@@ -68,7 +77,9 @@ export interface Frame {
 /** Header fields that the caller chooses. */
 export interface FrameHead {
   readonly kind: FrameKind;
+  /** Bits of {@link FRAME_FLAG}; default 0. */
   readonly flags?: number;
+  /** The number of a call, 1 to 2^32-1, for the kinds `call`, `answer`, and `failure`. Default: 0, as all other kinds need. */
   readonly correlation?: number;
 }
 

@@ -24,7 +24,7 @@ const inflate = promisify(inflateRaw);
 
 /** Options of {@link send}. */
 export interface SendOptions {
-  /** Compresses the frame if that makes it smaller. */
+  /** Compresses the frame with raw deflate (RFC 1951) if that makes it smaller. Default: false. */
   readonly compress?: boolean;
 }
 
@@ -50,6 +50,10 @@ const checkReceiveOptions = accepts.fields<ReceiveOptions>({
  * Sends one message in one frame; resolves when the kernel has accepted it. For an address, it connects, sends, and
  * closes. There is no handshake, authentication, or encryption.
  * @throws DisterError `DISTER_ERR_INVALID`, `DISTER_ERR_TOO_LARGE`, `DISTER_ERR_PEER_UNREACHABLE`.
+ * @example
+ * ```js
+ * await send({ host: "127.0.0.1", port: 7000 }, { head: 600, body: Buffer.from("hello") });
+ * ```
  */
 export async function send(
   target: Socket | { readonly host: string; readonly port: number },
@@ -92,6 +96,10 @@ async function frameOf(msg: OutgoingMsg, { compress = false }: SendOptions): Pro
  * Receives one message and pauses the socket. Data after the message stays in the socket for the next call.
  * @throws DisterError `DISTER_ERR_TIMEOUT`, `DISTER_ERR_FRAME`, `DISTER_ERR_MESSAGE`, or `DISTER_ERR_PEER_UNREACHABLE`
  *   if the socket ends first. The socket is destroyed after any of these errors, but not after `DISTER_ERR_INVALID`.
+ * @example
+ * ```js
+ * const { head, body } = await receive(socket, { timeoutMs: 5_000 });
+ * ```
  */
 export async function receive(socket: Socket, options: ReceiveOptions = {}): Promise<Msg & { readonly body: Buffer }> {
   if (!(socket instanceof Socket) || socket.readableEncoding !== null) {

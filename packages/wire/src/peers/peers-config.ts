@@ -41,6 +41,7 @@ export interface WireAddress {
 /** What a node says about itself in a handshake. Only `id` is required, and `name` defaults to the id. */
 export type SelfInfo = Pick<NodeInfo, "id"> & Optional<NodeInfo>;
 
+/** The argument of {@link TcpPeers.listen}. On loopback, only `options.self.id` is required. */
 export interface TcpPeersConfig {
   /** By default, the clock and the random numbers of the system. */
   readonly components?: Optional<TcpPeersComponents> | undefined;
@@ -49,6 +50,7 @@ export interface TcpPeersConfig {
 
 /** Runtime dependencies of {@link TcpPeers}. */
 export interface TcpPeersComponents {
+  /** Measures timeouts, and the pauses between attempts to connect. Default: the clock of the system. */
   readonly clock: Clock;
   /** The source of the nonces for handshakes. In production, its `bytes` must be unpredictable. */
   readonly rng: Rng;
@@ -71,7 +73,7 @@ export interface TcpPeersOptions {
   readonly secret?: string | Uint8Array | readonly string[] | undefined;
   /**
    * Shared secret of the client nodes, which have no other secret. A peer that proves it gets only the rights of a client node;
-   * see {@link HandshakeResult}. A server with a `secret` accepts client nodes only if it also has `clientSecret`.
+   * see docs/formats/handshake.md. A server with a `secret` accepts client nodes only if it also has `clientSecret`.
    */
   readonly clientSecret?: TcpPeersOptions["secret"];
   /** Certificates for both ports. With them, all connections use TLS, and plain ones are rejected. */

@@ -83,6 +83,11 @@ export class TcpPeers implements Transport, PeerRpc {
   /**
    * Starts listening for other nodes on two ports: `raft` for small and urgent messages, and `repl` for log entries and calls.
    * @throws DisterError `DISTER_ERR_CONFIG` if a port cannot be bound; no port stays open then.
+   * @example
+   * ```js
+   * await using peers = await TcpPeers.listen({ options: { self: { id: "00000000000000AA" }, secret: process.env.SECRET } });
+   * peers.serve("echo", (from, body) => body);
+   * ```
    */
   static async listen(config: TcpPeersConfig): Promise<TcpPeers> {
     const settings = settingsOf(config);
@@ -194,6 +199,18 @@ export class TcpPeers implements Transport, PeerRpc {
     this.#calls.serve(method, handler);
   }
 
+  /**
+   * Calls a method of a peer whose address was given to `setPeer`. The caller can reuse `body` at once, and owns the answer.
+   * @param method - 1 to 64 ASCII characters.
+   * @param options - `timeoutMs` includes the wait for a connection; default 10,000.
+   * @throws DisterError the error of the handler; `DISTER_ERR_PEER_METHOD` or `DISTER_ERR_BUSY` if the call was not executed;
+   * `DISTER_ERR_TIMEOUT` or `DISTER_ERR_PEER_UNREACHABLE` if it may have been executed, unless `details.sent` is false.
+   * @example
+   * ```js
+   * peers.setPeer(id, { host: "10.0.0.2", ports: { raft: 4166, repl: 4167 } });
+   * const answer = await peers.call(id, "echo", Buffer.from("hello"), { timeoutMs: 5_000 });
+   * ```
+   */
   async call(to: NodeId, method: string, body: Uint8Array, options?: { timeoutMs: number }): Promise<Buffer> {
     checkString("to", to, 0);
     checkMethod(method);
@@ -239,7 +256,10 @@ export class TcpPeers implements Transport, PeerRpc {
     return { raft: this.#servers?.raft.port ?? 0, repl: this.#servers?.repl.port ?? 0 };
   }
 
-  /** Open connections with other nodes, including those of snapshot transfers. */
+  /**
+   * Open connections with other nodes, including those of snapshot transfers.
+   * @internal
+   */
   connections(): number {
     let dialed = 0;
     for (const { raft, repl } of this.#peers.values()) {

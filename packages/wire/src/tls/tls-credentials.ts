@@ -16,6 +16,7 @@ export interface TlsPem {
 
 /** Intended use of credentials. */
 export interface TlsUse {
+  /** The group that a URI among the certificate's subject alternative names must name. */
   readonly group: string;
   /** Current time, in milliseconds since 1970; default: the system clock. */
   readonly wallMs?: number;
@@ -86,7 +87,10 @@ export class TlsCredentials {
     return new TlsCredentials(options, Date.parse(certificate.validTo));
   }
 
-  /** The same credentials as options for a `tls.Server`, which does not accept a context. */
+  /**
+   * The same credentials as options for a `tls.Server`, which does not accept a context.
+   * @internal
+   */
   get serverOptions(): SecureContextOptions {
     return this.#options;
   }

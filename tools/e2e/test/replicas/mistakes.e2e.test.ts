@@ -24,7 +24,9 @@ const MISTAKES: ((own: Start, other: Start, part: string) => Partial<Start> | un
   (own, other) => ({ bootstrap: [own.address, other.address] }),
   () => ({ bootstrap: [] }),
   (_own, { directory }) => ({ directory }),
-  (own, _other, part) => void remove(join(own.directory, part)),
+  (own, _other, part) => {
+    remove(join(own.directory, part));
+  },
   (own, other, part) => {
     if (!existsSync(join(other.directory, part))) return;
     remove(join(own.directory, part));

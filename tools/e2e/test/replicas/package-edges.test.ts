@@ -49,7 +49,8 @@ async function connected(options: Partial<TcpPeersOptions>, logger: Logger = NO_
 }
 
 async function replicaOptions(secret = "right"): Promise<ReplicaOptions<unknown>> {
-  const address = `127.0.0.1:${await reservePorts(1)}`;
+  const [port] = await reservePorts(1);
+  const address = `127.0.0.1:${port}`;
   const stateMachine = { apply: String, snapshot: () => "", restore: String };
   const storage = diskStorage(newDirectory(), { preallocateBytes: 0 });
   return { address, bootstrap: [address], storage, network: tcpNetwork({ secret }), stateMachine, logger: NO_LOGGER };

@@ -39,6 +39,7 @@ test.runIf(await isLocalAddress("127.0.0.2"))(
     }
 
     const rows: { n: number }[] = [];
+    const failures: unknown[] = [];
     /** Writes at all members but the oldest, until the work has ended. */
     async function writeDuring(work: () => Promise<unknown>): Promise<void> {
       let isDone = false;
@@ -55,7 +56,6 @@ test.runIf(await isLocalAddress("127.0.0.2"))(
       });
       await writes;
     }
-    const failures: unknown[] = [];
     await writeDuring(() => until(() => rows.length > 60));
 
     for (const [at, next] of machines.entries()) {

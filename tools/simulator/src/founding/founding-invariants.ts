@@ -1,4 +1,4 @@
-import type { FoundingProposal } from "@dister/server";
+import type { FoundingProposal } from "@dister/raft/internal/identity";
 import type { NodeId } from "@dister/types/internal";
 import type { FoundingNode } from "./founding-node.ts";
 

@@ -16,6 +16,8 @@ export interface InterfaceAddress {
  * 2. `interfaces` returns the current addresses; they can differ between calls.
  */
 export interface HostNetwork {
+  /** Resolves with all distinct addresses of a name, and rejects if there are none. */
   lookup(name: string): Promise<readonly string[]>;
+  /** Returns the present addresses of this machine, including loopback. */
   interfaces(): readonly InterfaceAddress[];
 }

@@ -32,6 +32,10 @@ const HOST_CHARS_MAX = 270;
 /**
  * Parses `host`, `host:raftPort`, `[IPv6]`, `[IPv6]:raftPort` or a bare IPv6 address.
  * @throws DisterError `DISTER_ERR_INVALID` with the name `field`.
+ * @example
+ * ```js
+ * parsePeerAddress("10.0.0.1"); // { host: "10.0.0.1", raftPort: 4166 }
+ * ```
  */
 export function parsePeerAddress(text: string, field = "address"): HelloAddress {
   checkString("field", field);

@@ -27,7 +27,7 @@ export interface SelfDetails {
   readonly role: Role;
   /** Version of the software, for display. Default: empty. */
   readonly version: string;
-  /** Default: `DEFAULT_PORTS`. */
+  /** Default: 4166 for `raft`, 4167 for `repl`, and 4168 for `api`. */
   readonly ports: Ports;
   /** Newest state version that this software supports. Default: that of `@dister/store`. */
   readonly stateVersion: number;

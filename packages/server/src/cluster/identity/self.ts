@@ -27,6 +27,10 @@ export class Self {
   #sources: { log: LogStore; state: StateReader } | null = null;
   #raftRole: () => RaftRole = () => RAFT_ROLE.follower;
 
+  /**
+   * Only `identity` is required. By default, the node is a server with the name of its host.
+   * @throws DisterError `DISTER_ERR_INVALID`, which names the field.
+   */
   constructor(parts: { identity: IdentityFile } & Optional<SelfDetails>) {
     const { name, ip, role, version, ports, stateVersion, rng } = completeSelfParts(parts);
     this.#identity = parts.identity;
@@ -34,6 +38,7 @@ export class Self {
     this.#ports = ports;
   }
 
+  /** @internal */
   attach(log: LogStore, state: StateReader): void {
     CONTRACT_CHECKS.log("log", log);
     checkMethods("state", state, ["serviceLogId", "appliedLogId"]);
@@ -46,11 +51,13 @@ export class Self {
     this.#ports = withDefaults(this.#ports, bound);
   }
 
+  /** @internal */
   setRaftRole(raftRole: () => RaftRole): void {
     checkFunction("raftRole", raftRole);
     this.#raftRole = raftRole;
   }
 
+  /** The stored id of the node, 16 hexadecimal digits. */
   get id(): string {
     return this.#identity.current.nodeId;
   }
@@ -64,10 +71,12 @@ export class Self {
     return this.#fixed.role;
   }
 
+  /** @internal */
   get stateVersion(): number {
     return this.#fixed.stateVersion;
   }
 
+  /** Returns what the node says about itself now. Give `() => self.info()` to the transport, which calls it for each handshake. */
   info(): NodeInfo {
     const { nodeId, group, clusterId } = this.#identity.current;
     return {

@@ -34,6 +34,7 @@ const JOIN_HOLD_MS = 4_000;
  */
 const COPY_LEASES = 3;
 
+/** How the agent, which checks the instances of this machine, proves to the servers who it is and that it is alive. */
 export interface AgentOptions {
   /** The token of the agent. A client node needs it in a cluster with tokens. */
   readonly token?: string | undefined;
@@ -45,9 +46,13 @@ export interface AgentOptions {
   /**
    * Identifies this node's data folder and the current boot of its machine. Without this option, the cluster cannot tell whether
    * the node has restarted, or a second node runs on a copy of the folder.
+   * @internal
    */
   readonly place?: AgentPlace;
-  /** The folder of service files. Without this option, instances that came from files are left as they are. */
+  /**
+   * The folder of service files. Without this option, instances that came from files are left as they are.
+   * @internal
+   */
   readonly folder?: {
     /** True if a folder is configured. The agent then joins as soon as it starts. */
     readonly isSet: boolean;

@@ -17,7 +17,10 @@ export interface CheckerOptions {
   readonly openMax: number;
   /** Maximum random delay of each check as a fraction of its interval, 0 to 0.5. An instance can override it. */
   readonly jitter: number;
-  /** A function that replaces all real probes, for simulations. */
+  /**
+   * A function that replaces all real probes, for simulations.
+   * @internal
+   */
   readonly probe?: (check: Check) => Promise<ProbeResult>;
 }
 

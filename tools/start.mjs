@@ -1,9 +1,11 @@
 // Runs a cluster of three nodes on this machine: `npm start`. With `--demo`: `npm run demo`.
+import "./end-with-parent.mjs";
 import { install, run, toolEnvironment } from "./toolchain.mjs";
 
 const isDemo = process.argv[2] === "--demo";
 /** The cluster needs only the programs. The demo also imports the daemon. */
 const BUILT = isDemo ? ["dister", "@dister/daemon"] : ["dister"];
+const END_WITH_PARENT = "--import=./tools/end-with-parent.mjs";
 
 /** Runs one step after the other, until one fails. */
 async function start() {
@@ -15,13 +17,9 @@ async function start() {
   console.log("building the programs and the console");
   const built = await run("pnpm", ["--silent", "build", ...BUILT.map((name) => `--filter=${name}`)], env);
   if (built !== 0) return built;
-  if (isDemo) return run("node", ["examples/demo/demo.mjs"], env);
+  if (isDemo) return run("node", [END_WITH_PARENT, "examples/demo/demo.mjs"], env);
   // Nothing stands between the terminal and the cluster, so that Ctrl-C is its own to answer.
-  return run("node", ["apps/cli/bin/dister.js", "up", ...process.argv.slice(2)], env);
+  return run("node", [END_WITH_PARENT, "apps/cli/bin/dister.js", "up", ...process.argv.slice(2)], env);
 }
-
-// npm ends on a signal, but does not pass it on.
-const parent = process.ppid;
-setInterval(() => process.ppid === parent || process.kill(process.pid, "SIGTERM"), 1_000).unref();
 
 process.exitCode = await start();

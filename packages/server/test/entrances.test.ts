@@ -209,7 +209,7 @@ async function observe(entrance: Entrance, sent: Sent) {
 }
 
 /** Replaces {@link CURRENT} in a query. */
-function atPosition(query: Sent["query"] = {}, logId = cluster.leader!.state.appliedLogId()): Sent["query"] {
+function atPosition(query: Sent["query"] = {}, logId = cluster.state.appliedLogId()): Sent["query"] {
   return Object.fromEntries(Object.entries(query).map(([name, value]) => [name, value === CURRENT ? logId : value]));
 }
 
@@ -292,7 +292,7 @@ describe.each(Object.keys(ROUTES) as OperationName[])("%s", (operation) => {
 
   if (waitMs !== undefined || stream === "events")
     it("leaves nothing when its caller disconnects during the wait", async () => {
-      const leases = [...cluster.leader!.state.leases()].length;
+      const leases = [...cluster.state.leases()].length;
       for (const entrance of entrances) {
         const call = await entrance.start(
           entrance.at.url,
@@ -303,8 +303,8 @@ describe.each(Object.keys(ROUTES) as OperationName[])("%s", (operation) => {
         call.leave();
         // The waits are longer than this.
         await expect.poll(openRequests, { timeout: stream === undefined ? 50_000 : 9_000 }).toBe(0);
-        expect([...cluster.leader!.state.leases()], entrance.name).toHaveLength(leases);
-        expect(cluster.leader!.state.lock("held")?.claims, entrance.name).toHaveLength(1);
+        expect([...cluster.state.leases()], entrance.name).toHaveLength(leases);
+        expect(cluster.state.lock("held")?.claims, entrance.name).toHaveLength(1);
       }
       expect(errors).toEqual([]);
     });
@@ -313,7 +313,7 @@ describe.each(Object.keys(ROUTES) as OperationName[])("%s", (operation) => {
 it("the waits of a client node end when it is cut off", async () => {
   const call = await TRANSPORTS.HTTP(client.url, {
     operation: "kv.get",
-    query: { k: "a", index: cluster.leader!.state.appliedLogId(), wait: 600_000 },
+    query: { k: "a", index: cluster.state.appliedLogId(), wait: 600_000 },
     secret: root.secret,
   });
   await until(async () => (await openRequests()) === 2);

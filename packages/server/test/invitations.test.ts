@@ -114,8 +114,7 @@ it("after an hour no node gets the secrets, and only members get certificates of
 });
 
 it("a new invitation removes the expired ones, and a new CA all", async () => {
-  const invitations = () =>
-    [...cluster.leader!.state.access().tokens.values()].filter(({ node }) => node?.joinedMs === 0);
+  const invitations = () => [...cluster.state.access().tokens.values()].filter(({ node }) => node?.joinedMs === 0);
   await invite("client");
   aheadMs += HOUR_MS;
   await invite("client");

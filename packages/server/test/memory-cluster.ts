@@ -335,6 +335,12 @@ export class MemoryCluster {
     return [...this.nodes.values()].find(({ node }) => node.status?.role === "leader");
   }
 
+  /** The state of the leader. A slow machine can cause an election at any time, and then this is the newest state. */
+  get state(): TestNode["state"] {
+    const [newest] = [...this.nodes.values()].sort((a, b) => b.state.appliedLogId() - a.state.appliedLogId());
+    return (this.leader ?? newest!).state;
+  }
+
   async close(): Promise<void> {
     await Promise.all([...this.#clients].map((client) => client.stop()));
     await Promise.all([...this.nodes.values()].map((node) => node.kill()));

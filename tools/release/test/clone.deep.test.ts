@@ -25,7 +25,7 @@ test("npm start says why the dependencies could not be installed", async () => {
   await expect(run(process.execPath, ["tools/start.mjs"], clone)).rejects.toThrow("ERR_PNPM_OUTDATED_LOCKFILE");
 });
 
-test("npm start runs a node with its console in a fresh clone of the last commit", async () => {
+test("npm start runs a node with its console in a fresh clone of the last commit, and its death ends the node", async () => {
   const clone = await freshClone();
   const base = await freeBase();
   const command = [process.execPath, "tools/start.mjs", "--nodes=1", `--base-port=${base}`];
@@ -34,6 +34,8 @@ test("npm start runs a node with its console in a fresh clone of the last commit
   const statusOf = async (path: string) => (await fetch(`http://127.0.0.1:${base + 2}${path}`).catch(() => {}))?.status;
   await until(async () => start.hasEnded || (await statusOf("/health/ready")) === 200);
   expect(await statusOf("/ui/"), start.output).toBe(200);
+  await start.signal("SIGKILL");
+  await until(async () => (await statusOf("/health")) === undefined);
 });
 
 const pnpm = (clone: string, ...args: string[]) => run(process.execPath, ["tools/pnpm.mjs", ...args], clone);

@@ -31,7 +31,7 @@ it("a write beyond a share is refused once with its owner, use, and limit, which
 it("a transaction that only reads has no log entry and retains nothing", async () => {
   await asRoot("POST", "/kv", { read: "v" });
   const token = await tokenWith(["kv:read"], { name: "reader" });
-  const { index } = cluster.leader!.state.applied();
+  const { index } = cluster.state.applied();
   const txn = { compare: [{ key: "read", value: "other" }], else: [{ op: "get", key: "read" }] };
   const { body } = await request(follower, "POST", "/txn", txn, { ...bearer(token), "x-request-id": "r1" });
   expect(body.data).toMatchObject({ succeeded: false, changed: 0, results: [{ value: "v" }] });

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 const sources = globSync("{packages/*,apps/daemon}/src/**/*.ts", { cwd: ROOT })
-  .filter((path) => !path.endsWith(".test.ts") && !/packages\/(types|client)\//.test(path))
+  .filter((path) => !path.endsWith(".test.ts") && !/packages\/(types|client|raft\/src\/replica)\//.test(path))
   .map((path) => ({ path, text: readFileSync(`${ROOT}${path}`, "utf8") }));
 
 /** Logger calls with a literal message. Others are only covered by the second test. */

@@ -11,6 +11,8 @@ export class MemberPeers {
   readonly #transport: Transport;
   /** The members whose addresses the transport has been told. */
   readonly #peers = new Set<NodeId>();
+  /** The peers that were dialed only to reply to them. They stay while they are connected, because a vote is sent only after a write. */
+  readonly #guests = new Set<NodeId>();
 
   constructor(self: NodeId, core: RaftCore, transport: Transport) {
     this.#self = self;
@@ -26,17 +28,23 @@ export class MemberPeers {
       this.#peers.add(id);
     }
     for (const id of this.#peers) {
-      if (this.#core.isKnown(id) || id === this.#core.leader) continue;
+      if (this.#core.isKnown(id) || this.#guests.has(id)) continue;
       this.#transport.removePeer(id);
       this.#peers.delete(id);
     }
   }
 
-  /** Connects to the sender of a message. A new member, or one that was down, may not have the leader in its membership yet. */
+  /** Connects to the sender of a message. A new member, or one that was down, may not have a leader or candidate in its membership yet. */
   heardFrom(id: NodeId, address: PeerAddress | undefined): void {
     if (address === undefined || this.#peers.has(id)) return;
     this.#transport.setPeer(id, address);
     this.#peers.add(id);
+    this.#guests.add(id);
+  }
+
+  /** Call this when the connection to a peer has closed. */
+  disconnected(id: NodeId): void {
+    if (this.#guests.delete(id)) this.update();
   }
 
   /** Call this after the core has learned that these entries are applied. */

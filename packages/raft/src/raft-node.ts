@@ -153,7 +153,7 @@ export class RaftNode<R = unknown> {
       },
       peerDown: (peer) => {
         this.#observer.peerDown(peer);
-        this.#input(() => this.#peers?.update());
+        this.#input(() => this.#peers?.disconnected(peer));
         this.#input(() => this.#core.peerDown(peer, this.#clock.nowMs()));
       },
       peerProgress: this.#peerProgress,

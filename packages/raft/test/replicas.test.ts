@@ -1,7 +1,8 @@
 import { type EdgeCall, faultsOfEdge } from "@dister/testing/internal";
-import { beforeEach, describe, expect, test } from "vitest";
+import { sleep } from "@dister/types/internal";
+import { beforeEach, describe, expect, test, vi } from "vitest";
 import { type Replica, startReplica } from "../src/index.ts";
-import { watch } from "./memory-node.ts";
+import { settle, watch } from "./memory-node.ts";
 import { addressOf, Disk, type Host, Lab } from "./replica-lab.ts";
 
 const SOON = { timeoutMs: 1_500 };
@@ -76,12 +77,37 @@ describe("a command", () => {
     await rejects(call(leader.peer.id, "propose", body, SOON), "NO_LEADER", "has changed");
   });
 
+  test("of a burst waits for its turn, and is certainly not applied if its time ends there", async () => {
+    const [, sender] = await lab.cluster(2);
+    const call = vi.spyOn(sender.peer, "call");
+    const burst = Array.from({ length: 1_500 }, () => sender.replica.propose("c"));
+    await rejects(sender.replica.propose("late", { timeoutMs: 0 }), "TIMEOUT", "earlier commands");
+    await lab.run(Promise.all(burst));
+    await lab.write(sender, 1);
+    expect(call).toHaveBeenCalledTimes(1_501);
+  });
+
+  test("is not applied after close", async () => {
+    const [host] = await lab.cluster(1);
+    const apply = vi.fn(() => sleep(lab.clock, 100).then(() => 0));
+    await host.start({ stateMachine: { apply } });
+    for (let n = 0; n < 5; n++) watch(host.replica.propose("c"));
+    await lab.until(() => apply.mock.calls.length > 0);
+    await host.stop();
+    expect([apply.mock.calls.length, host.errors, host.replica.status().waitingFor]).toEqual([
+      1,
+      [],
+      "the replica has stopped",
+    ]);
+  });
+
   test("says whether it may still take effect when its wait ends", async () => {
     const [leader, other] = await lab.cluster(2);
     await rejects(leader.replica.propose("never", { signal: AbortSignal.abort() }), "CANCELED");
     await other.stop();
     const controller = new AbortController();
     const sent = leader.replica.propose("maybe", { signal: controller.signal });
+    await settle();
     controller.abort("reason");
     await expect(sent).rejects.toMatchObject({ code: "DISTER_ERR_UNKNOWN_OUTCOME", cause: "reason" });
     await lab.until(() => leader.replica.status().leader === null);
@@ -186,6 +212,37 @@ describe("a member", () => {
     await rejects(alive.replica.removeMember(addressOf(9)), "INVALID", leader.address);
   });
 
+  test("votes for a member that was added while it was down", async () => {
+    const [one, two, sleeper] = await lab.cluster(3);
+    await sleeper.stop();
+    await lab.run(one.replica.addMember((await lab.host().start()).address));
+    await lab.run(two.replica.removeMember(one.address));
+    for (const host of [one, two]) await host.stop();
+    await lab.until(() => lab.hosts[3]!.replica.status().leader === null);
+    await lab.write(await sleeper.start(), 1);
+  });
+
+  test("gets no vote if it has the log, but has not applied it", async () => {
+    const [first] = await lab.cluster(1);
+    await lab.write(first, 2);
+    const stuck = await lab.host().start({ stateMachine: { apply: () => new Promise(() => {}) } });
+    await rejects(first.replica.addMember(stuck.address), "UNKNOWN_OUTCOME", "has not caught up");
+    await rejects(stuck.replica.readBarrier(SOON), "TIMEOUT", "stateMachine");
+    expect(votersOf(first)).toEqual([first.address]);
+  });
+
+  test("gets its vote although hundreds of commands are always on their way", async () => {
+    const [first] = await lab.cluster(1, { compaction: {} });
+    const added = await lab.host().start({ compaction: {} });
+    lab.network.setLink(first.peer.id, added.peer.id, { delayMsMin: 40, delayMsMax: 40 });
+    const adding = watch(first.replica.addMember(added.address, SOON));
+    await lab.until(() => {
+      for (let n = 0; n < 20; n++) watch(first.replica.propose("c"));
+      return adding.settled;
+    });
+    expect(adding.error).toBeUndefined();
+  });
+
   test("finds its cluster although all others were replaced while it was down", async () => {
     const [one, two, sleeper] = await lab.cluster(3);
     await sleeper.stop();
@@ -198,6 +255,13 @@ describe("a member", () => {
     await lab.write(await sleeper.start(), 1);
     expect(votersOf(sleeper)).toEqual([sleeper.address, addressOf(4), addressOf(5)]);
   });
+});
+
+test("a replica without its identity file refuses to start, and writes no new one", async () => {
+  const [host] = await lab.cluster(1);
+  host.disk.fileSystem.remove("/data/identity.json");
+  await expect(host.start()).rejects.toMatchObject(failure("DAMAGED", "identity.json"));
+  expect(host.disk.fileSystem.exists("/data/identity.json")).toBe(false);
 });
 
 describe("a state on disk", () => {

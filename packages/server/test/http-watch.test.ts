@@ -20,8 +20,7 @@ async function* watch(node: { url: string }, query: string, lastId?: string): As
     text += chunk;
     const events = text.split("\n\n");
     text = events.pop()!;
-    // A comment keeps the connection open while the node has nothing to send.
-    for (const event of events.filter((one) => !one.startsWith(":"))) {
+    for (const event of events) {
       const [, id = "", data] = /^(?:id: (\d+)\n)?data: (.*)$/.exec(event)!;
       yield [JSON.parse(data!), id];
     }

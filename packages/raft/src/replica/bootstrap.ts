@@ -95,7 +95,9 @@ export class Bootstrap {
 
   async #acceptList(): Promise<FoundingProposal> {
     const { address, list, identity } = this.#parts;
-    if (!list.includes(address)) throw waiting(`${address} is not in its bootstrap list. ${this.#howToJoin}`);
+    if (list.length === 0) throw waiting(`it has not been added yet. ${this.#howToJoin}`);
+    if (!list.includes(address))
+      throw waiting(`to bootstrap a cluster, the list must include ${address}. ${this.#howToJoin}`);
     const answers = await Promise.allSettled(list.map((founder) => this.#founderAt(founder)));
     const obstacles = answers.flatMap((answer) => (answer.status === "rejected" ? [answer.reason.message] : []));
     if (obstacles.length > 0) throw waiting([...new Set(obstacles)].join("; "));
@@ -162,7 +164,7 @@ export class Bootstrap {
   }
 
   get #howToJoin(): string {
-    return `To join, call addMember("${this.#parts.address}") on a member`;
+    return `To join a cluster that has a leader, call addMember("${this.#parts.address}") on a member`;
   }
 
   #noteReason(reason: string): void {

@@ -4,12 +4,16 @@ import type { Commitment } from "../identity/founders.ts";
 
 /** How long a replica waits for the reply to one call, in milliseconds. */
 export const CALL_OPTIONS = Object.freeze({ timeoutMs: 5_000 });
+/** A learner has caught up if it needs no more than this for the entries that it still lacks (Raft dissertation §4.2.1). */
+const CATCH_UP_OPTIONS = Object.freeze({ timeoutMs: 1_000 });
 
 interface Calls {
   /** Returns what a replica has stored, and its sorted `bootstrap` list. */
   "bootstrap.state": (request: null) => Commitment & { readonly list: readonly string[] };
   /** Makes a replica without a cluster store the cluster of the caller. */
   "bootstrap.join": (cluster: ClusterId) => null;
+  /** Answers when the replica has applied all entries that were committed before the call. */
+  "members.catchUp": (request: null) => null;
   /** These two run on the leader, and return the index of a committed membership that includes the change. */
   "members.add": (address: string) => number;
   "members.remove": (id: NodeId) => number;
@@ -35,5 +39,7 @@ export async function call<Name extends keyof Calls>(
   name: Name,
   request: Request<Name>,
 ): Reply<Name> {
-  return decode(await rpc.call(to, name, encode(request), CALL_OPTIONS));
+  return decode(
+    await rpc.call(to, name, encode(request), name === "members.catchUp" ? CATCH_UP_OPTIONS : CALL_OPTIONS),
+  );
 }

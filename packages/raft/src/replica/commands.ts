@@ -17,12 +17,14 @@ import { bytesOf } from "../given-bytes.ts";
 import { CALL_OPTIONS } from "./calls.ts";
 import type { FindLeader, ReplicaParts } from "./replica-parts.ts";
 import type { Request, Requests, WaitOptions } from "./requests.ts";
+import { SendWindow } from "./send-window.ts";
 
 const TERM_BYTES = 8;
 const SESSION_BYTES = 8;
 const SERIAL_BYTES = 6;
 export const HEADER_BYTES = SESSION_BYTES + SERIAL_BYTES;
 const COMMAND_BYTES_MAX = LIMITS.entryPayloadBytesMax - HEADER_BYTES;
+const QUEUED = new DisterError("DISTER_ERR_BUSY", {}, { message: "it was waiting for earlier commands" });
 const NO_REPLY = new Uint8Array(0);
 
 /** A command that is durable on a majority, and applied on this replica. */
@@ -54,6 +56,7 @@ export class Commands<Result> {
   readonly #session: Buffer;
   /** The latest attempt of each open command, by its serial number. */
   readonly #attempts = new Map<number, Attempt<Result>>();
+  readonly #window = new SendWindow();
   #lastSerial = 0;
   #appliedTerm = 0;
 
@@ -66,11 +69,15 @@ export class Commands<Result> {
   async propose(command: string | Uint8Array, options: WaitOptions | undefined): Promise<CommandResult<Result>> {
     const serial = ++this.#lastSerial;
     const payload = this.#payloadOf(serial, bytesOf("command", command));
+    const turn = this.#window.take(payload.length);
     try {
-      return await this.#parts.requests.run({ name: "propose" }, options, (request) =>
-        request.retry(() => this.#attempt(request, serial, payload)),
-      );
+      return await this.#parts.requests.run({ name: "propose" }, options, async (request) => {
+        request.obstacle = QUEUED;
+        await turn.started;
+        return request.retry(() => this.#attempt(request, serial, payload));
+      });
     } finally {
+      turn.end();
       this.#attempts.delete(serial);
     }
   }

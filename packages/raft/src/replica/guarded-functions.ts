@@ -2,16 +2,19 @@ import { DisterError } from "@dister/types/internal";
 import { bytesOf } from "../given-bytes.ts";
 import type { StateFunctions } from "../simple-state-machine.ts";
 import { HEADER_BYTES } from "./commands.ts";
+import type { Lifetime } from "./lifetime.ts";
 
 /**
  * Wraps the functions of the user. They get the same bytes on every path, and nothing that they do to those bytes reaches the log.
- * @param onFailure - receives each exception. Raft would otherwise take that of `restore` for a broken transfer, and try again forever.
+ * @param lifetime - ends at any exception. Raft would otherwise take that of `restore` for a broken transfer, and try again forever.
  */
 export function guardedFunctions<Result>(
   functions: StateFunctions<Result>,
-  onFailure: (error: DisterError) => void,
+  lifetime: Lifetime,
 ): StateFunctions<Result> {
   async function guard<T>(name: string, index: number | undefined, run: () => T | Promise<T>): Promise<T> {
+    // `close` then waits only for the running call, and not for the rest of its batch.
+    if (lifetime.isClosing) throw new DisterError("DISTER_ERR_STOPPED", { what: "the replica" });
     try {
       return await run();
     } catch (cause) {
@@ -19,7 +22,7 @@ export function guardedFunctions<Result>(
       const reason = cause instanceof Error ? `: ${cause.message}` : "";
       const message = `the replica has stopped because stateMachine.${name} failed${where}${reason}`;
       const error = new DisterError("DISTER_ERR_STOPPED", { what: "the replica" }, { message, cause });
-      onFailure(error);
+      lifetime.fail(error);
       throw error;
     }
   }

@@ -11,6 +11,10 @@ export class Lifetime {
     return this.#failure;
   }
 
+  get isClosing(): boolean {
+    return this.#closing !== undefined;
+  }
+
   onClose(step: () => unknown): void {
     this.#steps.push(step);
   }

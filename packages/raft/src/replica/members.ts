@@ -1,4 +1,4 @@
-import { DisterError, invalidArgument, type Member, type Membership, type NodeId } from "@dister/types/internal";
+import { DisterError, type Member, type Membership, type NodeId } from "@dister/types/internal";
 import { learnersCaughtUp } from "../membership/caught-up.ts";
 import { MembershipChanges, withMember, withoutMember } from "../membership/membership-changes.ts";
 import { answering } from "../membership/quorum.ts";
@@ -22,6 +22,7 @@ export class Members<Result> {
 
   constructor(parts: Parts<Result>) {
     this.#parts = parts;
+    serve(parts.peers, "members.catchUp", () => this.#upToDate().then(() => null));
     for (const name of ["members.add", "members.remove"] as const) {
       serve(parts.peers, name, (subject) => this.#runAsLeader(name, subject));
     }
@@ -45,7 +46,8 @@ export class Members<Result> {
     const id = findByAddress(raft.membership, address)?.id;
     if (id === undefined) {
       const known = raft.membership.members.map((member) => formatAddress(member.address));
-      throw invalidArgument("address", address, `the address of a member: ${known.sort().join(", ")}`);
+      const message = `${address} is not a member, or has been removed already. The members are ${known.sort().join(", ")}`;
+      throw new DisterError("DISTER_ERR_INVALID", { field: "address" }, { message });
     }
     await request.retry(async () => {
       // A replica that has removed itself may have no leader left to ask.
@@ -86,12 +88,16 @@ export class Members<Result> {
       assertAddressIsFree(membership, learner);
       return isMember(membership, learner.id) ? membership : withMember(membership, learner);
     });
+    // Entries that come meanwhile do not count, or a learner could never catch up under load.
+    const lastIndex = raft.status().commitIndex;
+    await call(this.#parts.peers, learner.id, "members.catchUp", null).catch((cause: unknown) => {
+      throw notCaughtUp(address, cause);
+    });
     await changes.run((membership) => {
       if (membership.members.some(({ id, voter }) => id === learner.id && voter)) return membership;
-      const hasCaughtUp = learnersCaughtUp(raft.status()).some(({ id }) => id === learner.id);
-      if (hasCaughtUp) return withMember(membership, { ...learner, voter: true });
-      const message = `${address} is a learner that has not caught up. Check that it can reach ${this.#parts.address}, and call addMember again to give it a vote`;
-      throw new DisterError("DISTER_ERR_MEMBERSHIP_PENDING", {}, { message });
+      if (!learnersCaughtUp({ ...raft.status(), lastIndex }).some(({ id }) => id === learner.id))
+        throw notCaughtUp(address);
+      return withMember(membership, { ...learner, voter: true });
     });
   }
 
@@ -151,4 +157,9 @@ function assertAddressIsFree(membership: Membership, newcomer: Member): void {
   if (owner === undefined || owner.id === newcomer.id) return;
   const reason = `the replica at ${address} has another directory than the member with that address. If the old directory is lost, call removeMember("${address}") first`;
   throw new DisterError("DISTER_ERR_MEMBERSHIP", { reason });
+}
+
+function notCaughtUp(address: string, cause?: unknown): DisterError {
+  const message = `${address} has not caught up. Check that it can reach the leader and applies commands, and call addMember again to give it a vote`;
+  return new DisterError("DISTER_ERR_MEMBERSHIP_PENDING", {}, { message, cause });
 }

@@ -57,7 +57,10 @@ export interface Replica<Result = unknown> extends EventEmitter<ReplicaEvents>, 
   removeMember(address: string, options?: WaitOptions): Promise<void>;
   /** Returns what this replica knows now, without asking the others. The result is a copy. */
   status(): ReplicaStatus;
-  /** Rejects the open calls, and closes the port and the files. The replica stays a member. `await using` calls this method. */
+  /**
+   * Rejects the open calls, waits for a running function of the state machine, and closes the port and the files. The replica stays a
+   * member. `await using` calls this method.
+   */
   close(): Promise<void>;
 }
 
@@ -74,6 +77,8 @@ export interface ReplicaEvents {
 
 /** A member of a cluster. */
 export interface ReplicaMember {
+  /** The id by which log lines and some errors name the member. */
+  readonly id: string;
   /** The address of the member, as `host:port`. */
   readonly address: string;
   /** False for a learner, which gets the log but does not count toward a majority. */

@@ -62,9 +62,12 @@ type Ending = "DISTER_ERR_TIMEOUT" | "DISTER_ERR_CANCELED" | "DISTER_ERR_STOPPED
 export class Requests {
   readonly #clock: Clock;
   readonly #open = new Set<() => void>();
+  readonly #whyWaiting: () => DisterError;
   #stopped: { readonly cause: unknown } | undefined;
 
-  constructor(clock: Clock) {
+  /** @param whyWaiting - explains the timeout of a call that has had no failed attempt. */
+  constructor(clock: Clock, whyWaiting: () => DisterError) {
+    this.#whyWaiting = whyWaiting;
     this.#clock = clock;
   }
 
@@ -87,7 +90,10 @@ export class Requests {
     };
     const stop = () => end("DISTER_ERR_STOPPED", "has ended because the replica has stopped", this.#stopped?.cause);
     const cancel = () => end("DISTER_ERR_CANCELED", "was canceled", signal?.reason);
-    const expire = () => end("DISTER_ERR_TIMEOUT", `took longer than ${timeoutMs} ms`, request.obstacle);
+    const expire = (): void => {
+      request.obstacle ??= this.#whyWaiting();
+      end("DISTER_ERR_TIMEOUT", `took longer than ${timeoutMs} ms`, request.obstacle);
+    };
 
     const timer = timeoutMs > TIMER_MS_MAX ? undefined : this.#clock.setTimer(timeoutMs, expire);
     signal?.addEventListener("abort", cancel);

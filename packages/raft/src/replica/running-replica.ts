@@ -61,7 +61,7 @@ export class RunningReplica<Result> extends EventEmitter<ReplicaEvents> implemen
     const findLeader = this.#findLeader;
     this.address = parts.address;
     this.#parts = parts;
-    this.#requests = new Requests(parts.clock);
+    this.#requests = new Requests(parts.clock, () => this.#whyWaiting());
     this.#commands = new Commands({ ...parts, requests: this.#requests, findLeader });
     this.#members = new Members({ ...parts, findLeader });
     this.#bootstrap = new Bootstrap({
@@ -73,9 +73,8 @@ export class RunningReplica<Result> extends EventEmitter<ReplicaEvents> implemen
     });
     lifetime.onClose(async () => {
       this.#requests.stop(lifetime.failure);
-      await this.#bootstrap.stop();
-      await this.#starting;
-      await this.#raft?.stop();
+      const stopping = this.#raft?.stop() ?? this.#starting?.then(() => this.#raft?.stop());
+      await Promise.all([this.#bootstrap.stop(), stopping]);
       this.#announceLeader();
     });
   }
@@ -155,7 +154,18 @@ export class RunningReplica<Result> extends EventEmitter<ReplicaEvents> implemen
     return address;
   }
 
+  #whyWaiting(): DisterError {
+    if (this.#raft === undefined || this.#raft.leader === null) return this.#whyNoLeader();
+    const { appliedIndex, commitIndex } = this.#raft.status();
+    const message =
+      appliedIndex < commitIndex
+        ? `the stateMachine of ${this.address} has applied only ${appliedIndex} of ${commitIndex} entries`
+        : `the leader, ${this.#leaderAddress()}, has not confirmed it`;
+    return new DisterError("DISTER_ERR_BEHIND", {}, { message });
+  }
+
   #whyNoLeader(): DisterError {
+    if (this.#parts.lifetime.isClosing) return new DisterError("DISTER_ERR_STOPPED", { what: "the replica" });
     if (this.#raft === undefined)
       return new DisterError("DISTER_ERR_NOT_FORMED", { reason: this.#bootstrap.waitingFor });
     const members = this.#listMembers();
@@ -172,6 +182,7 @@ export class RunningReplica<Result> extends EventEmitter<ReplicaEvents> implemen
 
   #listMembers(): ReplicaMember[] {
     const members = (this.#raft?.membership.members ?? []).map(({ id, address, voter }) => ({
+      id,
       address: formatAddress(address),
       voter,
       connected: id === this.#raft?.id || this.#parts.peers.isUp(id),

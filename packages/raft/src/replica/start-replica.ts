@@ -69,6 +69,11 @@ async function openData<Result>(
   const { fileSystem, directory } = storage;
   makeDurableDirectory(fileSystem, directory);
   lifetime.onClose(fileSystem.lock(join(directory, "lock")));
+  if (fileSystem.exists(join(directory, "log")) && !fileSystem.exists(join(directory, "identity.json"))) {
+    const reason =
+      "it has a log, but no identity.json. Call removeMember, start with an empty directory, and call addMember";
+    throw new DisterError("DISTER_ERR_DAMAGED", { path: directory, reason });
+  }
   const identity = IdentityFile.open({ fileSystem, rng, folder: directory, group: GROUP });
   const { nodeId, address: stored = address } = identity.current;
   if (stored !== address) {
@@ -77,7 +82,7 @@ async function openData<Result>(
   }
   const log = await identity.openLog((place) => storage.openLog(place, logger));
   lifetime.onClose(() => log.close());
-  const guarded = guardedFunctions(functions, (error) => lifetime.fail(error));
+  const guarded = guardedFunctions(functions, lifetime);
   const stateMachine = await openStateMachine(guarded, { fileSystem, directory, owner: nodeId });
   lifetime.onClose(() => stateMachine.close());
   assertStateIsFromLog(guarded.appliedIndex ?? 0, log, stateMachine);

@@ -2,7 +2,7 @@ import { type DisterError, type NodeId, type Timer, untilTick } from "@dister/ty
 import { encodeFrame, FRAME_KIND, type Frame } from "../codec/frame.ts";
 import type { Connection } from "../connection/connection.ts";
 import { type DialTarget, dial } from "../connection/dial.ts";
-import type { HandshakeResult, HandshakeSide } from "../connection/handshake.ts";
+import { type HandshakeResult, type HandshakeSide, isRefusal } from "../connection/handshake.ts";
 
 /** Range of the reconnect back-off, in milliseconds. It starts short, because a restarted process is back quickly. */
 const BACK_OFF_MS_MIN = 20;
@@ -200,13 +200,16 @@ export class PeerLink {
   #failed(error: DisterError): void {
     if (this.#state === "closed") return;
     const { peer, side, target } = this.#options;
+    // A peer that stops during a handshake looks like one with another secret, but only once.
+    const isConfirmed = !isRefusal(error, "closed") || isRefusal(this.#failure, "closed");
+    const isRefused = error.code === "DISTER_ERR_HANDSHAKE" && isConfirmed;
     this.#failure = error;
     const fields = { peer, purpose: target.purpose, reason: error.message };
     // A refusal is logged once, not for every attempt. An unreachable peer is normal in a cluster.
-    if (error.code !== "DISTER_ERR_HANDSHAKE" || this.#lastRefusal === error.message) {
+    if (!isRefused || this.#lastRefusal === error.message) {
       side.logger.debug("connecting to a peer failed", fields);
     } else side.logger.warn("peer handshake refused", fields);
-    if (error.code === "DISTER_ERR_HANDSHAKE") this.#lastRefusal = error.message;
+    if (isRefused) this.#lastRefusal = error.message;
     this.#wait();
     this.#options.events.down(error.message, false);
   }

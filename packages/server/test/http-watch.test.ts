@@ -184,13 +184,14 @@ describe("/kv/<key>", () => {
 });
 
 it("a watch of all services starts with all of them, also if they need several parts", async () => {
-  const instance = (id: number) => ({ id: String(id), host: "127.0.0.1", port: 1, interval: 86_400_000 });
+  // Checks of this type open no connections. Thousands of those could cost a slow machine its leader.
+  const instance = (id: number) => ({ id: String(id), host: "127.0.0.1", port: 1, ttl: 3_600_000 });
   const node = Array.from({ length: 700 }, (_, id) => instance(id));
   await request(
     nodes[0]!,
     "POST",
     "/service",
-    ["many1", "many2", "many3"].map((name) => ({ name, type: "tcp", node })),
+    ["many1", "many2", "many3"].map((name) => ({ name, type: "ttl", node })),
   );
   const events = watch(nodes[1]!, "service=*");
   const names: string[] = [];

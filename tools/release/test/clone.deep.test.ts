@@ -66,7 +66,7 @@ test.each([
 
 /** The arguments with which `unshare` imitates two traits of macOS: only 127.0.0.1 is a local address, and there is no `/proc`. */
 const AS_ON_A_LAPTOP = [
-  ...["--map-current-user", "--keep-caps", "--net", "--mount", "sh", "-ec"],
+  ...["--map-user=1000", "--map-group=1000", "--keep-caps", "--net", "--mount", "sh", "-ec"],
   `ip link set lo up; ip address del 127.0.0.1/8 dev lo; ip address add 127.0.0.1/32 dev lo
   mount -t tmpfs none /proc; exec "$@"`,
   "sh",

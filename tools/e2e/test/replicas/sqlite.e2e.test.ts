@@ -16,6 +16,7 @@ async function machineAt(host: string) {
     address,
     async start(...more: string[]) {
       const child = start([...program, `--address=${address}`, `--http=${http}`, `--directory=${directory}`, ...more]);
+      onTestFinished(async () => void (await child.signal("SIGKILL")));
       await child.prints(/listening on/);
       return child;
     },

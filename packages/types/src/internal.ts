@@ -59,6 +59,7 @@ export {
 } from "./base/errors.ts";
 export {
   type ClusterId,
+  drawHexId,
   hexIdOf,
   isHexId,
   type LeaseId,
@@ -99,7 +100,6 @@ export {
   checkNodeInfo,
   checkPort,
   checkPorts,
-  drawHexId,
 } from "./cluster/argument-checks.ts";
 export { BACKUP } from "./cluster/backup.ts";
 export type { BackupHead } from "./cluster/backup-schema.ts";

@@ -1,3 +1,5 @@
+import { checkBytes } from "./arguments.ts";
+
 /** Permanent identity of a node: 16 uppercase hexadecimal digits, created once and stored on disk. */
 export type NodeId = string;
 
@@ -45,6 +47,13 @@ export function hexIdOf(bytes: Uint8Array): string {
   let id = "";
   for (const byte of bytes) id += byte.toString(16).padStart(2, "0");
   return id.toUpperCase();
+}
+
+/** Draws an id from a caller's source of random numbers, and checks what that source returns. */
+export function drawHexId(rng: { bytes(count: number): Uint8Array }): string {
+  const bytes = rng.bytes(8);
+  checkBytes("result of rng.bytes", bytes, 8);
+  return hexIdOf(bytes);
 }
 
 /** Identifies a lease: the log id of the command that created it. */

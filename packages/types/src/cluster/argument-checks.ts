@@ -1,7 +1,7 @@
 // Checks of the arguments that `wire`, `raft`, and `server` share. Each throws `DISTER_ERR_INVALID`.
 
-import { checkBoolean, checkBytes, checkInteger, checkOneOf, invalidArgument } from "../base/arguments.ts";
-import { hexIdOf, isHexId } from "../base/ids.ts";
+import { checkBoolean, checkInteger, checkOneOf, invalidArgument } from "../base/arguments.ts";
+import { isHexId } from "../base/ids.ts";
 import { LIMITS } from "../base/limits.ts";
 import { type ArgumentCheck, accepts } from "../base/shapes.ts";
 import { HOST_CHARS_MAX, type Member, type Membership } from "./membership.ts";
@@ -12,13 +12,6 @@ export function checkHexId(field: string, value: unknown): void {
   if (typeof value !== "string" || !isHexId(value)) {
     throw invalidArgument(field, value, "16 hexadecimal digits in upper case, such as 00000000000000A1");
   }
-}
-
-/** Draws an id from a caller's source of random numbers, and checks what that source returns. */
-export function drawHexId(rng: { bytes(count: number): Uint8Array }): string {
-  const bytes = rng.bytes(8);
-  checkBytes("result of rng.bytes", bytes, 8);
-  return hexIdOf(bytes);
 }
 
 export function checkPort(field: string, value: unknown): void {

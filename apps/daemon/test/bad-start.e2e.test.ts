@@ -139,7 +139,7 @@ describe("a start on an unusable data folder exits with 65 and a one-line error"
     expect(ended.stderr).toContain("dister.db/log");
   });
 
-  it("for an emptied log folder, because the database does not match the new log", async () => {
+  it("for an emptied log folder, before a new log is created", async () => {
     const daemon = await started();
     await api(`http://127.0.0.1:${ports[2]}`, "POST", "/kv", { some: "thing" });
     await daemon.signal("SIGTERM");
@@ -147,7 +147,7 @@ describe("a start on an unusable data folder exits with 65 and a one-line error"
     for (const name of readdirSync(log)) rmSync(join(log, name));
     const ended = await refused(start());
     expect(ended.code).toBe(65);
-    expect(ended.stderr).toMatch(/the database is damaged.*disterd reset.*dister\.db/);
+    expect(ended.stderr).toMatch(/log is missing, including the votes.*disterd reset.*dister\.db/);
     expect(ended.stdout).not.toContain("node started");
   });
 

@@ -10,7 +10,7 @@ const COMPUTING =
 const ATTACKS = "**/{hostile-*,attacks}.deep.test.ts";
 /** The end-to-end tests that take a sample of their cases. */
 const SAMPLED =
-  "**/{agent-outage,console,console-deploys,console-keys,fallback,files,hostile-reports,lock-overlap,many-watchers,marker,mistakes,other-users,signals,workloads}.e2e.test.ts";
+  "**/{agent-outage,console,console-deploys,console-keys,fallback,files,hostile-reports,lock-overlap,many-watchers,marker,other-users,signals,user-mistakes,workloads}.e2e.test.ts";
 /** Quick tests share the modules that they load. The modules of the console read the browser when they load, so they cannot. */
 const CONSOLE = "apps/console/**/*.test.ts";
 

@@ -13,9 +13,18 @@ import { publish, ROOT, type Staged } from "../src/staged.ts";
 import { compileTypes, writeEntries } from "./entry-types.ts";
 import { runExample } from "./run-example.ts";
 
-const WITHOUT_ZOD = ["raft", "log", "wire", "balance", "health", "testing", "certificates", "dns", "model"].map(
-  (name) => `@dister/${name}`,
-);
+const WITHOUT_ZOD = [
+  "types",
+  "raft",
+  "log",
+  "wire",
+  "balance",
+  "health",
+  "testing",
+  "certificates",
+  "dns",
+  "model",
+].map((name) => `@dister/${name}`);
 const work = mkdtempSync(join(tmpdir(), "dister-packages-"));
 const projects = join(work, "projects");
 mkdirSync(projects);
@@ -74,6 +83,9 @@ it.each(WITHOUT_ZOD)("%s installs no zod", async (name) => {
   expect(installed.filter((one) => one.startsWith("zod@"))).toEqual([]);
 });
 
+/** These entries need zod, an optional peer dependency. packages.e2e.test.ts compiles them together with it. */
+const NEEDING_PEER = ["@dister/types/internal/api", "@dister/types/internal/schemas"];
+
 // In one run, the compiler reads each version of a package only once, so projects with and without zod get separate runs.
 describe.each([
   ["without zod", packages.filter(({ name }) => WITHOUT_ZOD.includes(name))],
@@ -84,7 +96,10 @@ describe.each([
 ])("the types of all entries of the packages %s", (_, group) => {
   it.each(["nodenext", "preserve"])("compile with --module %s, and without skipLibCheck", async (module) => {
     const files = [];
-    for (const staged of group) files.push(writeEntries(await projectOf(staged), [staged]));
+    for (const staged of group) {
+      const entries = staged.entries.filter((entry) => !NEEDING_PEER.includes(entry));
+      files.push(writeEntries(await projectOf(staged), [{ ...staged, entries }]));
+    }
     await compileTypes(files, module);
   });
 });

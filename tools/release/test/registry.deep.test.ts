@@ -67,9 +67,8 @@ function projectOf(staged: Staged): Promise<string> {
   return installed.get(staged)!;
 }
 
-describe.each(packages)("$name from a registry", (staged) => {
-  // The package dister contains only programs, so its README has no example to import.
-  if (staged.entries.length === 0) return;
+// The package dister contains only programs, so its README has no example to import.
+describe.each(packages.filter(({ entries }) => entries.length > 0))("$name from a registry", (staged) => {
   it("runs its README's example in an empty project, also on Node.js 20 if it allows that", async () => {
     const project = await projectOf(staged);
     for (const env of new Set([oldestNode(staged), registry.env])) await runExample(staged, project, env);

@@ -35,8 +35,10 @@ export class MemberPeers {
   }
 
   /** Connects to the sender of a message. A new member, or one that was down, may not have a leader or candidate in its membership yet. */
-  heardFrom(id: NodeId, address: PeerAddress | undefined): void {
-    if (address === undefined || this.#peers.has(id)) return;
+  heardFrom(id: NodeId, addressOf?: (id: NodeId) => PeerAddress | undefined): void {
+    if (this.#peers.has(id)) return;
+    const address = addressOf?.(id);
+    if (address === undefined) return;
     this.#transport.setPeer(id, address);
     this.#peers.add(id);
     this.#guests.add(id);

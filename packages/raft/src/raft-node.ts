@@ -330,7 +330,7 @@ export class RaftNode<R = unknown> {
   #receive(from: NodeId, message: RaftMessage): void {
     if (this.#stopped || !this.#isAccepted(from)) return;
     if (message.type === "append") assertCommands(message.entries, this.#options.checkCommand);
-    this.#peers?.heardFrom(from, this.#options.addressOf?.(from));
+    this.#peers?.heardFrom(from, this.#options.addressOf);
     this.#input(() => this.#core.step(from, message, this.#clock.nowMs()));
   }
 

@@ -24,6 +24,7 @@ import {
 import { asBuffer } from "@dister/types/internal/system";
 import { bytesOf } from "./given-bytes.ts";
 import { checksumOf, type Snapshot, SnapshotFile, type SnapshotPlace } from "./snapshot-file.ts";
+import { TaskQueue } from "./task-queue.ts";
 
 /**
  * The state of an application, as three functions. They may return promises, and no two calls ever run at the same time. An
@@ -267,15 +268,4 @@ function offerOf({ position, membership = NO_MEMBERSHIP, state }: Snapshot): Out
       for (let chunk = first; chunk < chunkCount; chunk++) yield state.subarray(chunk * size, (chunk + 1) * size);
     },
   };
-}
-
-/** Runs tasks one after the other, also after one has failed. */
-class TaskQueue {
-  #last: Promise<unknown> = Promise.resolve();
-
-  run<T>(task: () => Promise<T>): Promise<T> {
-    const result = this.#last.then(task);
-    this.#last = result.catch(() => undefined);
-    return result;
-  }
 }

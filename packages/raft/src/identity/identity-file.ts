@@ -20,6 +20,7 @@ import {
   type Rng,
 } from "@dister/types/internal";
 import { systemRng } from "@dister/types/internal/system";
+import { TaskQueue } from "../task-queue.ts";
 import { checkMakeParts, checkOpenParts, checkProposal } from "./identity-arguments.ts";
 
 /** A proposal to create a new cluster, with its id and its initial members. */
@@ -75,7 +76,7 @@ export class IdentityFile {
   readonly #fileSystem: FileSystem;
   readonly #folder: string;
   #identity: Identity;
-  #lastUpdate: Promise<unknown> = Promise.resolve();
+  readonly #updates = new TaskQueue();
 
   /**
    * Reads the identity of a data folder, or creates one.
@@ -216,7 +217,7 @@ export class IdentityFile {
 
   /** Changes the file as {@link #save} does, but without blocking. Updates run one after the other. */
   #update(change: (identity: Identity) => Identity): Promise<void> {
-    const done = this.#lastUpdate.then(async () => {
+    return this.#updates.run(async () => {
       const identity = change(this.#identity);
       if (identity === this.#identity) return;
       const { background } = this.#fileSystem;
@@ -234,8 +235,6 @@ export class IdentityFile {
       await background.syncDirectory(this.#folder);
       this.#identity = identity;
     });
-    this.#lastUpdate = done.catch(() => undefined);
-    return done;
   }
 
   #save(identity: Identity): void {

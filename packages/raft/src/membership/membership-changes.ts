@@ -10,6 +10,7 @@ import {
   withMembers,
 } from "@dister/types/internal";
 import type { RaftNode } from "../raft-node.ts";
+import { TaskQueue } from "../task-queue.ts";
 import { assertQuorum } from "./quorum.ts";
 
 /** How long a membership change waits for an earlier change to finish, in milliseconds. */
@@ -22,7 +23,7 @@ type Leader = Pick<RaftNode, "status" | "changeMembership">;
 export class MembershipChanges {
   readonly #raft: Leader;
   readonly #clock: Clock;
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #queue = new TaskQueue();
 
   constructor(raft: Leader, clock: Clock) {
     this.#raft = raft;
@@ -35,9 +36,7 @@ export class MembershipChanges {
    * @throws DisterError as `RaftNode.changeMembership`, and what `change` throws.
    */
   run(change: (membership: Membership) => Membership): Promise<void> {
-    const done = this.#last.then(() => this.#commit(change));
-    this.#last = done.catch(() => undefined);
-    return done;
+    return this.#queue.run(() => this.#commit(change));
   }
 
   async #commit(change: (membership: Membership) => Membership): Promise<void> {

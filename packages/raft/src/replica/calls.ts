@@ -2,11 +2,6 @@
 import type { ClusterId, NodeId, PeerRpc } from "@dister/types/internal";
 import type { Commitment } from "../identity/founders.ts";
 
-/** How long a replica waits for the reply to one call, in milliseconds. */
-export const CALL_OPTIONS = Object.freeze({ timeoutMs: 5_000 });
-/** A learner has caught up if it needs no more than this for the entries that it still lacks (Raft dissertation §4.2.1). */
-const CATCH_UP_OPTIONS = Object.freeze({ timeoutMs: 1_000 });
-
 interface Calls {
   /** Returns what a replica has stored, and its sorted `bootstrap` list. */
   "bootstrap.state": (request: null) => Commitment & { readonly list: readonly string[] };
@@ -18,6 +13,17 @@ interface Calls {
   "members.add": (address: string) => number;
   "members.remove": (id: NodeId) => number;
 }
+
+/** How long a replica waits for the reply to each call, in milliseconds. */
+export const TIMEOUTS_MS: Readonly<Record<keyof Calls | "propose", number>> = {
+  propose: 5_000,
+  "bootstrap.state": 5_000,
+  "bootstrap.join": 5_000,
+  // A learner has caught up if it needs no more than this for the entries that it still lacks (Raft dissertation §4.2.1).
+  "members.catchUp": 1_000,
+  "members.add": 5_000,
+  "members.remove": 5_000,
+};
 
 type Request<Name extends keyof Calls> = Parameters<Calls[Name]>[0];
 type Reply<Name extends keyof Calls> = Promise<ReturnType<Calls[Name]>>;
@@ -39,7 +45,5 @@ export async function call<Name extends keyof Calls>(
   name: Name,
   request: Request<Name>,
 ): Reply<Name> {
-  return decode(
-    await rpc.call(to, name, encode(request), name === "members.catchUp" ? CATCH_UP_OPTIONS : CALL_OPTIONS),
-  );
+  return decode(await rpc.call(to, name, encode(request), { timeoutMs: TIMEOUTS_MS[name] }));
 }

@@ -14,7 +14,7 @@
 import { DisterError, isDisterError, LIMITS, type LogEntry, type Rng } from "@dister/types/internal";
 import { asBuffer } from "@dister/types/internal/system";
 import { bytesOf } from "../given-bytes.ts";
-import { CALL_OPTIONS } from "./calls.ts";
+import { TIMEOUTS_MS } from "./calls.ts";
 import type { FindLeader, ReplicaParts } from "./replica-parts.ts";
 import type { Request, Requests, WaitOptions } from "./requests.ts";
 import { SendWindow } from "./send-window.ts";
@@ -143,7 +143,7 @@ export class Commands<Result> {
     const body = Buffer.allocUnsafe(TERM_BYTES + payload.length);
     body.writeDoubleBE(term);
     body.set(payload, TERM_BYTES);
-    return this.#parts.peers.call(leader, "propose", body, CALL_OPTIONS);
+    return this.#parts.peers.call(leader, "propose", body, { timeoutMs: TIMEOUTS_MS.propose });
   }
 
   async #appendFor(sender: string, body: Buffer): Promise<Uint8Array> {

@@ -1,6 +1,7 @@
 import { isUtf8 } from "node:buffer";
 import { DisterError, LIMITS } from "@dister/types/internal";
 import type { BodyLimits } from "@dister/types/internal/api";
+import { asBuffer } from "@dister/types/internal/system";
 
 /** In a JSON text up to this length, the values are not counted, because the text is too short to matter. */
 const UNCOUNTED_CHARS_MAX = 1024;
@@ -11,7 +12,7 @@ const UNCOUNTED_CHARS_MAX = 1024;
  */
 export function decodeUtf8(bytes: Uint8Array): string {
   if (!isUtf8(bytes)) throw bodyError("it is not UTF-8");
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString();
+  return asBuffer(bytes).toString();
 }
 
 /**
@@ -33,8 +34,7 @@ export function parseJson(text: string, { valuesMax = 0 }: BodyLimits): unknown 
 /** Returns an upper bound for the number of values in a JSON text. With long strings, this is far lower than the size suggests. */
 export function countValues(json: string | Uint8Array, { valuesMax = 0 }: BodyLimits): number {
   if (json.length <= UNCOUNTED_CHARS_MAX || valuesMax === 0) return valuesMax;
-  const text =
-    typeof json === "string" ? json : Buffer.from(json.buffer, json.byteOffset, json.length).toString("latin1");
+  const text = typeof json === "string" ? json : asBuffer(json).toString("latin1");
   return shapeOf(text, valuesMax).values;
 }
 

@@ -12,6 +12,7 @@ import {
   type Scheduler,
 } from "@dister/types/internal";
 import { parseOrThrow } from "@dister/types/internal/schemas";
+import { asBuffer } from "@dister/types/internal/system";
 import * as z from "zod";
 import type { Accounts } from "../dispatch/accounts.ts";
 import { CallAccount, SMALL_REPLY_BYTES } from "../dispatch/call-account.ts";
@@ -266,7 +267,7 @@ export function decodeRelayedReply(bytes: Uint8Array): AdapterReply & { readonly
 }
 
 function decodeHead<Head>(bytes: Uint8Array, schema: z.ZodType<Head>): { head: Head; body: Uint8Array } {
-  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  const buffer = asBuffer(bytes);
   let json: unknown;
   let end: number;
   try {

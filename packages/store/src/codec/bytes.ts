@@ -1,4 +1,5 @@
 import { isUtf8 } from "node:buffer";
+import { asBuffer } from "@dister/types/internal/system";
 
 /** Thrown when bytes cannot be decoded. Callers convert it to the error of their own format. */
 export class BytesError extends Error {}
@@ -98,7 +99,7 @@ export class ByteReader {
   #at = 0;
 
   constructor(bytes: Uint8Array) {
-    this.#bytes = bytes instanceof Buffer ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+    this.#bytes = bytes instanceof Buffer ? bytes : asBuffer(bytes);
   }
 
   byte(): number {

@@ -1,6 +1,7 @@
 import { createHash, type Hash } from "node:crypto";
 import { crc32 } from "node:zlib";
 import { DisterError, LIMITS } from "@dister/types/internal";
+import { asBuffer } from "@dister/types/internal/system";
 
 //  byte 0              4              8              12
 // +--------------+--------------+--------------+----------------------------+
@@ -88,7 +89,7 @@ export class ChunkCutter {
  * @throws DisterError `DISTER_ERR_SNAPSHOT` if the chunk is damaged or out of order.
  */
 export function bodyOfChunk(bytes: Uint8Array, sequence: number): Buffer {
-  const chunk = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  const chunk = asBuffer(bytes);
   if (chunk.length <= CHUNK_HEAD_BYTES || chunk.length > CHUNK_HEAD_BYTES + BODY_BYTES_MAX) {
     throw snapshotError(`invalid chunk length ${chunk.length}`);
   }

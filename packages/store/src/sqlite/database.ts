@@ -1,3 +1,4 @@
+import { asBuffer } from "@dister/types/internal/system";
 import type BetterSqlite3 from "better-sqlite3";
 import { loadDriver } from "./driver.ts";
 
@@ -32,7 +33,7 @@ const COMMON = [
  */
 export function openForWriting(path: string, image?: Uint8Array): Database {
   const options = { timeout: BUSY_TIMEOUT_MS, fileMustExist: path !== MEMORY_PATH };
-  const from = image === undefined ? path : Buffer.from(image.buffer, image.byteOffset, image.byteLength);
+  const from = image === undefined ? path : asBuffer(image);
   return open(from, image === undefined ? options : {}, COMMON);
 }
 

@@ -3,7 +3,11 @@ import type { LogFields, Logger } from "../contracts/logger.ts";
 /** Every logger of pino has this property. */
 const PINO = Symbol.for("pino.serializers");
 
-type PinoMethod = (fields: LogFields, message: string) => void;
+type Pino = Record<keyof Logger, (fields: LogFields, message: string) => void>;
+
+function isPino(logger: Logger): logger is Logger & Pino {
+  return PINO in logger;
+}
 
 /** The default of the libraries. Many failures, such as a refused handshake, have no call that they could reject. */
 const STANDARD_ERROR: Logger = {
@@ -24,9 +28,9 @@ export function guardedLogger(given: Logger = STANDARD_ERROR): Logger {
     (level: keyof Logger) =>
     (message: string, fields: LogFields = {}): void => {
       try {
-        if (!(PINO in given)) return given[level](message, fields);
+        if (!isPino(given)) return given[level](message, fields);
         const { error: err, ...others } = fields;
-        (given[level] as unknown as PinoMethod)({ ...others, err }, message);
+        given[level]({ ...others, err }, message);
       } catch (error) {
         process.emitWarning(`the logger has failed to log "${message}": ${String(error)}`, "DisterWarning");
       }

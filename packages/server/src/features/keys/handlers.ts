@@ -15,6 +15,7 @@ import {
   type WatchTarget,
 } from "@dister/types/internal";
 import type { WaitingRead } from "@dister/types/internal/api";
+import { asBuffer } from "@dister/types/internal/system";
 import type { Call, Handlers } from "../../dispatch/call.ts";
 import { charsOf, isSmall } from "../../dispatch/json-chunks.ts";
 import { Shared, WeakValues } from "../../dispatch/shared.ts";
@@ -107,7 +108,7 @@ export function keyHandlers({ state, reads, watches }: KeyParts): Handlers<"kv" 
     "kv.purge": ({ body: keys }, call) => write({ type: "kvPurge", keys }, call),
 
     "key.put": ({ query: { k: key, ...query }, body }, call) => {
-      const bytes = Buffer.from(body.buffer, body.byteOffset, body.length);
+      const bytes = asBuffer(body);
       if (isUtf8(bytes) && !bytes.includes(0)) return write(setCommand([[key, bytes.toString()]], query), call);
       return write(setCommand([[key, bytes.toString("base64")]], { ...query, encoding: "base64" }), call);
     },

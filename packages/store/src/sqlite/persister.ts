@@ -135,9 +135,9 @@ export class FilePersister implements Persister {
   }
 
   #start(): Worker {
-    const worker = new Worker(workerFile()!, {
-      // A thread inherits the options of the process, but refuses to run a file if they contain `--input-type`.
-      ...(process.execArgv.some((option) => option.startsWith("--input-type")) && { execArgv: [] }),
+    // The thread imports its file. It inherits the options of the process, and with `--input-type` it refuses to start from a file.
+    const worker = new Worker(`import(${JSON.stringify(workerFile())})`, {
+      eval: true,
       workerData: { ...this.#options, digest: this.digest },
       resourceLimits: { maxYoungGenerationSizeMb: 4 },
     });

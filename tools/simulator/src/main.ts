@@ -1,5 +1,6 @@
 import { runManyClients } from "./cli/clients.ts";
 import { runFoundings } from "./cli/founding.ts";
+import { runLifecycles } from "./cli/lifecycle.ts";
 import { runMany } from "./cli/many-seeds.ts";
 import { runMutations } from "./cli/mutations.ts";
 import { runOne } from "./cli/one-seed.ts";
@@ -15,6 +16,7 @@ async function main(): Promise<boolean> {
   if (options.command === "one") return runOne(options);
   if (options.command === "mutations") return runMutations(options.names);
   if (options.command === "founding") return runFoundings(options);
+  if (options.command === "lifecycle") return runLifecycles(options);
   if (options.command === "restores") return runManyRestores(options);
   if (options.command === "clients") return runManyClients(options);
   return runMany(options);

@@ -2,6 +2,7 @@ import { parseArgs } from "node:util";
 import { runClients } from "./applications/client-run.ts";
 import { parseWorkload } from "./cli/options.ts";
 import { runGroup } from "./founding/group-run.ts";
+import { runLifecycle } from "./lifecycle/lifecycle-run.ts";
 import { runRestores } from "./restores/restore-run.ts";
 import { runSeed } from "./run.ts";
 import { Coverage } from "./simulation/coverage.ts";
@@ -34,6 +35,7 @@ async function main(): Promise<void> {
       services: { type: "boolean", default: false },
       restores: { type: "boolean", default: false },
       groups: { type: "boolean", default: false },
+      lifecycle: { type: "boolean", default: false },
       workload: { type: "string" },
     },
   });
@@ -41,6 +43,7 @@ async function main(): Promise<void> {
   const workload = parseWorkload(values.workload);
   const run = (seed: number) => {
     if (workload !== undefined) return runClients(seed, { workload });
+    if (values.lifecycle) return runLifecycle(seed);
     if (values.groups) return runGroup(seed);
     return values.restores ? runRestores(seed) : runSeed(seed, { services });
   };
@@ -49,7 +52,7 @@ async function main(): Promise<void> {
   const step = Number(values.step);
   const violationsMax = Number(values.violationsMax);
   // A run with whole nodes takes seconds, and a worker that reports nothing for long counts as hanging.
-  const batchSeeds = workload === undefined ? BATCH_SEEDS : 1;
+  const batchSeeds = workload === undefined && !values.lifecycle ? BATCH_SEEDS : 1;
   let violationCount = 0;
   for (let finished = 0; finished < count && violationCount < violationsMax; finished += batchSeeds) {
     const coverage = new Coverage();

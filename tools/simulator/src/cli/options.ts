@@ -2,7 +2,7 @@ import { parseArgs } from "node:util";
 import { WORKLOADS, type WorkloadName } from "../applications/client-run.ts";
 
 export interface SimOptions {
-  readonly command: "seeds" | "one" | "mutations" | "founding" | "restores" | "clients" | "help";
+  readonly command: "seeds" | "one" | "mutations" | "founding" | "lifecycle" | "restores" | "clients" | "help";
   readonly from: number;
   readonly seeds: number;
   readonly jobs: number;
@@ -20,6 +20,7 @@ pnpm sim --seed N [--faults 1,4] [--trace]      run one seed, with all faults or
          … --services                           also register services with health checks, with any of the above
 pnpm sim --mutations [NAME ...]                 check that each planted bug is detected
 pnpm sim --founding [--seeds 1000] [--from 1]   simulate the founding of clusters, with power losses and mistakes of operators
+pnpm sim --lifecycle [--seeds 1000] [--from 1]  simulate an operator who restarts, replaces, renames, and moves nodes
 pnpm sim --restores [--seeds 1000] [--from 1]   simulate restores and recoveries under running programs
 pnpm sim --clients [--seeds 1000] [--from 1]    simulate applications with the real client and real nodes
          … --seed N [--faults 1,4] [--trace]    one seed of those
@@ -41,6 +42,7 @@ export function readOptions(args: readonly string[]): SimOptions {
       services: { type: "boolean", default: false },
       mutations: { type: "boolean", default: false },
       founding: { type: "boolean", default: false },
+      lifecycle: { type: "boolean", default: false },
       restores: { type: "boolean", default: false },
       clients: { type: "boolean", default: false },
       workload: { type: "string" },
@@ -71,6 +73,7 @@ function commandOf(flags: {
   readonly help: boolean;
   readonly mutations: boolean;
   readonly founding: boolean;
+  readonly lifecycle: boolean;
   readonly restores: boolean;
   readonly clients: boolean;
   readonly seed?: string | undefined;
@@ -78,6 +81,7 @@ function commandOf(flags: {
   if (flags.help) return "help";
   if (flags.mutations) return "mutations";
   if (flags.founding) return "founding";
+  if (flags.lifecycle) return "lifecycle";
   if (flags.restores) return "restores";
   if (flags.clients) return "clients";
   return flags.seed === undefined ? "seeds" : "one";

@@ -25,8 +25,8 @@ export class GroupInvariants {
 
   /** No live member is removed, and no node with the `Ip` of another machine becomes a member. */
   checkMembers(nowMs: number): void {
-    for (const { running, cluster } of this.#machines) {
-      const status = running?.node.status;
+    for (const { running, member, cluster } of this.#machines) {
+      const status = member?.status;
       if (status?.role !== "leader") continue;
       const ids = status.membership.members.map(({ id }) => id);
       for (const id of ids) if (id === status.id || running!.peer.isUp(id)) this.#liveMs.set(id, nowMs);
@@ -60,15 +60,15 @@ export class GroupInvariants {
   /** Some minutes after the last fault, every member serves and reports every other cluster, and every other node says why not. */
   checkEnd(): void {
     const otherCount = this.clusters.size - 1;
-    for (const { running, cluster, config, id } of this.#machines) {
-      const { notReady, problems, isRemoved } = running!.node;
+    for (const { member: node, cluster, config, id } of this.#machines) {
+      const { notReady, problems, isRemoved } = node!;
       if (isRemoved) continue;
       if (cluster === "") {
         if (/its own Ip|dister node reset/.test(notReady!)) continue;
         throw new Violation("nodes-say-why", `${config.name} (${id}) waits without an instruction: ${notReady}`);
       }
       if (notReady !== undefined) throw new Violation("members-find-each-other", `${config.name} (${id}): ${notReady}`);
-      if (!running!.node.status!.membership.members.some((member) => member.id === id && member.voter)) {
+      if (!node!.status!.membership.members.some((member) => member.id === id && member.voter)) {
         throw new Violation("newcomers-get-a-vote", `${config.name} (${id}) is still a learner`);
       }
       if (problems.filter(({ type }) => type === "otherCluster").length === otherCount) continue;

@@ -1,10 +1,28 @@
-import { type HelloAddress, type HostNetwork, IdentityFile, MemberNode, Self } from "@dister/server";
+import {
+  type AgentOptions,
+  type ClientComponents,
+  ClientNode,
+  type HelloAddress,
+  type HostNetwork,
+  IdentityFile,
+  MemberNode,
+  Self,
+} from "@dister/server";
+import { CallAccount, type HttpApiParts, jsonChunks } from "@dister/server/internal";
 import type { Store } from "@dister/store";
 import { STATE_VERSION } from "@dister/store/internal";
 import { MemoryFileSystem, MemoryLogStore, type MemoryNetwork, type MemoryPeer } from "@dister/testing";
-import { DEFAULT_PORTS, NO_LOGGER, type NodeId, type PeerRpc, ROLE } from "@dister/types/internal";
+import {
+  DEFAULT_PORTS,
+  NO_LOGGER,
+  type NodeId,
+  type PeerRpc,
+  ROLE,
+  ROUTES,
+  type RoleName,
+} from "@dister/types/internal";
 import { Host } from "../applications/host.ts";
-import { schedulerOf } from "../applications/server.ts";
+import { FOLDER, GROUP, schedulerOf } from "../applications/server.ts";
 import { openReplica } from "../restores/replica.ts";
 import type { Random } from "../simulation/random.ts";
 import type { Simulation } from "../simulation/simulation.ts";
@@ -13,16 +31,19 @@ import type { Simulation } from "../simulation/simulation.ts";
 const PREFIX_LENGTH = 27;
 /** Fewer heartbeats make a run faster. */
 const RAFT = { heartbeatMs: 500, electionTimeoutMs: 2_000 };
-const NO_API = { listen: async () => ({ url: "", port: DEFAULT_PORTS.api }), close: async () => {} };
+const NO_PORT = { listen: async () => ({ url: "", port: DEFAULT_PORTS.api }), close: async () => {} };
 
-/** What an operator writes into the configuration of a server. */
+/** What an operator writes into the configuration of a node. */
 export interface GroupConfig {
+  readonly role: RoleName;
   readonly name: string;
   /** Empty if the address is not configured. */
   readonly ip: string;
-  readonly minNode: number;
+  readonly minNode: number | undefined;
   readonly scan: boolean;
   readonly peers: readonly HelloAddress[];
+  readonly isInvited?: boolean;
+  readonly agent?: AgentOptions;
 }
 
 export interface GroupParts {
@@ -35,12 +56,27 @@ export interface GroupParts {
   readonly onStart: () => void;
 }
 
-/** A machine whose real address can differ from the one in its configuration. It runs a whole real server. */
+interface Running {
+  readonly node: MemberNode | ClientNode;
+  readonly self: Self;
+  readonly host: Host;
+  readonly peer: MemoryPeer;
+}
+
+/** The reply to a request. `message` is the text of an error. */
+interface Reply {
+  readonly status: number;
+  readonly data?: unknown;
+  readonly message?: string;
+}
+
+/** A machine whose real address can differ from the one in its configuration. It runs a whole real node. */
 export class GroupMachine {
-  readonly config: GroupConfig;
+  /** A change takes effect at the next start. */
+  config: GroupConfig;
   /** Null while the machine waits for DHCP. */
   address: string | null;
-  running: { readonly node: MemberNode; readonly host: Host; readonly peer: MemoryPeer } | undefined;
+  running: Running | undefined;
   /** The id in its data folder. */
   id: NodeId | undefined;
   readonly #parts: GroupParts;
@@ -48,6 +84,7 @@ export class GroupMachine {
   #log = new MemoryLogStore();
   #state: Store | undefined;
   readonly #stores: Store[] = [];
+  #api: HttpApiParts | undefined;
 
   constructor(parts: GroupParts, config: GroupConfig, address: string | null) {
     this.#parts = parts;
@@ -55,58 +92,74 @@ export class GroupMachine {
     this.address = address;
   }
 
-  /** The cluster of its running node; empty for none. */
+  /** Its running server or monitor. */
+  get member(): MemberNode | undefined {
+    return this.running?.node instanceof MemberNode ? this.running.node : undefined;
+  }
+
+  /** The cluster that its running node belongs to, or follows; empty for none. */
   get cluster(): string {
-    return this.running?.node.components.self.cluster ?? "";
+    const node = this.running?.node;
+    return (node instanceof ClientNode ? node.operations.view.cluster : node?.components.self.cluster) ?? "";
   }
 
   async start(): Promise<void> {
     const { simulation, network, random: rng } = this.#parts;
-    const { name, ip, minNode, scan, peers } = this.config;
-    const state = await openReplica(this.#state?.image());
-    this.#state = state;
-    this.#stores.push(state);
+    const { name, ip, role } = this.config;
     const onFatal = (error: unknown): void => simulation.fail(error as Error);
     const host = new Host(simulation, name, onFatal);
-    const identity = IdentityFile.open({ fileSystem: this.#fileSystem, rng, folder: "/dister.db", group: "sim" });
-    const self = new Self({
-      identity,
-      name,
-      ip,
-      role: ROLE.server,
-      ports: DEFAULT_PORTS,
-      rng,
-      version: "0",
-      stateVersion: STATE_VERSION,
-    });
+    const identity = IdentityFile.open({ fileSystem: this.#fileSystem, rng, folder: FOLDER, group: GROUP });
+    const software = { version: "0", stateVersion: STATE_VERSION };
+    const self = new Self({ identity, name, ip, role: ROLE[role], ports: DEFAULT_PORTS, rng, ...software });
     const peer = network.join(() => ({ ...self.info(), ip: this.address ?? `no address of ${self.id}` }));
-    const node = new MemberNode(
-      {
-        identity,
-        self,
-        state,
-        rng,
-        log: this.#log,
-        clock: host.clock,
-        defer: host.defer,
-        scheduler: schedulerOf(host, rng),
-        transport: peer,
-        rpc: this.#rpcOver(peer),
-        network: this.#hostNetwork(),
-        logger: NO_LOGGER,
-        createApi: () => NO_API,
+    const components: ClientComponents = {
+      identity,
+      self,
+      rng,
+      clock: host.clock,
+      defer: host.defer,
+      scheduler: schedulerOf(host, rng),
+      transport: peer,
+      rpc: this.#rpcOver(peer),
+      network: this.#hostNetwork(),
+      logger: NO_LOGGER,
+      createApi: (api) => {
+        this.#api = api;
+        return NO_PORT;
       },
-      { minNode, scan, peers, raft: RAFT, api: { host: "127.0.0.1", port: 0, hosts: [], origins: [] }, onFatal },
-    );
+    };
+    const node = await this.#makeNode(components, onFatal);
     this.id = self.id;
-    this.running = { node, host, peer };
+    this.running = { node, self, host, peer };
     this.#parts.onStart();
     node.start().catch(onFatal);
   }
 
+  /** Sends a request to the API of the running node, from its own machine. There is no reply if the node is killed meanwhile. */
+  call(operation: keyof typeof ROUTES, body?: unknown): Promise<Reply> {
+    const { dispatcher, accounts } = this.#api!;
+    return new Promise((resolve) => {
+      void dispatcher.dispatch({
+        operation,
+        route: ROUTES[operation].routes[0],
+        query: {},
+        requestId: undefined,
+        withoutStreams: {},
+        caller: { secret: undefined, address: "127.0.0.1", channel: "loopback" },
+        account: new CallAccount(accounts, { key: { name: "the operator" }, close: () => {} }, 0),
+        signal: new AbortController().signal,
+        body: () => (body === undefined ? undefined : Buffer.from(JSON.stringify(body))),
+        send: (reply) => {
+          const text = Array.from(jsonChunks(reply.body), (chunk) => Buffer.from(chunk).toString()).join("");
+          resolve({ ...JSON.parse(text), status: reply.status });
+        },
+      });
+    });
+  }
+
   /** Tells the node that another machine has connected, as the handshake of a real connection does. */
   observe(from: GroupMachine): void {
-    const info = from.running?.node.components.self.info();
+    const info = from.running?.self.info();
     if (info === undefined || from.address === null) return;
     this.running?.node.observe({ ...info, ip: info.ip || from.address }, { host: from.address, named: info.ip !== "" });
   }
@@ -129,6 +182,17 @@ export class GroupMachine {
   async close(): Promise<void> {
     this.kill();
     await Promise.all(this.#stores.map((store) => store.close()));
+  }
+
+  async #makeNode(components: ClientComponents, onFatal: (error: unknown) => void): Promise<Running["node"]> {
+    const { role, minNode, scan, peers, isInvited = false } = this.config;
+    const agent = { ...this.config.agent, place: { folder: components.self.id, boot: components.self.info().boot } };
+    if (role === "client") return new ClientNode(components, { scan, peers, agent });
+    const state = await openReplica(this.#state?.image());
+    this.#state = state;
+    this.#stores.push(state);
+    const options = { minNode: minNode ?? 2, scan, peers, agent, isInvited, raft: RAFT, onFatal };
+    return new MemberNode({ ...components, state, log: this.#log }, options);
   }
 
   #hostNetwork(): HostNetwork {

@@ -21,6 +21,8 @@ export interface Mutation {
   readonly hasRestores?: boolean;
   /** Whether the runs are the groups of `--founding`. */
   readonly hasGroups?: boolean;
+  /** Whether the runs are those of `--lifecycle`. */
+  readonly hasLifecycle?: boolean;
   /** The runs are those of `--clients`, with this workload. */
   readonly workload?: WorkloadName;
 }

@@ -53,6 +53,23 @@ export class Simulation {
     this.#failure ??= error;
   }
 
+  /** Runs events until `scenario` has ended. Returns the first violation or error, or null if there is none. */
+  async violationIn(scenario: () => Promise<void>): Promise<{ invariant: string; message: string } | null> {
+    let isOver = false;
+    this.after(0, "start", () => {
+      scenario().then(
+        () => (isOver = true),
+        (error: Error) => this.fail(error),
+      );
+    });
+    try {
+      await this.run(Number.POSITIVE_INFINITY, () => isOver);
+      return null;
+    } catch (error) {
+      return { invariant: error instanceof Violation ? error.invariant : "error", message: (error as Error).message };
+    }
+  }
+
   /**
    * Runs events until `untilMs`, or until `isOver` returns true.
    * @throws the error passed to {@link Simulation.fail}.

@@ -94,11 +94,11 @@ async function joinAgain(config: Config, outputs: Outputs, cause: DisterError): 
   const { moveDataAside } = await import("./node/member.ts");
   const { aside } = await moveDataAside(config.SavePath);
   outputs.logger.error("data directory moved aside, joining as a new member", { reason: cause.message, aside });
-  // Add the leader to `Peers`, and raise `MinNode`. The first node of a cluster can have no peers and `MinNode` 1, and would
+  // Add the leader to `Peers`, and ignore `MinNode`. The first node of a cluster can have no peers and `MinNode` 1, and would
   // otherwise found an empty cluster.
   const { leader } = cause.details;
   const Peers = typeof leader === "string" ? [...config.Peers, leader] : config.Peers;
-  return openNode({ ...config, Peers, MinNode: Math.max(config.MinNode, 3) }, outputs);
+  return openNode({ ...config, Peers, MinNode: undefined }, outputs);
 }
 
 /** Returns the function that stops the node and ends the process. It also runs when the node leaves or loses its parent process. */

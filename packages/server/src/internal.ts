@@ -3,6 +3,7 @@ export { Discovery } from "./cluster/discovery/discovery.ts";
 export { OtherClusters } from "./cluster/discovery/other-clusters.ts";
 export { type KnownPeer, PeerDirectory } from "./cluster/discovery/peer-directory.ts";
 export { Formation } from "./cluster/founding/formation.ts";
+export { drawSuccessorId } from "./cluster/identity/lineage.ts";
 export { notReadyReason } from "./cluster/member-state.ts";
 export { NO_CLEANUP } from "./cluster/membership/membership-update.ts";
 export { type Accounts, Holding } from "./dispatch/accounts.ts";

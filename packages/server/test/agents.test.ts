@@ -108,13 +108,13 @@ it("a copy of the data folder on another machine and under another name is anoth
 it.each([
   ["a client node", 9],
   ["a server", 3],
-])("a drained machine keeps its record and its drain when %s restarts under another name", async (_role, number) => {
+])("a drained machine is renamed, and stays drained, when %s restarts under another name", async (_role, number) => {
   cluster = new MemoryCluster();
   const [server] = await cluster.found(3);
   const machines = async () => (await request<{ name: string; mode: string }[]>(server!, "GET", "/machine")).body.data;
   const old = number === 9 ? await startAgent(9, { name: "node9", leaseMs: 3_600_000 }) : cluster.nodes.get(3)!;
   const join = ({ node }: TestClient | TestNode) => ("agent" in node ? node.agent : node.agents.own).join();
-  const id = await join(old);
+  await join(old);
   await request(server!, "POST", "/machine/mode", { name: `node${number}`, mode: "draining" });
   const before = await machines();
   expect(before).toContainEqual(expect.objectContaining({ name: `node${number}`, mode: "draining" }));
@@ -122,8 +122,8 @@ it.each([
   const options = { name: "renamed", minNode: 3, peers: [1, 2] };
   const renamed = number === 9 ? await startAgent(9, { name: "renamed" }) : await cluster.start(3, options);
   await ready(renamed);
-  expect(await join(renamed)).toBe(id);
-  await expect.poll(machines).toEqual(before);
+  await until(() => server!.state.machine("renamed") !== undefined);
+  await expect.poll(machines).toEqual(before.map((one) => (one.mode === "active" ? one : { ...one, name: "renamed" })));
 });
 
 it("a copy of the data folder can neither join nor make the original leave", async () => {

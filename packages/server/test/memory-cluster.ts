@@ -145,7 +145,7 @@ export class MemoryCluster {
   async start(
     number: number,
     options: {
-      minNode: number;
+      minNode?: number;
       peers?: readonly number[];
       /** Default: `node` and its number. */
       name?: string;

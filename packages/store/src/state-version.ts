@@ -13,7 +13,7 @@ import {
  * `apply` changes. The version that a cluster currently uses is `Membership.stateVersion`.
  * @see docs/formats/versions.md
  */
-export const STATE_VERSION = 2;
+export const STATE_VERSION = 3;
 
 /** The oldest state version whose rules this release contains. */
 export const STATE_VERSION_MIN = 2;

@@ -136,6 +136,7 @@ const FIELDS: { readonly [Type in Command["type"]]: fc.Arbitrary<Variant<Command
     },
     { requiredKeys: ["name", "mode"] },
   ),
+  machineRename: fc.record({ from: text, name: text, agent: text }, { requiredKeys: ["from", "name"] }),
   machineDelete: fc.record({ name: text }),
   tokenAdd: fc.record({
     token: fc.record({ id: text, hash: text, name: text, rules, roles: few(text), expiresMs: number }),

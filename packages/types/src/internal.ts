@@ -211,6 +211,7 @@ export type {
   MachineDeleteCommand,
   MachineJoinCommand,
   MachineModeCommand,
+  MachineRenameCommand,
   MachineSetCommand,
 } from "./machines/commands.ts";
 export type { AgentPlace, Machine, MachineMode, PublicMachine } from "./machines/records.ts";

@@ -10,7 +10,7 @@ import type { FileSystem } from "@dister/types/internal";
  */
 export function followChangedGroup(fileSystem: FileSystem, folder: string, group: string): void {
   if (!fileSystem.exists(join(folder, "identity.json"))) return;
-  const old = IdentityFile.read(fileSystem, folder);
+  const { followed: _clusterOfOldGroup, ...old } = IdentityFile.read(fileSystem, folder);
   if (old.group === group || old.clusterId !== "" || old.accepted !== null) return;
   // A log that this identity has not made may be that of a member whose identity file was lost.
   if (old.logMade) rmSync(join(folder, "log"), { recursive: true, force: true });

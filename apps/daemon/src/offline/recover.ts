@@ -1,10 +1,10 @@
 import { join } from "node:path";
 import type { DiskLog } from "@dister/log";
 import { type Identity, IdentityFile } from "@dister/server";
+import { drawSuccessorId } from "@dister/server/internal";
 import { decodeEntry, startIndex } from "@dister/store/internal";
 import {
   DisterError,
-  drawHexId,
   type FileSystem,
   isDisterError,
   LIMITS,
@@ -90,7 +90,7 @@ export async function recover(parts: OfflineParts, options: RecoverOptions): Pro
     // Remove the folder of an interrupted run, because its data can be outdated.
     if (fileSystem.exists(place.recovering)) parts.removeTree(place.recovering);
     const identity = identityIn(parts, place, config);
-    const cluster = drawHexId(parts.rng);
+    const cluster = drawSuccessorId(identity.clusterId, parts.rng);
     await prepare(parts, place, { ...options, identity, cluster });
     moveFolder(fileSystem, place, { from: place.recoveringDraft, to: place.recovering });
     const before = backupName(fileSystem, place.folder, "before-recover", parts.wallMs());

@@ -1,5 +1,6 @@
 import { dirname, join, resolve } from "node:path";
 import { IdentityFile } from "@dister/server";
+import { drawSuccessorId } from "@dister/server/internal";
 import { machineNetwork } from "@dister/server/internal/any-role";
 import { encodeCommand } from "@dister/store";
 import { inspectBackup, restoreBackup, startIndex } from "@dister/store/internal";
@@ -88,7 +89,7 @@ export async function restore(parts: OfflineParts, options: RestoreOptions): Pro
   fileSystem.syncDirectory(dirname(resolve(place.savePath)));
   const unlock = prepareFolder(parts, place.restoring);
   try {
-    const cluster = drawHexId(parts.rng);
+    const cluster = drawSuccessorId(head.cluster, parts.rng);
     const node = drawHexId(parts.rng);
     const passwords = passwordsOf(head, options);
     const restored = { head, cluster, node, group: config.Group, folder: place.folder, passwords, start };

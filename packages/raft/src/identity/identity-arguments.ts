@@ -19,6 +19,11 @@ export const checkProposal = accepts.having({
   membership: checkStoredMembership,
 });
 
+export const checkKnownCluster = accepts.having({
+  cluster: checkHexId,
+  addresses: accepts.arrayOf(accepts.having({ host: accepts.string(0), raftPort: checkPort })),
+});
+
 export const checkOpenParts = accepts.fields({
   fileSystem: CONTRACT_CHECKS.fileSystem,
   rng: optional(CONTRACT_CHECKS.rng),
@@ -40,12 +45,7 @@ export const checkMakeParts = accepts.fields({
     },
     logMade: checkBoolean,
     agentKey: optional(checkString),
-    origin: optional(
-      accepts.having({
-        cluster: checkHexId,
-        addresses: accepts.arrayOf(accepts.having({ host: accepts.string(0), raftPort: checkPort })),
-      }),
-    ),
+    origin: optional(checkKnownCluster),
   }),
 });
 

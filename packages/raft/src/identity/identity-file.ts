@@ -21,7 +21,7 @@ import {
 } from "@dister/types/internal";
 import { systemRng } from "@dister/types/internal/system";
 import { TaskQueue } from "../task-queue.ts";
-import { checkMakeParts, checkOpenParts, checkProposal } from "./identity-arguments.ts";
+import { checkKnownCluster, checkMakeParts, checkOpenParts, checkProposal } from "./identity-arguments.ts";
 
 /** A proposal to create a new cluster, with its id and its initial members. */
 export interface FoundingProposal {
@@ -63,7 +63,21 @@ export interface Identity {
    * until the node has made sure that no other cluster of the group runs.
    * @internal
    */
-  readonly origin?: { readonly cluster: ClusterId; readonly addresses: readonly { host: string; raftPort: number }[] };
+  readonly origin?: KnownCluster;
+  /**
+   * The cluster that a client node follows. The checksum leaves it out, so that release 0.3.0 can still read the file.
+   * @internal
+   */
+  readonly followed?: KnownCluster;
+}
+
+/**
+ * A cluster to which the node does not belong, with the addresses of its members.
+ * @internal
+ */
+interface KnownCluster {
+  readonly cluster: ClusterId;
+  readonly addresses: readonly { host: string; raftPort: number }[];
 }
 
 const FORMAT = 1;
@@ -178,6 +192,12 @@ export class IdentityFile {
   }
 
   /** @internal */
+  async setFollowed(followed: KnownCluster): Promise<void> {
+    checkKnownCluster("followed", followed);
+    return this.#update((identity) => ({ ...identity, followed }));
+  }
+
+  /** @internal */
   forgetOrigin(): Promise<void> {
     return this.#update(({ origin: _origin, ...identity }) => identity);
   }
@@ -277,12 +297,13 @@ function readIdentity(fileSystem: FileSystem, path: string): Identity {
   try {
     const text = new TextDecoder("utf-8", { fatal: true }).decode(bytes);
     const read = JSON.parse(text) as Identity & { format: number; check: string };
-    const { nodeId, group, clusterId, accepted, logMade, agentKey, origin, address } = read;
+    const { nodeId, group, clusterId, accepted, logMade, agentKey, origin, address, followed } = read;
     assertNotNewer(`the format of ${path}`, { got: read.format, supported: FORMAT });
     if (read.format !== FORMAT) throw new Error(`format ${read.format}, this version reads ${FORMAT}`);
     if (!isHexId(nodeId) || typeof group !== "string" || typeof logMade !== "boolean")
       throw new Error("missing or invalid field");
     if (clusterId !== "" && !isHexId(clusterId)) throw new Error("invalid cluster id");
+    if (followed !== undefined) checkKnownCluster("followed", followed);
     const identity = {
       nodeId,
       group,
@@ -292,12 +313,13 @@ function readIdentity(fileSystem: FileSystem, path: string): Identity {
       ...(agentKey !== undefined && { agentKey }),
       ...(origin !== undefined && { origin }),
       ...(address !== undefined && { address }),
+      ...(followed !== undefined && { followed }),
     };
     // An id with a wrong digit is still valid, so only the checksum detects it.
     if (read.check !== checkOf(identity)) throw new Error("damaged file: wrong checksum");
     return identity;
   } catch (cause) {
-    if (isDisterError(cause)) throw cause;
+    if (isDisterError(cause, "DISTER_ERR_NEWER")) throw cause;
     const wayOut =
       "if it is damaged, move the data aside (the daemon has `disterd reset` for that), and let the node join as a new member";
     throw new DisterError(

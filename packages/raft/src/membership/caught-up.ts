@@ -1,4 +1,4 @@
-import { type Member, ROLE } from "@dister/types/internal";
+import type { Member } from "@dister/types/internal";
 import type { CoreStatus } from "../core/status.ts";
 import { ACTIVE_WITHIN_MS } from "./quorum.ts";
 
@@ -12,15 +12,18 @@ export function hasCaughtUp(
   return state === "replicate" && match + LAG_ENTRIES_MAX >= lastIndex;
 }
 
-/** Returns the learners that can get a vote now, because they answer and have nearly the whole log (Raft dissertation §4.2.1). */
+/**
+ * Returns the members without a vote that answer, and have nearly all committed entries (Raft dissertation §4.2.1). Later entries
+ * do not count, because under load even the voters lack many of them.
+ */
 export function learnersCaughtUp({
   membership,
   progress,
-  lastIndex,
-}: Pick<CoreStatus, "membership" | "progress" | "lastIndex">): Member[] {
-  return membership.members.filter(({ id, voter, role }) => {
+  commitIndex,
+}: Pick<CoreStatus, "membership" | "progress" | "commitIndex">): Member[] {
+  return membership.members.filter(({ id, voter }) => {
     const peer = progress.find((one) => one.id === id);
-    if (peer === undefined || voter || role !== ROLE.server) return false;
-    return hasCaughtUp(peer, lastIndex) && peer.silentMs < ACTIVE_WITHIN_MS;
+    if (peer === undefined || voter) return false;
+    return hasCaughtUp(peer, commitIndex) && peer.silentMs < ACTIVE_WITHIN_MS;
   });
 }

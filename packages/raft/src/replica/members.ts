@@ -89,13 +89,13 @@ export class Members<Result> {
       return isMember(membership, learner.id) ? membership : withMember(membership, learner);
     });
     // Entries that come meanwhile do not count, or a learner could never catch up under load.
-    const lastIndex = raft.status().commitIndex;
+    const { commitIndex } = raft.status();
     await call(this.#parts.peers, learner.id, "members.catchUp", null).catch((cause: unknown) => {
       throw notCaughtUp(address, cause);
     });
     await changes.run((membership) => {
       if (membership.members.some(({ id, voter }) => id === learner.id && voter)) return membership;
-      if (!learnersCaughtUp({ ...raft.status(), lastIndex }).some(({ id }) => id === learner.id))
+      if (!learnersCaughtUp({ ...raft.status(), commitIndex }).some(({ id }) => id === learner.id))
         throw notCaughtUp(address);
       return withMember(membership, { ...learner, voter: true });
     });

@@ -1,62 +1,49 @@
-import { ManualClock } from "@dister/testing";
-import { NO_LOGGER, type NodeInfo } from "@dister/types/internal";
-import { beforeEach, expect, it } from "vitest";
+import { ManualClock, SeededRng } from "@dister/testing";
+import { NO_LOGGER, RAFT_ROLE } from "@dister/types/internal";
+import { expect, it } from "vitest";
+import { nodeInfo } from "../../test/node-info.ts";
 import { peersOver } from "../../test/peers-over.ts";
 import type { KnownPeer } from "../cluster/discovery/peer-directory.ts";
+import { drawSuccessorId } from "../cluster/identity/lineage.ts";
 import { Servers } from "./servers.ts";
 
-const OLD = "000000000000000A";
-const NEW = "000000000000000B";
-const THIRD = "000000000000000C";
+const OWN = "AAAAAAAAAAAAAAAA";
+const RESTORED = drawSuccessorId(OWN, new SeededRng(1));
+const RESTORED_AGAIN = drawSuccessorId(RESTORED, new SeededRng(2));
+const FOREIGN = "BBBBBBBBBBBBBBBB";
 
-/** Connected servers, and the hosts to which the configured name resolves. */
-let connected: KnownPeer[];
-let resolved: string[];
-let replaced: number;
-let servers: Servers;
-
-function server(id: string, cluster: string, host: string): KnownPeer {
-  const ports = { raft: 4166, repl: 4167, api: 4168 };
-  const info = { id, name: id, role: 0, cluster, ip: host, ports } as Partial<NodeInfo> as NodeInfo;
-  return { info, address: { host, ports }, named: "" };
+function server(cluster: string, role: "leader" | "follower" = "leader"): KnownPeer {
+  const info = nodeInfo({ id: cluster, cluster, raft: RAFT_ROLE[role] });
+  return { info, address: { host: info.ip, ports: info.ports }, named: "" };
 }
 
-beforeEach(() => {
-  connected = [server("1", OLD, "10.0.0.1"), server("2", OLD, "10.0.0.2")];
-  resolved = ["10.0.0.2"];
-  replaced = 0;
+/** Returns the cluster that a client node of `OWN` follows when it is connected to some servers, and how often it has changed. */
+function followed(connected: KnownPeer[], isBusy = false): [string, number] {
+  let replaced = 0;
   const directory = { formed: () => connected };
-  const discovery = {
-    refusal: null,
-    aliasesOf: ({ host }: { host: string }) => [host, ...(resolved.includes(host) ? ["dister.invalid"] : [])],
-  };
+  const discovery = { refusal: null, isBusy };
   const parts = { directory, discovery, peers: peersOver({}), clock: new ManualClock(), logger: NO_LOGGER };
-  servers = new Servers(parts, { holdMs: 1_000, replaced: () => replaced++ });
+  const servers = new Servers(parts, { cluster: OWN, holdMs: 1_000, replaced: () => replaced++ });
   servers.refresh();
-  expect(servers.cluster).toBe(OLD);
-});
+  return [servers.cluster, replaced];
+}
 
-it("a client node follows another cluster at the address of a server of its own", () => {
-  connected = [];
-  servers.refresh();
-  connected = [server("3", NEW, "10.0.0.1")];
-  servers.refresh();
-  expect([servers.cluster, replaced]).toEqual([NEW, 1]);
-});
-
-it("a client node follows another cluster if the configured name now resolves to it", () => {
-  connected = [server("3", NEW, "10.0.0.9")];
-  resolved = ["10.0.0.9"];
-  servers.refresh();
-  expect([servers.cluster, replaced]).toEqual([NEW, 1]);
-});
+it.each([RESTORED, RESTORED_AGAIN])(
+  "a client node follows %s, which was restored from the data of its cluster",
+  (cluster) => {
+    expect(followed([server(FOREIGN), server(cluster)])).toEqual([cluster, 1]);
+  },
+);
 
 it.each<[string, KnownPeer[]]>([
-  ["one of its servers is connected", [server("1", OLD, "10.0.0.1"), server("3", NEW, "10.0.0.2")]],
-  ["the other cluster has different addresses", [server("3", NEW, "10.0.0.9")]],
-  ["there are two other clusters", [server("3", NEW, "10.0.0.1"), server("4", THIRD, "10.0.0.2")]],
+  ["one of its servers is connected", [server(OWN, "follower"), server(RESTORED)]],
+  ["the other cluster has other data", [server(FOREIGN)]],
+  ["the other cluster has no leader", [server(RESTORED, "follower")]],
+  ["two clusters were restored", [server(RESTORED), server(RESTORED_AGAIN)]],
 ])("a client node stays with its cluster while %s", (_case, found) => {
-  connected = found;
-  servers.refresh();
-  expect([servers.cluster, replaced]).toEqual([OLD, 0]);
+  expect(followed(found)).toEqual([OWN, 0]);
+});
+
+it("a client node tries all addresses before it leaves its cluster", () => {
+  expect(followed([server(RESTORED)], true)).toEqual([OWN, 0]);
 });

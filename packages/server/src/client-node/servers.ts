@@ -4,14 +4,15 @@ import {
   type ClusterId,
   DisterError,
   isDisterError,
-  LIMITS,
   type Logger,
   type NodeId,
   type NodeInfo,
+  RAFT_ROLE,
   ROLE,
 } from "@dister/types/internal";
 import type { Discovery } from "../cluster/discovery/discovery.ts";
 import type { KnownPeer, PeerDirectory } from "../cluster/discovery/peer-directory.ts";
+import { isSameLineage } from "../cluster/identity/lineage.ts";
 import { classifyError } from "../gateway/retry.ts";
 import type { PeerCall, PeerReply, PeerRequest } from "../peers/peer-calls.ts";
 import type { Peers } from "../peers/peers.ts";
@@ -22,12 +23,12 @@ const AVOID_MS = 2_000;
 /**
  * Tracks the servers to which a client node is connected, ranks them, and calls them.
  *
- * The node follows one cluster at a time. `#cluster` is empty until exactly one cluster is found, and changes later only if
- * {@link refresh} finds that the cluster was replaced. Servers of other clusters are never used.
+ * The node follows one cluster at a time. `#cluster` is empty until exactly one cluster is found. From then on, it changes only to
+ * a cluster of the same lineage, in {@link refresh}. Servers of other clusters are never used.
  */
 export class Servers {
   readonly #directory: Pick<PeerDirectory, "formed">;
-  readonly #discovery: Pick<Discovery, "aliasesOf" | "refusal">;
+  readonly #discovery: Pick<Discovery, "isBusy" | "refusal">;
   readonly #peers: Peers;
   readonly #clock: Clock;
   readonly #logger: Logger;
@@ -35,27 +36,29 @@ export class Servers {
   readonly #replaced: () => void;
   /** For each server that has failed, the time until which it is ranked last. */
   readonly #avoidUntilMs = new Map<NodeId, number>();
-  /** For each server of the cluster, its last addresses and their configured names. The server seen least recently comes first. */
-  readonly #aliases = new Map<NodeId, readonly string[]>();
-  #cluster: ClusterId = "";
+  #cluster: ClusterId;
   #stopped = false;
 
-  /** @param options.replaced - called after a change to another cluster. All data from the former cluster is then invalid. */
+  /**
+   * @param options.cluster - the cluster that the node followed before its restart; empty for none.
+   * @param options.replaced - called after a change to another cluster. All data from the former cluster is then invalid.
+   */
   constructor(
     parts: {
       directory: Pick<PeerDirectory, "formed">;
-      discovery: Pick<Discovery, "aliasesOf" | "refusal">;
+      discovery: Pick<Discovery, "isBusy" | "refusal">;
       peers: Peers;
       clock: Clock;
       logger: Logger;
     },
-    options: { holdMs: number; replaced: () => void },
+    options: { cluster: ClusterId; holdMs: number; replaced: () => void },
   ) {
     this.#directory = parts.directory;
     this.#discovery = parts.discovery;
     this.#peers = parts.peers;
     this.#clock = parts.clock;
     this.#logger = parts.logger;
+    this.#cluster = options.cluster;
     this.#holdMs = options.holdMs;
     this.#replaced = options.replaced;
   }
@@ -87,26 +90,21 @@ export class Servers {
   }
 
   /**
-   * Switches to another cluster if it has replaced the followed cluster, for example after a restore. This is assumed when no
-   * server of the followed cluster is connected, and a server of the other cluster uses one of their addresses. Call this
-   * periodically.
+   * Switches to a cluster that was restored or recovered from the same data, if no server of the followed cluster is connected. The
+   * other cluster must have a leader, because a leftover server of an earlier cluster belongs to the lineage too. Call this periodically.
    */
   refresh(): void {
-    this.#settle();
-    const found = this.#found();
-    const own = found.filter(({ info }) => info.cluster === this.#cluster);
-    for (const peer of own) this.#recordAddresses(peer);
-    const [other] = found;
-    if (own.length > 0 || other === undefined || this.#clusters.size > 1) return;
-    const aliases = new Set([...this.#aliases.values()].flat());
-    if (!found.some((peer) => this.#addressesOf(peer).some((alias) => aliases.has(alias)))) return;
-    const { cluster } = other.info;
+    if (this.cluster === "" || this.connected.length > 0) return;
+    const leaders = this.#found().filter(
+      ({ info }) => info.raft === RAFT_ROLE.leader && isSameLineage(info.cluster, this.#cluster),
+    );
+    if (leaders.length !== 1 || this.#discovery.isBusy) return;
+    const { cluster } = leaders[0]!.info;
     this.#logger.warn("the followed cluster was replaced by another one", {
       cluster,
       former: this.#cluster,
     });
     this.#cluster = cluster;
-    this.#aliases.clear();
     this.#avoidUntilMs.clear();
     this.#replaced();
   }
@@ -117,8 +115,11 @@ export class Servers {
     if (this.#cluster === "" && clusters.size > 1) {
       return `found ${clusters.size} clusters of this group, keep one of them`;
     }
-    if (clusters.size > 0 && !clusters.has(this.#cluster)) {
-      return `the servers found belong to cluster ${[...clusters].join(", ")}, but this node follows ${this.#cluster}: restart it to change the cluster`;
+    if (clusters.size > 0 && ![...clusters].some((cluster) => isSameLineage(cluster, this.#cluster))) {
+      return (
+        `the servers found belong to cluster ${[...clusters].join(", ")}, which does not have the data of this node's cluster, ${this.#cluster}. ` +
+        "Start or restore that cluster. To move this node to the other cluster instead, stop it, run `dister node reset`, and start it again"
+      );
     }
     return clusters.size > 0 ? "no server answers" : (this.#discovery.refusal ?? "no server of the group is reachable");
   }
@@ -164,16 +165,6 @@ export class Servers {
 
   get #clusters(): ReadonlySet<ClusterId> {
     return new Set(this.#found().map(({ info }) => info.cluster));
-  }
-
-  #addressesOf({ address: { host, ports } }: KnownPeer): readonly string[] {
-    return this.#discovery.aliasesOf({ host, raftPort: ports.raft });
-  }
-
-  #recordAddresses(peer: KnownPeer): void {
-    this.#aliases.delete(peer.info.id);
-    this.#aliases.set(peer.info.id, this.#addressesOf(peer));
-    if (this.#aliases.size > LIMITS.membersMax) this.#aliases.delete(this.#aliases.keys().next().value!);
   }
 
   /**

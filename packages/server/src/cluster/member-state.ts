@@ -50,7 +50,7 @@ export class MemberState<More extends object = object> {
 
   /** True if the node was removed from the cluster. Its state is then outdated for good, and no request is answered from it. */
   get isRemoved(): boolean {
-    return this.#services?.membership.isRemoved ?? false;
+    return this.#services?.membership.removal.isRemoved ?? false;
   }
 
   /** The status of Raft, or null before the node belongs to a cluster. */
@@ -63,11 +63,12 @@ export class MemberState<More extends object = object> {
     return this.#services?.raft.freshness() ?? { ageMs: Number.POSITIVE_INFINITY, isStale: true, isBehind: true };
   }
 
-  /** The reason why this node cannot serve requests; undefined if it is ready. */
+  /** Why this node is not ready; undefined if it is. A server is ready only when it votes, so that the next one can be stopped. */
   get notReady(): string | undefined {
     if (this.#services === null) return this.#waitingFor();
     if (this.isRemoved) return REMOVED_REASON;
-    return notReadyReason(this.#services.raft, this.#services.isUp);
+    const { raft, isUp, membership } = this.#services;
+    return membership.removal.leftBehindReason ?? notReadyReason(raft, isUp) ?? membership.withoutVoteReason;
   }
 }
 

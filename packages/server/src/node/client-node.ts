@@ -1,7 +1,6 @@
 import {
   type AdapterRelay,
   ANONYMOUS,
-  type Clock,
   DisterError,
   drawHexId,
   LIMITS,
@@ -14,6 +13,7 @@ import { ClientCatalog } from "../client-node/client-catalog.ts";
 import { ClientMetrics } from "../client-node/client-metrics.ts";
 import { ClientOperations } from "../client-node/client-operations.ts";
 import { ClientReads } from "../client-node/client-reads.ts";
+import { saveFollowedCluster } from "../client-node/followed-cluster.ts";
 import { Forwarder, replyData } from "../client-node/forwarder.ts";
 import { clientHandlers } from "../client-node/handlers.ts";
 import { Heartbeat } from "../client-node/heartbeat.ts";
@@ -23,7 +23,6 @@ import { Servers } from "../client-node/servers.ts";
 import { WatchCache } from "../client-node/watch-cache.ts";
 import { Discovery } from "../cluster/discovery/discovery.ts";
 import { PeerDirectory } from "../cluster/discovery/peer-directory.ts";
-import type { Self } from "../cluster/identity/self.ts";
 import { Accounts } from "../dispatch/accounts.ts";
 import { clientAuthorizer } from "../dispatch/authorizer.ts";
 import { CALL_BYTES } from "../dispatch/call-account.ts";
@@ -75,15 +74,16 @@ export class ClientNode {
    * @internal
    */
   readonly catalog: (secret: string | undefined) => ClientCatalog;
-  readonly #clock: Clock;
+  readonly #components: ClientComponents;
   readonly #servers: Servers;
   readonly #heartbeat: Heartbeat;
   readonly #cache: WatchCache;
   readonly #dispatcher: Dispatcher;
-  readonly #self: Self;
   readonly #api: Pick<HttpApi, "listen" | "close">;
   readonly #slowness: SlownessMonitor;
   #timer: Timer | null = null;
+  /** The write of the followed cluster that is under way. */
+  #saving: Promise<void> | undefined;
   #stopping = false;
 
   /**
@@ -92,8 +92,8 @@ export class ClientNode {
    */
   constructor(givenComponents: GivenComponents<ClientComponents>, givenOptions: GivenOptions<ClientNodeOptions>) {
     const { components, options } = clientArguments(givenComponents, givenOptions);
-    const { self, clock, scheduler, network, rng, logger, transport } = components;
-    this.#clock = clock;
+    const { self, identity, clock, scheduler, network, rng, logger, transport } = components;
+    this.#components = components;
     // Limit the waiting calls, because each one occupies a call to a server, and other requests need those calls too.
     const accounts = new Accounts(clock, { ...options.api, waitBytesMax: (LIMITS.peerCallsMax / 2) * CALL_BYTES });
     this.accounts = accounts;
@@ -109,13 +109,16 @@ export class ClientNode {
     // Accept nodes of any cluster. A client node belongs to none, and `Servers` selects the cluster to follow.
     this.directory = new PeerDirectory({ self: self.id, transport, others: { take: () => false }, clock });
     const { directory } = this;
+    const hasCluster = (): boolean => this.servers.length > 0;
+    const watched = () => (this.#heartbeat.following === null && identity.current.followed?.addresses) || [];
     this.discovery = new Discovery(
-      { self, directory, peers, network, clock, logger },
-      { peers: options.peers, scan: options.scan ?? false, hasCluster: () => this.#servers.connected.length > 0 },
+      { self, directory, peers, network, clock, logger, watched },
+      { peers: options.peers, scan: options.scan ?? false, hasCluster },
     );
     this.#servers = new Servers(
       { directory, discovery: this.discovery, peers, clock, logger },
       {
+        cluster: identity.current.followed?.cluster ?? "",
         holdMs: options.holdMs ?? 4_000,
         replaced: () => {
           heartbeat.reset();
@@ -167,7 +170,6 @@ export class ClientNode {
       handlers,
       forward: async (call, sent) => forward(call, await withOwnAgent({ agent, self, network }, call, sent)),
     });
-    this.#self = self;
     const httpParts = { dispatcher: this.#dispatcher, accounts, scheduler, clock, logger };
     this.#api = components.createApi?.(httpParts) ?? new HttpApi(httpParts, options.api);
   }
@@ -200,7 +202,7 @@ export class ClientNode {
   async start(): Promise<string> {
     if (this.#stopping) throw new DisterError("DISTER_ERR_STOPPED", { what: "the node" });
     const { url, port } = await this.#api.listen();
-    this.#self.setPorts({ api: port });
+    this.#components.self.setPorts({ api: port });
     this.discovery.start();
     this.#refresh();
     this.#heartbeat.start();
@@ -248,6 +250,15 @@ export class ClientNode {
     this.#timer?.cancel();
     this.discovery.stop();
     this.#slowness.stop();
+    await this.#saving;
+  }
+
+  async #saveCluster(): Promise<void> {
+    const { identity, logger } = this.#components;
+    await saveFollowedCluster(identity, this.#servers.cluster, this.servers).catch((error: Error) => {
+      logger.warn("the addresses of the servers were not saved, retrying", { reason: error.message });
+    });
+    this.#saving = undefined;
   }
 
   /** Refreshes the known servers, which may have joined a cluster or gained new members. */
@@ -256,9 +267,10 @@ export class ClientNode {
     void this.discovery.refresh().finally(() => {
       if (this.#stopping) return;
       this.#servers.refresh();
+      this.#saving ??= this.#saveCluster();
       const isSettled = this.#servers.connected.length > 0 && this.directory.all().length === known;
       const restMs = isSettled ? REFRESH_MS : SEARCH_MS;
-      this.#timer = this.#clock.setTimer(restMs, () => this.#refresh());
+      this.#timer = this.#components.clock.setTimer(restMs, () => this.#refresh());
     });
   }
 }

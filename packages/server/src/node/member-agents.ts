@@ -53,7 +53,7 @@ export class MemberAgents {
       agents: this.registry,
       cluster: () => identity.current.clusterId,
       address: () => this.#address(),
-      members: () => parts.member.services.raft.membership.members,
+      membership: () => parts.member.services.raft.membership,
       state,
       clock,
       logger,

@@ -129,10 +129,10 @@ export class MemberNode {
     const asMember = {
       members: () => this.#members(),
       isLeader: () => member.current?.raft.leader === self.id,
-      watched: () => [...otherClusters.nodes.map(helloAddressOf), ...(identity.current.origin?.addresses ?? [])],
     };
+    const watched = () => [...otherClusters.nodes.map(helloAddressOf), ...(identity.current.origin?.addresses ?? [])];
     const discovery = new Discovery(
-      { self, directory, peers, network, clock, logger, member: asMember },
+      { self, directory, peers, network, clock, logger, member: asMember, watched },
       { peers: options.peers, scan: options.scan ?? false, hasCluster: () => this.#starting !== null },
     );
     this.components = components;
@@ -383,7 +383,18 @@ export class MemberNode {
       this.#options.gateway,
     );
     const membership = new MembershipManager(
-      { raft, self, directory: this.#directory, transport, peers, duplicates: this.#duplicates, state, clock, logger },
+      {
+        raft,
+        self,
+        directory: this.#directory,
+        transport,
+        peers,
+        duplicates: this.#duplicates,
+        state,
+        gateway,
+        clock,
+        logger,
+      },
       { cleanup: this.#options.cleanup ?? NO_CLEANUP },
     );
     const health = new HealthMonitor(

@@ -135,7 +135,7 @@ const checkClientOptions = accepts.fields<ClientNodeOptions>({
 
 const checkMemberOptions = accepts.fields<NodeOptions>({
   ...SHARED_OPTIONS,
-  minNode: accepts.integer(1),
+  minNode: optional(accepts.integer(1)),
   isInvited: flag,
   // `MemberNode` lets `raftOptions` check the fields.
   raft: optional(checkObject),

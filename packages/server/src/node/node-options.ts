@@ -8,13 +8,15 @@ import type { GroupSecrets } from "../features/tokens/node-handlers.ts";
 import type { GatewayOptions } from "../gateway/gateway.ts";
 import type { ApiOptions } from "../transport/http-api.ts";
 
-/** The options of a {@link MemberNode}. A caller must give only `minNode` and `onFatal`. */
+/** The options of a {@link MemberNode}. A caller must give only `onFatal`. */
 export interface NodeOptions {
-  /** The number of servers that must come together to create a new cluster; 1 for a standalone node. */
-  readonly minNode: number;
   /**
-   * True if `dister init` or `dister join` set the node up. This affects only the hint that operators see while the node waits
-   * for its cluster.
+   * The number of servers that must come together to create a new cluster; 1 for a standalone node. By default, a new cluster needs
+   * two servers and an answer from every address in `peers`, and a scan alone creates none. Joining does not depend on it.
+   */
+  readonly minNode?: number | undefined;
+  /**
+   * True if `dister init` or `dister join` set the node up. It then creates no cluster, unless `minNode` is 1.
    * @internal
    */
   readonly isInvited?: boolean;

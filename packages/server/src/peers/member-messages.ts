@@ -10,6 +10,8 @@ import * as z from "zod";
 export interface FounderState extends Commitment {
   /** Why the node has no cluster yet, as text for operators. */
   readonly waitingFor: string;
+  /** The `MinNode` that the operator has set on the node. */
+  readonly minNode?: number | undefined;
 }
 
 /** The committed membership as known by a node. */

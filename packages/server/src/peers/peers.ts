@@ -163,6 +163,12 @@ export class Peers {
   }
 }
 
+/** Returns the results of the calls that succeed. */
+export async function replies<Reply>(calls: readonly Promise<Reply>[]): Promise<Reply[]> {
+  const results = await Promise.allSettled(calls);
+  return results.flatMap((result) => (result.status === "fulfilled" ? [result.value] : []));
+}
+
 function encode(kind: PeerCallKind, message: unknown): Uint8Array {
   return kind.request === "bytes" ? (message as Uint8Array) : new TextEncoder().encode(JSON.stringify(message ?? null));
 }

@@ -18,6 +18,7 @@ import { deleteInstances } from "../services/apply-services.ts";
 import { putMachine, removeMachine, updateDrains, updatePresence } from "../services/machine-changes.ts";
 import { machineBytes } from "../services/machines.ts";
 import { setInstances } from "../services/registration.ts";
+import { renameMachine } from "./rename.ts";
 import { ADDRESS, ALIASES, META, PLACE, REASON } from "./table.ts";
 
 type Context = ApplyContext<LeasesState>;
@@ -66,6 +67,13 @@ export const MACHINE_COMMANDS: CommandDefinitions<MachineCommand["type"], Leases
     codec: struct({ name: NAME }),
     grows: "nothing",
     apply: ({ name }, context) => deleteMachine(context, context.state.machines.get(name)),
+  },
+  machineRename: {
+    tag: 28,
+    since: 3,
+    codec: struct({ from: NAME, name: NAME, agent: optional(NAME) }),
+    grows: "nothing",
+    apply: renameMachine,
   },
 };
 

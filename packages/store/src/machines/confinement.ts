@@ -67,6 +67,8 @@ function foreignTargets(state: State, node: string, command: Command): string[] 
     case "machineMode":
     case "machineDelete":
       return command.name.toLowerCase() === node ? [] : [`the machine ${command.name}`];
+    case "machineRename":
+      return [`the name of the machine ${command.from}`];
     default:
       return [];
   }

@@ -258,8 +258,8 @@ export const ConfigSchema = z.strictObject({
     .int()
     .min(1)
     .max(LIMITS.membersMax)
-    .default(2)
-    .describe("Number of servers required to form a cluster; 1: standalone."),
+    .optional()
+    .describe("Number of servers required to form a new cluster; 1: standalone. Not set: all `Peers` must answer."),
   Scan: z.boolean().default(false).describe("Search for nodes of the group on the local network (IPv4)."),
   Peers: z
     .array(z.string().min(1).max(255))

@@ -54,5 +54,22 @@ export interface MachineDeleteCommand {
   readonly name: string;
 }
 
+/**
+ * Renames a machine, together with the instances that name it. Rejected with `DISTER_ERR_MACHINE_NOT_FOUND`, or with
+ * `DISTER_ERR_CONFLICT` if the new name or the new id of an instance is in use.
+ */
+export interface MachineRenameCommand {
+  readonly type: "machineRename";
+  readonly from: string;
+  readonly name: string;
+  /** The id that its agent has under the new name. Absent if the machine has no agent. */
+  readonly agent?: string | undefined;
+}
+
 /** Commands for machines. */
-export type MachineCommand = MachineJoinCommand | MachineSetCommand | MachineModeCommand | MachineDeleteCommand;
+export type MachineCommand =
+  | MachineJoinCommand
+  | MachineSetCommand
+  | MachineModeCommand
+  | MachineDeleteCommand
+  | MachineRenameCommand;

@@ -191,7 +191,7 @@ export class GroupMachine {
     const state = await openReplica(this.#state?.image());
     this.#state = state;
     this.#stores.push(state);
-    const options = { minNode: minNode ?? 2, scan, peers, agent, isInvited, raft: RAFT, onFatal };
+    const options = { minNode, scan, peers, agent, isInvited, raft: RAFT, onFatal };
     return new MemberNode({ ...components, state, log: this.#log }, options);
   }
 

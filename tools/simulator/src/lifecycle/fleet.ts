@@ -101,8 +101,8 @@ export class Fleet {
 
   /** Turns access control on, which invitations need. The operator keeps all rights without a token. */
   async createTokens(): Promise<void> {
-    await this.#write({ type: "tokenAdd", token: newToken(this.#random).token, isFirst: true });
     await this.#write({ type: "roleSet", role: { name: ANONYMOUS, rules: ["operate", "kv:write", "service:write"] } });
+    await this.#write({ type: "tokenAdd", token: newToken(this.#random).token, isFirst: true });
     await this.#addToken(this.#agents.token);
   }
 

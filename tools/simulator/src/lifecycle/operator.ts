@@ -127,6 +127,9 @@ export class Operator {
     this.steps.push(`restart ${describe(machine)} as ${name} at ${address}`);
     await fleet.stop(machine);
     if (!config.isInvited) fleet.names.set(machine, name);
+    // A client node with another name and another address cannot be told from a clone, and so gets a new record.
+    const isNewMachine = config.role === "client" && name !== config.name && address !== machine.address;
+    if (isNewMachine && !config.isInvited) fleet.drained.delete(machine);
     machine.config = { ...config, name, ip: config.ip && address };
     machine.address = address;
     await this.#boot(machine);
@@ -156,7 +159,7 @@ export class Operator {
     this.steps.push(`switch on the replaced ${describe(old)}`);
     old.config = { ...old.config, ip: old.config.ip && old.address! };
     await this.#startWithPresentPeers(old);
-    await fleet.untilReady(old, /dister node reset|was removed/);
+    await fleet.untilReady(old, /dister node reset|removed from the cluster/);
     await fleet.wait(this.#random.between(0, 5_000));
     if (old.config.role !== "client") await this.#nodeRm(old, old.config.name);
     await fleet.stop(old);

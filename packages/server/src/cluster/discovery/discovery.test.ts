@@ -156,7 +156,7 @@ describe("Discovery", () => {
     ["a member that misses another member", { isLeader: () => false, members: () => [MISSING] }],
   ])("%s goes on scanning, at five addresses a second with a minute between the rounds", async (_who, member) => {
     cluster = "C1";
-    const discovery = discover({ scan: true }, { ...member, watched: () => [] });
+    const discovery = discover({ scan: true }, member);
     discovery.start();
     await wait(200_000);
     expect(asked.filter((address) => address === "10.0.0.9:5166")).toHaveLength(4);

@@ -25,9 +25,9 @@ export interface DiscoveryParts {
     /** The members of this node's cluster; empty while it has none, and after its removal. */
     members(): readonly Member[];
     isLeader(): boolean;
-    /** Further addresses that need a hello, such as the nodes of another cluster. */
-    watched(): readonly HelloAddress[];
   };
+  /** Further addresses that need a hello, such as the nodes of another cluster. */
+  readonly watched?: () => readonly HelloAddress[];
 }
 
 /**
@@ -40,6 +40,8 @@ export interface DiscoveryParts {
  * goes on, because servers that could not reach the cluster may have founded a second one at any time.
  */
 export class Discovery {
+  /** True if the node has `Scan`, but no `Peers`. */
+  readonly onlyScans: boolean;
   readonly #parts: DiscoveryParts;
   readonly #names: PeerNames;
   readonly #hellos: HelloRound;
@@ -57,6 +59,7 @@ export class Discovery {
     options: { peers: readonly HelloAddress[]; scan: boolean; hasCluster?: () => boolean },
   ) {
     this.#parts = parts;
+    this.onlyScans = options.scan && options.peers.length === 0;
     this.#hasCluster = options.hasCluster ?? (() => parts.self.cluster !== "");
     const { directory, clock } = parts;
     this.#names = new PeerNames(parts, options.peers);
@@ -77,12 +80,16 @@ export class Discovery {
 
   /** Null once every source of addresses has been tried. Until then, what the search waits for, as text for operators. */
   get searching(): string | null {
-    const scan = this.#scan?.progress ?? "done";
-    if (scan === "no network") {
+    if (this.#scan?.progress === "no network" && (this.onlyScans || this.silentPeers.length > 0)) {
       return "waiting for a private IPv4 address to scan from. If this machine will get none, turn Scan off and list the servers in Peers";
     }
-    const isDone = scan === "done" && this.#names.lookedUp && this.#wanted().every((one) => this.#hellos.isTried(one));
-    return isDone ? null : "searching for other servers";
+    return this.isBusy ? "searching for other servers" : null;
+  }
+
+  /** True until every address that the node knows or can scan has been tried once. */
+  get isBusy(): boolean {
+    if (this.#scan?.progress === "scanning") return true;
+    return !this.#names.lookedUp || !this.#wanted().every((one) => this.#hellos.isTried(one));
   }
 
   /** Describes the first address in `Peers` at which something answers, but does not accept this node. Null if there is none. */
@@ -95,9 +102,9 @@ export class Discovery {
     return null;
   }
 
-  /** The configured peers that are neither connected nor this node itself. */
+  /** The entries of `Peers` that do not answer. */
   get silentPeers(): string[] {
-    return this.#names.unsettled((address) => this.#hellos.isSettled(address));
+    return this.#names.silent((address) => this.#hellos.hasAnswered(address));
   }
 
   /** Tries all configured addresses again that have not answered, because the network may have been down at the last attempt. */
@@ -105,11 +112,6 @@ export class Discovery {
     this.#names.tryAgain();
     this.#hellos.tryAgain();
     this.#sendHellos();
-  }
-
-  /** Returns the address together with the configured names that resolve to it. These aliases outlast a replacement of the node. */
-  aliasesOf(address: HelloAddress): string[] {
-    return [addressKey(address), ...this.#names.namesOf(address)];
   }
 
   /** Introduces this node to the node at an address (a "hello"), and adds that node to the list of known nodes. */
@@ -159,7 +161,7 @@ export class Discovery {
   }
 
   #wanted(): HelloAddress[] {
-    return [...this.#names.addresses(), ...this.#unreachableMembers(), ...(this.#parts.member?.watched() ?? [])];
+    return [...this.#names.addresses(), ...this.#unreachableMembers(), ...(this.#parts.watched?.() ?? [])];
   }
 
   #unreachableMembers(): HelloAddress[] {
@@ -176,6 +178,7 @@ export class Discovery {
       network,
       clock,
       logger,
+      hasCluster: this.#hasCluster,
       hello: (host, timeoutMs) => this.hello({ host, raftPort }, { timeoutMs }),
       isConnected: (host) =>
         directory.all().some(({ info, address }) => {

@@ -1,4 +1,4 @@
-import { type Clock, isDisterError, type NodeId, type NodeInfo } from "@dister/types/internal";
+import { type Clock, isDisterError, type NodeId, type NodeInfo, ROLE } from "@dister/types/internal";
 import { addressKey, type HelloAddress } from "./peer-address.ts";
 
 /** Shortest and longest time between two hellos to one address, in milliseconds. */
@@ -14,8 +14,8 @@ interface Target extends HelloAddress {
   refusal: string | null;
   /** The address belongs to this node. */
   isItself: boolean;
-  /** The id of the node that last answered at this address. */
-  node: NodeId | null;
+  /** The node that last answered at this address. */
+  node: Pick<NodeInfo, "id" | "role"> | null;
 }
 
 /**
@@ -67,7 +67,12 @@ export class HelloRound {
   isSettled(address: HelloAddress): boolean {
     const target = this.#targets.get(addressKey(address));
     if (target === undefined) return false;
-    return target.isItself || (target.node !== null && this.#isUp(target.node));
+    return target.isItself || (target.node !== null && this.#isUp(target.node.id));
+  }
+
+  /** True if it is known what runs at an address: the address is settled, or has a client node, to which no node connects. */
+  hasAnswered(address: HelloAddress): boolean {
+    return this.isSettled(address) || this.#targets.get(addressKey(address))?.node?.role === ROLE.client;
   }
 
   /** Sends the hellos that are due. */
@@ -82,8 +87,8 @@ export class HelloRound {
   async #sendHello(target: Target): Promise<void> {
     target.underWay = true;
     try {
-      const { id } = await this.#hello({ host: target.host, raftPort: target.raftPort });
-      target.node = id;
+      const { id, role } = await this.#hello({ host: target.host, raftPort: target.raftPort });
+      target.node = { id, role };
       target.refusal = null;
       target.waitMs = HELLO_MS_MAX;
     } catch (error) {

@@ -11,11 +11,13 @@ let asked: { host: string; atMs: number }[];
 let connected: Set<string>;
 /** Actual duration of an attempt without an answer. */
 let attemptMs: (timeoutMs: number) => number;
+let hasCluster: boolean;
 let scan: LanScan;
 
 beforeEach(() => {
   clock = new ManualClock();
   interfaces = [{ address: "10.0.0.1", prefixLength: 24, internal: false }];
+  hasCluster = true;
   messages = [];
   asked = [];
   connected = new Set();
@@ -37,6 +39,7 @@ beforeEach(() => {
         });
       });
     },
+    hasCluster: () => hasCluster,
     isConnected: (host) => connected.has(host),
   });
 });
@@ -53,6 +56,16 @@ describe("LanScan", () => {
     expect(asked).toHaveLength(253);
     expect(new Set(asked.map(({ host }) => host)).size).toBe(253);
     expect(messages).toEqual(['scanning the local network {"networks":"10.0.0.0/24"}']);
+  });
+
+  it("a node without a cluster repeats the fast round, after a rest that doubles up to a minute", async () => {
+    hasCluster = false;
+    scan.start();
+    await wait(250_000);
+    const times = asked.filter(({ host }) => host === "10.0.0.200").map(({ atMs }) => atMs);
+    const roundSeconds = 6;
+    const rests = times.slice(1).map((atMs, round) => Math.round((atMs - times[round]!) / 1_000) - roundSeconds);
+    expect(rests).toEqual([1, 2, 4, 8, 16, 32, 60, 60]);
   });
 
   it("a scan has at most 64 concurrent attempts", async () => {

@@ -2,11 +2,12 @@ import type { Clock, Logger, Timer } from "@dister/types/internal";
 import type { HostNetwork } from "./host-network.ts";
 import { type ScanNetwork, scanNetworks, scanTargets } from "./scan-targets.ts";
 
-/** Milliseconds between two addresses in the first round of a network: a /24 takes five seconds. */
-const FIRST_EVERY_MS = 20;
-/** Milliseconds between two addresses in later rounds. */
-const LATER_EVERY_MS = 200;
-const ROUND_REST_MS = 60_000;
+/** Milliseconds between two addresses in a fast round: a /24 takes five seconds. */
+const FAST_EVERY_MS = 20;
+const SLOW_EVERY_MS = 200;
+/** The shortest and the longest rest between two rounds, in milliseconds. */
+const REST_MS_MIN = 1_000;
+const REST_MS_MAX = 60_000;
 /** Milliseconds between two looks for a new network of this machine, while the scan rests. */
 const LOOK_MS = 1_000;
 /** Time limit for an answer; in the local network, it takes less than a millisecond. */
@@ -22,6 +23,7 @@ export interface LanScanParts {
   readonly logger: Logger;
   /** Introduces this node to the node at `host`. Rejects if no node with the same group (the configured cluster name) answers. */
   readonly hello: (host: string, timeoutMs: number) => Promise<unknown>;
+  readonly hasCluster: () => boolean;
   /** True if the node at the address is connected. */
   readonly isConnected: (host: string) => boolean;
 }
@@ -35,7 +37,8 @@ interface Round {
 
 /**
  * Scans the local networks for nodes of the group. Each address gets one connection attempt per round. A network gets one fast
- * round as soon as this machine has an address in it. All later rounds are slow, with a rest between them.
+ * round as soon as this machine has an address in it. While the node has no cluster, all rounds are fast, and the rest between them
+ * doubles from a second to a minute. Otherwise, they are slow, and a minute apart.
  *
  * The scan is *stopped*, *in a round* (`#round` is set), or *resting*. A stop and a new start continue the round or the rest, so
  * they never make the scan faster.
@@ -51,6 +54,7 @@ export class LanScan {
   readonly #scanned = new Set<string>();
   #round: Round | null = null;
   #restUntilMs = 0;
+  #restMs = REST_MS_MIN;
 
   constructor(parts: LanScanParts) {
     this.#parts = parts;
@@ -84,7 +88,7 @@ export class LanScan {
       if (host !== undefined) this.#ask(host);
       else if (this.#underWay === 0) this.#endRound(round);
     }
-    const everyMs = round?.isFirst ? FIRST_EVERY_MS : LATER_EVERY_MS;
+    const everyMs = round?.isFirst || !this.#parts.hasCluster() ? FAST_EVERY_MS : SLOW_EVERY_MS;
     this.#timer = this.#parts.clock.setTimer(round === null ? LOOK_MS : everyMs, () => this.#next());
   }
 
@@ -101,7 +105,9 @@ export class LanScan {
   #endRound({ networks }: Round): void {
     for (const { name } of networks) this.#scanned.add(name);
     this.#round = null;
-    this.#restUntilMs = this.#parts.clock.nowMs() + ROUND_REST_MS;
+    const { clock, hasCluster } = this.#parts;
+    this.#restUntilMs = clock.nowMs() + (hasCluster() ? REST_MS_MAX : this.#restMs);
+    this.#restMs = Math.min(2 * this.#restMs, REST_MS_MAX);
   }
 
   #networks(): ScanNetwork[] {

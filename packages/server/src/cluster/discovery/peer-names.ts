@@ -69,20 +69,16 @@ export class PeerNames {
     return [...all.values()];
   }
 
-  /** Returns the configured peers that have no address for which `isSettled` is true. */
-  unsettled(isSettled: (address: HelloAddress) => boolean): string[] {
-    const peers = this.#peers.filter(
-      ({ hosts, configured }) => !hosts.some((host) => isSettled({ ...configured, host })),
-    );
-    return peers.map(({ configured }) => addressKey(configured));
-  }
-
-  /** Configured peers that resolve to an address, each with its port. */
-  namesOf({ host, raftPort }: HelloAddress): string[] {
-    const leading = this.#peers.filter(({ hosts, configured }) => {
-      return configured.raftPort === raftPort && hosts.includes(host);
-    });
-    return leading.map(({ configured }) => addressKey(configured));
+  /**
+   * Returns the configured peers that do not answer. A name must answer at all its IPv4 addresses or at all its IPv6 addresses,
+   * because it can stand for several servers, which may listen on only one kind.
+   */
+  silent(hasAnswered: (address: HelloAddress) => boolean): string[] {
+    const answers = ({ hosts, configured }: Peer): boolean =>
+      [...Map.groupBy(hosts, (host) => isIP(host)).values()].some((family) =>
+        family.every((host) => hasAnswered({ ...configured, host })),
+      );
+    return this.#peers.filter((peer) => !answers(peer)).map(({ configured }) => addressKey(configured));
   }
 
   /** Starts the lookups that are due. A name is skipped if `isSettled` is true for all its addresses. */

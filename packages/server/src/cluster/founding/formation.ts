@@ -16,12 +16,12 @@ import {
   type Timer,
 } from "@dister/types/internal";
 import type { FounderState } from "../../peers/member-messages.ts";
-import type { Peers } from "../../peers/peers.ts";
+import { type Peers, replies } from "../../peers/peers.ts";
 import type { Discovery } from "../discovery/discovery.ts";
 import { addressOf } from "../discovery/peer-address.ts";
 import type { PeerDirectory } from "../discovery/peer-directory.ts";
 import type { Self } from "../identity/self.ts";
-import { decideFounding, missingFounders } from "./founding-decision.ts";
+import { decideFounding, type FoundingFacts, missingFounders, possibleCluster } from "./founding-decision.ts";
 
 /**
  * The first delay between two steps, which doubles up to `STEP_MS`. It is short because the first search for peers usually ends
@@ -53,7 +53,7 @@ export class Formation {
   readonly #clock: Clock;
   readonly #rng: Rng;
   readonly #logger: Logger;
-  readonly #minNode: number;
+  readonly #minNode: number | undefined;
   readonly #isInvited: boolean;
   readonly #formed: () => void;
   #timer: Timer | null = null;
@@ -61,6 +61,8 @@ export class Formation {
   #waitingFor = "starting";
   /** True once the search has been repeated after another server came into reach. */
   #hasSearchedAgain = false;
+  /** The largest `MinNode` of the other waiting servers. It applies if this server has none, so one server can set it for all. */
+  #minNodeOfOthers: number | undefined;
 
   /** @param formed - called once, after the membership in a cluster is durable in the identity file. */
   constructor(
@@ -74,7 +76,7 @@ export class Formation {
       rng: Rng;
       logger: Logger;
     },
-    options: { minNode: number; isInvited?: boolean | undefined; formed: () => void },
+    options: { minNode: number | undefined; isInvited?: boolean | undefined; formed: () => void },
   ) {
     this.#identity = parts.identity;
     this.#self = parts.self;
@@ -105,7 +107,8 @@ export class Formation {
 
   get state(): FounderState {
     const { clusterId, accepted } = this.#identity.current;
-    return { clusterId, accepted: accepted?.clusterId ?? "", waitingFor: this.#waitingFor };
+    const minNode = this.#isInvited ? undefined : this.#minNode;
+    return { clusterId, accepted: accepted?.clusterId ?? "", waitingFor: this.#waitingFor, minNode };
   }
 
   /** Accepts the proposal of another founder, unless this node has accepted one or belongs to a cluster. */
@@ -124,7 +127,7 @@ export class Formation {
     // A node that has found a cluster is about to join it, or has joined already.
     if (this.#directory.formed().length > 0) return false;
     // This node may know addresses that the proposer does not know.
-    if (this.#searching() !== null || this.#discovery.refusal !== null) return false;
+    if (possibleCluster(this.#facts()) !== undefined) return false;
     const known = [this.#self.id, ...this.#directory.freeServers().map(({ info }) => info.id)].sort();
     return known[0]! >= lowest;
   }
@@ -170,18 +173,33 @@ export class Formation {
       if (known !== undefined) return this.#join(known.info.cluster);
       return this.#wait(this.#discovery.refusal ?? "waiting for a cluster to join, because only servers can found one");
     }
-    const step = decideFounding({
-      self: this.#self.info(),
-      minNode: this.#minNode,
-      isInvited: this.#isInvited,
-      free: this.#directory.freeServers().map(({ info }) => info),
-      formed: this.#directory.formed().map(({ info }) => info),
-      searching: this.#searching(),
-      refusal: this.#discovery.refusal,
-    });
+    if (this.#minNode === undefined) await this.#askForMinNode();
+    const step = decideFounding(this.#facts());
     if (step.do === "wait") return this.#wait(step.reason);
     if (step.do === "join") return this.#join(step.cluster);
     return this.#propose(step.founders);
+  }
+
+  #facts(): FoundingFacts {
+    const searching = this.#searching();
+    const { refusal, silentPeers, onlyScans } = this.#discovery;
+    return {
+      self: this.#self.info(),
+      minNode: this.#minNode ?? this.#minNodeOfOthers,
+      isInvited: this.#isInvited,
+      free: this.#directory.freeServers().map(({ info }) => info),
+      formed: this.#directory.formed().map(({ info }) => info),
+      searching,
+      refusal,
+      silentPeers,
+      onlyScans,
+    };
+  }
+
+  async #askForMinNode(): Promise<void> {
+    const calls = this.#directory.freeServers().map(({ info }) => this.#peers.call(info.id, "founding.state", null));
+    const values = (await replies(calls)).flatMap(({ minNode }) => minNode ?? []);
+    this.#minNodeOfOthers = values.length === 0 ? undefined : Math.max(...values);
   }
 
   /** Logs each new reason once. */

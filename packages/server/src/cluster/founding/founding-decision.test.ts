@@ -3,13 +3,24 @@ import { DEFAULT_PORTS, membershipOf, type NodeInfo, ROLE } from "@dister/types/
 import { describe, expect, it } from "vitest";
 import { nodeInfo } from "../../../test/node-info.ts";
 import type { FounderState } from "../../peers/member-messages.ts";
-import { decideFounding } from "./founding-decision.ts";
+import { decideFounding, type FoundingFacts } from "./founding-decision.ts";
 
 const ID = { a: "000000000000000A", b: "000000000000000B", c: "000000000000000C", d: "000000000000000D" };
 const OURS = "1111111111111111";
 const OTHER = "2222222222222222";
 
 const info = (id: string, cluster = ""): NodeInfo => nodeInfo({ name: id, id, cluster, boot: id, ip: `host-${id}` });
+
+const FACTS: FoundingFacts = {
+  self: info(ID.a),
+  minNode: undefined,
+  free: [info(ID.b)],
+  formed: [],
+  searching: null,
+  refusal: null,
+  silentPeers: [],
+  onlyScans: false,
+};
 
 function decide(
   minNode: number,
@@ -19,6 +30,7 @@ function decide(
   const { self = ID.a, formed = [], searched = true } = more;
   const searching = searched ? null : "searching for other servers";
   return decideFounding({
+    ...FACTS,
     self: info(self),
     minNode,
     free: free.map((id) => info(id)),
@@ -60,6 +72,24 @@ describe("decideFounding", () => {
     expect(decide(minNode, free)).toEqual({ do: "wait", reason });
   });
 
+  it.each<[string, Partial<FoundingFacts>, string]>([
+    ["an address in Peers is silent", { silentPeers: ["10.0.0.3:4166"] }, "no answer from 10.0.0.3:4166 in Peers"],
+    ["it has only a scan", { onlyScans: true }, '"MinNode": 3'],
+    ["it is alone", { free: [] }, '"MinNode": 1'],
+  ])("without MinNode, a server joins a cluster but founds none while %s", (_case, facts, reason) => {
+    expect(decideFounding({ ...FACTS, ...facts })).toEqual({ do: "wait", reason: expect.stringContaining(reason) });
+    expect(decideFounding({ ...FACTS, ...facts, minNode: 1 }).do).toBe("propose");
+    expect(decideFounding({ ...FACTS, ...facts, formed: [info(ID.c, OURS)] }).do).toBe("join");
+  });
+
+  it("without MinNode, two servers found a cluster when all Peers answer", () => {
+    expect(decideFounding(FACTS)).toEqual({ do: "propose", founders: [ID.a, ID.b] });
+  });
+
+  it("invited servers that have lost their data found no cluster, however many they are", () => {
+    expect(decideFounding({ ...FACTS, isInvited: true, minNode: 3, free: [info(ID.b), info(ID.c)] }).do).toBe("wait");
+  });
+
   it("an invited server that finds no cluster does not advise starting other founders", () => {
     const parts = {
       self: info(ID.a),
@@ -70,7 +100,7 @@ describe("decideFounding", () => {
       searching: null,
       refusal: null,
     };
-    expect(decideFounding(parts)).toEqual({
+    expect(decideFounding({ ...FACTS, ...parts })).toEqual({
       do: "wait",
       reason: "no server of its cluster has answered yet: check that the servers in Peers are running and reachable",
     });
@@ -78,7 +108,7 @@ describe("decideFounding", () => {
 
   it("a server founds no cluster while a configured peer refuses it, because that peer may be in the right cluster", () => {
     const parts = { self: info(ID.a), minNode: 1, free: [], formed: [], searching: null, refusal: "wrong secret" };
-    expect(decideFounding(parts)).toEqual({ do: "wait", reason: "wrong secret" });
+    expect(decideFounding({ ...FACTS, ...parts })).toEqual({ do: "wait", reason: "wrong secret" });
   });
 
   it("servers with the same Ip found no cluster", () => {
@@ -91,7 +121,10 @@ describe("decideFounding", () => {
       searching: null,
       refusal: null,
     };
-    expect(decideFounding(parts)).toEqual({ do: "wait", reason: expect.stringContaining("give each its own Ip") });
+    expect(decideFounding({ ...FACTS, ...parts })).toEqual({
+      do: "wait",
+      reason: expect.stringContaining("give each its own Ip"),
+    });
   });
 
   it("a server without the lowest id does not propose", () => {

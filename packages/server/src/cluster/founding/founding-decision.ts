@@ -8,23 +8,31 @@ export type FoundingStep =
   | { readonly do: "join"; readonly cluster: ClusterId }
   | { readonly do: "propose"; readonly founders: readonly NodeId[] };
 
+/** What a server without a cluster knows. */
+export interface FoundingFacts {
+  readonly self: NodeInfo;
+  /** Undefined if the operator has not set it. */
+  readonly minNode: number | undefined;
+  /** True if the server got its certificate from an existing cluster, so that no other founders will come. */
+  readonly isInvited?: boolean;
+  readonly free: readonly NodeInfo[];
+  readonly formed: readonly NodeInfo[];
+  /** What the search for an existing cluster still waits for; null if it has ended. */
+  readonly searching: string | null;
+  /** Describes a configured peer that does not accept this node. That peer may belong to the cluster that this node should join. */
+  readonly refusal: string | null;
+  /** The entries of `Peers` that do not answer. */
+  readonly silentPeers: readonly string[];
+  /** True if the server has `Scan`, but no `Peers`. */
+  readonly onlyScans: boolean;
+}
+
 /**
  * Decides the next step of a server that has not accepted a proposal. Only the server with the lowest id proposes, so there is
  * normally one proposal. Because several are still possible, each founder accepts only one proposal, and a proposal needs all its
  * founders.
  */
-export function decideFounding(parts: {
-  self: NodeInfo;
-  minNode: number;
-  /** True if the server got its certificate from an existing cluster, so that no other founders will come. */
-  isInvited?: boolean;
-  free: readonly NodeInfo[];
-  formed: readonly NodeInfo[];
-  /** What the search for an existing cluster still waits for; null if it has ended. */
-  searching: string | null;
-  /** Describes a configured peer that does not accept this node. That peer may belong to the cluster that this node should join. */
-  refusal: string | null;
-}): FoundingStep {
+export function decideFounding(parts: FoundingFacts): FoundingStep {
   const clusters = new Set(parts.formed.map((info) => info.cluster));
   if (clusters.size > 1) {
     return {
@@ -34,23 +42,40 @@ export function decideFounding(parts: {
   }
   const [cluster] = clusters;
   if (cluster !== undefined) return { do: "join", cluster };
-  const unfinished = parts.refusal ?? parts.searching;
-  if (unfinished !== null) return { do: "wait", reason: unfinished };
-  const founders = [parts.self, ...parts.free].map(({ id }) => id).sort();
-  if (founders.length < parts.minNode) {
-    if (parts.isInvited) {
-      const reason =
-        "no server of its cluster has answered yet: check that the servers in Peers are running and reachable";
-      return { do: "wait", reason };
-    }
-    const found = founders.length - 1;
-    const reason = `found ${found} of the ${parts.minNode - 1} other servers that MinNode requires: start the other servers, and list a running one in Peers`;
-    return { do: "wait", reason };
-  }
-  const reason = sharedAddress([parts.self, ...parts.free]);
+  const servers = [parts.self, ...parts.free];
+  const reason = possibleCluster(parts) ?? tooFewServers(parts) ?? sharedAddress(servers);
   if (reason !== undefined) return { do: "wait", reason };
+  const founders = servers.map(({ id }) => id).sort();
   if (founders[0] !== parts.self.id) return { do: "wait", reason: `waiting for ${founders[0]} to propose the cluster` };
   return { do: "propose", founders };
+}
+
+/**
+ * Returns why a cluster may exist although the server has found none. Silence is not absence: a silent server may have the only
+ * data. Only an explicit `MinNode` allows a new cluster without it.
+ */
+export function possibleCluster(facts: FoundingFacts): string | undefined {
+  const { refusal, searching, minNode, isInvited, silentPeers, onlyScans } = facts;
+  const unfinished = refusal ?? searching;
+  if (unfinished !== null) return unfinished;
+  // `dister init` starts the first server with a `MinNode` of 1.
+  if (isInvited && minNode !== 1) {
+    return "no server of its cluster has answered yet: check that the servers in Peers are running and reachable";
+  }
+  if (minNode !== undefined) return undefined;
+  const forNewCluster = 'For a new cluster, set MinNode to the number of its servers, such as "MinNode": 3';
+  if (onlyScans) return `the scan has found no cluster to join. If you have one, start its servers. ${forNewCluster}`;
+  if (silentPeers.length === 0) return undefined;
+  return `no answer from ${silentPeers.join(", ")} in Peers, which may have the data of a cluster: start every server in Peers. ${forNewCluster}`;
+}
+
+function tooFewServers({ minNode, free }: FoundingFacts): string | undefined {
+  const advice = "start the other servers, and list a running one in Peers";
+  if (minNode === undefined) {
+    return free.length > 0 ? undefined : `found no other server: ${advice}. For a new cluster of one, set "MinNode": 1`;
+  }
+  if (free.length + 1 >= minNode) return undefined;
+  return `found ${free.length} of the ${minNode - 1} other servers that MinNode requires: ${advice}`;
 }
 
 /** Describes servers that claim the same address, as happens when a configuration is copied with its `Ip`. */

@@ -1,21 +1,10 @@
 import { tokenOfNode } from "@dister/model";
-import {
-  type Logger,
-  type Member,
-  type NodeId,
-  type NodeInfo,
-  ROLE,
-  roleName,
-  type StateReader,
-} from "@dister/types/internal";
-
-/** The records that refer to a node by its name. */
-export type NameRecords = Pick<StateReader, "access" | "machine">;
+import { type Logger, type Member, type NodeId, type NodeInfo, ROLE, roleName } from "@dister/types/internal";
+import type { NameRecords } from "./renaming.ts";
 
 /**
  * Makes a node keep the name and the role that an operator chose when inviting it to the cluster. The node cannot gain a vote or
- * another name by editing its own configuration. A member whose machine has a record keeps its name too, because that record
- * contains the machine's drain and ties its instances to it.
+ * another name by editing its own configuration.
  */
 export class InvitedMembers {
   readonly #state: NameRecords;
@@ -36,8 +25,7 @@ export class InvitedMembers {
     const { name } = member ?? info;
     const isUnchanged = member?.role === info.role && name === info.name;
     const invited = isUnchanged ? undefined : tokenOfNode(name, this.#state.access())?.node?.role;
-    if (invited === undefined)
-      return name !== info.name && this.#state.machine(name) ? this.#keepName(info, name) : info;
+    if (invited === undefined) return info;
     // A node that was invited as a server, or is a server now, can choose its role. Any other node keeps the invited role.
     const role = invited === ROLE.server || member?.role === ROLE.server ? info.role : invited;
     if ((role !== info.role || name !== info.name) && !this.#logged.has(info.id)) {
@@ -49,12 +37,5 @@ export class InvitedMembers {
       });
     }
     return { ...info, name, role };
-  }
-
-  #keepName(info: NodeInfo, name: string): NodeInfo {
-    if (!this.#logged.has(info.id))
-      this.#logger.warn("a node keeps the name of its machine", { name, configured: info.name });
-    this.#logged.add(info.id);
-    return { ...info, name };
   }
 }

@@ -31,13 +31,13 @@ it("a removed node finds out from the members if it received its removal, but no
     self: { id: SELF },
     transport: { isUp: () => true },
     raft: { status: () => status, membership },
-    directory: { addMember: () => {}, refresh: () => {}, all: () => [] },
+    directory: { addMember: () => {}, isUp: () => true, formed: () => [] },
     duplicates: { check: () => {} },
   };
   const manager = new MembershipManager(parts as never, { cleanup: NO_CLEANUP });
   manager.start();
-  expect(manager.isRemoved).toBe(false);
+  expect(manager.removal.isRemoved).toBe(false);
   await clock.pass(2_000);
-  expect(manager.isRemoved).toBe(true);
+  expect(manager.removal.isRemoved).toBe(true);
   manager.stop();
 });

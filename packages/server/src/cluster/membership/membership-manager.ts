@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import type { CoreStatus, RaftNode } from "@dister/raft/internal";
 import { answering, MembershipChanges, withMember, withoutMember } from "@dister/raft/internal";
 import {
@@ -9,21 +10,33 @@ import {
   type Membership,
   type NodeId,
   type NodeInfo,
+  ROLE,
+  type StateMachine,
   stateVersionOf,
   type Timer,
   type Transport,
   untilTick,
+  voterIds,
 } from "@dister/types/internal";
+import type { Gateway } from "../../gateway/gateway.ts";
 import type { MembersView } from "../../peers/member-messages.ts";
 import type { Peers } from "../../peers/peers.ts";
 import type { PeerDirectory } from "../discovery/peer-directory.ts";
 import { memberOf } from "../founding/formation.ts";
 import type { Self } from "../identity/self.ts";
 import type { DuplicateIdentityCheck } from "./duplicate-identity-check.ts";
-import { InvitedMembers, type NameRecords } from "./invited-members.ts";
+import { InvitedMembers } from "./invited-members.ts";
 import { MemberAddresses } from "./member-addresses.ts";
-import { type CleanupPolicy, nextMembershipUpdate, withNewestVersion } from "./membership-update.ts";
+import {
+  type CleanupPolicy,
+  type MembershipUpdate,
+  nextMembershipUpdate,
+  withNewestVersion,
+} from "./membership-update.ts";
 import { Newcomers } from "./newcomers.ts";
+import { RemovalCheck } from "./removal-check.ts";
+import type { NameRecords } from "./renaming.ts";
+import { withoutVoteReason } from "./replacement.ts";
 import { RoleReconciler } from "./role-reconciler.ts";
 
 const RECONCILE_MS = 100;
@@ -32,8 +45,6 @@ const RECONCILE_MS = 100;
  * node.
  */
 const STEADY_RECONCILE_MS = 250;
-/** While there is no leader, a node asks the other members this often whether it was removed, in milliseconds. */
-const ASK_MS = 1_000;
 
 /**
  * Manages the membership: adds nodes as learners, promotes servers that have caught up to voters, and removes members. The leader
@@ -43,6 +54,9 @@ const ASK_MS = 1_000;
  * whether this node was removed. Changes run one at a time, and each is computed from the membership at its turn.
  */
 export class MembershipManager {
+  readonly removal: RemovalCheck;
+  readonly #state: NameRecords & Pick<StateMachine, "membership">;
+  readonly #gateway: Pick<Gateway, "write">;
   readonly #raft: RaftNode<CommandOutcome>;
   readonly #self: Self;
   readonly #directory: PeerDirectory;
@@ -58,11 +72,6 @@ export class MembershipManager {
   readonly #logger: Logger;
   #timer: Timer | null = null;
   #stopped = false;
-  /** The value of `isRemoved` when the periodic timer last ran. It ensures that the removal of this node is logged only once. */
-  #wasRemoved = false;
-  /** The log index of a committed membership that lacks this node, as other members reported it. 0 if none was reported. */
-  #removedAt = 0;
-  #removalCheckedMs = Number.NEGATIVE_INFINITY;
   /** The members whose log is damaged or has lost entries, as last logged. */
   #damaged: ReadonlyMap<NodeId, "damaged" | "lost data"> = new Map();
   /** Removed nodes that may not have received their removal yet. */
@@ -77,12 +86,16 @@ export class MembershipManager {
       transport: Transport;
       peers: Peers;
       duplicates: DuplicateIdentityCheck;
-      state: NameRecords;
+      state: NameRecords & Pick<StateMachine, "membership">;
+      gateway: Pick<Gateway, "write">;
       clock: Clock;
       logger: Logger;
     },
     options: { cleanup: CleanupPolicy },
   ) {
+    this.removal = new RemovalCheck(parts);
+    this.#state = parts.state;
+    this.#gateway = parts.gateway;
     this.#raft = parts.raft;
     this.#changes = new MembershipChanges(parts.raft, parts.clock);
     this.#self = parts.self;
@@ -114,14 +127,18 @@ export class MembershipManager {
     for (const member of status.membership.members) this.#directory.addMember(member);
   }
 
-  /** True if this node is not in the committed membership, according to its log or to a member with a newer log. */
-  get isRemoved(): boolean {
-    const isInLog = this.#raft.membership.members.some(({ id }) => id === this.#self.id);
-    if (isInLog && this.#removedAt === 0) return false; // Called for every read: avoid Raft's full status.
-    const { membership, membershipIndex, commitIndex } = this.#raft.status();
-    if (isInLog) return this.#removedAt > membershipIndex;
-    // The leader may have stopped sending before this node received the commit of its own removal.
-    return membership.members.length > 0 && Math.max(commitIndex, this.#removedAt) >= membershipIndex;
+  /**
+   * What this server waits for before it votes; undefined once it does, and on a monitor. The vote counts when its entry is
+   * applied, because an entry that is not committed can still be overwritten.
+   */
+  get withoutVoteReason(): string | undefined {
+    const { membership } = this.#raft;
+    const { id } = this.#self;
+    const applied = this.#state.membership() ?? membership;
+    if (voterIds(membership).includes(id) && voterIds(applied).includes(id)) return undefined;
+    const own = this.#invited.accepted(this.#self.info(), membership.members);
+    if (own.role !== ROLE.server) return undefined;
+    return withoutVoteReason(memberOf(own, false), membership, (peer) => this.#transport.isUp(peer));
   }
 
   view(): MembersView {
@@ -205,32 +222,6 @@ export class MembershipManager {
     }
   }
 
-  /**
-   * Asks the other members whether this node was removed. A node that was down during its removal hears nothing from the leader.
-   */
-  async #checkRemoval(status: CoreStatus): Promise<void> {
-    const nowMs = this.#clock.nowMs();
-    if (status.leader !== null || this.isRemoved || nowMs - this.#removalCheckedMs < ASK_MS) return;
-    const others = status.membership.members.filter(({ id }) => id !== this.#self.id && this.#transport.isUp(id));
-    if (others.length === 0) return;
-    this.#removalCheckedMs = nowMs;
-    const asked = others.map(({ id }) => this.#peers.call(id, "members.view", null));
-    for (const answer of await Promise.allSettled(asked)) {
-      if (answer.status === "rejected" || answer.value.ids.includes(this.#self.id)) continue;
-      this.#removedAt = Math.max(this.#removedAt, answer.value.index);
-    }
-  }
-
-  /** Logs each removal once. */
-  #reportRemoval(): void {
-    const { isRemoved } = this;
-    if (isRemoved && !this.#wasRemoved) {
-      const { cluster } = this.#self.info();
-      this.#logger.warn("this node was removed from the cluster", { cluster });
-    }
-    this.#wasRemoved = isRemoved;
-  }
-
   /** Logs each change in the condition of the members' logs once. */
   #reportDamage({ progress }: CoreStatus): void {
     const damaged = new Map<NodeId, "damaged" | "lost data">();
@@ -267,8 +258,7 @@ export class MembershipManager {
       this.#reportDamage(status);
       this.#duplicates.check(this.#connected(status));
       if (status.role === "leader") await this.#updateMembership(status);
-      else await this.#checkRemoval(status);
-      this.#reportRemoval();
+      await this.removal.check(status);
     } catch (error) {
       this.#logger.debug("membership change failed, retrying", { error });
     }
@@ -290,15 +280,21 @@ export class MembershipManager {
     const update = nextMembershipUpdate(status, {
       ...known,
       liveness,
+      records: this.#state,
       corrected: (member) => this.#addresses.correction(member, status.membership),
       cleanup: this.#cleanup,
     });
-    if (update === null) return;
+    if (update !== null) await this.#commit(update, status.membership);
+  }
+
+  async #commit({ message, fields, to, before, next }: MembershipUpdate, from: Membership): Promise<void> {
+    if (before !== undefined) await this.#gateway.write(before);
     await this.#changes.run((membership) => {
-      if (membership !== status.membership) return membership;
-      this.#logger.info(update.message, update.fields);
-      return update.to;
+      if (!isDeepStrictEqual(membership, from)) return membership;
+      this.#logger.info(message, fields);
+      return to;
     });
+    if (next !== undefined) await this.#commit(next, to);
   }
 }
 

@@ -3,7 +3,13 @@ import { answering } from "@dister/raft/internal";
 import { type Member, type Membership, membershipOf, type NodeInfo, ROLE, type Role } from "@dister/types/internal";
 import { describe, expect, it } from "vitest";
 import { nodeInfo } from "../../../test/node-info.ts";
-import { type MembershipFacts, NO_CLEANUP, nextMembershipUpdate, withNewestVersion } from "./membership-update.ts";
+import {
+  type MembershipFacts,
+  type MembershipUpdate,
+  NO_CLEANUP,
+  nextMembershipUpdate,
+  withNewestVersion,
+} from "./membership-update.ts";
 
 const idOf = (n: number): string => n.toString(16).toUpperCase().padStart(16, "0");
 
@@ -32,13 +38,13 @@ class Scene {
     this.membership = membershipOf(members);
   }
 
-  next(): { message: string; to: Membership } | null {
+  next(): MembershipUpdate | null {
     const [self] = this.membership.members;
     const progress = this.membership.members.slice(1).map(({ id }): Progress => {
       const usual = { match: 1_000, next: 1_001, state: "replicate", silentMs: 10, damaged: false, lostData: false };
       return { id, ...usual, ...this.peers.get(id) } as Progress;
     });
-    const status = { membership: this.membership, progress, lastIndex: 1_000 };
+    const status = { membership: this.membership, progress, commitIndex: 1_000 };
     const facts: MembershipFacts = {
       answers: answering({ id: self!.id, progress }, (id) => !this.away.has(id)),
       self: info(self!),
@@ -51,6 +57,7 @@ class Scene {
         const right = this.addresses.get(id);
         return right === undefined || right.host === address.host ? null : right;
       },
+      records: { access: () => expect.fail(), machine: () => undefined },
       liveness: {
         isLive: (id) => !this.away.has(id),
         connectedHost: (id) =>
@@ -102,11 +109,42 @@ describe("promotion of learners", () => {
     expect(voters(scene.next()?.to)).toEqual([1, 2, 4]);
   });
 
-  it("a learner that has only got the address of a dead member, as with DHCP, does not replace it", () => {
-    const scene = new Scene(member(1), member(2, { voter: false, address: member(3).address }), member(3), member(4));
+  it.each<[string, Partial<Member>, number]>([
+    ["at whose address it answers", { address: member(3).address }, 10],
+    ["that has been silent for a minute", {}, 60_000],
+  ])("a learner with another name takes the vote of a voter %s, which stays a member", (_how, same, silentMs) => {
+    const scene = new Scene(member(1), member(2, { voter: false, ...same }), member(3), member(4));
     scene.away.add(idOf(3));
-    scene.peers.set(idOf(3), { silentMs: 600_000 });
-    expect(voters(scene.next()?.to)).toEqual([1, 2, 3, 4]);
+    scene.peers.set(idOf(3), { silentMs });
+    const { to, next } = scene.next()!;
+    expect([voters(to), voters(next?.to), next?.to.members.length]).toEqual([[1, 4], [1, 2, 4], 4]);
+  });
+
+  it.each<[string, Partial<Member>, number]>([
+    ["its namesake", { name: "n7", address: member(6).address }, 7],
+    ["the owner of its address", { address: member(7).address }, 7],
+    ["the one that has been silent longest", {}, 6],
+  ])("of several voters that are gone, a learner replaces %s", (_which, same, replaced) => {
+    const scene = new Scene(...[1, 2, 3, 4, 5, 6, 7].map((n) => member(n)), member(8, { voter: false, ...same }));
+    for (const n of [5, 6, 7]) {
+      scene.away.add(idOf(n));
+      scene.peers.set(idOf(n), { silentMs: n === 6 ? 90_000 : 60_000 });
+    }
+    expect(voters(scene.next()?.next?.to)).toEqual([1, 2, 3, 4, 5, 6, 7, 8].filter((n) => n !== replaced));
+    scene.peers.set(idOf(5), { silentMs: 59_999 });
+    expect(scene.next()).toBeNull();
+  });
+
+  it("a monitor replaces only a monitor with its name", () => {
+    const monitor = { role: ROLE.monitor, voter: false, name: "n3" };
+    const scene = new Scene(member(1), member(2), member(3), member(4, monitor), member(5, monitor));
+    for (const n of [3, 4]) {
+      scene.away.add(idOf(n));
+      scene.peers.set(idOf(n), { silentMs: 60_000 });
+    }
+    scene.membership = scene.next()!.to;
+    expect(scene.membership.members.map(({ id }) => id)).toEqual([1, 2, 3, 5].map(idOf));
+    expect(scene.next()).toBeNull();
   });
 
   it("a learner that only claims the address of a restarting member does not replace it", () => {

@@ -1,6 +1,7 @@
 import type { CoreStatus } from "@dister/raft/internal";
 import { learnersCaughtUp, quorumOf, withMember } from "@dister/raft/internal";
 import {
+  type Command,
   DisterError,
   type Member,
   type Membership,
@@ -10,9 +11,11 @@ import {
   type PeerAddress,
   ROLE,
   stateVersionOf,
+  voterIds,
   withMembers,
 } from "@dister/types/internal";
-import { formerMember, type Liveness, replacedMember } from "./replacement.ts";
+import { type NameRecords, renameObstacle } from "./renaming.ts";
+import { decideAdmission, isNamesake, type Liveness } from "./replacement.ts";
 import { roleChanges } from "./role-change.ts";
 
 /** When the leader removes dead members automatically. Off by default. */
@@ -34,11 +37,12 @@ export interface MembershipFacts {
   readonly answers: (id: NodeId) => boolean;
   /** Returns the address that should replace the member's address in the log, or null if that address is right. */
   readonly corrected: (member: Member) => PeerAddress | null;
+  readonly records: NameRecords;
   readonly liveness: Liveness;
   readonly cleanup: CleanupPolicy;
 }
 
-type RaftView = Pick<CoreStatus, "membership" | "progress" | "lastIndex">;
+type RaftView = Pick<CoreStatus, "membership" | "progress" | "commitIndex">;
 
 /** A membership change that the leader starts itself. */
 export interface MembershipUpdate {
@@ -46,35 +50,58 @@ export interface MembershipUpdate {
   readonly message: string;
   readonly fields: Readonly<Record<string, string | number>>;
   readonly to: Membership;
+  /** A command that must be written before the change. */
+  readonly before?: Command;
+  /** The second half of a replacement. Raft changes only one vote at a time. */
+  readonly next?: MembershipUpdate;
 }
 
 /** Returns the most urgent membership change that the leader should make by itself, or null if none is needed. */
 export function nextMembershipUpdate(status: RaftView, facts: MembershipFacts): MembershipUpdate | null {
   return (
     otherRole(status, facts) ??
-    superseded(status, facts) ??
-    promoted(status, facts) ??
+    admitted(status, facts) ??
     moved(status, facts) ??
-    renamed(status, facts) ??
-    cleanedUp(status, facts)
+    cleanedUp(status, facts) ??
+    renamed(status, facts)
   );
 }
 
-/**
- * Removes the former identity of a learner that has caught up. A server is promoted in the next change.
- */
-function superseded(status: RaftView, { liveness, answers }: MembershipFacts): MembershipUpdate | null {
+/** Lets a newcomer that has caught up replace a member, or gives it a vote of its own (Raft dissertation §4.2.1). */
+function admitted(status: RaftView, facts: MembershipFacts): MembershipUpdate | null {
   const { membership } = status;
-  for (const learner of learnersCaughtUp(status)) {
-    const former = replacedMember(learner, membership, liveness);
-    if (former === undefined) continue;
-    const left = membership.members.filter(({ id }) => id !== former.id);
-    const voters = left.filter(({ voter }) => voter).map(({ id }) => id);
-    if (former.voter && !quorumOf(voters, answers).isMajority) continue;
-    const fields = { node: former.id, name: former.name, successor: learner.id };
-    return { message: "removing a member that came back without its data", fields, to: withMembers(membership, left) };
+  for (const newcomer of learnersCaughtUp(status)) {
+    const admission = decideAdmission(newcomer, membership, facts.liveness);
+    if (admission.do === "add" && newcomer.role === ROLE.server) return promoted(membership, newcomer);
+    if (admission.do !== "replace") continue;
+    const update = superseded(membership, { member: admission.member, newcomer });
+    if (quorumOf(voterIds(update.to), facts.answers).isMajority) return update;
   }
   return null;
+}
+
+/**
+ * Moves the vote of a member to a newcomer. The member loses its vote first, so a newcomer that votes has replaced it. A namesake
+ * is removed. Any other member stays a learner, and gets a vote again if it returns.
+ */
+function superseded(
+  membership: Membership,
+  { member, newcomer }: { member: Member; newcomer: Member },
+): MembershipUpdate {
+  const fields = { node: member.id, name: member.name, successor: newcomer.id };
+  const others = membership.members.filter(({ id }) => id !== member.id);
+  const update = isNamesake(member, newcomer)
+    ? { message: "removing a member that came back without its data", fields, to: withMembers(membership, others) }
+    : {
+        message: "taking the vote of a server that is gone",
+        fields,
+        to: withMember(membership, { ...member, voter: false }),
+      };
+  return member.voter ? { ...update, next: promoted(update.to, newcomer) } : update;
+}
+
+function promoted(membership: Membership, learner: Member): MembershipUpdate {
+  return replaced(membership, { ...learner, voter: true }, "promoting a learner to voter");
 }
 
 /** Updates the role of a member that was restarted with another role. This runs first, so that a new monitor is not promoted. */
@@ -88,15 +115,6 @@ function otherRole({ membership }: RaftView, facts: MembershipFacts): Membership
   );
 }
 
-/** Promotes a server that has caught up (Raft dissertation §4.2.1). */
-function promoted(status: RaftView, { liveness }: MembershipFacts): MembershipUpdate | null {
-  const { membership } = status;
-  const learner = learnersCaughtUp(status).find((one) => formerMember(one, membership, liveness.isLive) === undefined);
-  return learner === undefined
-    ? null
-    : replaced(membership, { ...learner, voter: true }, "promoting a learner to voter");
-}
-
 /** Updates the address in the log, by which nodes that start later find the member. */
 function moved({ membership }: RaftView, { corrected }: MembershipFacts): MembershipUpdate | null {
   for (const member of membership.members) {
@@ -108,11 +126,16 @@ function moved({ membership }: RaftView, { corrected }: MembershipFacts): Member
 }
 
 /** Updates a member's name in the log to its configured name. Commands show and accept the name in the log. */
-function renamed({ membership }: RaftView, { self, connectedPeer }: MembershipFacts): MembershipUpdate | null {
+function renamed({ membership }: RaftView, { self, connectedPeer, records }: MembershipFacts): MembershipUpdate | null {
   for (const member of membership.members) {
     const name = (member.id === self.id ? self : connectedPeer(member.id)?.info)?.name;
     if (name === undefined || name === member.name) continue;
-    return replaced(membership, { ...member, name }, "a member's name changed");
+    if (renameObstacle({ id: member.id, from: member.name, to: name }, membership, records) !== undefined) continue;
+    const update = replaced(membership, { ...member, name }, "a member's name changed");
+    // An agent renames its record itself, because only it can derive its new id. A member without an agent may still be drained.
+    const record = records.machine(member.name);
+    const hasDrain = record?.agent === undefined && record?.aliases.includes(member.id) && !records.machine(name);
+    return hasDrain ? { ...update, before: { type: "machineRename", from: member.name, name } } : update;
   }
   return null;
 }

@@ -1,4 +1,4 @@
-import type { CoreStatus } from "@dister/raft/internal";
+import { type CoreStatus, learnersCaughtUp } from "@dister/raft/internal";
 import {
   DisterError,
   LIMITS,
@@ -14,7 +14,7 @@ import { addressKey, addressOf, helloAddressOf } from "../discovery/peer-address
 import type { PeerDirectory } from "../discovery/peer-directory.ts";
 import { memberOf } from "../founding/formation.ts";
 import type { Self } from "../identity/self.ts";
-import { formerMember, isSameAddress, type Liveness } from "./replacement.ts";
+import { isNamesake, isSameAddress, type Liveness, replaceableMembers } from "./replacement.ts";
 
 /** Time limit for the hello that verifies an address, in milliseconds. It is shorter than that of the request to join. */
 const HELLO_MS = 2_000;
@@ -53,7 +53,7 @@ export class Newcomers {
 
   /** Throws if a node cannot be added: it is a client node, its software is too old, or the cluster is full. */
   assertRoomFor(info: NodeInfo, membership: Membership): void {
-    const { self, logger } = this.#parts;
+    const { self, directory, logger } = this.#parts;
     if (info.role === ROLE.client) {
       throw new DisterError("DISTER_ERR_MEMBERSHIP", { reason: "a client node cannot be a member" });
     }
@@ -65,24 +65,28 @@ export class Newcomers {
     if (membership.members.length >= LIMITS.membersMax) {
       throw new DisterError("DISTER_ERR_MEMBERSHIP", { reason: `a cluster has at most ${LIMITS.membersMax} members` });
     }
-    const former = formerMember(memberOf(info, false), membership, this.#isLive);
+    const former = membership.members.find(
+      (member) => isNamesake(member, memberOf(info, false)) && member.id !== self.id && !directory.isUp(member.id),
+    );
     if (former !== undefined) logger.warn("a member came back without its data", { node: info.id, former: former.id });
   }
 
-  /** While a learner may replace a member, this asks the other members too, because only the leader may have lost that member. */
-  async liveness({ membership, progress }: CoreStatus): Promise<Liveness> {
+  /**
+   * While a newcomer can replace a member, this calls every member. A connection proves nothing, because it stays open for seconds
+   * after a machine has lost its power. The replies also show whether only the leader has lost a member.
+   */
+  async liveness(status: CoreStatus): Promise<Liveness> {
     const { self, directory, peers } = this.#parts;
-    const { members } = membership;
-    const isInDoubt = members.some((one) => !one.voter && formerMember(one, membership, this.#isLive) !== undefined);
-    const asked = isInDoubt ? members.filter(({ id }) => id !== self.id && directory.isUp(id)) : [];
+    const { membership, progress } = status;
+    const isNeeded = learnersCaughtUp(status).some((one) => replaceableMembers(one, membership).length > 0);
+    const asked = isNeeded ? membership.members.filter(({ id }) => id !== self.id && directory.isUp(id)) : [];
     const views = await Promise.all(asked.map(({ id }) => peers.call(id, "members.view", null).catch(() => undefined)));
+    const answered = asked.filter((_member, at) => views[at] !== undefined);
     const isConnectedToOthers = (id: NodeId): boolean => views.some((view) => view?.connected.includes(id));
     return {
-      isLive: this.#isLive,
+      isLive: (id) => id === self.id || answered.some((member) => member.id === id),
       connectedHost: (id) => directory.connectedHost(id),
       silentMs: (id) => (isConnectedToOthers(id) ? 0 : (progress.find((peer) => peer.id === id)?.silentMs ?? 0)),
     };
   }
-
-  readonly #isLive = (id: NodeId): boolean => id === this.#parts.self.id || this.#parts.directory.isUp(id);
 }

@@ -1,13 +1,13 @@
-// The one rule for when a newcomer replaces a member (docs/guides/members.md). A node is known by its id, so a machine that has
-// lost its data returns as a newcomer. Its former id would count toward the majority forever if nothing removed it.
-import type { Member, Membership, NodeId, PeerAddress } from "@dister/types/internal";
+// The one rule for when a newcomer gets a vote, and whose (docs/guides/members.md). A node is known by its id, so a machine that has
+// lost its data returns as a newcomer. Its former id would count toward the majority forever if it kept its vote.
+import { type Member, type Membership, type NodeId, type PeerAddress, ROLE } from "@dister/types/internal";
 
 /** How long a member must be silent before it counts as gone, in milliseconds. */
 const SILENT_MS = 60_000;
 
 /** What the leader knows about the members. */
 export interface Liveness {
-  /** True for the leader itself, and for each member to which it is connected. */
+  /** True for the leader itself, and for each member that has just answered its call. */
   readonly isLive: (id: NodeId) => boolean;
   /** The host at which the leader is connected to a member; empty if it is not connected. */
   readonly connectedHost: (id: NodeId) => string;
@@ -15,27 +15,53 @@ export interface Liveness {
   readonly silentMs: (id: NodeId) => number;
 }
 
-/** Returns the member that a newcomer may have been before: a member with its name that is not live, preferably at its address. */
-export function formerMember(
-  newcomer: Member,
-  { members }: Membership,
-  isLive: Liveness["isLive"],
-): Member | undefined {
-  const namesakes = members.filter(({ id, name }) => id !== newcomer.id && name === newcomer.name && !isLive(id));
-  return namesakes.find(({ address }) => isSameAddress(address, newcomer.address)) ?? namesakes[0];
+/** What the leader does for a newcomer: a member without a vote that has caught up. */
+export type Admission =
+  | { readonly do: "wait" }
+  | { readonly do: "add" }
+  | { readonly do: "replace"; readonly member: Member };
+
+/** Returns the members that a newcomer can replace: its namesakes and, if it is a server, the voters. */
+export function replaceableMembers(newcomer: Member, { members }: Membership): Member[] {
+  const needsVote = newcomer.role === ROLE.server;
+  return members.filter((member) => isNamesake(member, newcomer) || (needsVote && member.voter));
 }
 
 /**
- * Returns the member that a newcomer replaces now. That is its {@link formerMember} once that member is gone: the newcomer
- * answers at its address, or no member has heard from it for a minute. An address that the newcomer only claims proves nothing.
+ * A newcomer replaces a member that is gone: the newcomer answers at its address, or no member has heard from it for a minute. An
+ * address that the newcomer only claims proves nothing. While a member is unreachable but not yet gone, the newcomer waits.
  */
-export function replacedMember(newcomer: Member, membership: Membership, liveness: Liveness): Member | undefined {
-  const former = formerMember(newcomer, membership, liveness.isLive);
-  if (former === undefined) return undefined;
-  const answersAt = { ...newcomer.address, host: liveness.connectedHost(newcomer.id) };
-  return isSameAddress(answersAt, former.address) || liveness.silentMs(former.id) >= SILENT_MS ? former : undefined;
+export function decideAdmission(newcomer: Member, membership: Membership, liveness: Liveness): Admission {
+  const { isLive, connectedHost, silentMs } = liveness;
+  const answersAt = { ...newcomer.address, host: connectedHost(newcomer.id) };
+  const hadItsAddress = ({ address }: Member): boolean => isSameAddress(address, answersAt);
+  const isGone = (member: Member): boolean => hadItsAddress(member) || silentMs(member.id) >= SILENT_MS;
+  const unreachable = replaceableMembers(newcomer, membership).filter(({ id }) => !isLive(id));
+  if (!isLive(newcomer.id) || !unreachable.every(isGone)) return { do: "wait" };
+  const [member] = unreachable.sort(
+    (a, b) =>
+      Number(isNamesake(b, newcomer)) - Number(isNamesake(a, newcomer)) ||
+      Number(hadItsAddress(b)) - Number(hadItsAddress(a)) ||
+      silentMs(b.id) - silentMs(a.id),
+  );
+  return member === undefined ? { do: "add" } : { do: "replace", member };
+}
+
+/** True for two members with the same name and the same role. */
+export function isNamesake(a: Member, b: Member): boolean {
+  return a.id !== b.id && a.name === b.name && a.role === b.role;
 }
 
 export function isSameAddress(a: PeerAddress, b: PeerAddress): boolean {
   return a.host === b.host && a.ports.raft === b.ports.raft;
+}
+
+/** Tells an operator what a server without a vote waits for, as far as the server itself can see it. */
+export function withoutVoteReason(self: Member, membership: Membership, isUp: (id: NodeId) => boolean): string {
+  const unreachable = replaceableMembers(self, membership).filter(({ id }) => id !== self.id && !isUp(id));
+  if (unreachable.length === 0)
+    return "waiting for a vote, which it gets when it has caught up and the leader reaches every voter";
+  const names = unreachable.map(({ name }) => name).join(" and ");
+  const ids = unreachable.map(({ id }) => id).join(" ");
+  return `waiting for a vote until ${names} answers again, or has been silent for a minute. If ${names} will not return, \`dister node rm ${ids}\` ends the wait`;
 }

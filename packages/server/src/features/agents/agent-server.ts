@@ -5,6 +5,7 @@ import {
   joinConflict,
   NODE_CHECKS_SERVICE,
   nodeInstanceId,
+  nodeOfToken,
   previousAddress,
   redactNode,
 } from "@dister/model";
@@ -20,13 +21,16 @@ import {
   type Logger,
   type Machine,
   type Member,
+  type Membership,
   type NodeInfo,
   ROLE,
   type ServiceInstance,
 } from "@dister/types/internal";
 import { parseOrThrow, ServiceConfigSchema } from "@dister/types/internal/schemas";
+import { type NameRecords, renameObstacle } from "../../cluster/membership/renaming.ts";
 import type { Writes } from "../../dispatch/call.ts";
 import { type AccessControl, RequestAuth } from "../../dispatch/request-auth.ts";
+import { tokenOf } from "../../dispatch/token-secret.ts";
 import type { Reads } from "../../gateway/reads.ts";
 import { atAnyLeader, type LeaderCaller } from "../../gateway/retry.ts";
 import type { AgentChecks, AgentCredentials, AgentInstances } from "../../peers/agent-messages.ts";
@@ -40,11 +44,11 @@ const PART_CHECKS = 100;
 type From = Pick<NodeInfo, "id" | "ip" | "role">;
 
 interface AgentServerParts extends LeaderCaller {
-  readonly state: AgentState;
+  readonly state: AgentState & NameRecords;
   readonly agents: AgentRegistry;
   /** Returns the address of this member. */
   readonly address: () => string | undefined;
-  readonly members: () => readonly Member[];
+  readonly membership: () => Membership;
   readonly reads: Pick<Reads, "ready">;
   readonly writes: Writes;
   readonly cluster: () => ClusterId;
@@ -84,19 +88,14 @@ export class AgentServer {
   /**
    * Handles `agent.join`. @returns the id of the agent.
    * @throws DisterError `DISTER_ERR_FORBIDDEN`, or `DISTER_ERR_CONFLICT`. The latter has `details.recordedName` if the agent's
-   * machine has a record under another name, with which the agent must join again.
+   * node must keep another name, with which the agent must join again.
    */
   async join(request: AgentCredentials, from: From): Promise<string> {
     const { state, reads, writes, logger } = this.#parts;
     await reads.ready("linearizable");
     const claim = this.#claim(request, from);
     const { agent, name, address } = claim;
-    // This comes before the token, which is made out to the recorded name. The key of the agent proves who is asking.
-    const recordedName = this.#recordedName(request, claim, from);
-    if (recordedName !== undefined) {
-      const reason = `this machine is known as ${recordedName}: set that Name again, or first run dister node rm ${recordedName}`;
-      throw new DisterError("DISTER_ERR_CONFLICT", { reason, recordedName });
-    }
+    await this.#followName(request, claim, from);
     const auth = await this.#authorize(request, from);
     // The state machine checks this too. Checking here avoids a log entry for each retry of a refused agent.
     const reason = this.#conflict(claim);
@@ -193,24 +192,49 @@ export class AgentServer {
   }
 
   /**
-   * Returns the name of the record of the agent's machine, if the agent now gives another name. Machines made from one image
-   * share their key and their folder, so a client node must also still have an address of that record.
+   * Renames the record of the agent's machine, if the agent now gives another name. The key of the agent proves whose record it is.
+   * @throws DisterError `DISTER_ERR_CONFLICT` with `details.recordedName` if the node must keep its name.
    */
-  #recordedName({ key }: AgentCredentials, claim: AgentClaim, from: From): string | undefined {
-    const { state, members } = this.#parts;
-    const isOwn = ({ name, agent, place, address, aliases }: Machine): boolean =>
-      place?.folder === claim.place.folder &&
-      (address === claim.address || aliases.some((alias) => claim.aliases.includes(alias))) &&
-      agent === agentIdOf({ key, name });
-    const member = claim.isMember ? members().find(({ id }) => id === from.id) : undefined;
-    const machine = member ? state.machine(member.name) : state.machines().find(isOwn);
-    return machine?.name.toLowerCase() === claim.name.toLowerCase() ? undefined : machine?.name;
+  async #followName(request: AgentCredentials, claim: AgentClaim, from: From): Promise<void> {
+    const { state, membership, writes, logger } = this.#parts;
+    const { name, agent, isMember } = claim;
+    const listed = this.#memberName(from) ?? name;
+    if (listed !== name) throw keptName(listed, "the leader has not renamed this member");
+    if (state.machine(name)?.agent === agent) return;
+    const invitedAs = nodeOfToken(tokenOf(request.secret ?? "", state.access()));
+    const record = state
+      .machines()
+      .find(
+        (machine) =>
+          (isMember || machine.name === invitedAs || isAtPlaceOf(claim, machine)) &&
+          machine.agent === agentIdOf({ ...request, name: machine.name }),
+      );
+    if (record === undefined) return;
+    // For a member, the leader has applied this rule.
+    const obstacle = isMember
+      ? undefined
+      : renameObstacle({ id: from.id, from: record.name, to: name }, membership(), state);
+    if (obstacle !== undefined) throw keptName(record.name, obstacle);
+    try {
+      const auth = await this.#authorize(request, from);
+      await writes.write({ type: "machineRename", from: record.name, name, agent }, { address: from.ip, auth });
+    } catch (error) {
+      throw isDisterError(error, "DISTER_ERR_FORBIDDEN")
+        ? keptName(record.name, String(error.details["reason"]))
+        : error;
+    }
+    logger.info("machine renamed", { name, former: record.name });
+  }
+
+  /** The name of a member in the membership, under which its agent must work. Undefined for a client node. */
+  #memberName({ id, role }: From): string | undefined {
+    return role === ROLE.client ? undefined : this.#parts.membership().members.find((member) => member.id === id)?.name;
   }
 
   #conflict(claim: AgentClaim): string | undefined {
-    const { state, members } = this.#parts;
+    const { state, membership } = this.#parts;
     const hasName = ({ name }: Member): boolean => name.toLowerCase() === claim.name.toLowerCase();
-    if (!claim.isMember && members().some(hasName))
+    if (!claim.isMember && membership().members.some(hasName))
       return `a member already has the name ${claim.name}: set another Name in the configuration of this node`;
     const machine = state.machine(claim.name);
     return joinConflict(claim, machine, this.#leaseOf(machine));
@@ -224,7 +248,8 @@ export class AgentServer {
   #ownMachine(request: AgentCredentials, from: From): Machine {
     const claim = this.#claim(request, from);
     const machine = this.#parts.state.machine(request.name);
-    if (machine?.lease !== undefined && isRecordOf(request, claim, machine)) return machine;
+    const isRenamed = (this.#memberName(from) ?? request.name) !== request.name;
+    if (!isRenamed && machine?.lease !== undefined && isRecordOf(request, claim, machine)) return machine;
     const hasMoved = machine?.lease !== undefined && machine.address !== claim.address;
     const problem = hasMoved ? `is at ${claim.address}, but its lease is for ${machine.address}` : "has lost its lease";
     throw new DisterError("DISTER_ERR_LEASE_NOT_FOUND", {}, { message: `agent ${claim.name} ${problem}` });
@@ -262,6 +287,16 @@ export class AgentServer {
   #wakeAll(): void {
     for (const wake of this.#waiting.values()) wake();
   }
+}
+
+function keptName(recordedName: string, reason: string): DisterError {
+  return new DisterError("DISTER_ERR_CONFLICT", { reason, recordedName });
+}
+
+/** Client nodes from one image share their key and their folder, so only an address tells a renamed machine from its clone. */
+function isAtPlaceOf(claim: AgentClaim, { place, address, aliases }: Machine): boolean {
+  const hasAddress = address === claim.address || aliases.some((alias) => claim.aliases.includes(alias));
+  return place?.folder === claim.place.folder && hasAddress;
 }
 
 function hasLost({ addresses }: AgentCredentials, address: string | undefined): boolean {

@@ -112,8 +112,8 @@ export class Agent {
   #knownAddress: string | undefined;
   /** For how long the servers have refused this agent, since its last renewal, because its name is taken. */
   #refusedMs = 0;
-  /** The name of this machine's record in the cluster, if that is not the configured name. */
-  #recordedName: string | undefined;
+  /** The name that this node keeps in the cluster, and why, if that is not the configured name. */
+  #keptName: { readonly name: string; readonly reason: string } | undefined;
 
   constructor(parts: AgentParts, options: AgentOptions & { readonly checks: CheckerOptions }) {
     const { link, write, clock, rng, logger } = parts;
@@ -180,7 +180,7 @@ export class Agent {
     const hasLostIp = this.#hasHadIp && !this.#addresses.includes(ip);
     return {
       key: identity.current.agentKey!,
-      name: this.#recordedName ?? name,
+      name: this.#keptName?.name ?? name,
       secret,
       place,
       leaseMs: this.#leaseMs,
@@ -198,6 +198,10 @@ export class Agent {
     return [
       { type: "agent", title, advice: "Its services are neither registered nor checked until you correct that." },
     ];
+  }
+
+  get keptName(): { readonly name: string; readonly reason: string } | undefined {
+    return this.#keptName;
   }
 
   /** Statistics of the checks that this agent runs. */
@@ -226,16 +230,17 @@ export class Agent {
     return joined;
   }
 
-  /** Joins under the configured name, unless the machine has a record under another one. The record keeps its drain and instances. */
+  /** Joins under the configured name or, if the cluster does not rename the node, under its earlier name. */
   async #joinAsRecorded(): Promise<string> {
-    const { link, self, logger } = this.#parts;
+    const { link, self } = this.#parts;
     try {
-      return await link.call("agent.join", await this.credentials());
+      const id = await link.call("agent.join", { ...(await this.credentials()), name: self.info().name });
+      this.#keptName = undefined;
+      return id;
     } catch (error) {
-      const name = isDisterError(error, "DISTER_ERR_CONFLICT") ? error.details["recordedName"] : undefined;
+      const { recordedName: name, reason } = isDisterError(error, "DISTER_ERR_CONFLICT") ? error.details : {};
       if (typeof name !== "string") throw error;
-      this.#recordedName = name;
-      logger.warn("a node keeps the name of its machine", { name, configured: self.info().name });
+      this.#keptName = { name, reason: String(reason) };
       return link.call("agent.join", await this.credentials());
     }
   }

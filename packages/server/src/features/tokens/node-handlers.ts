@@ -182,6 +182,6 @@ function authorityOf(state: NodeTokenParts["state"]): Authority {
 
 function serversOf(members: readonly Member[]) {
   return members
-    .filter(({ role, address }) => role === ROLE.server && address.host !== "")
+    .filter(({ voter, address }) => voter && address.host !== "")
     .map(({ address: { host, ports } }) => ({ host, raft: ports.raft, api: ports.api }));
 }

@@ -1,0 +1,37 @@
+// The one rule for when `Name` renames a node, for members and for client nodes (docs/guides/members.md).
+import { tokenOfNode } from "@dister/model";
+import { type Membership, type NodeId, type StateReader, stateVersionOf } from "@dister/types/internal";
+
+/** The first state version in which the record of a machine can be renamed. */
+const RENAME_SINCE = 3;
+
+/** The records that refer to a node by its name. */
+export type NameRecords = Pick<StateReader, "access" | "machine">;
+
+/** A node whose `Name` differs from its name in the cluster. */
+export interface Rename {
+  readonly id: NodeId;
+  readonly from: string;
+  readonly to: string;
+}
+
+/** Returns why a node must keep its name, and what the operator can do. Returns undefined if the node can be renamed. */
+export function renameObstacle(
+  { id, from, to }: Rename,
+  membership: Membership,
+  state: NameRecords,
+): string | undefined {
+  if (tokenOfNode(from, state.access()) !== undefined) {
+    return `the rights of an invited node belong to its name: set Name to ${from} again, or let the node leave and invite it as ${to}`;
+  }
+  if (from.toLowerCase() === to.toLowerCase()) return undefined;
+  const record = state.machine(to);
+  const isTaken =
+    membership.members.some((member) => member.id !== id && member.name.toLowerCase() === to.toLowerCase()) ||
+    tokenOfNode(to, state.access()) !== undefined ||
+    (record !== undefined && !record.aliases.includes(id));
+  if (isTaken)
+    return `another node has the name ${to}: set another Name or, if that node is gone, run \`dister node rm ${to}\``;
+  if (state.machine(from) === undefined || stateVersionOf(membership) >= RENAME_SINCE) return undefined;
+  return "the upgrade of the cluster is not finished: run `dister upgrade finish`";
+}

@@ -98,7 +98,7 @@ async function joinAgain(config: Config, outputs: Outputs, cause: DisterError): 
   // otherwise found an empty cluster.
   const { leader } = cause.details;
   const Peers = typeof leader === "string" ? [...config.Peers, leader] : config.Peers;
-  return openNode({ ...config, Peers, MinNode: undefined }, outputs);
+  return openNode({ ...config, Peers, MinNode: 0 }, outputs);
 }
 
 /** Returns the function that stops the node and ends the process. It also runs when the node leaves or loses its parent process. */

@@ -317,7 +317,7 @@ describe("a client node whose servers fail", () => {
   });
 });
 
-describe("a client node whose cluster was replaced by another in the same place", () => {
+describe("a client node whose cluster was restored", () => {
   it("follows the new cluster and discards the data of the old one", { tags: "slow" }, async () => {
     const { servers, client } = await withClient();
     const service = (name: string) => ({ name, type: "tcp", node: [{ host: "127.0.0.1", port: 9 }] });
@@ -327,8 +327,7 @@ describe("a client node whose cluster was replaced by another in the same place"
     expect((await request(client, "GET", "/service?name=old")).status).toBe(200);
 
     await Promise.all(servers.map((server) => server.kill()));
-    cluster.wipe(2);
-    const restored = await cluster.start(2, { minNode: 1 });
+    const restored = await cluster.restoreEmpty(servers[1]!);
     await until(() => restored.node.notReady === undefined);
     await request(restored, "POST", "/service", [service("new")]);
     await until(() => viewOf(client).cluster === restored.node.components.identity.current.clusterId);
@@ -351,7 +350,7 @@ describe("a client node that meets two clusters of its group", () => {
     expect((await request(client, "POST", "/kv", { a: "1" })).body.code).toBe("DISTER_ERR_NO_SERVER");
   });
 
-  it("stays with its first cluster and requests a restart if only the other is reachable", async () => {
+  it("stays with its first cluster and says how to move if only the other is reachable", async () => {
     const first = await cluster.start(1, { minNode: 1 });
     const client = await cluster.startClient(9, { peers: [1, 2], holdMs: 300 });
     await until(() => client.node.notReady === undefined);
@@ -359,7 +358,7 @@ describe("a client node that meets two clusters of its group", () => {
     await until(() => second.node.notReady === undefined);
     expect((await request(client, "POST", "/kv", { a: "1" })).status).toBe(200);
     await first.kill();
-    await until(() => (client.node.notReady ?? "").includes("restart it to change the cluster"));
+    await until(() => (client.node.notReady ?? "").includes("dister node reset"));
     expect((await request(client, "POST", "/kv", { b: "1" })).body.code).toBe("DISTER_ERR_NO_SERVER");
     expect(second.state.kvCount()).toBe(0);
   });

@@ -112,17 +112,12 @@ describe("the name of a member", () => {
     return Object.fromEntries(data.map(({ id, name }) => [id, name]));
   };
 
-  it("is always the configured one, also if another member had it before", async () => {
+  it("can be shared by clones, until one is restarted under its own name", async () => {
     cluster = new MemoryCluster();
     const peers = [1, 2, 3];
-    let nodes = await cluster.found(3);
-    const restart = async (number: number, name: string): Promise<void> => {
-      await nodes[number - 1]!.stop();
-      nodes = nodes.with(number - 1, await cluster.start(number, { minNode: 3, peers, name }));
-      await ready(...nodes);
-      await until(async () => (await namesOf(nodes[0]!))[nodes[number - 1]!.id] === name, `${name} is shown`);
-    };
-    await restart(2, "node3");
+    const names = ["node1", "node3", "node3"];
+    const nodes = await Promise.all(peers.map((number) => cluster.start(number, { peers, name: names[number - 1]! })));
+    await ready(...nodes);
     const [first, second, third] = nodes.map(({ id }) => id) as [string, string, string];
     const refused = await request(nodes[0]!, "DELETE", "/node", ["node3"]);
     expect(refused).toMatchObject({ status: 400, body: { code: "DISTER_ERR_INVALID" } });
@@ -130,8 +125,10 @@ describe("the name of a member", () => {
       `invalid node: got "node3", expected one member, by its id: ${second} (node3, 127.0.0.1:10002) or ${third} (node3, 127.0.0.1:10003)`,
     );
 
-    await restart(3, "node2");
-    await nodes[2]!.kill();
+    await nodes[2]!.stop();
+    const renamed = await cluster.start(3, { peers, name: "node2" });
+    await until(() => nodes[0]!.state.membership()?.members.some(({ name }) => name === "node2"));
+    await renamed.stop();
     expect(await namesOf(nodes[0]!)).toEqual({ [first]: "node1", [second]: "node3", [third]: "node2" });
     expect((await request(nodes[0]!, "DELETE", "/node", ["node2"])).status).toBe(200);
     expect(await namesOf(nodes[0]!)).toEqual({ [first]: "node1", [second]: "node3" });

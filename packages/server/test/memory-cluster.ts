@@ -13,6 +13,7 @@ import {
   type Rng,
   ROLE,
   type Role,
+  withMembers,
 } from "@dister/types/internal";
 import { systemRng } from "@dister/types/internal/system";
 import {
@@ -26,7 +27,7 @@ import {
   type NodeOptions,
   Self,
 } from "../src/index.ts";
-import type { HostStats } from "../src/internal.ts";
+import { drawSuccessorId, type HostStats } from "../src/internal.ts";
 import { assertDocumented } from "./api-document.ts";
 import { SteadyClock } from "./steady-clock.ts";
 
@@ -140,6 +141,22 @@ export class MemoryCluster {
   wipe(number: number): void {
     this.#disks.delete(number);
     this.#wiped++;
+  }
+
+  /** Starts a stopped server as the only member of a new cluster of its lineage, as after the restore of an empty backup. */
+  async restoreEmpty({ number, id, node }: TestNode): Promise<TestNode> {
+    const old = node.status!.membership;
+    const membership = withMembers(
+      old,
+      old.members.filter((member) => member.id === id),
+    );
+    const clusterId = drawSuccessorId(node.components.self.cluster, systemRng);
+    const identity = { ...node.components.identity.current, clusterId, accepted: { clusterId, membership } };
+    this.wipe(number);
+    const { fileSystem } = await this.#disk(number);
+    fileSystem.makeDirectory("/dister.db");
+    IdentityFile.make({ fileSystem, folder: "/dister.db", identity });
+    return this.start(number, {});
   }
 
   async start(

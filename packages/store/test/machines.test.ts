@@ -288,3 +288,54 @@ check("an agent can take neither the name of an external node nor the id of anot
   expect(await join({ name: "db1", agent: "B" })).toContain("the catalog has another node named DB1");
   expect(await join({ name: "web2" })).toContain("has the id");
 });
+
+const RENAME = { type: "machineRename", from: "WEB1", name: "Shop 1", agent: "B" } as const;
+const AT_WEB1 = { meta: { "consul.node": "web1" } };
+
+check(
+  "a renamed machine keeps its lease, its drain, and its instances with their health",
+  async (store, make, another) => {
+    const { apply, register, report, setMode, use, loseAgent } = await joined(store, make);
+    await register({ id: "api@web1", ...AT_WEB1 });
+    await register({ checks: [PROBE] });
+    await register({ id: "web1", ...AT_WEB1 }, "consul.checks");
+    await report("probe", "passing");
+    await setMode("draining");
+    const { lease } = store.machine("web1")!;
+    expect((await apply(RENAME)).error).toBeUndefined();
+    expect(store.machines()).toMatchObject([{ name: "Shop 1", agent: "B", lease, mode: "draining" }]);
+    expect(store.service("web")!.node).toMatchObject([
+      { id: "api@Shop%201", agent: "B", meta: { "consul.node": "Shop 1" }, mode: "draining" },
+      { id: "1", agent: "B", status: 1, mode: "draining" },
+    ]);
+    expect(store.service("consul.checks")!.node).toMatchObject([{ id: "shop%201" }]);
+    expect(store.instancesOfAgent("A")).toEqual([]);
+    const copy = await another();
+    await transfer(store, copy);
+    expect([await stateHash(copy), copy.stateBytes()]).toEqual([await stateHash(store), store.stateBytes()]);
+
+    await apply({ type: "machineRename", from: "shop 1", name: "web1", agent: "A" });
+    await setMode("active");
+    expect([use(), use("api@web1")]).toEqual(["used", "used"]);
+    await loseAgent();
+    expect(use()).toBe("last resort");
+  },
+);
+
+check("a rename changes nothing if the name, the agent, or the id of an instance is taken", async (store, make) => {
+  const { apply, join, register } = await joined(store, make);
+  await join({ name: "web2", agent: "C" });
+  await register({ id: "api@web1", ...AT_WEB1 });
+  await register({ id: "api@taken", agent: "C" });
+  const before = [store.machines(), store.service("web")];
+  for (const fields of [
+    { name: "WEB2" },
+    { agent: "C" },
+    { agent: undefined },
+    { name: "taken" },
+    { name: "@".repeat(128) },
+  ]) {
+    expect((await apply({ ...RENAME, ...fields })).error?.code).toBe("DISTER_ERR_CONFLICT");
+  }
+  expect([store.machines(), store.service("web")]).toEqual(before);
+});

@@ -2,11 +2,11 @@ import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { expect, it } from "vitest";
-import type { Mistake } from "./group-life.ts";
+import type { Scenario } from "./group-life.ts";
 
 const LIFE = fileURLToPath(new URL("group-life.ts", import.meta.url));
 
-it.for<[string, Mistake]>([
+it.for<[string, Scenario]>([
   [
     "a server with a copy of the leader's configuration is refused, and joins once it has its own",
     "copiedConfiguration",
@@ -15,8 +15,18 @@ it.for<[string, Mistake]>([
   ["servers that get their addresses late join the running cluster", "lateAddresses"],
   ["servers that all restart with new addresses find each other", "newAddresses"],
   ["of three servers with the same restored backup, at most one serves", "restoreOnEveryServer"],
-])("%s", async ([, mistake], test) => {
-  const { stdout } = await promisify(execFile)(process.execPath, ["--conditions=@dister/source", LIFE, mistake]);
+  ["two servers with empty directories make no cluster, and the client node follows the recovery", "emptyDirectories"],
+  ["three clones with a service file get their own names and instances", "renamedClones"],
+  ["servers with only a scan are told to set MinNode, and an early client node finds them", "scanWithoutMinNode"],
+  ["no write fails or is lost while all servers get empty disks", "replaceInPlace"],
+  ["no write fails or is lost while all servers get empty disks and new names", "replaceWithNewNames"],
+  ["no write fails or is lost while all servers get empty disks and new addresses", "replaceAtNewAddresses"],
+  [
+    "no write fails or is lost while all servers get empty disks, new names, and new addresses",
+    "replaceWithNewMachines",
+  ],
+])("%s", async ([, scenario], test) => {
+  const { stdout } = await promisify(execFile)(process.execPath, ["--conditions=@dister/source", LIFE, scenario]);
   test.skip(stdout === "", "this machine allows no network namespaces");
   expect(stdout).toBe("passed\n");
 });

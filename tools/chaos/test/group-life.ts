@@ -1,12 +1,14 @@
-// Lives through one mistake of an operator with real nodes, each in its own network namespace. The argument names the mistake.
+// Lives through one change or mistake of an operator with real nodes, each in its own network namespace. The argument names the scenario.
 // It prints "passed", or fails with an assertion. It prints nothing if this machine allows no namespaces.
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { between } from "../src/network/link.ts";
 import { isInSandbox, runInSandbox } from "../src/sandbox.ts";
+import { emptyDirectories, renamedClones, replaceAll, scanWithoutMinNode } from "./changing-servers.ts";
 import { Machines } from "./group-machines.ts";
 
-const SCAN = { Scan: true };
+/** The original system scans by default, and its sample configuration has this `MinNode`. */
+const SCAN = { Scan: true, MinNode: 2 };
 
 async function copiedConfiguration(machines: Machines): Promise<void> {
   const configOf = (at: number) => ({
@@ -133,14 +135,27 @@ async function restoreOnEveryServer(machines: Machines): Promise<void> {
   assert.match(await machines.run(others[0]!, "kv get color"), /blue/);
 }
 
-const MISTAKES = { copiedConfiguration, healedPartition, lateAddresses, newAddresses, restoreOnEveryServer };
-export type Mistake = keyof typeof MISTAKES;
+const SCENARIOS = {
+  copiedConfiguration,
+  healedPartition,
+  lateAddresses,
+  newAddresses,
+  restoreOnEveryServer,
+  emptyDirectories,
+  renamedClones,
+  scanWithoutMinNode,
+  replaceInPlace: replaceAll({ newName: false, newAddress: false }),
+  replaceWithNewNames: replaceAll({ newName: true, newAddress: false }),
+  replaceAtNewAddresses: replaceAll({ newName: false, newAddress: true }),
+  replaceWithNewMachines: replaceAll({ newName: true, newAddress: true }),
+};
+export type Scenario = keyof typeof SCENARIOS;
 
 const code = await runInSandbox({ ownNetwork: true });
 if (code === undefined && isInSandbox()) {
   const machines = await Machines.open(4);
   try {
-    await MISTAKES[process.argv[2] as Mistake](machines);
+    await SCENARIOS[process.argv[2] as Scenario](machines);
     console.log("passed");
   } finally {
     await machines.close();

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { closeSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
@@ -58,15 +58,20 @@ export class Machines {
     closeSync(log);
   }
 
-  async stop(at: number): Promise<void> {
+  async stop(at: number, signal: NodeJS.Signals = "SIGTERM"): Promise<void> {
     const node = this.#nodes.get(at)!;
     assert.equal(node.exitCode, null, `n${at} has ended by itself:\n${this.log(at)}`);
-    node.kill("SIGTERM");
+    node.kill(signal);
     await once(node, "exit");
   }
 
   async reset(at: number): Promise<void> {
     await this.run(at, `node reset --yes --cfg n${at}.json`);
+  }
+
+  writeFile(path: string, content: string): void {
+    mkdirSync(dirname(join(this.#folder, path)), { recursive: true });
+    writeFileSync(join(this.#folder, path), content);
   }
 
   log(at: number): string {

@@ -42,8 +42,8 @@ const ORIGINAL = `{
 
 describe("the configuration", () => {
   it("loads the file of the original system with its defaults", () => {
-    expect(load(ORIGINAL)).toEqual(CONFIG_DEFAULTS);
-    expect(CONFIG_DEFAULTS).toMatchObject({ Group: "default.group.dister", SavePath: "./", MinNode: 2, Role: 0 });
+    expect(load(ORIGINAL)).toEqual({ ...CONFIG_DEFAULTS, MinNode: 2 });
+    expect(CONFIG_DEFAULTS).toMatchObject({ Group: "default.group.dister", SavePath: "./", Role: 0 });
     expect(CONFIG_DEFAULTS.Ports).toEqual({ raft: 4166, repl: 4167, api: 4168 });
   });
 

@@ -98,7 +98,7 @@ export interface CreateNodeOptions extends ConfigInput {
  */
 export async function createNode({ logger = NO_LOGGER, audit, ...keys }: CreateNodeOptions = {}): Promise<RunningNode> {
   const config = parseOrThrow(ConfigSchema, keys, "config");
-  const isAlone = config.Role === ROLE.server && config.Peers.length === 0 && !config.Scan && (keys.MinNode ?? 1) === 1;
+  const isAlone = config.Role === ROLE.server && config.Peers.length === 0 && !config.Scan && config.MinNode <= 1;
   const running = await openNode(isAlone ? { ...config, MinNode: 1 } : config, {
     logger: guardedLogger(logger),
     audit,
@@ -245,7 +245,7 @@ function knownServer({ host, ports }: { host: string; ports: Ports }): KnownServ
 
 function memberOptions(config: Config, api: ApiOptions): Omit<NodeOptions, "api" | "onFatal"> {
   return {
-    minNode: config.MinNode,
+    minNode: config.MinNode || undefined,
     isInvited: config.Tls.issuers.length > 0,
     peers: helloAddresses(config),
     scan: config.Scan,

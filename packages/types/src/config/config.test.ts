@@ -15,7 +15,7 @@ describe("the configuration", () => {
       SavePath: "./",
       LogPath: "",
       LogLevel: "info",
-      MinNode: 2,
+      MinNode: 0,
       Scan: false,
       Peers: [],
       Ports: { raft: 4166, repl: 4167, api: 4168 },
@@ -60,7 +60,7 @@ describe("the configuration", () => {
   });
 
   it.each<[object, string]>([
-    [{ MinNode: 0 }, "invalid MinNode: got 0, expected number to be >=1"],
+    [{ MinNode: -1 }, "invalid MinNode: got -1, expected number to be >=0"],
     [{ MinNode: "2" }, 'invalid MinNode: got "2", expected number'],
     [{ Role: 3 }, "invalid Role: got 3, expected 0, 1, 2, server, client or monitor"],
     [{ Role: "leader" }, 'invalid Role: got "leader", expected 0, 1, 2, server, client or monitor'],

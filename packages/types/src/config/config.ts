@@ -256,10 +256,10 @@ export const ConfigSchema = z.strictObject({
     .describe("Minimum level of log lines: debug, info, warn, or error."),
   MinNode: z
     .int()
-    .min(1)
+    .min(0)
     .max(LIMITS.membersMax)
-    .optional()
-    .describe("Number of servers required to form a new cluster; 1: standalone. Not set: all `Peers` must answer."),
+    .default(0)
+    .describe("Number of servers required to form a new cluster; 1: standalone; 0: all `Peers` must answer."),
   Scan: z.boolean().default(false).describe("Search for nodes of the group on the local network (IPv4)."),
   Peers: z
     .array(z.string().min(1).max(255))

@@ -2,6 +2,7 @@ import { CLIENT_MUTATIONS } from "./client-mutations.ts";
 import { CORE_MUTATIONS } from "./core-mutations.ts";
 import { DEPLOYMENT_MUTATIONS } from "./deployment-mutations.ts";
 import { GROUP_MUTATIONS } from "./group-mutations.ts";
+import { LIFECYCLE_MUTATIONS } from "./lifecycle-mutations.ts";
 import { LOG_MUTATIONS } from "./log-mutations.ts";
 import { MACHINE_MUTATIONS } from "./machine-mutations.ts";
 import type { Mutation } from "./mutation.ts";
@@ -20,6 +21,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...TOKEN_MUTATIONS,
   ...RESTORE_MUTATIONS,
   ...GROUP_MUTATIONS,
+  ...LIFECYCLE_MUTATIONS,
   ...CLIENT_MUTATIONS,
   ...DEPLOYMENT_MUTATIONS,
   ...MACHINE_MUTATIONS,

@@ -22,7 +22,7 @@ export function renameObstacle(
   state: NameRecords,
 ): string | undefined {
   if (tokenOfNode(from, state.access()) !== undefined) {
-    return `the rights of an invited node belong to its name: set Name to ${from} again, or let the node leave and invite it as ${to}`;
+    return `the rights of an invited node belong to its name: set Name to ${from} again`;
   }
   if (from.toLowerCase() === to.toLowerCase()) return undefined;
   const record = state.machine(to);

@@ -1,0 +1,166 @@
+// Each test causes a message about bootstrapping or joining, does what the message says, and sees the node serve the data.
+import { until } from "@dister/testing/internal";
+import { afterEach, beforeEach, expect, it } from "vitest";
+import { IdentityFile } from "../src/index.ts";
+import { MemoryCluster, ready, request, type TestClient, type TestNode } from "./memory-cluster.ts";
+
+const peers = [1, 2, 3];
+let cluster: MemoryCluster;
+beforeEach(() => {
+  cluster = new MemoryCluster();
+});
+afterEach(() => cluster.close());
+
+async function says({ node }: TestNode | TestClient, text: string): Promise<void> {
+  await expect.poll(() => node.notReady ?? "ready").toContain(text);
+}
+
+/** Starts three servers without `MinNode`, and writes a key. */
+async function withData(): Promise<[TestNode, TestNode, TestNode]> {
+  const nodes = await Promise.all(peers.map((number) => cluster.start(number, { peers })));
+  await ready(...nodes);
+  await request(nodes[0]!, "POST", "/kv", { color: "blue" });
+  for (const node of nodes) await expectData(node);
+  return nodes as [TestNode, TestNode, TestNode];
+}
+
+async function expectData(node: TestNode | TestClient): Promise<void> {
+  await ready(node);
+  await expect.poll(async () => (await request(node, "GET", "/kv?k=color")).body.data).toBe("blue");
+}
+
+async function reset(node: TestNode, options: Parameters<MemoryCluster["start"]>[1]): Promise<TestNode> {
+  await node.stop();
+  cluster.wipe(node.number);
+  return cluster.start(node.number, options);
+}
+
+/** Replaces a server by one with another name at its address. */
+async function rebuild(old: TestNode): Promise<TestNode> {
+  const rebuilt = await reset(old, { peers, name: `new${old.number}` });
+  await ready(rebuilt);
+  return rebuilt;
+}
+
+async function nodeRm(at: TestNode, { id }: TestNode): Promise<void> {
+  await until(async () => [200, 400].includes((await request(at, "DELETE", "/node", [id])).status));
+}
+
+it("a server without any setting is told the line that makes a cluster of one", async () => {
+  const alone = await cluster.start(1, {});
+  await says(alone, 'set "MinNode": 1');
+  await alone.stop();
+  await ready(await cluster.start(1, { minNode: 1 }));
+});
+
+it("servers wait for a silent address in Peers, until it answers", async () => {
+  const early = [await cluster.start(1, { peers }), await cluster.start(2, { peers })];
+  for (const node of early) await says(node, "no answer from 127.0.0.1:10003 in Peers");
+  await ready(...early, await cluster.start(3, { peers }));
+});
+
+it.each([1, 2])("servers stop waiting for a silent address when server %i alone gets a MinNode", async (number) => {
+  const waiting = await cluster.start(3 - number, { peers });
+  await says(waiting, "set MinNode");
+  await ready(waiting, await cluster.start(number, { peers, minNode: 2 }));
+});
+
+it("a client node in Peers counts as an answer", async () => {
+  await cluster.startClient(3, { peers });
+  await ready(await cluster.start(1, { peers }), await cluster.start(2, { peers }));
+});
+
+it("a server that a peer refuses joins once it has the same Group", async () => {
+  await withData();
+  const stranger = await cluster.start(4, { peers, group: "other" });
+  await says(stranger, "give both nodes the same Group");
+  await expectData(await reset(stranger, { peers }));
+});
+
+it("a server that finds two clusters joins the one that is kept", { tags: "slow" }, async () => {
+  await withData();
+  const second = await cluster.start(4, { minNode: 1 });
+  await ready(second);
+  const client = await cluster.startClient(9, { peers: [1, 4] });
+  const server = await cluster.start(5, { peers: [1, 4] });
+  for (const node of [client, server]) await says(node, "found 2 clusters of this group");
+  await expectData(await reset(second, { peers }));
+  for (const node of [client, server]) await expectData(node);
+});
+
+it("a server whose release is too old joins with that of the members", async () => {
+  await withData();
+  const old = await cluster.start(4, { peers, stateVersion: 1 });
+  await says(old, "install the version that the members run");
+  await old.stop();
+  await expectData(await cluster.start(4, { peers }));
+});
+
+it("a newcomer is not ready while a voter is unreachable, and `node rm` ends its wait", async () => {
+  const [first, , third] = await withData();
+  await third.stop();
+  const newcomer = await cluster.start(4, { peers });
+  await says(newcomer, `\`dister node rm ${third.id}\` ends the wait`);
+  expect((await request(newcomer, "GET", "/health/ready")).status).toBe(503);
+  await nodeRm(first, third);
+  await ready(newcomer);
+  await first.stop();
+  await expectData(newcomer);
+});
+
+it("three servers can be rebuilt under new names, each as soon as the one before is ready", {
+  tags: "slow",
+}, async () => {
+  for (const old of await withData()) await rebuild(old);
+  for (const node of cluster.nodes.values()) await expectData(node);
+});
+
+it("a removed server joins again after a reset", async () => {
+  const [first, , third] = await withData();
+  await nodeRm(first, third);
+  await says(third, "removed");
+  expect((await request(third, "GET", "/kv?k=color")).body.message).toContain("dister node reset");
+  await expectData(await reset(third, { peers }));
+});
+
+it("a member that has missed the replacement of all servers joins again after a reset", { tags: "slow" }, async () => {
+  const servers = await withData();
+  const monitor = await cluster.start(4, { peers, role: 2 });
+  await ready(monitor);
+  await monitor.stop();
+  for (const old of servers) await rebuild(old);
+  const late = await cluster.start(4, { peers, role: 2 });
+  await says(late, "run `dister node reset`");
+  await expectData(await reset(late, { peers, role: 2 }));
+});
+
+it("a client node keeps its cache beside a cluster with other data, and moves there only after a reset", {
+  tags: "slow",
+}, async () => {
+  const servers = await withData();
+  const client = await cluster.startClient(9, { peers });
+  const cached = async () => (await request(client, "GET", "/kv?k=color&consistency=local")).body;
+  await ready(client);
+  await cached();
+  for (const server of servers) await server.stop();
+  cluster.wipe(1);
+  await cluster.start(1, { minNode: 1 });
+  await says(client, "run `dister node reset`");
+  expect(await cached()).toMatchObject({ data: "blue", stale: true });
+
+  await client.stop();
+  const restarted = await cluster.startClient(9, { peers });
+  await says(restarted, "run `dister node reset`");
+  await restarted.stop();
+  cluster.wipe(9);
+  await ready(await cluster.startClient(9, { peers }));
+});
+
+it("a client node finds its cluster after a restart, although the server in its Peers is gone", async () => {
+  const [first] = await withData();
+  const client = await cluster.startClient(9, { peers: [1] });
+  await until(() => IdentityFile.read(client.fileSystem, "/dister.db").followed?.addresses.length === 3);
+  await client.stop();
+  await first.stop();
+  await expectData(await cluster.startClient(9, { peers: [1] }));
+});

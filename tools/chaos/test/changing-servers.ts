@@ -1,0 +1,137 @@
+// The scenarios of `group-life.ts` in which servers are replaced or renamed, or return without their data.
+import assert from "node:assert/strict";
+import { setTimeout as sleep } from "node:timers/promises";
+import { type Client, connect } from "@dister/client";
+import { waitFor } from "../src/wait-for.ts";
+import type { Machines } from "./group-machines.ts";
+
+const SERVERS = [0, 1, 2];
+const CLIENT_NODE = 3;
+const OPEN_API = { Api: { host: "0.0.0.0" }, Insecure: true };
+/** The last byte of a server's new address is this number plus its position. */
+const MOVED_TO = 100;
+
+const urlOf = (host: string): string => `http://${host}:4168`;
+
+/** Waits as the guide says, and for nothing else. */
+async function untilReady(machines: Machines, at: number): Promise<void> {
+  const isReady = async (): Promise<boolean> => {
+    const url = `${urlOf(machines.address(at))}/health/ready`;
+    const reply = await fetch(url, { signal: AbortSignal.timeout(2_000) }).catch(() => undefined);
+    return reply?.ok === true;
+  };
+  assert.ok(await waitFor(isReady, 300_000), machines.log(at));
+}
+
+/** Starts three servers without `MinNode`, and a client node. Returns the configuration of the servers. */
+async function startCluster(machines: Machines, more: object = {}): Promise<object> {
+  const config = { ...OPEN_API, Peers: machines.addresses(SERVERS) };
+  for (const at of SERVERS) machines.start(at, { ...config, ...more });
+  machines.start(CLIENT_NODE, { ...config, Role: "client" });
+  for (const at of [...SERVERS, CLIENT_NODE]) await untilReady(machines, at);
+  return config;
+}
+
+/** Writes new keys until `signal` aborts, and returns those that were acknowledged, and the errors. */
+async function writeUntil(signal: AbortSignal, client: Client, prefix: string) {
+  const keys: string[] = [];
+  const errors: string[] = [];
+  for (let count = 0; !signal.aborted; count++) {
+    await client.kv.set(`${prefix}/${count}`, "written").then(
+      () => keys.push(`${prefix}/${count}`),
+      (error: Error) => errors.push(`${prefix}: ${error.message}`),
+    );
+    await sleep(50);
+  }
+  return { keys, errors };
+}
+
+/** Kills and replaces each server, while one program writes through the client node, and another directly to the servers. */
+export function replaceAll({ newName, newAddress }: { newName: boolean; newAddress: boolean }) {
+  return async (machines: Machines): Promise<void> => {
+    const config = await startCluster(machines);
+    const movedHosts = newAddress ? SERVERS.map((at) => machines.address(at).replace(/\d+$/, `${MOVED_TO + at}`)) : [];
+    const direct = connect({ urls: [...machines.addresses(SERVERS), ...movedHosts].map(urlOf) });
+    const local = connect({ urls: [urlOf(machines.address(CLIENT_NODE))] });
+    const done = new AbortController();
+    const writers = [writeUntil(done.signal, direct, "direct"), writeUntil(done.signal, local, "local")];
+    for (const at of SERVERS) {
+      await machines.stop(at, "SIGKILL");
+      if (newAddress) machines.network.readdress(at, MOVED_TO + at);
+      const Peers = machines.addresses(SERVERS);
+      machines.start(at, { ...config, Peers, SavePath: `empty${at}`, ...(newName && { Name: `new${at}` }) });
+      await untilReady(machines, at);
+    }
+    done.abort();
+    const results = await Promise.all(writers);
+
+    await machines.stop(CLIENT_NODE);
+    machines.start(CLIENT_NODE, { ...config, Role: "client" });
+    await untilReady(machines, CLIENT_NODE);
+    const stored = new Set((await Array.fromAsync(local.kv.list())).map(({ key }) => key));
+    for (const { keys, errors } of results) {
+      assert.ok(keys.length > 0);
+      assert.deepEqual({ errors, lost: keys.filter((key) => !stored.has(key)) }, { errors: [], lost: [] });
+    }
+    console.error(`${stored.size} acknowledged writes`);
+    if (newName) {
+      assert.match(await machines.run(0, "status", 13), /dister node rm/);
+      await machines.run(0, "node rm n0 n1 n2");
+    }
+    await machines.untilOneCluster(SERVERS);
+  };
+}
+
+/** Two servers return with empty directories. The third has the only data, and the operator recovers from it. */
+export async function emptyDirectories(machines: Machines): Promise<void> {
+  const config = await startCluster(machines);
+  const read = "kv get color --consistency local";
+  await machines.run(CLIENT_NODE, "kv set color blue");
+  await machines.run(CLIENT_NODE, read);
+  await machines.run(2, "kv get color");
+  for (const at of SERVERS) await machines.stop(at);
+  for (const at of [0, 1]) machines.start(at, { ...config, SavePath: `empty${at}` });
+  const silence = `no answer from ${machines.address(2)}:4166 in Peers`;
+  for (const at of [0, 1])
+    await machines.until(at, silence, ({ waitingFor }) => waitingFor?.includes(silence) === true);
+  assert.match(await machines.run(CLIENT_NODE, read), /blue/);
+
+  await machines.run(2, "recover --yes --cfg n2.json");
+  machines.start(2, config);
+  await machines.untilOneCluster(SERVERS);
+  await untilReady(machines, CLIENT_NODE);
+  assert.match(await machines.run(CLIENT_NODE, "kv get color"), /blue/);
+}
+
+/** Three clones with one name and a service file are renamed, as `status` advises. */
+export async function renamedClones(machines: Machines): Promise<void> {
+  machines.writeFile("services/web.json", JSON.stringify({ service: { name: "web", port: 80 } }));
+  const Agent = { folder: "services" };
+  const config = await startCluster(machines, { Name: "clone", Agent });
+  assert.match(await machines.run(0, "status", 13), /Give each its own Name/);
+  for (const at of SERVERS) {
+    await machines.stop(at);
+    machines.start(at, { ...config, Agent });
+    await untilReady(machines, at);
+  }
+  const ids = async () =>
+    (await machines.run(0, "service get web --json"))
+      .match(/web@\w+/g)
+      ?.sort()
+      .join();
+  assert.ok(await waitFor(async () => (await ids()) === "web@n0,web@n1,web@n2", 60_000), await ids());
+}
+
+/** The client node starts first, and the servers are told the line that they lack. */
+export async function scanWithoutMinNode(machines: Machines): Promise<void> {
+  const config = { ...OPEN_API, Scan: true };
+  machines.start(CLIENT_NODE, { ...config, Role: "client", Listen: "127.0.0.1" });
+  await sleep(8_000);
+  for (const at of SERVERS) machines.start(at, config);
+  for (const at of SERVERS)
+    await machines.until(at, "advice", ({ waitingFor }) => /"MinNode": 3/.test(waitingFor ?? ""));
+  await machines.stop(0);
+  machines.start(0, { ...config, MinNode: 3 });
+  await machines.untilOneCluster(SERVERS);
+  await untilReady(machines, CLIENT_NODE);
+}

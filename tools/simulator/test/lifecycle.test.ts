@@ -1,0 +1,13 @@
+import { sampleSize } from "@dister/testing/internal";
+import { expect, it } from "vitest";
+import { runLifecycle } from "../src/lifecycle/lifecycle-run.ts";
+
+it.each(Array.from({ length: sampleSize(100, 3) }, (_, at) => at + 1))(
+  "an operator who waits only for readiness keeps the cluster, with the seed %d",
+  { tags: "slow" },
+  async (seed) => {
+    const { violation, steps, writes } = await runLifecycle(seed);
+    expect(violation, steps.join("\n")).toBeNull();
+    expect(writes).toBeGreaterThan(5);
+  },
+);

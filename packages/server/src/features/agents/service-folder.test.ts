@@ -129,10 +129,15 @@ test("a file that is invalid or refused changes and removes nothing, and neither
   expect([await machine.reload(), await machine.start()]).toEqual([[], []]);
 });
 
-test("an agent repeats the write of a file while no server answers", async () => {
+test("an agent repeats the write of a file after a temporary error", async () => {
   const machine = new Machine();
   machine.instances = [inFile("a", "web")];
-  for (const code of ["DISTER_ERR_NO_SERVER", "DISTER_ERR_UNKNOWN_OUTCOME"] as const) {
+  for (const code of [
+    "DISTER_ERR_NO_SERVER",
+    "DISTER_ERR_UNKNOWN_OUTCOME",
+    "DISTER_ERR_RULES_CHANGED",
+    "DISTER_ERR_ACCOUNT",
+  ] as const) {
     machine.stored.delete("web");
     machine.failure = new DisterError(code, {}, { message: code });
     expect(await machine.start()).toEqual([]);

@@ -10,7 +10,6 @@ import {
   type Rng,
   type ServiceConfig,
 } from "@dister/types/internal";
-import { classifyError } from "../../gateway/retry.ts";
 import type { AgentCredentials, AgentInstances, AssignedCheck } from "../../peers/agent-messages.ts";
 import { instanceKeyOf } from "../health/instances.ts";
 import type { AgentWrite } from "./agent-write.ts";
@@ -201,8 +200,9 @@ export class ServiceFolder {
   }
 }
 
+/** True unless the error passes by itself. A full state or table may last, so an operator must hear of it. */
 function isRefusal(error: unknown): boolean {
-  return classifyError(error) === "final" && !isDisterError(error, "DISTER_ERR_UNKNOWN_OUTCOME");
+  return !isDisterError(error) || !error.retryable || ["DISTER_ERR_STATE_FULL", "DISTER_ERR_BUSY"].includes(error.code);
 }
 
 function scriptsOf(service: ServiceConfig): string[] {

@@ -2,13 +2,13 @@
 // store.
 import { join } from "node:path";
 import { openLog } from "@dister/log";
+import { FileWatch } from "@dister/log/internal";
 import { MemberNode, type NodeComponents, type NodeOptions } from "@dister/server";
 import { openStore, type Store } from "@dister/store";
 import { moveDatabaseAside } from "@dister/store/internal";
 import { type DisterError, type FileSystem, isDisterError } from "@dister/types/internal";
 import { systemClock as clock, systemRng as rng } from "@dister/types/internal/system";
 import { partLogger } from "../logging/part-logger.ts";
-import { FileWatch } from "../machine/file-watch.ts";
 import { type DamagedStart, isDamage } from "../offline/damaged-start.ts";
 import { LOCK_NAME } from "../offline/data-folders.ts";
 import { offlineParts } from "../offline/offline-parts.ts";

@@ -1,5 +1,7 @@
 import { resolve } from "node:path";
 import { checkFields, checkString, type ReplicaStorage } from "@dister/types/internal";
+import { systemClock } from "@dister/types/internal/system";
+import { FileWatch } from "../file-system/file-watch.ts";
 import { NodeFileSystem } from "../file-system/node-file-system.ts";
 import { LOG_DEFAULTS, type LogTuning, tuningOf } from "../files/options.ts";
 import { openLog } from "./open-log.ts";
@@ -22,5 +24,6 @@ export function diskStorage(directory: string, tuning: Partial<LogTuning> = {}):
     fileSystem,
     directory: resolve(directory),
     openLog: (place, logger) => openLog({ components: { fileSystem, logger }, options: { ...options, ...place } }),
+    watch: (paths, onLost) => FileWatch.start(paths, { clock: systemClock, onLost, version: () => 0 }),
   };
 }

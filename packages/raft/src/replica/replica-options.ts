@@ -56,7 +56,12 @@ const { optional } = accepts;
 const checkOptions = accepts.fields<ReplicaOptions<unknown>>({
   address: parseAddress,
   bootstrap: optional(accepts.arrayOf(parseAddress)),
-  storage: accepts.having({ fileSystem: CONTRACT_CHECKS.fileSystem, directory: checkString, openLog: checkFunction }),
+  storage: accepts.having({
+    fileSystem: CONTRACT_CHECKS.fileSystem,
+    directory: checkString,
+    openLog: checkFunction,
+    watch: accepts.optional(checkFunction),
+  }),
   network: accepts.methods("listen"),
   stateMachine: accepts.having({
     apply: checkFunction,

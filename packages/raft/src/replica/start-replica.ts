@@ -82,6 +82,10 @@ async function openData<Result>(
   }
   const log = await identity.openLog((place) => storage.openLog(place, logger));
   lifetime.onClose(() => log.close());
+  const watch = await storage.watch?.([join(directory, "lock"), join(directory, "log")], (error) =>
+    lifetime.fail(error),
+  );
+  lifetime.onClose(() => watch?.close());
   const guarded = guardedFunctions(functions, lifetime);
   const stateMachine = await openStateMachine(guarded, { fileSystem, directory, owner: nodeId });
   lifetime.onClose(() => stateMachine.close());

@@ -29,6 +29,11 @@ export interface ReplicaStorage {
   readonly directory: string;
   /** Opens or creates the log. The replica closes it. */
   openLog(place: LogPlace, logger: Logger): Promise<LogStore>;
+  /**
+   * Calls `onLost` once if one of the open files or directories at `paths` is removed or replaced. Writes to such a file succeed, but
+   * are lost. A storage to which that cannot happen, such as one in memory, leaves this out.
+   */
+  watch?(paths: readonly string[], onLost: (error: Error) => void): Promise<{ close(): void }>;
 }
 
 /** What a {@link ReplicaNetwork} needs from the replica that listens. */

@@ -1,4 +1,6 @@
 // Walks the list of docs/internals/package-edges.md with real files, sockets, and loggers. The replica's part is in its own package.
+
+import { once } from "node:events";
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -175,4 +177,14 @@ test("a replica refuses a used port, a used directory, another address, and an e
   for (const name of readdirSync(log)) rmSync(join(log, name));
   await expect(startReplica(options)).rejects.toThrow("including the votes");
   await using(startReplica(other));
+});
+
+test.each([".", "log"])("a replica stops when %j in its directory is deleted", { tags: "slow" }, async (path) => {
+  const directory = join(newDirectory(), "data");
+  const replica = await using(startReplica({ ...(await replicaOptions()), storage: diskStorage(directory) }));
+  await replica.propose("hi");
+  const failed = once(replica, "error");
+  rmSync(join(directory, path), { recursive: true });
+  expect(await failed).toMatchObject([{ code: "DISTER_ERR_DISK" }]);
+  await expect(replica.propose("lost")).rejects.toThrow();
 });

@@ -67,10 +67,10 @@ export class GroupInvariants {
         if (/its own Ip|dister node reset/.test(notReady!)) continue;
         throw new Violation("nodes-say-why", `${config.name} (${id}) waits without an instruction: ${notReady}`);
       }
-      if (notReady !== undefined) throw new Violation("members-find-each-other", `${config.name} (${id}): ${notReady}`);
       if (!node!.status!.membership.members.some((member) => member.id === id && member.voter)) {
         throw new Violation("newcomers-get-a-vote", `${config.name} (${id}) is still a learner`);
       }
+      if (notReady !== undefined) throw new Violation("members-find-each-other", `${config.name} (${id}): ${notReady}`);
       if (problems.filter(({ type }) => type === "otherCluster").length === otherCount) continue;
       throw new Violation(
         "second-clusters-are-reported",

@@ -47,7 +47,9 @@ class GroupRun {
     await this.#wait(FOUNDING_MS);
     if (!isSplit) this.invariants.checkOneCluster();
     this.#network.apart.clear();
-    for (let count = 0; count < FAULTS; count++) {
+    // Without a fault, no member has a reason to scan, so only the leader can find a second cluster.
+    const faultCount = isSplit && this.#random.chance(0.25) ? 0 : FAULTS;
+    for (let count = 0; count < faultCount; count++) {
       await this.#wait(this.#random.between(1_000, 10_000));
       await this.#injectFault();
     }

@@ -7,7 +7,7 @@ export const GROUP_MUTATIONS: readonly Mutation[] = [
   {
     ...OF_GROUPS,
     name: "leader-is-not-live",
-    bug: "a newcomer can replace the leader, to which the leader has no connection",
+    bug: "the leader counts as unreachable, because it has no connection to itself",
     file: `${CLUSTER}/membership/newcomers.ts`,
     find: "id === self.id || ",
     replace: "",
